@@ -148,7 +148,8 @@ function frontOf(rule: ServiceRule, at: At, way: Way, sourceRanges: readonly str
   if (sourceRanges.length > 0) {
     elements.set("guarded", new Map([[key, ""]]));
     const ranges = widestRanges(sourceRanges, rule.family);
-    elements.set("allowed", new Map(ranges.map((range) => [`${key} . ${range}`, ""])));
+    const allowed = ranges.map((range) => [`${address} . ${port} . ${range}`, ""] as const);
+    elements.set(`${protocol}_allowed`, new Map(allowed));
   }
   const id = `${isNodePort ? "node port" : "address"} ${key}`;
   return { id, elements, chains, hairpins: hairpinsOf(way) };

@@ -26,6 +26,7 @@ export interface TableOptions {
  * Mark of connections that must get this machine's source address. The same value as in kube-proxy.
  */
 const MASQUERADE_MARK = "0x4000";
+const PROTOCOLS = ["tcp", "udp", "sctp"] as const;
 /** First index of the endpoints for connections that begin on this node. */
 export const NEAR_INDEX = 65_536;
 
@@ -39,11 +40,10 @@ delete table ${ip} ${name}
 table ${ip} ${name} {
   map services { type ${addressType} . inet_proto . inet_service : verdict; }
   map node_ports { type inet_proto . inet_service : verdict; }
-${["tcp", "udp", "sctp"].map((protocol) => endpointMaps(ip, protocol)).join("")}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
+${PROTOCOLS.map((protocol) => endpointMaps(ip, protocol)).join("")}  map refused { type ${addressType} . inet_proto . inet_service : verdict; }
   map refused_node_ports { type inet_proto . inet_service : verdict; }
   set guarded { type ${addressType} . inet_proto . inet_service; }
-  set allowed { type ${addressType} . inet_proto . inet_service . ${addressType}; flags interval; }
-  set node_addresses { type ${addressType}; }
+${PROTOCOLS.map((protocol) => allowedSet(addressType, protocol)).join("")}  set node_addresses { type ${addressType}; }
   set pods { type ${addressType}; flags interval; }
   set hairpins { type ${addressType} . ${addressType}; }
 
@@ -76,7 +76,10 @@ ${["tcp", "udp", "sctp"].map((protocol) => endpointMaps(ip, protocol)).join("")}
   chain filter_forward { type filter hook forward priority -10; ct state new jump check_endpoints; }
   chain filter_output { type filter hook output priority -10; ct state new jump check_endpoints; }
 
-  chain check_source { ${front} @guarded ${front} . ${ip} saddr != @allowed drop; }
+  chain check_allowed {
+${PROTOCOLS.map((protocol) => allowedRule(ip, protocol)).join("")}    drop
+  }
+  chain check_source { ${front} @guarded jump check_allowed; }
   chain source_prerouting { type filter hook prerouting priority -110; ct state new jump check_source; }
   chain source_output { type filter hook output priority -110; ct state new jump check_source; }
 }
@@ -93,6 +96,18 @@ function endpointMaps(ip: string, protocol: string): string {
   return `  map ${protocol}_endpoints { typeof ${endpoint} . numgen random mod 2 : ${endpoint}; }
   map ${protocol}_port_endpoints { typeof ${protocol} dport . numgen random mod 2 : ${endpoint}; }
 `;
+}
+
+/**
+ * Creates the set of allowed sources for one protocol. A set of ranges must not contain the protocol:
+ * nft 1.0.6 would convert the byte order of this single byte, which Linux 7.3 refuses.
+ */
+function allowedSet(addressType: string, protocol: string): string {
+  return `  set ${protocol}_allowed { type ${addressType} . inet_service . ${addressType}; flags interval; }\n`;
+}
+
+function allowedRule(ip: string, protocol: string): string {
+  return `    ${ip} daddr . ${protocol} dport . ${ip} saddr @${protocol}_allowed return\n`;
 }
 
 /**
