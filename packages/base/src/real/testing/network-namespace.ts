@@ -6,6 +6,7 @@ const execute = promisify(execFile);
 
 /** The required programs, and the Debian packages that install them. */
 const PROGRAMS: Readonly<Record<string, string>> = {
+  cc: "gcc",
   conntrack: "conntrack",
   ip: "iproute2",
   nft: "nftables",

@@ -7,21 +7,20 @@
  * The tests do not need timeouts to detect blocked connections: the node records which packets arrive at
  * its filter, and which ones leave it.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import type { IpFamily } from "@sagong/api/meta/ip-address";
 import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.js";
 import type { Protocol } from "../plan/traffic-rules.js";
 
 const PROGRAM = fileURLToPath(new URL("pod-program.mjs", import.meta.url));
+const SCTP_SOURCE = fileURLToPath(new URL("sctp-program.c", import.meta.url));
 const PORTS = ["80", "81", "82", "8080"];
-/**
- * Source ports for SCTP. The Linux kernel here supports no SCTP sockets, but its filter supports
- * SCTP. UDP packets from these ports are therefore sent with SCTP's protocol number.
- */
-const SCTP_PORT_FIRST = 50_000;
 const PORT_FIRST = 20_000;
 
 /** Address by address family. */
@@ -42,8 +41,13 @@ export interface Heard {
   readonly text: string;
 }
 
-interface Place {
+interface Programs {
+  /** The program for TCP and UDP. */
   readonly program: ChildProcess;
+  readonly sctpProgram: ChildProcess;
+}
+
+interface Place extends Programs {
   readonly addresses: Addresses;
 }
 
@@ -66,7 +70,6 @@ export class PodNetwork {
   readonly #heard = new Map<number, Heard>();
   readonly nftables: Nftables;
   #portNext = PORT_FIRST;
-  #sctpPortNext = SCTP_PORT_FIRST;
   #tell: () => void = () => undefined;
 
   private constructor(node: NetworkNamespace, around: NetworkNamespace) {
@@ -99,7 +102,7 @@ export class PodNetwork {
    * blocked it.
    */
   async probe(probes: readonly Probe[]): Promise<readonly (Heard | undefined)[]> {
-    const numbered = probes.map((probe) => ({ probe, port: this.#nextPort(probe) }));
+    const numbered = probes.map((probe) => ({ probe, port: this.#portNext++ }));
     for (const { probe, port } of numbered) this.say(probe, port);
     const kept = await this.#keptOf(numbered.map(({ port }) => port));
     const answers: (Heard | undefined)[] = [];
@@ -111,11 +114,13 @@ export class PodNetwork {
   /** Sends a message from this source port. For TCP an existing connection is reused. */
   say({ from, to, family, protocol, port }: Probe, ownPort: number, text?: string): void {
     const address = this.#places.get(to)?.addresses[family] ?? to;
-    const over = protocol === "TCP" ? "TCP" : "UDP";
     this.#heard.delete(ownPort);
-    const { program, addresses } = this.#place(from);
+    const { program, sctpProgram, addresses } = this.#place(from);
+    if (protocol === "SCTP") {
+      return void sctpProgram.stdin?.write(`${addresses[family]} ${ownPort} ${address} ${port}\n`);
+    }
     const own = { at: addresses[family], from: ownPort };
-    const line = JSON.stringify({ over, ...own, to: address, port, text });
+    const line = JSON.stringify({ over: protocol, ...own, to: address, port, text });
     program.stdin?.write(`${line}\n`);
   }
 
@@ -139,10 +144,6 @@ export class PodNetwork {
     const place = this.#places.get(name);
     if (!place) throw new Error(`there is no place ${name}`);
     return place;
-  }
-
-  #nextPort({ protocol }: Probe): number {
-    return protocol === "SCTP" ? this.#sctpPortNext++ : this.#portNext++;
   }
 
   /**
@@ -181,21 +182,34 @@ export class PodNetwork {
     await this.#node.run("sh", "-ec", nodeScript(this.#around.pid));
     await this.#around.run("sh", "-ec", aroundScript(places.map(([, addresses]) => addresses)));
     await this.nftables.run(WITNESS);
-    await new Nftables({ command: [...this.#around.entrance, "nft"] }).run(SCTP_DISGUISE);
-    const [node, around] = await Promise.all([this.#start(this.#node), this.#start(this.#around)]);
-    this.#places.set("node", { program: node, addresses: NODE });
-    this.#places.set("outside", { program: around, addresses: OUTSIDE });
-    for (const [name, addresses] of places) this.#places.set(name, { program: around, addresses });
+    const [node, around] = await this.#startPrograms();
+    this.#places.set("node", { ...node, addresses: NODE });
+    this.#places.set("outside", { ...around, addresses: OUTSIDE });
+    for (const [name, addresses] of places) this.#places.set(name, { ...around, addresses });
   }
 
-  async #start(network: NetworkNamespace): Promise<ChildProcess> {
-    const [program = "", ...args] = [...network.entrance, process.execPath, PROGRAM, ...PORTS];
+  /** Starts the programs of the node, and those around it. */
+  async #startPrograms(): Promise<readonly [Programs, Programs]> {
+    const folder = await mkdtemp(`${tmpdir()}/sagong-sctp-`);
+    const startIn = async ({ entrance }: NetworkNamespace): Promise<Programs> => ({
+      program: await this.#start([...entrance, process.execPath, PROGRAM, ...PORTS]),
+      sctpProgram: await this.#start([...entrance, `${folder}/sctp`]),
+    });
+    try {
+      await promisify(execFile)("cc", ["-o", `${folder}/sctp`, SCTP_SOURCE]);
+      return await Promise.all([startIn(this.#node), startIn(this.#around)]);
+    } finally {
+      await rm(folder, { recursive: true });
+    }
+  }
+
+  async #start([program = "", ...args]: readonly string[]): Promise<ChildProcess> {
     const child = spawn(program, args, { stdio: ["pipe", "pipe", "inherit"] });
     this.#programs.push(child);
     await new Promise<void>((resolve, reject) => {
       child.once("exit", (code) => reject(new Error(`a pod's program ended with ${code}`)));
       createInterface({ input: child.stdout }).on("line", (line) => {
-        // The program in this folder writes this type.
+        // The programs in this folder write this type.
         const said = JSON.parse(line) as Heard & { readonly ready?: true; readonly heard?: number };
         if (said.ready) resolve();
         if (said.heard === undefined) return;
@@ -275,24 +289,5 @@ const WITNESS = `
     set passed { type inet_service; flags dynamic; size 65535; }
     chain before { type filter hook forward priority -1000; th sport >= ${PORT_FIRST} add @came { th sport }; }
     chain after { type filter hook forward priority 1000; th sport >= ${PORT_FIRST} add @passed { th sport }; }
-  }
-`;
-
-/**
- * Changes the protocol number of packets from UDP to SCTP. This works because both headers begin
- * with the ports.
- */
-const SCTP_DISGUISE = `
-  table inet disguise {
-    chain out {
-      type filter hook output priority 300;
-      udp sport >= ${SCTP_PORT_FIRST} ip protocol set 132
-      udp sport >= ${SCTP_PORT_FIRST} ip6 nexthdr set 132
-    }
-    chain in {
-      type filter hook prerouting priority -400;
-      ip protocol 132 ip protocol set 17
-      ip6 nexthdr 132 ip6 nexthdr set 17
-    }
   }
 `;
