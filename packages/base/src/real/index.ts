@@ -13,6 +13,8 @@ export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";
 export { replaceFile } from "./replace-file.js";
 export { DirectFile, type DirectFileOptions } from "./direct-file.js";
+export { shareReadBuffer } from "./share-read-buffer.js";
+export { SocketWriter } from "./socket-writer.js";
 export { processorName } from "./processor-name.js";
 export { raisePriority } from "./raise-priority.js";
 export { writeAll } from "./write-all.js";

@@ -18,7 +18,7 @@ import { createServer as createNetServer, type Server as NetServer, type Socket 
 import { TLSSocket } from "node:tls";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
-import { openFilesMax } from "@sagong/base/real";
+import { openFilesMax, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../handler.js";
 import type { ListenAddress, ListenRequest, ServerTls, Traffic } from "../server.js";
 import { ConnectionLimit } from "./connection-limit.js";
@@ -331,7 +331,7 @@ function usualConnectionsMax(): number {
 function withSocket({ receivedBytes, sentBytes }: Traffic, socket: Socket): Traffic {
   return {
     receivedBytes: receivedBytes + socket.bytesRead,
-    sentBytes: sentBytes + socket.bytesWritten,
+    sentBytes: sentBytes + SocketWriter.bytesWritten(socket),
   };
 }
 

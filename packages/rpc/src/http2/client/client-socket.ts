@@ -9,6 +9,7 @@
  */
 import type { Socket } from "node:net";
 import { type Clock, errorText, type Timer } from "@sagong/base";
+import { SocketWriter } from "@sagong/base/real";
 import type { Patience } from "../../channel-options.js";
 import { RpcError, StatusCode } from "../../status.js";
 import { ClientConnection } from "../connection/client-connection.js";
@@ -38,6 +39,7 @@ export interface SocketOwner {
 
 export class ClientSocket {
   readonly #socket: Socket;
+  readonly #writer: SocketWriter;
   readonly #owner: SocketOwner;
   readonly #clock: Clock;
   readonly #patience: Patience;
@@ -66,6 +68,7 @@ export class ClientSocket {
     }: { readonly owner: SocketOwner; readonly clock: Clock; readonly patience: Patience },
   ) {
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     this.#owner = owner;
     this.#clock = clock;
     this.#patience = patience;
@@ -247,10 +250,7 @@ export class ClientSocket {
     const socket = this.#socket;
     if (!this.#isConnected) return;
     while (this.#connection.hasOutput && !socket.writableNeedDrain && socket.writable) {
-      const parts = this.#connection.takeOutput();
-      if (parts.length > 1) socket.cork();
-      for (const part of parts) socket.write(part);
-      if (parts.length > 1) socket.uncork();
+      this.#writer.write(this.#connection.takeOutput());
       this.#handleEvents();
     }
     if (this.#connection.isClosed && !this.#connection.hasOutput && socket.writable) {

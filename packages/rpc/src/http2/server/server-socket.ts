@@ -5,7 +5,8 @@
  */
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import type { Clock } from "@sagong/base";
+import { type Clock, EMPTY_BYTES } from "@sagong/base";
+import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import type { PeerIdentity } from "../../handler.js";
 import { type ShownCertificate, shownCertificateOf } from "../../listener/peer-identity.js";
 import type { HttpHandler } from "../../http/http-exchange.js";
@@ -66,6 +67,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly budget: ReceiveBudget;
   #isAdmitted = false;
   readonly #socket: Socket;
+  readonly #writer: SocketWriter;
   readonly #options: ServerSocketOptions;
   readonly #watch: TimeoutWatch;
   readonly #users = new StreamMap<StreamUser>();
@@ -87,6 +89,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     { clock, deadlines }: ServerSocketDependencies,
   ) {
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     this.#options = options;
     this.clock = clock;
     this.deadlines = deadlines;
@@ -107,6 +110,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   /** Takes over the socket. `first` contains the bytes that were already read. */
   start(first: Uint8Array): void {
     this.#socket.setNoDelay(true);
+    shareReadBuffer(this.#socket);
     // A plain array: a view of a Buffer costs half as much again, and a request has five views.
     this.#socket.on("data", ({ buffer, byteOffset, length }: Buffer) =>
       this.#read(new Uint8Array(buffer, byteOffset, length)),
@@ -250,14 +254,9 @@ export class ServerSocket implements CallHost, WatchedConnection {
       // Before more frames are created: the data of streams that have ended by now is in this
       // output, or was in an earlier one.
       const told = this.#waiting.size > 0 ? this.#takeEnded() : undefined;
-      const parts = connection.takeOutput();
-      if (parts.length > 1) socket.cork();
-      let left = parts.length;
-      for (const part of parts) {
-        if (--left === 0 && told) socket.write(part, (error) => tell(told, error));
-        else socket.write(part);
-      }
-      if (parts.length > 1) socket.uncork();
+      this.#writer.write(connection.takeOutput());
+      // The callback runs after all earlier bytes.
+      if (told) socket.write(EMPTY_BYTES, (error) => tell(told, error));
       this.#handleEvents();
     }
     if (connection.isClosed && !connection.hasOutput) {

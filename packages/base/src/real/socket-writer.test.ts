@@ -1,0 +1,94 @@
+import { once } from "node:events";
+import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { buffer, text } from "node:stream/consumers";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { SocketWriter } from "./socket-writer.js";
+import { patternBytes } from "./testing/pattern-bytes.js";
+import { socketPair } from "./testing/socket-pair.js";
+
+/** More than the kernel takes from a socket whose other end does not read. */
+const MANY = Buffer.from(patternBytes(1, 24 * 1024 * 1024));
+
+async function open() {
+  const { accepted: socket, client } = await socketPair();
+  onTestFinished(() => {
+    socket.destroy();
+    client.destroy();
+  });
+  return { socket, client, writer: new SocketWriter(socket) };
+}
+
+describe("SocketWriter", () => {
+  it("writes past the stream, and counts these bytes", async () => {
+    const { socket, client, writer } = await open();
+    writer.writeLatin1("caf\xe9");
+    writer.write([Uint8Array.of(1), Uint8Array.of(2, 3)]);
+    writer.write([]);
+    expect([socket.bytesWritten, SocketWriter.bytesWritten(socket)]).toEqual([0, 7]);
+    socket.end();
+    expect([...(await buffer(client))]).toEqual([99, 97, 102, 0xe9, 1, 2, 3]);
+  });
+
+  it.each<[string, (writer: SocketWriter) => void]>([
+    ["one part", (writer) => writer.write([MANY])],
+    ["a text", (writer) => writer.writeLatin1(MANY.toString("latin1"))],
+    [
+      "several parts",
+      (writer) => writer.write([MANY.subarray(0, 5), MANY.subarray(5, -9), MANY.subarray(-9)]),
+    ],
+    [
+      "many writes",
+      (writer) => {
+        for (let at = 0; at < MANY.length; at += 4_096)
+          writer.write([MANY.subarray(at, at + 4_096)]);
+      },
+    ],
+  ])("keeps the order when the kernel has no room for %s", async (_, writeMany) => {
+    const { socket, client, writer } = await open();
+    writeMany(writer);
+    expect(socket.writableLength).toBeGreaterThan(0);
+    const received = buffer(client);
+    writer.writeLatin1("a");
+    socket.write("b");
+    await once(socket, "drain");
+    writer.write([Buffer.from("c")]);
+    expect(SocketWriter.bytesWritten(socket)).toBe(MANY.length + 3);
+    socket.end();
+    expect((await received).equals(Buffer.concat([MANY, Buffer.from("abc")]))).toBe(true);
+  });
+
+  it("does not overtake bytes of a corked socket", async () => {
+    const { socket, client, writer } = await open();
+    socket.cork();
+    socket.write("a");
+    writer.writeLatin1("b");
+    socket.end();
+    expect(await text(client)).toBe("ab");
+  });
+
+  it("reports a broken connection as the socket's error", async () => {
+    const { socket, client, writer } = await open();
+    const failed = once(socket, "error");
+    client.resetAndDestroy();
+    while (!socket.destroyed) {
+      writer.writeLatin1("a");
+      await new Promise(setImmediate);
+    }
+    expect(await failed).toMatchObject([{ code: expect.stringMatching(/^(?:ECONNRESET|EPIPE)$/) }]);
+  });
+
+  it("does not write to a file that got the number of the closed socket", async () => {
+    const { socket, writer } = await open();
+    const folder = mkdtempSync(`${tmpdir()}/sagong-writer-`);
+    writer.writeLatin1("a");
+    socket.destroy();
+    const files = Array.from({ length: 20 }, (_, i) => openSync(`${folder}/${i}`, "w"));
+    writer.writeLatin1("b");
+    writer.write([Buffer.from("c")]);
+    const sizes = files.map((file) => fstatSync(file).size);
+    for (const file of files) closeSync(file);
+    rmSync(folder, { recursive: true });
+    expect(new Set(sizes)).toEqual(new Set([0]));
+  });
+});
