@@ -17,7 +17,10 @@ import { childrenOf, cpuMicrosWithChildren, MODES, until } from "./network-bench
 const HOSTS = ["127.1.1.1", "127.1.1.2"];
 const PORT = 8080;
 const INGRESS_PORT = 10_080;
+/** HTTP port of an ingress that starts no further processes. */
+const ALONE_PORT = 10_089;
 const HAPROXY_PORT = 10_081;
+const SAME_FIELDS_PORT = 10_084;
 const NGINX_PORT = 10_083;
 /** HTTP ports of ingresses that use haproxy, by the number of its threads. */
 const ENGINE_PORTS = { 1: 10_085, 2: 10_087 };
@@ -89,18 +92,26 @@ export async function speed(bench, { folder, requests }) {
 async function compareProxies(bench, { folder, requests }) {
   const args = [`--http-port=${INGRESS_PORT}`, `--https-port=${INGRESS_PORT + 2}`];
   const ingress = bench.startPart("ingress", args);
-  const proxies = [{ name: "ingress", port: INGRESS_PORT, process: ingress }];
+  const aloneArgs = [`--http-port=${ALONE_PORT}`, `--https-port=${ALONE_PORT + 1}`];
+  const proxies = [
+    { name: "ingress", port: INGRESS_PORT, process: ingress },
+    {
+      name: "ingress, 1 process",
+      port: ALONE_PORT,
+      process: bench.startPart("ingress", [...aloneArgs, "--max-processes=1"]),
+    },
+  ];
   for (const [threads, port] of isInstalled("haproxy") ? Object.entries(ENGINE_PORTS) : []) {
     const ports = [`--http-port=${port}`, `--https-port=${port + 1}`];
     const flags = ["--ingress-engine=haproxy", `--max-processes=${threads}`];
     const process = bench.startPart("ingress", [...ports, ...flags]);
     proxies.push({ name: `ingress, haproxy × ${threads}`, port, process });
   }
-  for (const { name, port, settings, args: argsOf } of OTHERS) {
-    if (!isInstalled(name)) continue;
-    const file = `${folder}/${name}.conf`;
+  for (const { name, program, port, settings, args: argsOf } of OTHERS) {
+    if (!isInstalled(program)) continue;
+    const file = `${folder}/${port}.conf`;
     writeFileSync(file, settings(folder));
-    const other = spawn(name, argsOf(file), { stdio: ["ignore", "ignore", "inherit"] });
+    const other = spawn(program, argsOf(file), { stdio: ["ignore", "ignore", "inherit"] });
     proxies.push({ name, port, process: other });
   }
   const urlOf = (/** @type {number} */ port) => `http://127.0.0.1:${port}/`;
@@ -179,33 +190,48 @@ async function load(url, { folder, requests }) {
   };
 }
 
-/**
- * Proxies for comparison, with one thread each. Like the ingress, they keep their connections to the
- * servers open.
- */
-const OTHERS = [
-  {
-    name: "haproxy",
-    port: HAPROXY_PORT,
+/** The five header fields about the client that the ingress adds. The servers need time to read them. */
+const SAME_FIELDS = `option forwardfor
+  http-request set-header x-real-ip %[src]
+  http-request set-header x-forwarded-host %[req.hdr(host)]
+  http-request set-header x-forwarded-proto http
+  http-request set-header x-forwarded-port %[dst_port]`;
+
+/** @param {string} name @param {number} port @param {string} rules for the header fields of requests */
+function haproxy(name, port, rules) {
+  return {
+    name,
+    program: "haproxy",
+    port,
     args: (/** @type {string} */ file) => ["-db", "-f", file],
     settings: () => `global
   nbthread 1
 defaults
   mode http
   http-reuse always
-  option forwardfor
   timeout connect 5s
   timeout client 30s
   timeout server 30s
 frontend front
-  bind 127.0.0.1:${HAPROXY_PORT}
+  bind 127.0.0.1:${port}
+  ${rules}
   default_backend pods
 backend pods
 ${HOSTS.map((host, i) => `  server s${i} ${host}:${PORT}`).join("\n")}
 `,
-  },
+  };
+}
+
+/**
+ * Proxies for comparison, with one thread each. Like the ingress, they keep their connections to the
+ * servers open.
+ */
+const OTHERS = [
+  haproxy("haproxy", HAPROXY_PORT, "option forwardfor"),
+  haproxy("haproxy, same fields", SAME_FIELDS_PORT, SAME_FIELDS),
   {
     name: "nginx",
+    program: "nginx",
     port: NGINX_PORT,
     args: (/** @type {string} */ file) => ["-c", file, "-e", "stderr"],
     settings: (/** @type {string} */ folder) => `daemon off;

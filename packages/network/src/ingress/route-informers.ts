@@ -24,6 +24,8 @@ export class RouteInformers {
   readonly #slicesByLabel;
   /** Endpoints by service and port. Removed when the service or one of its slices changes. */
   readonly #endpoints = new Map<string, Map<number | string, ServiceEndpoints>>();
+  /** The same endpoints by the objects in routes, which saves building a key for each request. */
+  #endpointsOfRoutes = new WeakMap<ServicePortKey, ServiceEndpoints>();
   readonly #onCertificates: (uses: readonly CertificateUse[]) => void;
   readonly #onChange: () => void;
   #gateways: GatewayInformers | undefined;
@@ -63,7 +65,7 @@ export class RouteInformers {
     this.#ingresses.onChange(later);
     this.#classes.onChange(later);
     const forget = (key: string): void => {
-      this.#endpoints.delete(key);
+      if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
       this.#onChange();
     };
     this.#services.onChange((now, before) => forget(keyOfEither(now, before)));
@@ -78,7 +80,13 @@ export class RouteInformers {
     return this.#table;
   }
 
-  endpointsOf({ namespace, name, port }: ServicePortKey): ServiceEndpoints {
+  endpointsOf(key: ServicePortKey): ServiceEndpoints {
+    let found = this.#endpointsOfRoutes.get(key);
+    if (!found) this.#endpointsOfRoutes.set(key, (found = this.#findEndpoints(key)));
+    return found;
+  }
+
+  #findEndpoints({ namespace, name, port }: ServicePortKey): ServiceEndpoints {
     const key = `${namespace}/${name}`;
     const known = this.#endpoints.get(key) ?? new Map<number | string, ServiceEndpoints>();
     this.#endpoints.set(key, known);

@@ -102,6 +102,7 @@ it("pipelined requests are answered one after the other, in their order", async 
   client.send(`\r\n${GET}${GET.replace("/a", "/b")}`);
   expect(requests.map(({ target }) => target)).toEqual(["/a"]);
   requests[0]?.respond(answer(Buffer.from("1")));
+  await settle();
   expect(requests.map(({ target }) => target)).toEqual(["/a", "/b"]);
   requests[1]?.respond(answer(Readable.from([Buffer.from("2")])));
   await settle();
@@ -115,6 +116,7 @@ it("responses without a body have none, whatever comes with them", async () => {
   });
   client.send(`HEAD /200 HTTP/1.1\r\n${HOST}\r\n`);
   for (const status of [204, 304, 200]) client.send(`GET /${status} HTTP/1.1\r\n${HOST}\r\n`);
+  await settle();
   const found = responsesIn(client.received, ["HEAD"]);
   const lengths = found.map(({ head }) => /content-length: \d+/.exec(head)?.[0]);
   expect(found.map(({ body }) => body)).toEqual(["", "", "", "hello"]);
@@ -226,6 +228,7 @@ it("silent clients are cut: after half a head, between requests, and when they h
 
   const idle = await open((exchange) => exchange.respond(answer(Buffer.from("a"))));
   idle.client.send(GET);
+  await settle();
   idle.clock.advance(74_000);
   expect(idle.client.destroyed).toBe(false);
   idle.clock.advance(3_000);

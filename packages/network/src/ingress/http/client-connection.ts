@@ -9,6 +9,7 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Clock } from "@sagong/base";
+import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import { httpDate } from "@sagong/rpc";
 import type { ConnectionTimeouts, TimedConnection } from "../http1/connection-timeouts.js";
 import { HeadReader } from "../http1/head-reader.js";
@@ -18,6 +19,7 @@ import { REQUEST_ROLES } from "../http1/message/field-roles.js";
 import { MessageError } from "../http1/message/message-error.js";
 import { type Http1RequestHead, parseRequestHead } from "../http1/message/request-head.js";
 import { OutgoingBody } from "../http1/outgoing-body.js";
+import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.js";
 import type { Entry } from "../routes/route.js";
 import { type ResponseMessage, STREAM_MS } from "./endpoint-response.js";
 import type { Exchange } from "./exchange.js";
@@ -40,8 +42,6 @@ const ABANDONED_BODY_MS = 5_000;
  * `answering`: silence within it.
  */
 const HALF_OPEN_MS = { asked: 10_000, answering: 1_000 } as const;
-/** Maximum size of a body that is copied into one text together with the head. */
-const COPIED_BYTES = 8 * 1024;
 
 const KEPT = `connection: keep-alive\r\nkeep-alive: timeout=${IDLE_MS / 1_000}\r\n\r\n`;
 const CLOSED = "connection: close\r\n\r\n";
@@ -56,12 +56,15 @@ export interface ClientConnectionOptions {
   readonly onClose: (connection: ClientConnection) => void;
 }
 
-export class ClientConnection implements BodySource, ExchangeConnection, TimedConnection {
+export class ClientConnection
+  implements BodySource, ExchangeConnection, TimedConnection, BatchedWriter
+{
   timeoutAtMs: number = Infinity;
   readonly entry: Entry;
   readonly peer: string;
   readonly isBehindProxy: boolean;
   readonly #socket: Socket;
+  readonly #writer: SocketWriter;
   readonly #options: ClientConnectionOptions;
   readonly #heads = new HeadReader(HEADER_BYTES);
   readonly #scanner = new FieldScanner(REQUEST_ROLES);
@@ -72,6 +75,9 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
   #input: IncomingBody | undefined;
   /** The body of the response, while it is sent. */
   #output: OutgoingBody | undefined;
+  /** A complete response that waits for `flush`. */
+  #unsentHead = "";
+  #unsentBody: Buffer = NO_BYTES;
   #expectsContinue = false;
   #hasResponded = false;
   /** Whether the connection stays open after the response. */
@@ -86,11 +92,13 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
 
   constructor(socket: Socket, options: ClientConnectionOptions) {
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     this.#options = options;
     this.isBehindProxy = options.isBehindProxy;
     this.entry = "encrypted" in socket ? "https" : "http";
     this.peer = socket.remoteAddress?.replace(/^::ffff:/, "") ?? "";
     socket.allowHalfOpen = true;
+    shareReadBuffer(socket);
     socket.on("data", this.#read);
     socket.on("drain", this.#onDrain);
     socket.on("end", this.#onClientEnd);
@@ -122,7 +130,11 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
     const date = hasDate ? "" : `date: ${httpDate(this.#options.clock.wallMs())}\r\n`;
     const last = this.#isKept ? KEPT : CLOSED;
     const head = `${statusLine(status)}${lines}${date}${framing.line}${last}`;
-    if (isWhole) return this.#sendWhole(head, framing.hasBody ? body : NO_BYTES);
+    if (isWhole) {
+      this.#unsentHead = head;
+      this.#unsentBody = framing.hasBody ? body : NO_BYTES;
+      return addToWriteBatch(this);
+    }
     this.#socket.cork(); // The first part of the body can go into the same packet.
     this.#socket.write(head, "latin1");
     setImmediate(() => this.#socket.uncork());
@@ -142,6 +154,16 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
     });
   }
 
+  flush(): void {
+    const head = this.#unsentHead;
+    const body = this.#unsentBody;
+    this.#unsentHead = "";
+    this.#unsentBody = NO_BYTES;
+    if (this.#socket.destroyed) return;
+    writeMessage(this.#writer, head, body);
+    if (!this.#socket.destroyed) this.#onSent();
+  }
+
   detach(): Duplex {
     const socket = this.#socket;
     this.#options.timeouts.delete(this);
@@ -156,7 +178,7 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
 
   onTimeout(): void {
     if (this.#exchange) {
-      const isQuiet = this.#socket.bytesWritten === this.#sentBytes;
+      const isQuiet = SocketWriter.bytesWritten(this.#socket) === this.#sentBytes;
       if (this.#hasClientEnded && !isQuiet) this.#watchHalfOpen();
       else this.#socket.destroy();
     } else if (this.#heads.hasBegun && !this.#isDeaf) {
@@ -241,19 +263,6 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
     this.#options.onRequest(this.#exchange);
   }
 
-  #sendWhole(head: string, body: Buffer): void {
-    const socket = this.#socket;
-    if (body.length <= COPIED_BYTES) {
-      socket.write(body.length === 0 ? head : head + body.toString("latin1"), "latin1");
-    } else {
-      socket.cork();
-      socket.write(head, "latin1");
-      socket.write(body);
-      socket.uncork();
-    }
-    this.#onSent();
-  }
-
   /** Called when the whole response was passed to the socket. */
   #onSent(): void {
     if (this.#socket.writableLength === 0) return this.#finish();
@@ -311,7 +320,7 @@ export class ClientConnection implements BodySource, ExchangeConnection, TimedCo
   };
 
   #watchHalfOpen(): void {
-    this.#sentBytes = this.#socket.bytesWritten;
+    this.#sentBytes = SocketWriter.bytesWritten(this.#socket);
     const timeoutMs = HALF_OPEN_MS[this.#hasResponded ? "answering" : "asked"];
     this.#options.timeouts.set(this, timeoutMs);
   }

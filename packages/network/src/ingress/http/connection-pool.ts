@@ -32,7 +32,7 @@ export class ConnectionPool {
   readonly ask: Ask = (endpoint, request, receiver) => {
     const head = requestText(request);
     const idle = mayRepeat(request) && !receiver.isRepeated ? this.#takeIdle(endpoint) : undefined;
-    const connection = idle ?? this.#connect(endpoint, request);
+    const connection = idle ?? this.#connect(endpoint);
     connection.ask(request, head, receiver);
   };
 
@@ -48,12 +48,11 @@ export class ConnectionPool {
     return connection;
   }
 
-  #connect(endpoint: SocketEndpoint, { upgrade }: UpstreamRequest): EndpointConnection {
+  #connect(endpoint: SocketEndpoint): EndpointConnection {
     const { key } = endpoint;
     const connection = new EndpointConnection(endpoint, {
       clock: this.#clock,
       timeouts: this.#timeouts,
-      mayUpgrade: upgrade !== undefined,
       onIdle: (one) => this.#keep(key, one),
       onClose: (one) => this.#forget(key, one),
     });

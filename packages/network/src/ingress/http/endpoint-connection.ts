@@ -8,6 +8,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
+import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
 import { beginBody, type BodySource, type IncomingBody } from "../http1/incoming-body.js";
 import type { ConnectionTimeouts, TimedConnection } from "../http1/connection-timeouts.js";
 import { FieldScanner } from "../http1/message/field-lines.js";
@@ -16,6 +17,7 @@ import { parseResponseHead } from "../http1/message/response-head.js";
 import { MessageError } from "../http1/message/message-error.js";
 import { HeadReader } from "../http1/head-reader.js";
 import { OutgoingBody } from "../http1/outgoing-body.js";
+import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.js";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
 import {
   ANSWER_MS,
@@ -31,8 +33,6 @@ import { tlsOptionsOf } from "./endpoint-tls.js";
 export interface EndpointConnectionOptions {
   readonly clock: Clock;
   readonly timeouts: ConnectionTimeouts;
-  /** Whether the connection is for a request that changes the protocol. */
-  readonly mayUpgrade: boolean;
   /** Called when the connection can take another request. */
   readonly onIdle: (connection: EndpointConnection) => void;
   readonly onClose: (connection: EndpointConnection) => void;
@@ -43,18 +43,14 @@ interface Waiting {
   readonly receiver: AttemptReceiver;
 }
 
-/**
- * All connections read into this buffer, and copy what they have received. Otherwise Node.js would
- * allocate 64 KiB for each read.
- */
-const READ_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
 const NO_BYTES = Buffer.alloc(0);
 const NO_TRAILERS = (): string => "";
 
-export class EndpointConnection implements BodySource, TimedConnection {
+export class EndpointConnection implements BodySource, TimedConnection, BatchedWriter {
   timeoutAtMs: number = Infinity;
   readonly #endpoint: SocketEndpoint;
   readonly #socket: Socket;
+  readonly #writer: SocketWriter;
   readonly #options: EndpointConnectionOptions;
   readonly #heads = new HeadReader(HEADER_BYTES);
   readonly #scanner = new FieldScanner(RESPONSE_ROLES);
@@ -62,6 +58,8 @@ export class EndpointConnection implements BodySource, TimedConnection {
   #isLate = false;
   #error: Error | undefined;
   #waiting: Waiting | undefined;
+  /** The head of the request, until it is sent. */
+  #unsentHead: string | undefined;
   /** The body of the response, if it has not arrived completely. */
   #input: IncomingBody | undefined;
   /** Whether the connection can be used again after the response. */
@@ -73,22 +71,22 @@ export class EndpointConnection implements BodySource, TimedConnection {
     const { address: host, port, tls } = endpoint;
     this.#endpoint = endpoint;
     this.#options = options;
-    const hasOwnReads = tls !== undefined || options.mayUpgrade;
-    const onread = { buffer: READ_BUFFER, callback: this.#readShared };
     const socket = tls
       ? connectTls({ ...tlsOptionsOf(tls), host, port })
-      : connect({ host, port, noDelay: true, ...(hasOwnReads ? {} : { onread }) });
+      : connect({ host, port, noDelay: true });
     if (tls) socket.setNoDelay();
     this.#socket = socket;
+    this.#writer = new SocketWriter(socket);
     const timer = options.clock.schedule(CONNECT_MS, () => {
       socket.destroy(new Error("no connection in time"));
     });
     socket.once(tls ? "secureConnect" : "connect", () => {
       this.#isConnected = true;
       timer.cancel();
-      if (this.#waiting) this.#sendBody(this.#waiting.request);
+      shareReadBuffer(socket);
+      this.flush();
     });
-    if (hasOwnReads) socket.on("data", this.#read);
+    socket.on("data", this.#read);
     socket.on("drain", () => this.#output?.drained());
     socket.on("end", () => this.#input?.endConnection());
     socket.on("error", (error) => {
@@ -106,8 +104,27 @@ export class EndpointConnection implements BodySource, TimedConnection {
     this.#waiting = { request, receiver };
     request.cancellation.onCancel = this.#cancel;
     this.#options.timeouts.set(this, ANSWER_MS);
-    this.#socket.write(head, "latin1");
-    if (this.#isConnected) this.#sendBody(request);
+    this.#unsentHead = head;
+    if (this.#isConnected) addToWriteBatch(this);
+  }
+
+  /** Sends the request. Its body is not read before the connection is established. */
+  flush(): void {
+    const head = this.#unsentHead;
+    if (head === undefined || !this.#waiting || !this.isOpen) return;
+    this.#unsentHead = undefined;
+    const { body = NO_BYTES, length, trailers } = this.#waiting.request;
+    if (Buffer.isBuffer(body)) return writeMessage(this.#writer, head, body);
+    this.#writer.writeLatin1(head);
+    this.#output = new OutgoingBody(this.#socket, body, {
+      framing: length ?? "chunked",
+      trailers,
+      onPart: () => this.#options.timeouts.set(this, ANSWER_MS),
+      onEnd: (isWhole) => {
+        this.#output = undefined;
+        if (!isWhole) this.#socket.destroy(new Error("the client did not send the whole body"));
+      },
+    });
   }
 
   readonly #cancel = (): void => this.close();
@@ -142,30 +159,11 @@ export class EndpointConnection implements BodySource, TimedConnection {
     this.close();
   }
 
-  /** Sends the body of the request. Called after the connection is established. */
-  #sendBody({ body, length, trailers }: UpstreamRequest): void {
-    if (!body) return;
-    if (Buffer.isBuffer(body)) return void this.#socket.write(body);
-    this.#output = new OutgoingBody(this.#socket, body, {
-      framing: length ?? "chunked",
-      trailers,
-      onPart: () => this.#options.timeouts.set(this, ANSWER_MS),
-      onEnd: (isWhole) => {
-        this.#output = undefined;
-        if (!isWhole) this.#socket.destroy(new Error("the client did not send the whole body"));
-      },
-    });
-  }
-
-  readonly #readShared = (length: number, shared: Uint8Array): boolean => {
-    this.#read(Buffer.from(shared.subarray(0, length)));
-    return true;
-  };
-
   readonly #read = (bytes: Buffer): void => {
     try {
       if (this.#input) this.#readBody(this.#input, bytes);
-      else if (this.#waiting) this.#readHead(this.#waiting, bytes);
+      else if (this.#waiting && this.#unsentHead === undefined)
+        this.#readHead(this.#waiting, bytes);
       else this.close(); // There is no request for this data.
     } catch (error) {
       this.#error ??= new Error(`invalid response: ${errorText(error)}`, { cause: error });
