@@ -87,6 +87,7 @@ async function start(
     readonly options?: Partial<RaftNodeOptions>;
     readonly logger?: Logger;
     readonly imageBytes?: () => number;
+    readonly isIdle?: () => boolean;
   } = {},
 ): Promise<Fixture> {
   const storage = MemoryLogStorage.create({ index: 0, term: 0, confState: { voters } });
@@ -108,6 +109,7 @@ async function start(
       transport: peers,
       stateMachine: machine,
       ...(more.imageBytes ? { imageBytes: more.imageBytes } : {}),
+      ...(more.isIdle ? { isIdle: more.isIdle } : {}),
       defer: setImmediate,
     },
   );
@@ -261,6 +263,29 @@ describe("a follower", () => {
     await vi.waitFor(() => expect(machine.appliedIndex).toBe(20));
     expect(Math.max(...machine.shares)).toBeLessThanOrEqual(262_144);
     expect(machine.shares.length).toBeGreaterThanOrEqual(10);
+    await node.close();
+  });
+
+  it("acknowledges before it applies while no client uses it, and applies at once for a client", async () => {
+    let isIdle = true;
+    const fixture = await start([1n, 2n, 3n], { isIdle: () => isIdle });
+    const { node, machine, peers, clock, receive } = fixture;
+    const append = async (index: number): Promise<void> => {
+      const entry: Entry = { index, term: 1, kind: "normal", data: encodeProposals([bytes("x")]) };
+      const before = { prevIndex: index - 1, prevTerm: Math.min(index - 1, 1) };
+      receive({ ...heartbeat, ...before, kind: "append", entries: [entry], commit: index });
+      const answer = expect.objectContaining({ kind: "append-response", index });
+      await vi.waitFor(() => expect(peers.sent).toContainEqual(answer));
+      for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);
+    };
+    for (const index of [1, 2, 3]) await append(index);
+    expect(machine.appliedIndex).toBe(1);
+    clock.advance(10);
+    await vi.waitFor(() => expect(machine.appliedIndex).toBe(3));
+    expect(machine.shares).toHaveLength(2);
+    isIdle = false;
+    await append(4);
+    expect(machine.appliedIndex).toBe(4);
     await node.close();
   });
 

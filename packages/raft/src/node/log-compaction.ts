@@ -31,7 +31,7 @@ export class LogCompaction {
   maybe(): void {
     if (this.#isRunning) return;
     const old = this.#findOld();
-    if (old === 0 && !this.#isDue) return;
+    if (old === 0 && !this.#isDue()) return;
     this.#isRunning = true;
     this.#host.tasks.run("compact", async () => {
       const durable = await this.#host.dependencies.stateMachine.flush();
@@ -41,7 +41,7 @@ export class LogCompaction {
     });
   }
 
-  get #isDue(): boolean {
+  #isDue(): boolean {
     const { log } = this.#host.raw.raft;
     const { snapshotCount, catchUpEntries } = this.#host.options;
     const { snapshotBytes = LOG_BYTES, catchUpBytes = LOG_BYTES } = this.#host.options;

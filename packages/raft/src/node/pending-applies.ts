@@ -32,6 +32,15 @@ export class PendingApplies {
     return this.#bytes;
   }
 
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** Whether a change of the members waits. */
+  get hasChange(): boolean {
+    return this.#entries.some(({ kind }) => kind === "conf-change");
+  }
+
   add(entries: readonly Entry[]): void {
     if (entries.length === 0) return;
     this.#entries = this.#entries.length === 0 ? entries : [...this.#entries, ...entries];

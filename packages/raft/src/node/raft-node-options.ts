@@ -49,7 +49,10 @@ export interface RaftNodeDependencies {
    * log. Default: the age of entries does not matter.
    */
   readonly imageBytes?: () => number;
-  /** Whether no client uses this member. If so, a busy leader may delay its appends. Default: false. */
+  /**
+   * Whether no client uses this member. If so, a busy leader may delay its appends, and the member
+   * applies entries a little later. Default: false.
+   */
   readonly isIdle?: () => boolean;
   /** Whether a member was removed from the group. Default: no member was ever removed. */
   readonly isRemoved?: (id: NodeId) => boolean;

@@ -22,6 +22,7 @@ import type { Ready } from "../core/ready.js";
 import type { HardState, LogIndex, LogPoint, NodeId } from "../core/types.js";
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
+import { DelayedApplies } from "./delayed-applies.js";
 import { SnapshotTraffic } from "./snapshot-traffic.js";
 import { LeaderWatch } from "./leader-watch.js";
 import { LogCompaction } from "./log-compaction.js";
@@ -71,6 +72,7 @@ class Node implements RaftNode, MemberHost {
   readonly #passes: PassScheduler;
   readonly #notices: CommitNotices;
   readonly #held: DelayedAppends;
+  readonly #delayedApplies: DelayedApplies;
   readonly #images: SnapshotTraffic;
   readonly #compaction: LogCompaction;
   readonly #leaderWatch = new LeaderWatch();
@@ -105,6 +107,7 @@ class Node implements RaftNode, MemberHost {
     const { heldMs } = this.raw.raft.config.idleFollowers;
     this.#notices = new CommitNotices(clock, { idleMs: heldMs, onDue: pass });
     this.#held = new DelayedAppends(clock, heldMs, () => this.#releaseHeld());
+    this.#delayedApplies = new DelayedApplies(clock, () => this.#applyInTurn());
     this.#images = new SnapshotTraffic(this);
     this.#compaction = new LogCompaction(this);
     this.#reads = new ReadWaiters(random);
@@ -315,11 +318,22 @@ class Node implements RaftNode, MemberHost {
     this.#notices.turned(hasNews, { hasClients: hasNewsForClients });
     this.#held.turned(hasHeld);
     this.#noticeLeader();
-    // Data for the network and the disk leaves at the end of this turn, so apply larger entries in
-    // the next one.
-    if (isBusy && this.applies.bytes > LITTLE_BYTES) this.applies.soon();
-    else this.applies.now();
+    this.#apply(isBusy);
     this.#compaction.maybe();
+  }
+
+  /**
+   * Applies committed entries now or later. Data for the network and the disk leaves at the end of
+   * this turn, so entries that would delay it are applied in the next one.
+   */
+  #apply(isBusy: boolean): void {
+    const { applies } = this;
+    if (applies.isEmpty) return;
+    if (this.raw.raft.role === "follower" && !applies.hasChange && this.#isIdle()) {
+      const isWriting = this.disk.isBusy;
+      if (!this.#delayedApplies.holds(applies.bytes, { isWriting })) applies.soon();
+    } else if (isBusy && applies.bytes > LITTLE_BYTES) applies.soon();
+    else applies.now();
   }
 
   #releaseHeld(): void {
@@ -391,13 +405,13 @@ class Node implements RaftNode, MemberHost {
     if (this.#isStopped || this.#images.isInstalling) return;
     this.guard(() => {
       if (message.kind === "propose") return this.#takeIn(message);
-      if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle;
+      if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle();
       this.raw.step(message);
     });
     this.#wakeSoon();
   }
 
-  get #isIdle(): boolean {
+  #isIdle(): boolean {
     return this.dependencies.isIdle?.() ?? false;
   }
 
@@ -477,6 +491,7 @@ class Node implements RaftNode, MemberHost {
     this.#founding?.cancel();
     this.#notices.stop();
     this.#held.stop();
+    this.#delayedApplies.stop();
     this.#closing.abort(error);
     this.#reads.refuseAll(new ReadIndexRefusedError("this member is closed", { cause: error }));
     this.#proposals.clear();

@@ -1,0 +1,50 @@
+/**
+ * Decides when a follower that no client uses applies committed entries. The leader waits for the
+ * follower's acknowledgement, but nobody waits for its state. So the follower writes and acknowledges
+ * first. It also collects small entries, because each round of applying has a fixed cost.
+ *
+ * D1 an entry waits for at most `DELAY_MS`.
+ * D2 the first entry after a pause of `DELAY_MS` does not wait.
+ */
+import type { Clock, Timer } from "@sagong/base";
+
+const DELAY_MS = 10;
+/** Size of the entries that are worth a round of their own. */
+const ENOUGH_BYTES = 16_384;
+/** Size of the entries that no longer wait for the disk. */
+const HELD_BYTES_MAX = 262_144;
+
+export class DelayedApplies {
+  readonly #clock: Clock;
+  readonly #onDue: () => void;
+  #timer: Timer | undefined;
+  /** Monotonic time until which entries may wait. */
+  #dueMs = Number.NEGATIVE_INFINITY;
+
+  /** `onDue` is called when waiting entries must be applied. */
+  constructor(clock: Clock, onDue: () => void) {
+    this.#clock = clock;
+    this.#onDue = onDue;
+  }
+
+  /** Whether `bytes` of committed entries should wait. Otherwise the caller applies them. */
+  holds(bytes: number, { isWriting }: { readonly isWriting: boolean }): boolean {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs >= this.#dueMs || bytes >= (isWriting ? HELD_BYTES_MAX : ENOUGH_BYTES)) {
+      this.stop();
+      this.#dueMs = nowMs + DELAY_MS;
+      return false;
+    }
+    this.#timer ??= this.#clock.schedule(this.#dueMs - nowMs, () => {
+      this.#timer = undefined;
+      this.#dueMs = this.#clock.monotonicMs() + DELAY_MS;
+      this.#onDue();
+    });
+    return true;
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+}
