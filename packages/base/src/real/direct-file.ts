@@ -100,7 +100,8 @@ export class DirectFile {
     for (const part of parts) {
       for (let from = 0; from < part.length;) {
         const to = Math.min(part.length, from + chunk.length - filled);
-        chunk.set(part.subarray(from, to), filled);
+        // A view of a short array is expensive: V8 must first move its bytes out of the heap.
+        chunk.set(to - from === part.length ? part : part.subarray(from, to), filled);
         filled += to - from;
         from = to;
         if (filled < chunk.length) continue;

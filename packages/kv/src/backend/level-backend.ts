@@ -143,14 +143,14 @@ export class LevelBackend implements StateMedium {
    * accepts no more work.
    */
   get backlogBytes(): number {
-    return this.#waitingBytes + this.#writing.bytes + this.#folder.stagedBytes;
+    return this.#waitingBytes() + this.#writing.bytes + this.#folder.stagedBytes;
   }
 
-  get #hasWaiting(): boolean {
+  #hasWaiting(): boolean {
     return this.#waiting.size > 0 || this.#late?.hasCommitted === true;
   }
 
-  get #waitingBytes(): number {
+  #waitingBytes(): number {
     return this.#waiting.bytes + (this.#late?.waitingBytes ?? 0);
   }
 
@@ -305,7 +305,7 @@ export class LevelBackend implements StateMedium {
       await this.#moving?.catch(() => {});
       do {
         if (!this.#failed) await this.flush();
-      } while (this.#hasWaiting && !this.#failed);
+      } while (this.#hasWaiting() && !this.#failed);
     } finally {
       await this.#compaction?.catch(() => {});
       // A write may still be running after an earlier failure.
@@ -316,8 +316,8 @@ export class LevelBackend implements StateMedium {
 
   /** Starts a write at once if enough data is waiting, or after a short delay if there is any. */
   #gather(): void {
-    if (this.#waitingBytes >= GATHER_BYTES) return this.#start();
-    if (!this.#hasWaiting || this.#pump) return;
+    if (this.#waitingBytes() >= GATHER_BYTES) return this.#start();
+    if (!this.#hasWaiting() || this.#pump) return;
     this.#gathering ??= this.#options.clock.schedule(GATHER_MS, () => {
       this.#gathering = undefined; // The timer has fired, whether or not a write may begin now.
       this.#start();
@@ -328,7 +328,7 @@ export class LevelBackend implements StateMedium {
     if (this.#pump || this.#failed || this.#isSwapping) return;
     this.#gathering?.cancel();
     this.#gathering = undefined;
-    if (!this.#hasWaiting && !this.#flushWanted && this.#moves.length === 0) return;
+    if (!this.#hasWaiting() && !this.#flushWanted && this.#moves.length === 0) return;
     this.#pump = this.#write().finally(() => {
       this.#pump = undefined;
       if (this.#flushWanted) this.#start();

@@ -122,8 +122,9 @@ function observeApply(
   state.machine.observe({
     onResults: ({ memberId, firstSequence }, results) => {
       const isOwn = memberId === identity.memberId;
-      for (const [i, result] of results.entries()) {
-        if (isOwn) consensus.proposals.complete(firstSequence + i, result);
+      let id = firstSequence;
+      for (const result of results) {
+        if (isOwn) consensus.proposals.complete(id++, result);
         if ("error" in result) metrics.proposalsFailed.increment();
       }
     },

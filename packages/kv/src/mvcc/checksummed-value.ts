@@ -12,6 +12,7 @@
 import { crc32c } from "@sagong/base";
 import { MessageDecodeError } from "@sagong/rpc/message";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
+import { setU32, u32 } from "./version-block.js";
 
 /** Differs in at least three bits from the first byte of any value without a seal. */
 const SEAL = 0x73;
@@ -21,7 +22,7 @@ const UNSEALED_TAGS: readonly (number | undefined)[] = [undefined, 0x08, 0x10, 0
 export function sealValue(key: Uint8Array, message: Uint8Array): Uint8Array {
   const value = new Uint8Array(HEAD_BYTES + message.length);
   value[0] = SEAL;
-  new DataView(value.buffer).setUint32(1, crc32c(message, crc32c(key)), true);
+  setU32(value, 1, crc32c(message, crc32c(key)));
   value.set(message, HEAD_BYTES);
   return value;
 }
@@ -38,9 +39,7 @@ export function openSealed<T>(
   const message = value[0] === SEAL ? value.subarray(HEAD_BYTES) : value;
   const isIntact =
     value[0] === SEAL
-      ? value.length >= HEAD_BYTES &&
-        crc32c(message, crc32c(key)) ===
-          new DataView(value.buffer, value.byteOffset, value.length).getUint32(1, true)
+      ? value.length >= HEAD_BYTES && crc32c(message, crc32c(key)) === u32(value, 1)
       : UNSEALED_TAGS.includes(value[0]);
   if (!isIntact) throw new DamagedDatabaseError(`${what()} is damaged`);
   try {

@@ -265,9 +265,10 @@ export class MvccStore {
   #write(version: Version, sub: number): void {
     const place = this.#log.append(version, sub);
     const { key, modRevision: revision } = version;
-    this.#changes.push(
-      new StoredChange(key, { type: changeType(version.version), revision }, place),
-    );
+    const change = new StoredChange(key, { type: changeType(version.version), revision }, place);
+    // Most transactions have one change. An array that grows from zero would get space for seventeen.
+    if (this.#changes.length === 0) this.#changes = [change];
+    else this.#changes.push(change);
   }
 
   /** Ends the transaction and returns its changes. A transaction without changes has no effect. */

@@ -81,7 +81,7 @@ export class WatchableStore {
 
   /** Whether `catchUp` has work to do, now or as soon as a sink has room. */
   get hasBehind(): boolean {
-    return !this.#behind.isEmpty || !this.#isHeadCurrent;
+    return !this.#behind.isEmpty || !this.#isHeadCurrent();
   }
 
   create(watcher: Watcher): void {
@@ -98,7 +98,7 @@ export class WatchableStore {
 
   /** Whether the watcher has received everything up to the store's revision. */
   isCurrent(watcher: Watcher): boolean {
-    return watcher.place === this.#head && this.#isHeadCurrent;
+    return watcher.place === this.#head && this.#isHeadCurrent();
   }
 
   /** Whether the watcher has received everything except the events that are being delivered. See `whenCurrent`. */
@@ -108,7 +108,7 @@ export class WatchableStore {
 
   /** Calls `callback` once, when all applied changes have been offered to the watchers in the head cohort. */
   whenCurrent(callback: () => void): void {
-    if (this.#isHeadCurrent) callback();
+    if (this.#isHeadCurrent()) callback();
     else this.#onCurrent.push(callback);
   }
 
@@ -141,7 +141,7 @@ export class WatchableStore {
    */
   catchUp(): boolean {
     this.#beginTurn();
-    const isHeadBehind = !this.#isHeadCurrent;
+    const isHeadBehind = !this.#isHeadCurrent();
     if (isHeadBehind) this.#advanceHead();
     const hasMoved = this.#behind.run() || isHeadBehind;
     this.#flushSinks();
@@ -164,7 +164,7 @@ export class WatchableStore {
     this.#flushSinks();
   }
 
-  get #isHeadCurrent(): boolean {
+  #isHeadCurrent(): boolean {
     const head = this.#head;
     return head.size === 0 || (!head.isBusy && head.position > this.#store.revision);
   }
@@ -179,7 +179,7 @@ export class WatchableStore {
   #advanceHead(): void {
     const head = this.#head;
     const recent = this.#recent;
-    while (!this.#isHeadCurrent) {
+    while (!this.#isHeadCurrent()) {
       if (!head.isBusy && !recent.has(head.position)) {
         // The head cohort lags so far behind that the next changes are no longer in memory. Its
         // watchers must catch up individually.

@@ -11,6 +11,8 @@ export class EncodedMessage {
   /** The parts of the message, in order. They must not change before they are sent. */
   readonly parts: readonly Uint8Array[];
   readonly byteLength: number;
+  /** Whether a transport has framed the message before. Most messages are sent only once. */
+  wasFramed = false;
   /** The framed message, cached by a transport. It is the same for all streams. */
   framed: Uint8Array | undefined;
   /**

@@ -20,6 +20,7 @@ const TWO_63 = 2 ** 63;
 export class Writer {
   // Shared by all writers, one at a time. Bytes that were cut from it are never written again.
   static #slab: Uint8Array = new Uint8Array(0);
+  static #slabUsed = 0;
   static #isLent = false;
   // A cache of the last bigints: splitting one costs more than the rest of a short message, and the
   // ids of the cluster and its members repeat.
@@ -27,6 +28,8 @@ export class Writer {
   static #nextBig = 0;
 
   #bytes: Uint8Array;
+  /** The written bytes are `#bytes[#start, #length)`. */
+  #start = 0;
   #length = 0;
   #hasSlab: boolean;
 
@@ -47,17 +50,21 @@ export class Writer {
       return;
     }
     Writer.#isLent = true;
-    if (Writer.#slab.length < SLAB_LEFT_MIN_BYTES) Writer.#slab = new Uint8Array(SLAB_BYTES);
+    if (Writer.#slab.length - Writer.#slabUsed < SLAB_LEFT_MIN_BYTES) {
+      Writer.#slab = new Uint8Array(SLAB_BYTES);
+      Writer.#slabUsed = 0;
+    }
     this.#bytes = Writer.#slab;
+    this.#start = this.#length = Writer.#slabUsed;
   }
 
   /** Returns a view of exactly the written bytes. The writer must not be used after that. */
   finish(): Uint8Array {
     if (this.#hasSlab) {
-      Writer.#slab = this.#bytes.subarray(this.#length);
+      Writer.#slabUsed = this.#length;
       this.#returnSlab();
     }
-    return this.#bytes.subarray(0, this.#length);
+    return this.#bytes.subarray(this.#start, this.#length);
   }
 
   /** Discards the written bytes: nothing is cut from the slab. */
@@ -131,6 +138,11 @@ export class Writer {
 
   bytes(value: Uint8Array): void {
     this.uint32(value.length);
+    this.raw(value);
+  }
+
+  /** Writes bytes without their length. */
+  raw(value: Uint8Array): void {
     this.#reserve(value.length);
     this.#bytes.set(value, this.#length);
     this.#length += value.length;
@@ -142,28 +154,29 @@ export class Writer {
 
   message<T>(type: MessageType<T>, value: T): void {
     this.#reserve(1);
-    const start = ++this.#length;
+    const before = ++this.#length - this.#start;
     type.write(value, this);
-    this.#close(start);
+    this.#close(before);
   }
 
   /** Writes a packed field. `write` writes its values without tags. */
   packed(write: () => void): void {
     this.#reserve(1);
-    const start = ++this.#length;
+    const before = ++this.#length - this.#start;
     write();
-    this.#close(start);
+    this.#close(before);
   }
 
-  /** Inserts the length before the bytes that were written since `start`. */
-  #close(start: number): void {
-    const length = this.#length - start;
+  /** Inserts the length before the bytes that were written after the first `before` bytes. */
+  #close(before: number): void {
+    const length = this.#length - this.#start - before;
     if (length < 0x80) {
-      this.#bytes[start - 1] = length;
+      this.#bytes[this.#start + before - 1] = length;
       return;
     }
     const extra = length < 0x4000 ? 1 : length < 0x200000 ? 2 : length < 0x10000000 ? 3 : 4;
     this.#reserve(extra);
+    const start = this.#start + before;
     this.#bytes.copyWithin(start + extra, start, this.#length);
     this.#length = start - 1;
     this.uint32(length);
@@ -172,23 +185,32 @@ export class Writer {
 
   #varint64(low: number, high: number): void {
     this.#reserve(10);
-    let [lowRest, highRest] = [low >>> 0, high >>> 0];
+    const bytes = this.#bytes;
+    let at = this.#length;
+    let lowRest = low >>> 0;
+    let highRest = high >>> 0;
     while (highRest > 0 || lowRest > 0x7f) {
-      this.#bytes[this.#length++] = (lowRest & 0x7f) | 0x80;
+      bytes[at++] = (lowRest & 0x7f) | 0x80;
       lowRest = ((lowRest >>> 7) | (highRest << 25)) >>> 0;
       highRest >>>= 7;
     }
-    this.#bytes[this.#length++] = lowRest;
+    bytes[at] = lowRest;
+    this.#length = at + 1;
   }
 
   #reserve(more: number): void {
-    const needed = this.#length + more;
-    if (needed <= this.#bytes.length) return;
+    if (this.#length + more > this.#bytes.length) this.#grow(more);
+  }
+
+  #grow(more: number): void {
+    const written = this.#length - this.#start;
     const grown: Uint8Array = new Uint8Array(
-      Math.max(needed, this.#length * 2, SLAB_LEFT_MIN_BYTES),
+      Math.max(written + more, written * 2, SLAB_LEFT_MIN_BYTES),
     );
-    grown.set(this.#bytes.subarray(0, this.#length));
+    grown.set(this.#bytes.subarray(this.#start, this.#length));
     this.#bytes = grown;
+    this.#start = 0;
+    this.#length = written;
     // The slab is too small: use a separate array.
     if (this.#hasSlab) this.#returnSlab();
   }

@@ -26,6 +26,8 @@ export class InboundFrames {
   readonly #assembler: FieldBlockAssembler;
   readonly #decoder: HpackDecoder;
   readonly #trailerChecks = new WeakMap<readonly HeaderField[], MessageCheck>();
+  /** The last list that needed no trimming. A repeated block gives the same list. */
+  #cleanList: HeaderList | undefined;
   #hasSettings = false;
 
   constructor(state: ConnectionState<ServerEvent> | ConnectionState<ClientEvent>) {
@@ -118,13 +120,19 @@ export class InboundFrames {
   #onBlock(whole: FieldBlock | undefined): void {
     if (whole === undefined) return;
     const { streamId, block, endStream } = whole;
-    const decoded = this.#decoder.decode(block);
-    const fields = trimValues(decoded.fields);
-    const list = fields === decoded.fields ? decoded : { ...decoded, fields };
+    const list = this.#trimmed(this.#decoder.decode(block));
     const stream = this.#state.streams.get(streamId);
     if (stream === undefined) return this.#state.receiveFirstFields(streamId, list, endStream);
     if (stream.hasRemoteHead) return this.#onTrailers(stream, list, endStream);
     this.#state.receiveHead(stream, list, endStream);
+  }
+
+  #trimmed(list: HeaderList): HeaderList {
+    if (list === this.#cleanList) return list;
+    const fields = trimValues(list.fields);
+    if (fields !== list.fields) return { ...list, fields };
+    this.#cleanList = list;
+    return list;
   }
 
   #onTrailers(stream: Stream, { fields, isTooLarge }: HeaderList, endStream: boolean): void {

@@ -100,7 +100,7 @@ export class Sender {
     } else if (data.length > 0) {
       stream.queue.push(data);
       stream.queuedBytes += data.length;
-      if (this.#isLineEmpty && !this.isOutputFull) this.#writeOne(stream);
+      if (this.#isLineEmpty() && !this.isOutputFull) this.#writeOne(stream);
       this.#enter(stream);
       this.pump();
     }
@@ -183,7 +183,7 @@ export class Sender {
   #fitsNow(stream: Stream, bytes: number): boolean {
     return (
       stream.queue.length === 0 &&
-      this.#isLineEmpty &&
+      this.#isLineEmpty() &&
       bytes > 0 &&
       bytes <= stream.sendWindow &&
       bytes <= this.#window &&
@@ -200,7 +200,7 @@ export class Sender {
     if (endStream) this.#events.ended(stream);
   }
 
-  get #isLineEmpty(): boolean {
+  #isLineEmpty(): boolean {
     return this.#first === this.#line.length;
   }
 
@@ -209,7 +209,7 @@ export class Sender {
     if (stream === undefined) return undefined;
     stream.isInLine = false;
     this.#first++;
-    if (this.#isLineEmpty) this.#line.length = 0;
+    if (this.#isLineEmpty()) this.#line.length = 0;
     else if (this.#first === GONE_MAX) this.#line = this.#line.slice(GONE_MAX);
     else return stream;
     this.#first = 0;

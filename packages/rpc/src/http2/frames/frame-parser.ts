@@ -139,6 +139,5 @@ function headerAt(bytes: Uint8Array, start: number): FrameHeader {
 }
 
 function uint24At(bytes: Uint8Array, offset: number): number {
-  const [a = 0, b = 0, c = 0] = [bytes[offset], bytes[offset + 1], bytes[offset + 2]];
-  return (a << 16) | (b << 8) | c;
+  return ((bytes[offset] ?? 0) << 16) | ((bytes[offset + 1] ?? 0) << 8) | (bytes[offset + 2] ?? 0);
 }

@@ -116,11 +116,14 @@ export class FrameWriter {
     }: { readonly type: number; readonly flags: number; readonly streamId: number },
   ): void {
     this.#reserve(FRAME_HEADER_BYTES);
-    this.#byte(length >>> 16);
-    this.#byte(length >>> 8);
-    this.#byte(length);
-    this.#byte(type);
-    this.#byte(flags);
+    const slab = this.#slab;
+    const at = this.#length;
+    slab[at] = length >>> 16;
+    slab[at + 1] = length >>> 8;
+    slab[at + 2] = length;
+    slab[at + 3] = type;
+    slab[at + 4] = flags;
+    this.#length = at + 5;
     this.#uint32(streamId);
   }
 
@@ -157,9 +160,12 @@ export class FrameWriter {
   }
 
   #uint32(value: number): void {
-    this.#byte(value >>> 24);
-    this.#byte(value >>> 16);
-    this.#byte(value >>> 8);
-    this.#byte(value);
+    const slab = this.#slab;
+    const at = this.#length;
+    slab[at] = value >>> 24;
+    slab[at + 1] = value >>> 16;
+    slab[at + 2] = value >>> 8;
+    slab[at + 3] = value;
+    this.#length = at + 4;
   }
 }

@@ -24,13 +24,14 @@ export function contentOf<T>(
   const { parts, byteLength, framed } = message;
   if (framed !== undefined) return [framed];
   if (byteLength > COPIED_BYTES_MAX) return [prefixOf(byteLength, 0), ...parts];
-  const bytes = prefixOf(byteLength, byteLength);
-  let offset = PREFIX_BYTES;
-  for (const part of parts) {
-    bytes.set(part, offset);
-    offset += part.length;
-  }
-  message.framed = bytes;
+  const writer = new Writer(PREFIX_BYTES + byteLength);
+  writer.skip(PREFIX_BYTES);
+  for (const part of parts) writer.raw(part);
+  const bytes = writer.finish();
+  writeLength(bytes, 0, byteLength);
+  // The cache gets a copy, because a view would keep the writer's whole slab in memory.
+  if (message.wasFramed) message.framed = bytes.slice();
+  message.wasFramed = true;
   return [bytes];
 }
 

@@ -159,9 +159,9 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   protected answer(response: unknown): void {
     if (this.#isOver) return;
     // Encode first: if this fails, the client must get an error and not half a response.
-    const content = contentOf(this.request.method.response, response, this.#deflate);
+    const content = contentOf(this.request.method.response, response, this.#deflate());
     this.#finish();
-    this.host.connection.answer(this.streamId, this.#head, { content, ending: OK_ENDING });
+    this.host.connection.answer(this.streamId, this.#head(), { content, ending: OK_ENDING });
     if (response instanceof EncodedMessage && response.onSent) {
       this.host.whenSent(this.streamId, response.onSent);
     }
@@ -171,13 +171,13 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
   /** Sends a message. Returns false if the handler should wait for `writable`. */
   protected sendMessage(response: unknown): boolean {
     if (this.#isOver) return true;
-    return this.#send(contentOf(this.request.method.response, response, this.#deflate));
+    return this.#send(contentOf(this.request.method.response, response, this.#deflate()));
   }
 
   /** Like `sendMessage`, for several messages at once. */
   protected sendMessages(responses: readonly unknown[]): boolean {
     if (this.#isOver) return true;
-    return this.#send(contentOfAll(this.request.method.response, responses, this.#deflate));
+    return this.#send(contentOfAll(this.request.method.response, responses, this.#deflate()));
   }
 
   /** Ends the call with ok. */
@@ -186,7 +186,7 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     this.#finish();
     const { connection } = this.host;
     if (this.#hasHead) connection.endWithTrailers(this.streamId, OK_TRAILERS, { isShared: true });
-    else connection.respond(this.streamId, [...this.#head, ...OK_TRAILERS], { endStream: true });
+    else connection.respond(this.streamId, [...this.#head(), ...OK_TRAILERS], { endStream: true });
     this.host.wake();
   }
 
@@ -210,23 +210,23 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
     if (timeoutMs !== undefined && !this.#isOver) this.host.deadlines.add(this, timeoutMs);
   }
 
-  get #isCompressing(): boolean {
+  #isCompressing(): boolean {
     return this.host.compresses && this.request.head.acceptsGzip;
   }
 
-  get #head(): readonly HeaderField[] {
-    return this.#isCompressing ? GZIP_RESPONSE_HEAD : RESPONSE_HEAD;
+  #head(): readonly HeaderField[] {
+    return this.#isCompressing() ? GZIP_RESPONSE_HEAD : RESPONSE_HEAD;
   }
 
-  get #deflate(): Deflate | undefined {
-    return this.#isCompressing ? deflate : undefined;
+  #deflate(): Deflate | undefined {
+    return this.#isCompressing() ? deflate : undefined;
   }
 
   #send(parts: readonly Uint8Array[]): boolean {
     const { connection } = this.host;
     if (!this.#hasHead) {
       this.#hasHead = true;
-      connection.respond(this.streamId, this.#head, { endStream: false, isShared: true });
+      connection.respond(this.streamId, this.#head(), { endStream: false, isShared: true });
     }
     let takesMore = true;
     for (const part of parts) takesMore = connection.send(this.streamId, part);
