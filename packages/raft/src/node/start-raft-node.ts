@@ -23,6 +23,7 @@ import type { HardState, LogIndex, LogPoint, NodeId } from "../core/types.js";
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
 import { DelayedApplies } from "./delayed-applies.js";
+import { FirstElection } from "./first-election.js";
 import { SnapshotTraffic } from "./snapshot-traffic.js";
 import { LeaderWatch } from "./leader-watch.js";
 import { LogCompaction } from "./log-compaction.js";
@@ -46,13 +47,6 @@ const MAX_TICKS_AT_ONCE = 2;
 /** Bytes in flight (a dozen small requests) below which it is not worth waiting for a larger batch. */
 const LITTLE_BYTES = 4_096;
 
-/**
- * Milliseconds between attempts: long enough for a connection, and shorter than another member's
- * first election timeout.
- */
-const FOUNDING_PAUSE_MS = 20;
-const FOUNDING_ATTEMPTS = 10;
-
 export async function startRaftNode(
   options: RaftNodeOptions,
   dependencies: RaftNodeDependencies,
@@ -75,6 +69,7 @@ class Node implements RaftNode, MemberHost {
   readonly #delayedApplies: DelayedApplies;
   readonly #images: SnapshotTraffic;
   readonly #compaction: LogCompaction;
+  readonly #firstElection = new FirstElection(this);
   readonly #leaderWatch = new LeaderWatch();
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #removalListeners = new Set<() => void>();
@@ -84,7 +79,6 @@ class Node implements RaftNode, MemberHost {
   /** The last message of each peer, kept while this member does not take part yet. */
   #early: Map<NodeId, Message> | undefined;
   #ticker: Timer | undefined;
-  #founding: Timer | undefined;
   #lastTickMs = 0;
   #isStopped = false;
 
@@ -168,26 +162,8 @@ class Node implements RaftNode, MemberHost {
     // A single member has nobody to wait for.
     const { raft } = this.raw;
     if (raft.configuration.isAlone(raft.id)) raft.campaign();
-    if (raft.term === 0) this.#foundGroup();
+    this.#firstElection.campaign();
     this.wake();
-  }
-
-  /**
-   * Starts the first election of a new group at once, because there is no leader to wait for. The
-   * first member asks for votes, and asks again until the others can answer.
-   */
-  #foundGroup(attempt = 0): void {
-    const { raft } = this.raw;
-    const { configuration } = raft;
-    const isFirst = configuration.voters.every((voter) => voter >= raft.id);
-    const isOver = this.#isStopped || raft.term > 0 || raft.leader !== undefined;
-    if (!isFirst || !configuration.isVoter(raft.id) || isOver || attempt === FOUNDING_ATTEMPTS)
-      return;
-    raft.campaign();
-    this.wake();
-    this.#founding = this.dependencies.clock.schedule(FOUNDING_PAUSE_MS, () =>
-      this.guard(() => this.#foundGroup(attempt + 1)),
-    );
   }
 
   propose(data: Uint8Array): void {
@@ -488,7 +464,7 @@ class Node implements RaftNode, MemberHost {
     this.#isStopped = true;
     this.disk.stop();
     this.#ticker?.cancel();
-    this.#founding?.cancel();
+    this.#firstElection.stop();
     this.#notices.stop();
     this.#held.stop();
     this.#delayedApplies.stop();
