@@ -36,6 +36,12 @@ const OBJECTS = {
       metadata: { name: "web" },
       spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort: 8080 }] },
     },
+    {
+      apiVersion: "networking.k8s.io/v1",
+      kind: "Ingress",
+      metadata: { name: "web" },
+      spec: { defaultBackend: { service: { name: "web", port: { number: 80 } } } },
+    },
   ],
 };
 
@@ -86,7 +92,10 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
   }
 
   /** Starts clients on a machine. Returns the function that ends them and resolves with their results. */
-  function startClients(name: string, service: string): () => Promise<string> {
+  function startClients(
+    name: string,
+    urls: Readonly<Record<"service" | "ingress", string>>,
+  ): () => Promise<string> {
     const folder = plane.folder(name);
     const options = {
       name,
@@ -94,7 +103,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
       kubectl,
       endpoints: Object.values(ADDRESSES).map((address) => `https://${address}:2379`),
       pki: `${folder}/pki/etcd`,
-      service,
+      ...urls,
     };
     const [program, ...args] = [...plane.machine(name).prefix, process.execPath, CLIENTS];
     const clients = spawn(program, [...args, JSON.stringify(options)], {
@@ -117,7 +126,12 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
         );
       const before = await pods();
       const address = await plane.kubectl("a", "get service web -o jsonpath={.spec.clusterIP}");
-      const clients = ["a", "b"].map((name) => startClients(name, `http://${address}/`));
+      const entry = await plane.kubectl(
+        "a",
+        "get service -n kube-system sagong-ingress -o jsonpath={.status.loadBalancer.ingress[0].ip}",
+      );
+      const urls = { service: `http://${address}/`, ingress: `http://${entry}/` };
+      const clients = ["a", "b"].map((name) => startClients(name, urls));
       for (const name of NAMES) install(name, "new");
       const words = ["sh", "-c", `${SAGONG} upgrade --data-dir ${plane.folder("a")}`];
       const upgraded = await plane.machine("a").run(words, { timeoutMs: TEST_MS });

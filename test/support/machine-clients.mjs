@@ -6,7 +6,8 @@
  * - `objects` creates config maps, with our client library;
  * - `kubectl` does so with a new process each time;
  * - `store` writes keys with the protocol of etcd, and has the addresses of all members;
- * - `service` sends requests to a service, each on a new connection.
+ * - `service` sends requests to a service, each on a new connection;
+ * - `ingress` does so at the published address of the ingress.
  *
  * A client writes a value once more if a connection ended without an answer, as controllers do.
  */
@@ -25,14 +26,14 @@ import { connectCluster, connectStore } from "@sagong/cluster/client";
  */
 
 /** Pauses between requests, so that the control plane gets enough CPU time. */
-const PAUSE_MS = { objects: 50, kubectl: 500, store: 10, service: 50 };
+const PAUSE_MS = { objects: 50, kubectl: 500, store: 10, service: 50, ingress: 50 };
 const REQUEST_MS = 5_000;
 /** Errors of a connection that ended without an answer. */
 const CUT = /socket hang up|ECONNRESET|EOF|connection reset/;
 
 /**
  * @type {{ name: string, kubeconfig: string, kubectl: string, endpoints: string[], pki: string,
- *   service: string }} `name` begins the names of all values
+ *   service: string, ingress: string }} `name` begins the names of all values
  */
 const {
   name: own,
@@ -41,6 +42,7 @@ const {
   endpoints,
   pki,
   service,
+  ingress,
 } = JSON.parse(process.argv[2] ?? "");
 const cluster = connectCluster({ kubeconfig });
 const tls = { ca: `${pki}/ca.crt`, cert: `${pki}/admin.crt`, key: `${pki}/admin.key` };
@@ -49,13 +51,14 @@ const store = connectStore({ endpoints, tls });
 let isStopped = false;
 process.stdin.resume().on("end", () => (isStopped = true));
 
-const [objects, kubectlSeen, keys, requests] = await Promise.all([
+const [objects, kubectlSeen, keys, requests, forwarded] = await Promise.all([
   repeat("objects", (name) => cluster.configMaps.create({ metadata: { name } })),
   repeat("kubectl", (name) =>
     promisify(execFile)(kubectl, [`--kubeconfig=${kubeconfig}`, "create", "configmap", name]),
   ),
   repeat("store", (name) => store.put(`clients/${name}`, name)),
   repeat("service", () => ask(service)),
+  repeat("ingress", () => ask(ingress)),
 ]);
 const maps = new Set((await cluster.configMaps.list()).map(({ metadata }) => metadata.name));
 const found = new Set(await store.keys({ prefix: "clients/" }));
@@ -64,7 +67,7 @@ const lost = [
   ...keys.names.filter((name) => !found.has(`clients/${name}`)),
 ];
 await Promise.all([cluster.close(), store.close()]);
-const seen = { objects, kubectl: kubectlSeen, store: keys, service: requests };
+const seen = { objects, kubectl: kubectlSeen, store: keys, service: requests, ingress: forwarded };
 console.log(JSON.stringify({ lost, seen }, (key, value) => (key === "names" ? undefined : value)));
 
 /**

@@ -100,7 +100,8 @@ it("PublishedService takes turns with another that keeps the same service", asyn
   expect(items[0]?.metadata.generation).toBeLessThan(40);
 });
 
-it("PublishedService leads to the components on all nodes that are ready", async () => {
+/** Opens a cluster with a component on each of the nodes a and b. */
+async function openOnNodes(): Promise<void> {
   const status = (is: string): Node["status"] => ({
     conditions: [{ type: "Ready", status: is }],
   });
@@ -117,14 +118,41 @@ it("PublishedService leads to the components on all nodes that are ready", async
         const ports = [{ name: "http", port: 80 }];
         const one = new PublishedService(context, { ...KEY, ports, nodeName });
         one.listensAt({ address: `10.0.0.${i + 1}`, ports: { http: 80 } });
+        service = one;
         return one;
       }),
   });
   await cluster.elapse(10_000);
+}
+
+async function readiness(): Promise<unknown> {
+  const { items } = await cluster.client.list(ENDPOINT_SLICES, { namespace: KEY.namespace });
+  return items.map(({ endpoints }) => endpoints?.[0]?.conditions?.ready);
+}
+
+it("PublishedService leads to the components on all nodes that are ready", async () => {
+  await openOnNodes();
   expect(await places()).toEqual([
     [["10.0.0.1"], ["http:80"]],
     [["10.0.0.2"], ["http:80"]],
   ]);
+});
+
+it("withdraw() leads to the other nodes, and gives the proxies time to learn it", async () => {
+  await openOnNodes();
+  let isDone = false;
+  const withdrawn = service.withdraw().then(() => (isDone = true));
+  await cluster.elapse(500);
+  expect([await readiness(), isDone]).toEqual([[true, false], false]);
+  await cluster.elapse(10_000);
+  await withdrawn;
+  expect(await readiness()).toEqual([true, false]);
+});
+
+it("withdraw() keeps the only endpoint, and does not wait", async () => {
+  await open();
+  await service.withdraw();
+  expect(await readiness()).toEqual([true]);
 });
 
 it("PublishedService leads to no component whose node is gone", async () => {

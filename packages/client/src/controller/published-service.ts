@@ -11,7 +11,7 @@ import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/end
 import { equalTrees } from "@sagong/api/patch/json-tree";
 import { keyOf, keyText } from "@sagong/api/resource";
 import { ENDPOINT_SLICES, NODES, SERVICES } from "@sagong/api/resources";
-import { errorText } from "@sagong/base";
+import { delay, errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { Controller, ControllerContext } from "./controller-context.js";
 import { controllerRef } from "./owner-reference.js";
@@ -54,6 +54,11 @@ export interface PublishedPlace {
  * from overwriting each other all the time.
  */
 const OTHERS_MS = 5_000;
+/** Timeout of the write that withdraws an endpoint. A component must also stop without an API server. */
+const WITHDRAW_MS = 2_000;
+/** Time in which the service proxies of all nodes learn that an endpoint is withdrawn. */
+const PROXIES_MS = 1_000;
+const WITHDRAWN = { ready: false, serving: true, terminating: true } as const;
 const MANAGED_BY = "component.sagong.dev";
 
 export class PublishedService implements Controller {
@@ -117,6 +122,31 @@ export class PublishedService implements Controller {
   listensAt(place: PublishedPlace): void {
     this.#place = place;
     if (this.#hasStarted) this.#queue.add(this.#key);
+  }
+
+  /**
+   * Leads new connections to the components on other nodes, and stops this controller. To be called
+   * while the component still accepts connections. Without other components the endpoint stays.
+   */
+  async withdraw(): Promise<void> {
+    if (!this.#hasStarted || this.#place === undefined || this.service === undefined) return;
+    const own = sliceOf(this.service, this.#options, this.#place);
+    if (this.#others(own).length === 0) return;
+    void this.close(); // Prevents further writes. The owner awaits `close`.
+    const { client, clock, logger } = this.#context;
+    const endpoints = own.endpoints?.map((endpoint) => ({ ...endpoint, conditions: WITHDRAWN }));
+    const late = new AbortController();
+    const timer = clock.schedule(WITHDRAW_MS, () => late.abort(new Error("no answer in time")));
+    try {
+      const options = { type: "merge", signal: late.signal } as const;
+      await client.patch(ENDPOINT_SLICES, keyOf(own), { endpoints }, options);
+    } catch (error) {
+      const fields = { service: this.#key, error: errorText(error) };
+      return logger.warn("cannot withdraw the endpoint: some connections may fail", fields);
+    } finally {
+      timer.cancel();
+    }
+    await delay(clock, PROXIES_MS);
   }
 
   close(): Promise<void> {

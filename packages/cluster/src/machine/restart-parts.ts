@@ -43,13 +43,14 @@ export async function restartParts(
       signal,
     }),
   );
+  // The proxy must still run while DNS and ingress withdraw their endpoints.
+  await Promise.all(
+    ["controller-manager", "scheduler", "dns", "ingress"].map((name) => restart(name, "stopped")),
+  );
   const startedMs = around.clock.wallMs();
-  await Promise.all([
-    ...["controller-manager", "scheduler", "dns", "ingress"].map((name) =>
-      restart(name, "stopped"),
-    ),
-    ...["proxy", ...layout.nodes.map((node) => node.name)].map((name) => restart(name, "killed")),
-  ]);
+  await Promise.all(
+    ["proxy", ...layout.nodes.map((node) => node.name)].map((name) => restart(name, "killed")),
+  );
   for (const { name } of layout.nodes) {
     await until(`node ${name}`, around, async (signal) =>
       hasReported(await client.get(NODES, { name }, { signal }), startedMs),

@@ -97,6 +97,7 @@ export async function startDns(
     synced,
     published: synced.then(() => service?.tried),
     close: async () => {
+      await service?.withdraw();
       forwarder?.close();
       await service?.close();
       await listener.close();

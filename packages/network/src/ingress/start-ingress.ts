@@ -48,7 +48,7 @@ export interface IngressOptions {
 export interface RunningIngress extends RunningComponent {
   /** The open ports. A port that another program uses is missing and will be tried again. */
   readonly ports: Readonly<Partial<Record<Entry, number>>>;
-  /** Resolves when the informers have synced. Until then every response has the status 503. */
+  /** Resolves when the informers have synced. Until then the ports are closed, or every response has the status 503. */
   readonly synced: Promise<void>;
 }
 
@@ -92,9 +92,11 @@ export async function startIngress(
     const options = { ...place, program: haproxyProgram, threads, defaultPair };
     haproxy = await openHaproxy(parts, options, { clock, logger });
     await haproxy.start();
-  } else {
-    await server.listen();
   }
+  // With other nodes, the ports stay closed until the routes are known. A load balancer then chooses
+  // another node, instead of passing on the status 503.
+  const listensLate = nodeName !== undefined && !haproxy;
+  if (!haproxy && !listensLate) await server.listen();
   const closing = new AbortController();
   const workers =
     program && !haproxyProgram
@@ -102,6 +104,7 @@ export async function startIngress(
       : undefined;
   const start = async (): Promise<void> => {
     await parts.synced(closing.signal);
+    if (listensLate) await server.listen();
     service.start();
     status.start();
     workers?.start();
@@ -118,6 +121,7 @@ export async function startIngress(
     synced,
     close: async () => {
       closing.abort(new Error("closed"));
+      await service.withdraw();
       await haproxy?.close(graceMs);
       await Promise.all([workers?.close(), server.close(graceMs)]);
       await status.close();

@@ -228,7 +228,7 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
     this.#output?.stop();
     this.#output = undefined;
     if (!this.#isKept || !isClean || !isSent) return this.close();
-    this.#socket.resume();
+    if (this.#socket.isPaused()) this.#socket.resume();
     this.#options.onIdle(this);
   }
 
