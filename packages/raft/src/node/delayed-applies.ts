@@ -1,7 +1,7 @@
 /**
  * Decides when a follower that no client uses applies committed entries. The leader waits for the
- * follower's acknowledgement, but nobody waits for its state. So the follower writes and acknowledges
- * first. It also collects small entries, because each round of applying has a fixed cost.
+ * follower's acknowledgement, but nobody waits for its state. So the follower begins its write first.
+ * It also collects small entries, because each round of applying has a fixed cost.
  *
  * D1 an entry waits for at most `DELAY_MS`.
  * D2 the first entry after a pause of `DELAY_MS` does not wait.
@@ -11,8 +11,6 @@ import type { Clock, Timer } from "@sagong/base";
 const DELAY_MS = 10;
 /** Size of the entries that are worth a round of their own. */
 const ENOUGH_BYTES = 16_384;
-/** Size of the entries that no longer wait for the disk. */
-const HELD_BYTES_MAX = 262_144;
 
 export class DelayedApplies {
   readonly #clock: Clock;
@@ -28,9 +26,9 @@ export class DelayedApplies {
   }
 
   /** Whether `bytes` of committed entries should wait. Otherwise the caller applies them. */
-  holds(bytes: number, { isWriting }: { readonly isWriting: boolean }): boolean {
+  holds(bytes: number): boolean {
     const nowMs = this.#clock.monotonicMs();
-    if (nowMs >= this.#dueMs || bytes >= (isWriting ? HELD_BYTES_MAX : ENOUGH_BYTES)) {
+    if (nowMs >= this.#dueMs || bytes >= ENOUGH_BYTES) {
       this.stop();
       this.#dueMs = nowMs + DELAY_MS;
       return false;

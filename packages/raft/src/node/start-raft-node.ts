@@ -306,8 +306,7 @@ class Node implements RaftNode, MemberHost {
     const { applies } = this;
     if (applies.isEmpty) return;
     if (this.raw.raft.role === "follower" && !applies.hasChange && this.#isIdle()) {
-      const isWriting = this.disk.isBusy;
-      if (!this.#delayedApplies.holds(applies.bytes, { isWriting })) applies.soon();
+      if (!this.#delayedApplies.holds(applies.bytes)) applies.soon();
     } else if (isBusy && applies.bytes > LITTLE_BYTES) applies.soon();
     else applies.now();
   }
