@@ -1,7 +1,7 @@
 /**
  * Decides when a follower that no client uses applies committed entries. The leader waits for the
  * follower's acknowledgement, but nobody waits for its state. So the follower begins its write first.
- * It also collects small entries, because each round of applying has a fixed cost.
+ * Small entries are collected, because each round of applying has a fixed cost.
  *
  * D1 an entry waits for at most `DELAY_MS`.
  * D2 the first entry after a pause of `DELAY_MS` does not wait.
