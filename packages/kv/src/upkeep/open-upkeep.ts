@@ -18,7 +18,7 @@ interface UpkeepSurroundings {
   readonly medium: Pick<StateMedium, "sizeBytes">;
   readonly store: Pick<MvccStore, "revision" | "compactRevision">;
   readonly applier: Pick<Applier, "declarations">;
-  readonly membership: Pick<Membership, "list">;
+  readonly membership: Pick<Membership, "isRemoved">;
   readonly refillable: Pick<ResettableStateMachine, "isHeld">;
   readonly raft: Pick<RaftNode, "status">;
   readonly room: () => Promise<DiskReserve>;

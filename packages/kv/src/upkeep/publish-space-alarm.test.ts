@@ -1,6 +1,6 @@
 import { silentLogger } from "@sagong/base";
 import { expect, it } from "vitest";
-import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType, Member } from "../gen/rpc.js";
+import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
 it("SpaceAlarmPublisher leaves the refusal to the log while another alarm reports damage", () => {
@@ -12,7 +12,7 @@ it("SpaceAlarmPublisher leaves the refusal to the log while another alarm report
     memberId: 3n,
     quota: { isAlarmed: false, disarm: () => {}, setAlarmOfAll: (isOn) => void isShut.push(isOn) },
     declarations,
-    membership: { list: () => [] },
+    membership: { isRemoved: () => false },
     isLeader: () => false,
     change: () => Promise.resolve(),
     logger: silentLogger,
@@ -28,13 +28,14 @@ it("SpaceAlarmPublisher leaves the refusal to the log while another alarm report
 it("the leader disarms the alarm of a removed member, and no other alarm", async () => {
   const requests: AlarmRequest[] = [];
   const full = (memberId: bigint): AlarmMember => ({ memberId, alarm: AlarmType.NOSPACE });
-  const declarations = { alarms: [full(0n), full(1n), full(2n)] };
+  // 1 is a member and 2 was one. 0 and 7 come from an operator.
+  const declarations = { alarms: [full(0n), full(7n), full(1n), full(2n)] };
   const leads = { isLeader: false };
   const alarm = new SpaceAlarmPublisher({
     memberId: 3n,
     quota: { isAlarmed: false, disarm: () => {}, setAlarmOfAll: () => {} },
     declarations,
-    membership: { list: () => [1n, 3n].map((id) => Member.create({ id })) },
+    membership: { isRemoved: (id) => id === 2n },
     isLeader: () => leads.isLeader,
     change: (request) => {
       requests.push(request);

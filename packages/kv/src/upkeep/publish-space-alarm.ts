@@ -14,7 +14,7 @@ interface SpaceAlarmOptions {
   readonly memberId: bigint;
   readonly quota: Pick<Quota, "isAlarmed" | "disarm" | "setAlarmOfAll">;
   readonly declarations: Pick<AlarmsAndDowngrade, "alarms">;
-  readonly membership: Pick<Membership, "list">;
+  readonly membership: Pick<Membership, "isRemoved">;
   readonly isLeader: () => boolean;
   /** Goes through the log. */
   readonly change: (request: AlarmRequest) => Promise<unknown>;
@@ -63,15 +63,17 @@ export class SpaceAlarmPublisher {
     if (removed !== undefined) this.#publish(AlarmAction.DEACTIVATE, removed);
   }
 
-  /** A member with the alarm that no longer belongs to the cluster. */
+  /**
+   * A member with the alarm that was removed from the cluster. An id that never belonged to a member
+   * comes from an operator, so its alarm remains until it is disarmed, as in etcd.
+   */
   #findRemoved(): bigint | undefined {
     const { declarations, membership, isLeader } = this.#options;
     const { alarms } = declarations;
     if (alarms.length === 0 || !isLeader()) return undefined;
-    // An operator's alarm for the whole cluster has the id 0.
-    const known = new Set([0n, ...membership.list().map(({ id }) => id)]);
-    return alarms.find((one) => one.alarm === AlarmType.NOSPACE && !known.has(one.memberId))
-      ?.memberId;
+    return alarms.find(
+      (one) => one.alarm === AlarmType.NOSPACE && membership.isRemoved(one.memberId),
+    )?.memberId;
   }
 
   #publish(action: number, memberId: bigint): void {
