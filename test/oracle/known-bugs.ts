@@ -264,6 +264,16 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       theirs === DENIED,
   },
   {
+    // Sagong follows the release that it reports, 3.6.0. docs/security.md gives the reason.
+    name: "etcd since 3.6.9 lists its members only after a login",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      step.path === ClusterService.methods.memberList.path &&
+      typeof ours !== "string" &&
+      (theirs === NO_USER || theirs === "16 etcdserver: invalid auth token"),
+  },
+  {
     name: "etcd looks at the URLs of a member before it asks who brings it",
     goneIn: Number.POSITIVE_INFINITY,
     isMet: ({ step, ours, theirs }) =>

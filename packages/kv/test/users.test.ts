@@ -109,7 +109,7 @@ describe("users", () => {
     expect(await get(channel, "open", unknown)).toBe("invalid auth token");
   });
 
-  it("have their rights at every method, and nobody else has any", async () => {
+  it("have their rights at every method, and callers without a login may only list the members", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -132,7 +132,7 @@ describe("users", () => {
     const forUsers = ["user name is empty", "ok", "ok"];
     const forRoot = ["user name is empty", "permission denied", "ok"];
     expect(seen).toEqual({
-      members: forUsers,
+      members: ["ok", "ok", "ok"],
       status: forUsers,
       hash: forRoot,
       defragment: forRoot,

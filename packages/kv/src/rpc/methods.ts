@@ -40,17 +40,17 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     leaseTimeToLive: open("per-request"),
     leaseLeases: open("per-request"),
   }),
-  // Clients of all users read members, alarms and versions. Unauthenticated callers may not
-  // (CVE-2026-33413).
   ...rowsOf(ClusterService, {
     memberAdd: closed("root"),
     memberRemove: closed("root"),
     memberUpdate: closed("root"),
-    memberList: open("user", "damaged member"),
+    // Needs no login, as in the etcd release that the store reports (`ETCD_API_VERSION`). Patroni
+    // lists the members before it logs in. etcd requires a login since 3.6.9 (CVE-2026-33413).
+    memberList: open("none", "damaged member"),
     memberPromote: closed("root"),
   }),
   // The open methods return sizes, revisions, hashes and alarms, or transfer leadership, but return
-  // no keys.
+  // no keys. All of them need a login (CVE-2026-33413).
   ...rowsOf(MaintenanceService, {
     alarm: alarm.method,
     status: open("user", "learner", "damaged member"),
