@@ -5,7 +5,8 @@
  *
  *   put@2 put@5 delete@7 put@9     →   older [2,0, 5,0, 7,~0]   latest 9,0   created 9, version 1
  *
- * H1 mains are strictly increasing: a transaction changes a key at most once.
+ * H1 (main, sub) are strictly increasing. Several changes can have one main: a transaction may
+ *    delete a key, put it, and delete it again (see `checkOverlap`).
  * H2 `created` and `version` refer to the time since the last creation. Both are 0 while the key is
  *    deleted.
  *
@@ -57,7 +58,7 @@ export class KeyHistory {
     { version, createRevision }: { readonly version: number; readonly createRevision: number },
   ): boolean {
     const signed = version === 0 ? ~sub : sub;
-    if (main <= this.#main) {
+    if (main < this.#main || (main === this.#main && sub < unsigned(this.#sub))) {
       this.#insert(main, signed);
       return false;
     }
@@ -79,7 +80,7 @@ export class KeyHistory {
   }
 
   #insert(main: number, signedSub: number): void {
-    const at = 2 * (this.positionAt(main) + 1);
+    const at = 2 * (this.#positionOf({ main, sub: unsigned(signedSub) }) + 1);
     if (this.#older === NONE) this.#older = [main, signedSub];
     else this.#older = withPairAt(this.#older, at, [main, signedSub]);
   }
@@ -117,14 +118,20 @@ export class KeyHistory {
     return low - 1;
   }
 
+  /** Returns the position of the last change at or before a revision, or -1 if there is none. */
+  #positionOf({ main, sub }: Revision): number {
+    let at = this.positionAt(main);
+    while (at >= 0 && this.mainAt(at) === main && this.subAt(at) > sub) at--;
+    return at;
+  }
+
   mainAt(position: number): number {
     // Callers got the position from this object.
     return numberAt(this.#older, 2 * position) ?? this.#main;
   }
 
   subAt(position: number): number {
-    const sub = this.#signedSubAt(position);
-    return sub < 0 ? ~sub : sub;
+    return unsigned(this.#signedSubAt(position));
   }
 
   isDeleteAt(position: number): boolean {
@@ -156,4 +163,8 @@ export class KeyHistory {
       this.#older = 2 * position === this.#older.length ? NONE : tailOf(this.#older, 2 * position);
     }
   }
+}
+
+function unsigned(signedSub: number): number {
+  return signedSub < 0 ? ~signedSub : signedSub;
 }
