@@ -10,6 +10,7 @@
  * - buildah and podman, which build images;
  * - Prometheus and promtool, and systemd to check its units;
  * - kube-apiserver, kube-controller-manager and kube-scheduler, from conda-forge;
+ * - a recent runc, from conda-forge, because it is stricter than Debian's;
  * - kubectl in all supported versions, helm 3 and 4, and the JavaScript clients of Kubernetes and
  *   etcd;
  * - the last release of Sagong, for tests of upgrades.
@@ -26,6 +27,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  realpathSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -87,8 +89,11 @@ const SERVERS = {
   programs: ["kube-apiserver", "kube-controller-manager", "kube-scheduler"],
 };
 
+/** A recent runc. Its folder is not on the PATH, so Debian's runc stays the default. */
+const RECENT_RUNC = { condaPackage: "runc=1.4.1", folder: "recent-runc" };
+
 // The download takes a minute, in which the others are installed.
-const servers = installServers(SERVERS);
+const servers = installServers(SERVERS).then(() => installRecentRunc(RECENT_RUNC));
 installDebian();
 for (const [npmPackage, programs] of Object.entries(CLIENTS)) installClients(npmPackage, programs);
 for (const [name, npmPackage] of Object.entries(MODULES)) installModule(name, npmPackage);
@@ -175,16 +180,40 @@ async function installServers({ condaPackage, programs }) {
   // In `.tools/`, so that the programs can be moved.
   const folder = mkdtempSync(`${tools}/conda-`);
   try {
-    const words = ["create", "--yes", "--quiet", "--prefix", folder, "--channel", "conda-forge"];
-    const installing = spawn("micromamba", [...words, condaPackage], {
-      stdio: ["ignore", "ignore", "inherit"],
-    });
-    const [code] = await once(installing, "exit");
-    if (code !== 0) throw new Error(`micromamba ended with exit code ${code}`);
+    await installFromConda(condaPackage, folder);
     for (const name of missing) renameSync(`${folder}/bin/${name}`, `${tools}/${name}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+/**
+ * The program stays in its conda environment, because it needs the libraries there.
+ *
+ * @param {typeof RECENT_RUNC} runc
+ */
+async function installRecentRunc({ condaPackage, folder }) {
+  if (process.platform !== "linux" || existsSync(`${tools}/${folder}/bin/runc`)) return;
+  if (!isOnPath("micromamba")) {
+    console.error(`Cannot install ${condaPackage}: needs micromamba; its tests are skipped`);
+    return;
+  }
+  console.log(`Installing ${condaPackage} …`);
+  mkdirSync(tools, { recursive: true });
+  await installFromConda(condaPackage, `${realpathSync(tools)}/${folder}`);
+}
+
+/**
+ * @param {string} condaPackage
+ * @param {string} folder
+ */
+async function installFromConda(condaPackage, folder) {
+  const words = ["create", "--yes", "--quiet", "--prefix", folder, "--channel", "conda-forge"];
+  const installing = spawn("micromamba", [...words, condaPackage], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
+  const [code] = await once(installing, "exit");
+  if (code !== 0) throw new Error(`micromamba ended with exit code ${code}`);
 }
 
 /** @param {string} program */

@@ -56,7 +56,7 @@ function startHelp(
   { reason, message = "" }: ContainerStateWaiting,
 ): readonly string[] {
   if (reason === "CommandRequired") return [MISSING_COMMAND];
-  const isMissing = /not found|no such file/i.test(message);
+  const isMissing = ABOUT_COMMAND.test(message) && /not found|no such file/i.test(message);
   return isMissing ? [MISSING_PROGRAM, ...templateHelp(facts, pod)] : [];
 }
 
@@ -90,7 +90,7 @@ function notStarted(facts: Facts, placed: PlacedContainer, waiting: ContainerSta
     nameOf("pod", placed.pod),
     `cannot start ${called(placed)}: ${message || reason}`,
     {
-      field: startField(placed, reason),
+      field: startField(placed, waiting),
       ...changeBefore(facts, placed),
       help: volumeHelp(placed, [message]) ?? startHelp(facts, placed.pod, waiting),
     },
@@ -284,8 +284,13 @@ function unready(
   });
 }
 
-function startField({ place }: PlacedContainer, reason: string): string {
-  return reason === "CreateContainerConfigError" ? `${place}.env` : `${place}.command`;
+/** Matches errors about a container's program. The runtime also fails for mounts and other causes. */
+const ABOUT_COMMAND = /\b(?:exec|executable|command)\b/i;
+
+function startField({ place }: PlacedContainer, waiting: ContainerStateWaiting): string {
+  const { reason, message = "" } = waiting;
+  if (reason === "CreateContainerConfigError") return `${place}.env`;
+  return reason === "CommandRequired" || ABOUT_COMMAND.test(message) ? `${place}.command` : place;
 }
 
 function called({ container, pod }: PlacedContainer): string {

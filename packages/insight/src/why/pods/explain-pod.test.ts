@@ -82,6 +82,14 @@ describe("explainPod()", () => {
     }
   });
 
+  it("does not blame the command when the runtime fails for another cause", () => {
+    const message = 'error mounting "overlay" to rootfs at "/": no such file or directory';
+    const state = { terminated: { exitCode: 128, reason: "StartError", message } };
+    const answer = whyPod([placed({}, { state }), NODE]);
+    expect(lineOf(answer)[1]).toBe("spec.containers[0]");
+    expect(JSON.stringify(answer)).not.toContain("correct the command");
+  });
+
   it("names the memory limit when a container was killed for it", () => {
     const pod = placed(
       { resources: { limits: { memory: "64Mi" } } },

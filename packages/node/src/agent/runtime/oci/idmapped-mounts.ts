@@ -113,6 +113,7 @@ for (@trees) {
 mkdir "root";
 chown $root, $root, "own/upper" or die "upper: $!\\n";
 my $options = "lowerdir=" . join(":", 0 .. $layers - 1) . ",upperdir=own/upper,workdir=own/work";
+$ENV{LIBMOUNT_FORCE_MOUNT2} = "always"; # See mount-root.ts.
 system("mount", "-t", "overlay", "-o", $options, "overlay", "root") == 0 or exit 1;
 exec @rest or die "$rest[0]: $!\\n";
 `;

@@ -13,7 +13,7 @@ const root: MountSpec = {
 };
 // Only the mounts matter here.
 const bundle = (...mounts: readonly MountSpec[]): Bundle =>
-  ({ record: {}, spec: { mounts } }) as unknown as Bundle;
+  ({ record: {}, spec: { mounts, linux: {} } }) as unknown as Bundle;
 
 describe("mountRootFirst()", () => {
   it("moves the root's mount from the spec to the words before the runtime's command", () => {

@@ -4,7 +4,7 @@
  *
  *   container.json   the record
  *   layers/N         links to the image's layers, 0 is the topmost
- *   upper, work      written files, managed by overlayfs; `rootfs` is only runc's mount point
+ *   upper, work      written files, managed by overlayfs; `rootfs` is only a mount point
  *   config.json      for runc, which writes `pid`
  *   stdout, stderr   pipes to the container's monitor
  *

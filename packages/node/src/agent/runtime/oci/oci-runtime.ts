@@ -248,10 +248,10 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       userNamespace: await this.sandboxes.userNamespace(sandbox),
       createdAtMs: this.#dependencies.clock.wallMs(),
     });
+    const spec = await this.#runc.fitSpec(fitToOwnNamespace(bundle.spec));
     // After the close, nothing would remove the container's groups.
     this.closing.signal.throwIfAborted();
-    const fitted = { ...bundle, spec: fitToOwnNamespace(bundle.spec) };
-    const mounted = this.#runc.mountsRoot ? fitted : mountRootFirst(fitted, folder);
+    const mounted = mountRootFirst({ ...bundle, spec }, folder);
     const container = OciContainer.create(folder, mounted, this.#containerDependencies());
     addContainerGroup(folder, { podFolder, id, limits: config.limits });
     this.containers.set(id, container);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { plainText, versionIn } from "./runc.js";
+import { plainText, readsIdMappings, versionIn } from "./runc.js";
 
 it.each([
   ["runc version 1.1.5+ds1\ncommit: 1.1.5+ds1-1+deb12u1\nspec: 1.0.2-dev\n", "1.1.5+ds1"],
@@ -7,6 +7,16 @@ it.each([
   ["", "unknown"],
 ])("versionIn(%j) is %s", (output, version) => {
   expect(versionIn(output)).toBe(version);
+});
+
+it.each([
+  ["runc", "1.1.5+ds1", false],
+  ["runc", "1.2.0-rc.1", true],
+  ["runc", "2.0.0", true],
+  ["runc", "unknown", false],
+  ["crun", "1.8.1", false],
+])("readsIdMappings() of %s %s is %s", (name, version, expected) => {
+  expect(readsIdMappings({ name, version })).toBe(expected);
 });
 
 describe("plainText()", () => {

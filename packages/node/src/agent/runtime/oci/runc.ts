@@ -8,6 +8,7 @@ import { findExecutable } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables/run-tool";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { RuntimeError } from "../runtime.js";
+import type { RuntimeSpec } from "./spec/runtime-spec.js";
 
 const FOLDERS: readonly string[] = ["/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
 
@@ -34,6 +35,11 @@ export interface NewContainer {
   readonly tty: boolean;
   /** Words before the command that creates the container. They make its mounts. */
   readonly entrance: readonly string[];
+}
+
+export interface RuncVersion {
+  readonly name: string;
+  readonly version: string;
 }
 
 export class Runc {
@@ -63,14 +69,16 @@ export class Runc {
   }
 
   /** The program's name and version, for example of `runc://1.1.5`. */
-  async version(): Promise<{ readonly name: string; readonly version: string }> {
+  async version(): Promise<RuncVersion> {
     const name = basename(this.#program);
     return { name, version: versionIn(await runTool(this.#program, ["--version"])) };
   }
 
-  /** Whether the program mounts an overlay as a container's root. */
-  get mountsRoot(): boolean {
-    return basename(this.#program) !== "crun";
+  /** Returns the configuration in the form that this program and version expects. */
+  async fitSpec(spec: RuntimeSpec): Promise<RuntimeSpec> {
+    const { uidMappings, gidMappings: _gidMappings, ...linux } = spec.linux;
+    if (uidMappings === undefined) return spec;
+    return readsIdMappings(await this.version()) ? { ...spec, linux } : spec;
   }
 
   /** Starts a container that was only created. */
@@ -113,6 +121,15 @@ export class Runc {
 /** The version in the output of `runc --version` or `crun --version`. */
 export function versionIn(output: string): string {
   return /^\S+ version v?(\S+)/.exec(output)?.[1] ?? "unknown";
+}
+
+/**
+ * Whether the program reads the id mappings from a user namespace that the container joins. Such a
+ * runc writes a warning into the container's log if the configuration has them too. Older ones need them.
+ */
+export function readsIdMappings({ name, version }: RuncVersion): boolean {
+  const [major = 0, minor = 0] = version.split(".").map((part) => Number.parseInt(part, 10));
+  return name === "runc" && (major > 1 || (major === 1 && minor >= 2));
 }
 
 /** The error of a container that cannot be started. `said` is the runtime's output. */

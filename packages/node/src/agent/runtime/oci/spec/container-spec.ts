@@ -2,10 +2,10 @@
  * Builds a container's configuration for runc: the pod's spec combined with the image's settings,
  * within Kubernetes' default restrictions. Pure.
  *
- * The root file system is an overlay of the image's layers, which runc mounts in the container's
- * own mount namespace. It therefore disappears with the container's last process, even if the agent
- * has died. Paths are relative to `rootfs`, runc's working folder, because mount(2) accepts at most
- * one page of options and an image may have hundreds of layers.
+ * The root file system is an overlay of the image's layers, which mount-root.ts mounts in a mount
+ * namespace for this container. It therefore disappears with the container's last process, even if
+ * the agent has died. Paths are relative to `rootfs`, because mount(2) accepts at most one page of
+ * options and an image may have hundreds of layers.
  */
 import type { ImageConfig } from "../../../../images/format/manifest.js";
 import { MASKED_PATHS, READ_ONLY_PATHS } from "../../masked-paths.js";
