@@ -298,7 +298,7 @@ describe("a full disk", () => {
         // repeats them until only the reserve is left.
         let acknowledged = 0;
         await until("only the reserve is left", LIMIT_MS, async () => {
-          const put = await putUntilRefused(channel, 20 * KIBIBYTE, acknowledged);
+          const put = await putUntilRefused(channel, 64 * KIBIBYTE, acknowledged);
           acknowledged = put.acknowledged;
           expect(put.refusal).toMatchObject({
             code: StatusCode.resourceExhausted,
@@ -338,6 +338,57 @@ describe("a full disk", () => {
   });
 });
 
+describe("a disk that the store's own data has filled", () => {
+  it.for([1, 3])(
+    "takes writes again after each deletion, with %i members",
+    async (count, { skip }) => {
+      const disk = mountSmallDisk(`own-${count}`, `size=${count * 16}m`);
+      if (disk === undefined) return skip("needs root");
+      const members = await storeCluster(disk, { count });
+      try {
+        await Promise.all(members.map((member) => member.start()));
+        const [first] = members as [StoreProcess];
+        await withChannel(first, async (channel) => {
+          // The rounds write as much as the disk holds, so raft's log must give its space back.
+          for (let written = 0; written < 16 * MEBIBYTE;) {
+            await until("a put is taken", LIMIT_MS, () => putNumber(channel, 0, 100 * KIBIBYTE));
+            const { acknowledged } = await putUntilRefused(channel, 100 * KIBIBYTE);
+            written += acknowledged * 100 * KIBIBYTE;
+            // Two keys in five stay. Their blocks are copied before their files are removed.
+            for (let i = 0; i < acknowledged; i += 5) {
+              const range = { key: keyOf(i + 2), rangeEnd: keyOf(i + 5) };
+              await channel.unary(kv.deleteRange, DeleteRangeRequest.create(range), OPTIONS);
+            }
+            await compactAll(channel);
+            await until("a put is taken again", LIMIT_MS, () => putNumber(channel, 0));
+            await channel.unary(kv.deleteRange, DeleteRangeRequest.create(allKeys), OPTIONS);
+            await compactAll(channel);
+          }
+          await until("the last put is taken", LIMIT_MS, () => putNumber(channel, 0));
+        });
+        expect(members.map(({ isRunning }) => isRunning)).not.toContain(false);
+        await Promise.all(members.map((member) => member.end("SIGKILL")));
+        await Promise.all(members.map((member) => member.start()));
+        const keys = await until("a read is answered", LIMIT_MS, () => withChannel(first, keysOf));
+        expect(keys).toEqual(numbers(1));
+      } finally {
+        await Promise.all(members.map((member) => member.end("SIGKILL")));
+        spawnSync("umount", [disk]);
+      }
+    },
+  );
+
+  async function compactAll(channel: Channel): Promise<void> {
+    const { header } = await channel.unary(
+      kv.range,
+      RangeRequest.create({ key: keyOf(0) }),
+      OPTIONS,
+    );
+    const compaction = { revision: header?.revision ?? 0, physical: true };
+    await channel.unary(kv.compact, CompactionRequest.create(compaction), OPTIONS);
+  }
+});
+
 describe("a data directory that is removed under a running member", () => {
   it("stops it with a sentence, and takes no more writes that nobody finds again", async () => {
     const member = await oneMember(join(root, "removed"));
@@ -353,10 +404,10 @@ describe("a data directory that is removed under a running member", () => {
 /**
  * Mounts a small disk; undefined without the permission. Throws in CI, where it must be possible.
  */
-function mountSmallDisk(): string | undefined {
-  const disk = join(root, "disk");
+function mountSmallDisk(name = "disk", size = DISK_SIZE): string | undefined {
+  const disk = join(root, name);
   mkdirSync(disk);
-  const mount = spawnSync("mount", ["-t", "tmpfs", "-o", DISK_SIZE, "tmpfs", disk]);
+  const mount = spawnSync("mount", ["-t", "tmpfs", "-o", size, "tmpfs", disk]);
   if (mount.status === 0) return disk;
   if (process.env["CI"] === "true") throw new Error(`Cannot mount: ${String(mount.stderr)}`);
   console.log("skipped: needs root");

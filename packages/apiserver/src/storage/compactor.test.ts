@@ -11,6 +11,7 @@ interface FakeStore {
   revision: number;
   isFull: boolean;
   sizeBytes: number;
+  errors: readonly string[];
   readonly compactions: number[];
   readonly store: CompactorDependencies["store"];
 }
@@ -20,6 +21,7 @@ function fakeStore(): FakeStore {
     revision: 10,
     isFull: false,
     sizeBytes: 95 * MIB,
+    errors: [],
     compactions: [],
     store: {
       alarms: () =>
@@ -28,7 +30,11 @@ function fakeStore(): FakeStore {
           alarms: fake.isFull ? [{ memberId: 1n, alarm: AlarmType.NOSPACE }] : [],
         }),
       status: () =>
-        Promise.resolve({ dbSize: fake.sizeBytes, dbSizeQuota: 100 * MIB } as StatusResponse),
+        Promise.resolve({
+          dbSize: fake.sizeBytes,
+          dbSizeQuota: 100 * MIB,
+          errors: fake.errors,
+        } as StatusResponse),
       range: () =>
         Promise.resolve({
           header: { clusterId: 1n, memberId: 1n, revision: fake.revision, raftTerm: 1 },
@@ -132,6 +138,23 @@ describe("Compactor with a full store", () => {
     fake.revision = 14;
     await pass(clock, 20_000);
     expect(fake.compactions).toEqual([10, 12]);
+    await compactor.close();
+  });
+
+  it.each([
+    "sagong: the store's data fills its disk",
+    "sagong: the store's keys and leases fill its heap",
+  ])("compacts a store below its quota that reports %j", async (error) => {
+    const clock = new VirtualClock();
+    const fake = fakeStore();
+    const compactor = new Compactor(INTERVAL_MS, {
+      store: fake.store,
+      clock,
+      logger: silentLogger,
+    });
+    Object.assign(fake, { isFull: true, sizeBytes: 20 * MIB, errors: [error] });
+    for (let i = 0; i < 2; i++) await pass(clock, 10_000);
+    expect(fake.compactions).toEqual([10]);
     await compactor.close();
   });
 

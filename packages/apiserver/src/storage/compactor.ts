@@ -3,13 +3,13 @@
  * interval ago is kept, so that a watch can continue after a shorter interruption. Several API
  * servers may do this at the same time; a revision that is already compacted is not an error.
  *
- * A store that has reached its quota refuses writes until deleted and overwritten values are compacted.
- * Then everything is compacted at once, again and again until there is room. This also ends the history
- * of objects, which a full store cannot record. It stays if only the disk is full: others may have
- * filled it, and compaction would hardly help.
+ * A store that has filled its quota, its disk or its heap refuses writes until deleted and overwritten
+ * values are compacted. Then everything is compacted at once, again and again until there is room. This
+ * also ends the history of objects, which a full store cannot record. The history stays if other files
+ * have filled the disk, because compaction would not help.
  */
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import { AlarmType, type EtcdClient, hasReachedQuota } from "@sagong/kv/client";
+import { AlarmType, type EtcdClient, findShortage } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 
 export interface CompactorDependencies {
@@ -86,7 +86,7 @@ export class Compactor {
       const { alarms } = await store.alarms({ timeoutMs: CALL_LIMIT_MS });
       isFull =
         alarms.some(({ alarm }) => alarm === AlarmType.NOSPACE) &&
-        hasReachedQuota(await store.status({ timeoutMs: CALL_LIMIT_MS })) !== false;
+        findShortage(await store.status({ timeoutMs: CALL_LIMIT_MS })) !== "other-files";
     } catch (error) {
       // The store does not answer, which each request of a client reports.
       logger.debug("cannot ask the store whether it is full", { error: errorText(error) });

@@ -21,7 +21,7 @@ import type { LiveBytes } from "./live-bytes.js";
 export const READ_BYTES_MAX: number = 1024 * 1024;
 /** The operating system accepts no more parts in one call (IOV_MAX). */
 const READ_PARTS_MAX = 1_024;
-const FILE_BYTES_MAX = 64 * 1024 * 1024;
+export const FILE_BYTES_MAX: number = 64 * 1024 * 1024;
 const NAME = /^\d{16}\.blocks$/;
 
 interface OpenFile {
@@ -178,15 +178,23 @@ export class BlockFiles {
   /**
    * Returns the files whose live blocks are worth copying: more than half of the file is dead, or
    * an earlier process left it almost empty. The current file is ended if it is mostly dead.
+   * The live blocks of the returned files have at most `bytesMax`. The emptiest files come first.
    */
-  sparse(live: LiveBytes): ReadonlySet<number> {
+  sparse(live: LiveBytes, bytesMax: number = Infinity): ReadonlySet<number> {
     const current = this.#current;
     if (current && 2 * live.of(current.number) < current.sizeBytes) this.#current = undefined;
     const sparse = new Set<number>();
-    for (const one of this.#files.values()) {
+    let leftBytes = bytesMax;
+    const files = [...this.#files.values()].toSorted(
+      (a, b) => live.of(a.number) - live.of(b.number),
+    );
+    for (const one of files) {
       const bytes = live.of(one.number);
       const fullBytes = Math.max(one.sizeBytes, this.#fileBytesMax);
-      if (one !== this.#current && bytes > 0 && 2 * bytes < fullBytes) sparse.add(one.number);
+      if (one === this.#current || bytes === 0 || 2 * bytes >= fullBytes) continue;
+      if (bytes > leftBytes) break;
+      leftBytes -= bytes;
+      sparse.add(one.number);
     }
     return sparse;
   }

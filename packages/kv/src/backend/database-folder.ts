@@ -257,10 +257,13 @@ export class DatabaseFolder {
     return tables + (await databases.logBytes(dir)) + this.#files.sizeBytes;
   }
 
-  /** Yields the live blocks of files that are less than half live, in batches. */
-  async *movesOutOfSparse(): AsyncGenerator<readonly BlockMove[]> {
-    const sparse = this.#census ? this.#files.sparse(this.#census.live) : new Set<number>();
-    if (sparse.size === 0) return;
+  /** Returns files that are less than half live. Their live blocks have at most `bytesMax`. */
+  sparseFiles(bytesMax: number): ReadonlySet<number> {
+    return this.#census ? this.#files.sparse(this.#census.live, bytesMax) : new Set<number>();
+  }
+
+  /** Yields the live blocks of these files, in batches. */
+  async *movesOutOf(sparse: ReadonlySet<number>): AsyncGenerator<readonly BlockMove[]> {
     const unpin = this.#files.pin();
     try {
       let keys: Uint8Array[] = [];

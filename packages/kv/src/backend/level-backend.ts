@@ -54,6 +54,8 @@ export interface LevelBackendOptions extends FolderPlace {
    * has been installed.
    */
   readonly startsAnew?: boolean | undefined;
+  /** Returns the free space on the disk. Default: unlimited. */
+  readonly freeBytes?: (() => Promise<number>) | undefined;
 }
 
 /**
@@ -63,6 +65,11 @@ export interface LevelBackendOptions extends FolderPlace {
  */
 const GATHER_MS = 50;
 const GATHER_BYTES = 512 * 1024;
+/**
+ * Share of the free disk space that copies of live blocks may use before their old files are
+ * removed. Three members on one disk copy at the same time.
+ */
+const COPY_SHARE = 1 / 4;
 
 export class LevelBackend implements StateMedium {
   readonly #options: LevelBackendOptions;
@@ -257,17 +264,29 @@ export class LevelBackend implements StateMedium {
   #moveLiving(): Promise<void> {
     const before = this.#moving?.catch(() => {}) ?? Promise.resolve();
     const moving = before
-      .then(async () => {
-        await this.flush(); // Includes the most recent deletions.
-        for await (const moves of this.#folder.movesOutOfSparse()) {
-          if (!(await this.#move(moves))) return;
-        }
-      })
+      .then(() => this.#moveInRounds())
       .finally(() => {
         if (this.#moving === moving) this.#moving = undefined;
       });
     this.#moving = moving;
     return moving;
+  }
+
+  /** Each round copies only as much as the disk has room for, and makes room for the next round. */
+  async #moveInRounds(): Promise<void> {
+    const { freeBytes = async () => Infinity } = this.#options;
+    // The first flush includes the most recent deletions. Later ones remove the emptied files.
+    await this.flush();
+    let left = this.#folder.sparseFiles(Infinity).size;
+    while (left > 0 && !this.#isSwapping && !this.#isClosing) {
+      const files = this.#folder.sparseFiles(COPY_SHARE * (await freeBytes()));
+      if (files.size === 0) return;
+      for await (const moves of this.#folder.movesOutOf(files)) {
+        if (!(await this.#move(moves))) return;
+      }
+      await this.flush();
+      left -= files.size;
+    }
   }
 
   /** Returns false if the database is about to be closed. */

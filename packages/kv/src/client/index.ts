@@ -11,6 +11,7 @@ export {
 export { wasNotSent } from "./endpoints.js";
 export { EtcdError, type EtcdErrorCode } from "./etcd-error.js";
 export { readChanging } from "../tls/reload-files.js";
+export { findShortage } from "./find-shortage.js";
 export { hasReachedQuota } from "./has-reached-quota.js";
 export { namespacedClient } from "./namespaced-client.js";
 export type { Credentials } from "./user-channel.js";

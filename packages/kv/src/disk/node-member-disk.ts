@@ -16,12 +16,19 @@ import { type DiskReserve, hasCode } from "@sagong/base";
 import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
 import { BackendError } from "../backend/backend-error.js";
+import { FILE_BYTES_MAX } from "../backend/block-files.js";
 import { LevelBackend } from "../backend/level-backend.js";
 import { levelDatabases } from "../backend/level-databases.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
 import { useWalDir } from "./wal-dir.js";
 import { logIn, type MediumOptions, type MemberDisk } from "./member-disk.js";
+
+/**
+ * Maximum share of the disk for one block file. The live blocks of a file are copied before it is
+ * removed, and the reserve of a small disk must have room for that.
+ */
+const BLOCK_FILE_SHARE = 1 / 64;
 
 /** `walDir` is a separate location for the log. */
 export function nodeMemberDisk(root: string, walDir?: string): MemberDisk {
@@ -86,9 +93,13 @@ async function openMedium(
   options: MediumOptions,
   dir: { readonly root: string; readonly storeDir: string },
 ): Promise<StateMedium> {
+  const { totalBytes } = await diskSpace(dir.root);
+  const fileBytesMax = Math.min(FILE_BYTES_MAX, Math.ceil(BLOCK_FILE_SHARE * totalBytes));
   try {
     return await LevelBackend.open({
       ...options,
+      blockFiles: { fileBytesMax },
+      freeBytes: async () => (await roomFor(dir.root, [])).freeBytes,
       dir: dir.storeDir,
       databases: levelDatabases,
     });

@@ -45,6 +45,7 @@ import type { MemberChanges } from "../cluster/member-changes.js";
 import type { KvStateMachine } from "../state/kv-state-machine.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { ClientProposer } from "../consensus/request-proposer.js";
+import { SHORTAGE_TEXTS } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 import type { Quota } from "../upkeep/space-quota.js";
 import type { HeaderOf } from "./response-headers.js";
@@ -119,6 +120,7 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
       const whose = memberId === 0n ? "" : `memberID:${memberId} `;
       errors.push(`${whose}alarm:${ALARM_NAMES.get(alarm)} `);
     }
+    if (quota.shortage) errors.push(SHORTAGE_TEXTS[quota.shortage]);
     return StatusResponse.create({
       header: this.#parts.header(store.revision),
       version: ETCD_API_VERSION,

@@ -48,6 +48,8 @@ class CompactionWorker {
   /** The time when the last slice ended. */
   #pausedMs = Number.NEGATIVE_INFINITY;
   #reclaiming = false;
+  /** A compaction has finished since the running `reclaim` began. */
+  #reclaimsAgain = false;
 
   constructor(options: CompactionLoopOptions) {
     this.#options = options;
@@ -83,13 +85,15 @@ class CompactionWorker {
 
   /** The database frees the space in the background, in its own threads. Only one such run is active at a time. */
   #reclaim(): void {
+    this.#reclaimsAgain = this.#reclaiming;
     if (this.#reclaiming) return;
     this.#reclaiming = true;
     this.#options.medium
       .reclaim()
-      .catch(this.#options.onError)
-      .finally(() => {
+      .then(() => {
         this.#reclaiming = false;
-      });
+        if (this.#reclaimsAgain) this.#reclaim();
+      })
+      .catch(this.#options.onError);
   }
 }

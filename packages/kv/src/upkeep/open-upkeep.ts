@@ -20,7 +20,7 @@ interface UpkeepSurroundings {
   readonly applier: Pick<Applier, "declarations">;
   readonly membership: Pick<Membership, "isRemoved">;
   readonly refillable: Pick<ResettableStateMachine, "isHeld">;
-  readonly raft: Pick<RaftNode, "status">;
+  readonly raft: Pick<RaftNode, "status" | "shrinkLog">;
   readonly room: () => Promise<DiskReserve>;
   readonly log: RequestProposer;
   readonly clock: Clock;
@@ -54,6 +54,7 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     sizeBytes: () => medium.sizeBytes(),
     onLost: onFatal,
     onLook: () => alarm.look(),
+    onDiskShort: () => raft.shrinkLog(),
   });
   const alarm = new SpaceAlarmPublisher({
     ...around,

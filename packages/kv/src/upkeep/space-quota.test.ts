@@ -119,6 +119,25 @@ describe("Quota", () => {
     expect(() => quota.admit(60 * GIBIBYTE)).toThrow("space exceeded");
   });
 
+  it("raises no alarm for a request that does not fit on the disk of an empty store", async () => {
+    const { quota, state, measure } = await setup(-1);
+    state.freeBytes = 100 * 1024 ** 2;
+    await measure();
+    expect(() => quota.admit(10 * 1024 ** 2)).toThrow("space exceeded");
+    expect(quota.isAlarmed).toBe(false);
+    quota.admit(1_000);
+  });
+
+  it("names the disk as the shortage only if the store's data could free enough of it", async () => {
+    const { quota, state, measure } = await setup(-1, 10 * 1024 ** 2);
+    state.freeBytes = 60 * 1024 ** 2;
+    await measure();
+    expect([quota.isAlarmed, quota.shortage]).toEqual([true, undefined]);
+    state.size = 40 * 1024 ** 2;
+    await measure();
+    expect(quota.shortage).toBe("disk");
+  });
+
   it("tells once that the member's folder is gone", async () => {
     const { state, measure, failures } = await setup(1e9);
     state.freeBytes = -1;

@@ -18,6 +18,7 @@ import {
   type Timer,
 } from "@sagong/base";
 import { DataDirError } from "../disk/data-dir-error.js";
+import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 
 interface QuotaOptions {
@@ -30,6 +31,8 @@ interface QuotaOptions {
   readonly onLost: (error: DataDirError) => void;
   /** Called after each measurement, and when the alarm is raised. */
   readonly onLook?: () => void;
+  /** Called after each measurement that finds the disk nearly full. Frees space that the member does not need. */
+  readonly onDiskShort?: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -43,6 +46,10 @@ const CLEAR_SHARE = 0.95;
  * database of three members on the same disk (5 were measured), and clean-up.
  */
 const DISK_BYTES_PER_BYTE = 8;
+/** The disk is nearly full below this multiple of the space that ends the alarm. */
+const SHORT_TIMES = 2;
+/** Freeing space begins with writes. Below this much free space, they could fail and stop the member. */
+const FREEING_BYTES_MIN = 1024 * 1024;
 
 export class Quota {
   readonly #options: QuotaOptions;
@@ -87,6 +94,17 @@ export class Quota {
     return this.#alarmed;
   }
 
+  /** Defined while writes are refused, if this member's own data is a cause that the quota does not show. */
+  get shortage(): Shortage | undefined {
+    if (!this.#shut) return undefined;
+    const freeIfEmpty = this.#room.freeBytes + this.#measuredBytes;
+    return this.#isDiskShort && freeIfEmpty >= neededBytesOf(this.#room) ? "disk" : undefined;
+  }
+
+  get #isDiskShort(): boolean {
+    return this.#room.freeBytes < SHORT_TIMES * neededBytesOf(this.#room);
+  }
+
   /** An alarm that all members know stops writes here, too. */
   setAlarmOfAll(isOn: boolean): void {
     this.#isShutByAll = isOn;
@@ -121,8 +139,14 @@ export class Quota {
   #refuse(costBytes: number): void {
     const { quotaBytes } = this.#options;
     if (quotaBytes >= 0 && costBytes > quotaBytes * CLEAR_SHARE) return;
+    if (this.#diskBytesFor(costBytes) > this.#room.freeBytes + this.#measuredBytes) return;
     this.#refusedBytes = Math.max(this.#refusedBytes, costBytes);
     this.#raise();
+  }
+
+  /** The free space that the disk needs for a request to be accepted. */
+  #diskBytesFor(costBytes: number): number {
+    return reserveBytesOf(this.#room) + costBytes * DISK_BYTES_PER_BYTE;
   }
 
   /** Returns a negative number if less than the disk's reserve is free. */
@@ -149,7 +173,7 @@ export class Quota {
     const { quotaBytes } = this.#options;
     const bytes = this.#measuredBytes + this.#refusedBytes;
     const isSmall = quotaBytes < 0 || bytes <= quotaBytes * CLEAR_SHARE;
-    const neededBytes = neededBytesOf(this.#room) + this.#refusedBytes * DISK_BYTES_PER_BYTE;
+    const neededBytes = Math.max(neededBytesOf(this.#room), this.#diskBytesFor(this.#refusedBytes));
     return isSmall && this.#room.freeBytes >= neededBytes;
   }
 
@@ -196,5 +220,8 @@ export class Quota {
       });
     }
     this.#options.onLook?.();
+    if (this.#isDiskShort && this.#room.freeBytes >= FREEING_BYTES_MIN && !this.#closed) {
+      this.#options.onDiskShort?.();
+    }
   }
 }

@@ -4,6 +4,9 @@
  *
  * Entries of more than a minute ago are dropped earlier if an image of the state is small. A
  * follower that was away for so long gets the image instead, in about a second.
+ *
+ * On a nearly full disk, all applied entries are dropped from the disk. They stay in memory for the
+ * followers, because an image would need much more space on their disks.
  */
 import type { LogIndex } from "../core/types.js";
 import type { LogStorage } from "../storage/log-storage.js";
@@ -22,6 +25,8 @@ export class LogCompaction {
   #nextLookMs = 0;
   /** The last entry that was applied when `#findOld` last looked. */
   #seen: LogIndex = 0;
+  /** The last entry that `shrink` has dropped from the disk. */
+  #shrunkTo: LogIndex = 0;
 
   constructor(host: MemberHost) {
     this.#host = host;
@@ -32,10 +37,21 @@ export class LogCompaction {
     if (this.#isRunning) return;
     const old = this.#findOld();
     if (old === 0 && !this.#isDue()) return;
+    this.#start((storage, durable) => this.#compact(storage, durable, old));
+  }
+
+  /** Drops the applied entries from the disk, unless a compaction is running. */
+  shrink(): void {
+    if (this.#isRunning || this.#host.raw.raft.log.applied <= this.#shrunkTo) return;
+    this.#start((storage, durable) => this.#shrink(storage, durable));
+  }
+
+  /** Calls `drop` with the last index that the state machine has on disk. */
+  #start(drop: (storage: LogStorage, durable: LogIndex) => Promise<void>): void {
     this.#isRunning = true;
     this.#host.tasks.run("compact", async () => {
       const durable = await this.#host.dependencies.stateMachine.flush();
-      await this.#host.disk.exclusively((storage) => this.#compact(storage, durable, old));
+      await this.#host.disk.exclusively((storage) => drop(storage, durable));
       this.#isRunning = false;
       this.#host.wake();
     });
@@ -75,7 +91,19 @@ export class LogCompaction {
     const index = Math.min(done, kept);
     const term = log.termAt(index);
     if (term === undefined || index <= log.snapshot.index) return;
-    await storage.compact({ index, term, confState: log.confStateAt(index) });
+    // The mark on disk must not move backwards: the entries before it are gone.
+    if (index > this.#shrunkTo) {
+      await storage.compact({ index, term, confState: log.confStateAt(index) });
+    }
     log.compact(index);
+  }
+
+  async #shrink(storage: LogStorage, durable: LogIndex): Promise<void> {
+    const { log } = this.#host.raw.raft;
+    const index = Math.min(durable, log.applied);
+    const term = log.termAt(index);
+    if (term === undefined || index <= this.#shrunkTo) return;
+    await storage.compact({ index, term, confState: log.confStateAt(index) }, { isUrgent: true });
+    this.#shrunkTo = index;
   }
 }

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
@@ -220,6 +220,23 @@ describe("startRaftNode() over sockets", () => {
     await everywhere(`299 ${"x".repeat(50)}`);
     expect(members[behind]?.machine.installed).toBe(1);
     expect(members[behind]?.machine.texts).toEqual(now.machine.texts);
+  });
+
+  it("shrinkLog() frees the disk, and a member that is behind still needs no image", async () => {
+    const first = await leader();
+    const behind = IDS.findIndex((id) => id !== first.id);
+    await stopMember(behind);
+    const now = await leader();
+    const text = "x".repeat(1_100_000);
+    propose(now, text);
+    await everywhere(text);
+    now.node.shrinkLog();
+    await vi.waitUntil(() => !readdirSync(`${dir}/${now.id}`).includes("0000000000000001.wal"), {
+      timeout: 20_000,
+    });
+    members[behind] = await startMember(behind);
+    await everywhere(text);
+    expect(members[behind]?.machine.installed).toBe(0);
   });
 
   it("transferLeadership() makes the target lead", async () => {

@@ -227,6 +227,10 @@ class Node implements RaftNode, MemberHost {
     return this.raw.raft;
   }
 
+  shrinkLog(): void {
+    if (!this.#isStopped && !this.#images.isInstalling) this.#compaction.shrink();
+  }
+
   status(): RaftStatus {
     const { role, term, leader, log } = this.raw.raft;
     return {

@@ -10,6 +10,11 @@ export interface LogBatch {
   readonly entries?: readonly Entry[];
 }
 
+export interface CompactOptions {
+  /** The disk is nearly full. The log frees as much space as it can, even if that costs time. */
+  readonly isUrgent?: boolean;
+}
+
 export interface StoredLog {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMetadata;
@@ -27,7 +32,7 @@ export interface LogStorage {
   /** Appends a batch with one write and one fsync. Resolves when it is durable. */
   append(batch: LogBatch): Promise<void>;
   /** Allows the log to drop everything up to `snapshot`, which the state machine has on disk. */
-  compact(snapshot: SnapshotMetadata): Promise<void>;
+  compact(snapshot: SnapshotMetadata, options?: CompactOptions): Promise<void>;
   /** Drops all entries because a snapshot replaced the state machine (Raft §7). Durable when this resolves. */
   reset(snapshot: SnapshotMetadata): Promise<void>;
   close(): Promise<void>;

@@ -28,6 +28,7 @@ export class SegmentFile {
   /** Zeros are prepared up to this size. */
   #sizeBytes: number;
   readonly #file: LogFile;
+  #stepBytes: number = STEP_BYTES;
   #end: number;
   #preparedTo: number;
   #preparing: Promise<void> | undefined;
@@ -39,8 +40,14 @@ export class SegmentFile {
     this.#preparedTo = file.sizeBytes;
   }
 
-  static async create({ files, name, sizeBytes }: SegmentFileOptions): Promise<SegmentFile> {
-    return new SegmentFile(await files.create(name), { end: 0, sizeBytes });
+  /** `stepBytes` is the number of zeros that are written ahead at a time. */
+  static async create(
+    { files, name, sizeBytes }: SegmentFileOptions,
+    stepBytes: number = STEP_BYTES,
+  ): Promise<SegmentFile> {
+    const segment = new SegmentFile(await files.create(name), { end: 0, sizeBytes });
+    segment.#stepBytes = stepBytes;
+    return segment;
   }
 
   /**
@@ -73,7 +80,8 @@ export class SegmentFile {
     }
     await this.#file.writeDurably(parts, this.#end);
     this.#end = end;
-    const isLow = this.#preparedTo - end < STEP_BYTES / 2 && this.#preparedTo < this.#sizeBytes;
+    const isLow =
+      this.#preparedTo - end < this.#stepBytes / 2 && this.#preparedTo < this.#sizeBytes;
     // The append that needs the room will report the failure.
     if (isLow) this.#prepare().catch(() => {});
   }
@@ -98,7 +106,7 @@ export class SegmentFile {
 
   async #zero(): Promise<void> {
     const from = Math.max(this.#preparedTo, this.#end);
-    const to = Math.min(this.#sizeBytes, from + STEP_BYTES);
+    const to = Math.min(this.#sizeBytes, from + this.#stepBytes);
     await this.#file.writeZeros(to - from, from);
     await this.#file.sync();
     this.#preparedTo = to;

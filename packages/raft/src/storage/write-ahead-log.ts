@@ -13,7 +13,13 @@
 import type { HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
 import { ENTRY_FORMAT } from "./entry-format.js";
 import type { LogFiles } from "./log-files.js";
-import { type LogBatch, type LogStorage, LogStorageError, type StoredLog } from "./log-storage.js";
+import {
+  type CompactOptions,
+  type LogBatch,
+  type LogStorage,
+  LogStorageError,
+  type StoredLog,
+} from "./log-storage.js";
 import { hardStateToMessage, snapshotToMessage } from "./record-codec.js";
 import { encodeLogRecord } from "./record-parts.js";
 import { SegmentFile } from "./segment-file.js";
@@ -42,6 +48,10 @@ interface Segment {
 
 /** etcd's WAL segment size. */
 const SEGMENT_BYTES = 64 * 1024 * 1024;
+/** An urgent compaction ends a segment of at least this size, because the last segment is never removed. */
+const URGENT_SEGMENT_BYTES = 1024 * 1024;
+/** Zeros that are written ahead at a time in a segment that began on a nearly full disk. */
+const URGENT_STEP_BYTES = 256 * 1024;
 
 export class WriteAheadLog implements LogStorage {
   readonly stored: StoredLog;
@@ -116,10 +126,13 @@ export class WriteAheadLog implements LogStorage {
     });
   }
 
-  compact(snapshot: SnapshotMetadata): Promise<void> {
+  compact(snapshot: SnapshotMetadata, { isUrgent }: CompactOptions = {}): Promise<void> {
     return this.#guard(async () => {
       await this.#write(encodeLogRecord({ snapshot: snapshotToMessage(snapshot) }));
       this.#snapshot = snapshot;
+      if (isUrgent && (this.#file?.end ?? 0) >= URGENT_SEGMENT_BYTES) {
+        await this.#newSegment(URGENT_STEP_BYTES);
+      }
       await this.#dropSegments();
     });
   }
@@ -166,13 +179,13 @@ export class WriteAheadLog implements LogStorage {
     if (nowMs && onFsync) onFsync((nowMs() - start) / 1000, lengthOf(payload));
   }
 
-  async #newSegment(): Promise<void> {
+  async #newSegment(stepBytes?: number): Promise<void> {
     await this.#file?.close();
     this.#file = undefined;
     const sequence = (this.#segments.at(-1)?.sequence ?? 0) + 1;
     const name = `${String(sequence).padStart(16, "0")}.wal`;
     const { files, clusterId, memberId, segmentBytes: sizeBytes = SEGMENT_BYTES } = this.#options;
-    this.#file = await SegmentFile.create({ files, name, sizeBytes });
+    this.#file = await SegmentFile.create({ files, name, sizeBytes }, stepBytes);
     this.#segments.push({ name, sequence, maxIndex: 0 });
     await this.#write(
       encodeLogRecord({

@@ -88,7 +88,7 @@ export class RaftInvariants {
         await storage.append(batch);
         this.persisted(id, batch);
       },
-      compact: (snapshot) => storage.compact(snapshot),
+      compact: (snapshot, options) => storage.compact(snapshot, options),
       reset: async (snapshot) => {
         await storage.reset(snapshot);
         const hardState = this.#durable.get(id)?.hardState;

@@ -2,7 +2,7 @@
 import { errorText, naturalOrder } from "@sagong/base";
 import {
   ClusterService,
-  hasReachedQuota,
+  findShortage,
   type Member,
   MemberListRequest,
   type StatusResponse,
@@ -91,7 +91,11 @@ function problemOf(error: string, id: bigint, status: StatusResponse): readonly 
 }
 
 function spaceText(status: StatusResponse): string {
-  return hasReachedQuota(status)
+  const shortage = findShortage(status);
+  if (shortage === "heap") {
+    return "alarm NOSPACE: its keys fill its heap, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --max-old-space-size in NODE_OPTIONS.";
+  }
+  return shortage === "quota"
     ? "alarm NOSPACE: its data have reached the quota, so the cluster accepts only deletions. Delete what is not needed, or restart the members with a larger --quota-backend-bytes."
     : "alarm NOSPACE: its disk is full, so the cluster accepts only deletions. Free space on its machine, but delete nothing in the store's own folder. Changes are accepted as soon as there is room.";
 }

@@ -1,0 +1,18 @@
+import { type Shortage, SHORTAGE_TEXTS } from "../errors/space-shortage.js";
+import type { StatusResponse } from "../gen/rpc.js";
+import { hasReachedQuota } from "./has-reached-quota.js";
+
+/**
+ * Returns what the store's own data has filled while the alarm NOSPACE is on. "other-files": other
+ * files fill the disk, so compaction does not help. Undefined if the member does not tell (etcd
+ * before 3.6).
+ */
+export function findShortage(
+  status: Pick<StatusResponse, "dbSize" | "dbSizeQuota" | "errors">,
+): Shortage | "quota" | "other-files" | undefined {
+  if (status.errors.includes(SHORTAGE_TEXTS.heap)) return "heap";
+  const isAtQuota = hasReachedQuota(status);
+  if (isAtQuota) return "quota";
+  if (status.errors.includes(SHORTAGE_TEXTS.disk)) return "disk";
+  return isAtQuota === undefined ? undefined : "other-files";
+}
