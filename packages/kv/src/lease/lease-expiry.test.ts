@@ -28,6 +28,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
     lastIndex: state.lastIndex,
   });
   let reads = 0;
+  const leadership = { isCurrent: true, confirmed: Promise.resolve() };
   const expiry = new LeaseExpiry({
     lessor,
     applied,
@@ -41,9 +42,11 @@ function setup(options: { revokeFails?: boolean } = {}) {
         return () => {};
       },
     },
-    reads: {
-      wait: async () => {
+    confirmation: {
+      checkCurrent: () => leadership.isCurrent,
+      confirm: async () => {
         reads++;
+        await leadership.confirmed;
       },
     },
     revoke: async (request) => {
@@ -57,7 +60,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
     listener(status());
     await settle();
   };
-  return { clock, lessor, applied, expiry, revoked, state, become, reads: () => reads };
+  return { clock, lessor, applied, expiry, revoked, state, become, leadership, reads: () => reads };
 }
 
 describe("LeaseExpiry", () => {
@@ -133,6 +136,46 @@ describe("LeaseExpiry", () => {
     expect(revoked).toEqual([]);
     expect(await expiry.renew(8n)).toBe(0);
     expect(reads()).toBe(1);
+  });
+
+  it("renew() reports an expired lease as gone only after its revocation", async () => {
+    const { clock, lessor, expiry, become } = setup();
+    await become("leader", 2);
+    clock.advance(100);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(5_000);
+    expect(lessor.size).toBe(1);
+    expect(await expiry.renew(7n)).toBe(0);
+    expect(lessor.size).toBe(0);
+  });
+
+  it("renew() fails if an expired lease cannot be revoked", async () => {
+    const { clock, lessor, expiry, become } = setup({ revokeFails: true });
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(5_000);
+    await expect(expiry.renew(7n)).rejects.toThrow("request timed out");
+  });
+
+  it("renew() stops waiting for a confirmation when the member no longer leads", async () => {
+    const { clock, lessor, expiry, become, leadership } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    Object.assign(leadership, { isCurrent: false, confirmed: new Promise(() => {}) });
+    const renewed = Promise.resolve(expiry.renew(7n)).catch((error: unknown) => error);
+    await become("follower", 3);
+    expect(String(await renewed)).toContain("leader changed");
+  });
+
+  it("keeps a lease whose id was granted again while its revocation was queued", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    await become("leader", 2);
+    for (let id = 1n; id <= 17n; id++) lessor.grant(id, 1, clock.monotonicMs());
+    clock.advance(1_000);
+    lessor.revoke(17n);
+    lessor.grant(17n, 60, clock.monotonicMs());
+    await settle();
+    expect(revoked).toHaveLength(16);
   });
 
   it("timesOf() gives whole seconds left, and the keys when asked", async () => {

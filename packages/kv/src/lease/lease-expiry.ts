@@ -9,20 +9,22 @@
  *    another term. So a former leader that does not know about its successor revokes nothing (etcd
  *    #12528, #15247).
  * K3 a client is told that its lease does not exist only after a linearizable read, because a
- *    leader that lags behind in applying entries may not know the lease yet.
+ *    leader that lags behind in applying entries may not know the lease yet. A lease that has
+ *    expired exists until its revocation is applied, because a new leader would renew it.
+ * K4 a leader renews a lease only if its state is current (leader-confirmation.ts).
  */
 import { type Clock, compareText, errorText, type Logger, type Timer } from "@sagong/base";
 import type { RaftNode, RaftStatus } from "@sagong/raft";
 import type { AppliedWaiters } from "../consensus/applied-waiters.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { StoreError } from "../errors/store-error.js";
 import { fromBinaryString } from "../mvcc/binary-string.js";
+import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.js";
 import type { Lease, Lessor } from "./lessor.js";
 
 interface LeaseExpiryOptions {
   readonly lessor: Lessor;
   readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
-  readonly reads: Pick<LinearizableReads, "wait">;
+  readonly confirmation: Pick<LeaderConfirmation, "checkCurrent" | "confirm">;
   readonly applied: Pick<AppliedWaiters, "until">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -47,7 +49,10 @@ const PENDING_REVOCATIONS_MAX = 16;
 
 export class LeaseExpiry {
   readonly #options: LeaseExpiryOptions;
-  readonly #pending = new Set<bigint>();
+  /** The revocations under way, by lease. */
+  readonly #pending = new Map<bigint, Promise<void>>();
+  /** Functions that refuse the waiting requests. */
+  readonly #waiting = new Set<(error: Error) => void>();
   readonly #queue: bigint[] = [];
   readonly #forgetLeaderChange: () => void;
   #timer: Timer | undefined;
@@ -69,21 +74,27 @@ export class LeaseExpiry {
 
   /** Returns the granted TTL in seconds, or 0 if the lease does not exist. Call it only if this member is primary. */
   renew(id: bigint): number | Promise<number> {
-    return this.#renewNow(id) ?? this.#renewLater(id);
+    const { clock, confirmation } = this.#options;
+    const nowMs = clock.monotonicMs();
+    const ttl = confirmation.checkCurrent(nowMs) ? this.#renewNow(id, nowMs) : undefined;
+    return ttl ?? this.#renewLater(id);
   }
 
   async #renewLater(id: bigint): Promise<number> {
-    await this.#options.reads.wait();
-    if (!this.isPrimary) throw new StoreError("leaderChanged");
-    return this.#renewNow(id) ?? 0;
+    const { clock, confirmation } = this.#options;
+    const term = await this.#whileLeading(confirmation.confirm());
+    const ttl = this.#renewNow(id, clock.monotonicMs());
+    if (ttl !== undefined) return ttl;
+    const revocation = this.#revokeIfExpired(id, term);
+    if (revocation) await this.#whileLeading(revocation);
+    if (this.#isExpired(id)) throw new StoreError("timeout");
+    return 0;
   }
 
   /** Call it only if this member is primary. */
   async timesOf(id: bigint, options: { readonly withKeys: boolean }): Promise<LeaseTimes> {
-    const { lessor, reads } = this.#options;
-    // Keys are part of the state, so reading them must be linearizable like any other read.
-    if (options.withKeys || !lessor.get(id)) await reads.wait();
-    if (!this.isPrimary) throw new StoreError("leaderChanged");
+    const { lessor, confirmation } = this.#options;
+    await this.#whileLeading(confirmation.confirm());
     const lease = lessor.get(id);
     if (!lease) return { ttlSeconds: -1, grantedSeconds: 0, keys: [] };
     return {
@@ -101,11 +112,24 @@ export class LeaseExpiry {
   }
 
   /** An expired lease is not renewed, because its revocation may already have been proposed. */
-  #renewNow(id: bigint): number | undefined {
-    const { lessor, clock } = this.#options;
+  #renewNow(id: bigint, nowMs: number): number | undefined {
+    const { lessor } = this.#options;
     const lease = lessor.get(id);
-    if (!lease || lease.expiresMs <= clock.monotonicMs()) return undefined;
-    return lessor.renew(id, clock.monotonicMs());
+    if (!lease || lease.expiresMs <= nowMs) return undefined;
+    return lessor.renew(id, nowMs);
+  }
+
+  /**
+   * Waits for `work`, and returns the term in which this member leads. Rejects as soon as it no
+   * longer leads, so that the request goes to the next leader even if this member's disk hangs.
+   */
+  async #whileLeading(work: Promise<void>): Promise<number> {
+    await new Promise<void>((resolve, reject) => {
+      this.#waiting.add(reject);
+      void work.then(resolve, reject).finally(() => this.#waiting.delete(reject));
+    });
+    if (this.#leadingTerm === undefined) throw new StoreError("leaderChanged");
+    return this.#leadingTerm;
   }
 
   #changed(status: RaftStatus): void {
@@ -119,6 +143,8 @@ export class LeaseExpiry {
     this.#leadingTerm = undefined;
     this.#queue.length = 0;
     this.#options.lessor.demote();
+    for (const refuse of this.#waiting) refuse(new StoreError("leaderChanged"));
+    this.#waiting.clear();
   }
 
   /** Waits until all entries of earlier terms have been applied (K1). Never rejects. */
@@ -132,10 +158,9 @@ export class LeaseExpiry {
     const now = raft.status();
     if (this.#closed || now.role !== "leader" || now.term !== term) return;
     this.#leadingTerm = term;
-    // A former leader may have renewed leases until its own check of the quorum ended its
-    // leadership. That happens up to two election timeouts after its last contact, but its
-    // followers may have elected a new leader at once.
-    lessor.promote(clock.monotonicMs(), 2 * electionTimeoutMs);
+    // A former leader may still renew leases. One of an older release does so until its own check
+    // of the quorum ends its leadership, up to two election timeouts after its last contact.
+    lessor.promote(clock.monotonicMs(), Math.max(2 * electionTimeoutMs, FORMER_LEADER_MS));
     logger.debug("this member manages the leases now", { term, leases: lessor.size });
   }
 
@@ -161,9 +186,21 @@ export class LeaseExpiry {
       const id = this.#queue.shift();
       const term = this.#leadingTerm;
       if (id === undefined || term === undefined) return;
-      this.#pending.add(id);
-      void this.#revoke(id, term);
+      void this.#revokeIfExpired(id, term);
     }
+  }
+
+  /** A client may have revoked the lease and granted its id again since it was found expired. */
+  #revokeIfExpired(id: bigint, term: number): Promise<void> | undefined {
+    if (!this.#pending.has(id) && this.#isExpired(id)) {
+      this.#pending.set(id, this.#revoke(id, term));
+    }
+    return this.#pending.get(id);
+  }
+
+  #isExpired(id: bigint): boolean {
+    const { lessor, clock } = this.#options;
+    return (lessor.get(id)?.expiresMs ?? Infinity) <= clock.monotonicMs();
   }
 
   /** Never rejects. After a failure, the next check finds the lease expired again. */

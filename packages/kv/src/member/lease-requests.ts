@@ -1,10 +1,11 @@
 /**
  * Answers the requests of etcd's Lease service. Grants and revocations go through the log. Renewals
- * and remaining times come from the leader.
+ * and remaining times come from the leader. The list of leases is a linearizable read.
  */
 import { EMPTY_BYTES, type Random, randomId } from "@sagong/base";
 import { type GuardedKeys, isReservedLease, reservedLease } from "../apply/guarded-keys.js";
 import type { Access } from "../auth/edge/access.js";
+import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { ClientProposer } from "../consensus/request-proposer.js";
 import type {
   LeaseGrantRequest,
@@ -29,6 +30,9 @@ interface LeaseRequestsParts {
   readonly header: HeaderOf;
   readonly lessor: Lessor;
   readonly log: ClientProposer;
+  readonly reads: Pick<LinearizableReads, "wait">;
+  /** Must be awaited before a lease is reported as gone (C3 in lease/leader-confirmation.ts). */
+  readonly outlastFormerLeader: () => Promise<void>;
   /** Sends lease requests to the leader. */
   readonly leaderLeases: PeerLeases;
   readonly access: Access;
@@ -66,7 +70,9 @@ export class LeaseRequests implements LeaseApi {
   async revoke({ id }: LeaseRevokeRequest, caller?: Caller): Promise<LeaseRevokeResponse> {
     const { lessor, log } = this.#parts;
     this.#closedTo(caller)?.checkLease(id, lessor.get(id)?.keys);
-    return await log.propose("leaseRevoke", { id, expiredInTerm: 0 }, caller);
+    const response = await log.propose("leaseRevoke", { id, expiredInTerm: 0 }, caller);
+    await this.#parts.outlastFormerLeader();
+    return response;
   }
 
   keepAlive(
@@ -79,12 +85,12 @@ export class LeaseRequests implements LeaseApi {
       authorization.checkLeaseWritable(authenticator.requesterOf(caller), request.id);
     }
     const renewed = this.#parts.leaderLeases.renew(request);
-    const answer = ({ id, ttl }: LeaseKeepAliveResponse): LeaseKeepAliveResponse => ({
-      header: this.#parts.header(),
-      id,
-      ttl,
-    });
-    return renewed instanceof Promise ? renewed.then(answer) : answer(renewed);
+    if (!(renewed instanceof Promise)) return this.#withHeader(renewed);
+    return renewed.then((later) =>
+      later.ttl > 0
+        ? this.#withHeader(later)
+        : this.#parts.outlastFormerLeader().then(() => this.#withHeader(later)),
+    );
   }
 
   async timeToLive(
@@ -94,6 +100,7 @@ export class LeaseRequests implements LeaseApi {
     const closed = this.#closedTo(caller);
     closed?.checkLease(request.id);
     const response = await this.#parts.leaderLeases.timesOf(request);
+    if (response.ttl < 0) await this.#parts.outlastFormerLeader();
     for (const key of response.keys) closed?.hiddenFrom({ key, rangeEnd: EMPTY_BYTES });
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
@@ -103,7 +110,9 @@ export class LeaseRequests implements LeaseApi {
     return { ...response, header: this.#parts.header() };
   }
 
-  leases(caller?: Caller): LeaseLeasesResponse {
+  async leases(caller?: Caller): Promise<LeaseLeasesResponse> {
+    await this.#parts.reads.wait();
+    await this.#parts.outlastFormerLeader();
     const { auth, authenticator, authorization } = this.#parts.access;
     const found = this.#parts.lessor.byExpiry();
     if (auth.isEnabled) {
@@ -113,6 +122,10 @@ export class LeaseRequests implements LeaseApi {
     const all = found.map(({ id }) => ({ id }));
     const leases = this.#closedTo(caller) ? all.filter(({ id }) => !isReservedLease(id)) : all;
     return { header: this.#parts.header(), leases };
+  }
+
+  #withHeader({ id, ttl }: LeaseKeepAliveResponse): LeaseKeepAliveResponse {
+    return { header: this.#parts.header(), id, ttl };
   }
 
   #closedTo(caller: Caller | undefined): GuardedKeys | undefined {

@@ -2,6 +2,7 @@
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
 import { LeaderLeases, OwnLeases } from "../lease/ask-leader.js";
+import { LeaderConfirmation } from "../lease/leader-confirmation.js";
 import { LeaseExpiry } from "../lease/lease-expiry.js";
 import {
   createPeerLeaseService,
@@ -14,6 +15,8 @@ import type { MemberContext } from "./surroundings.js";
 export interface Leases {
   /** Sends requests to the leader, which may be this member. */
   readonly atLeader: LeaderLeases;
+  /** Resolves when no former leader answers renewals any more. */
+  readonly outlastFormerLeader: () => Promise<void>;
   /** Answers the other members. */
   readonly service: ServiceImplementation;
   close(): void;
@@ -26,10 +29,11 @@ export function openLeases(
 ): Leases {
   const { identity, state, raft, clock, logger, metrics } = context;
   const { electionTimeoutMs } = context.config;
+  const confirmation = new LeaderConfirmation({ raft, reads, clock });
   const expiry = new LeaseExpiry({
     lessor: state.lessor,
     raft,
-    reads,
+    confirmation,
     applied,
     clock,
     logger,
@@ -48,7 +52,11 @@ export function openLeases(
   const { memberId } = identity;
   return {
     atLeader: new LeaderLeases({ own, raft, memberId, peer, clock, timeoutMs, signal }),
+    outlastFormerLeader: () => confirmation.outlastFormerLeader(signal),
     service: createPeerLeaseService(own),
-    close: () => expiry.close(),
+    close: () => {
+      expiry.close();
+      confirmation.close();
+    },
   };
 }

@@ -50,7 +50,11 @@ export function openRequests(
       compaction: parts.background.compaction,
       chunks,
     }),
-    lease: new LeaseRequests({ ...shared, leaderLeases: parts.leases.atLeader }),
+    lease: new LeaseRequests({
+      ...shared,
+      leaderLeases: parts.leases.atLeader,
+      outlastFormerLeader: parts.leases.outlastFormerLeader,
+    }),
     admin: new MaintenanceRequests({
       ...shared,
       memberId: identity.memberId,

@@ -85,7 +85,7 @@ export interface LeaseApi {
     caller?: Caller,
   ): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse>;
   timeToLive(request: LeaseTimeToLiveRequest, caller?: Caller): Promise<LeaseTimeToLiveResponse>;
-  leases(caller?: Caller): LeaseLeasesResponse;
+  leases(caller?: Caller): Promise<LeaseLeasesResponse>;
 }
 
 export interface ClusterApi {

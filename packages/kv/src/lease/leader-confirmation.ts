@@ -1,0 +1,86 @@
+/**
+ * Tells a leader whether it may answer renewals from its own state. A round of heartbeats for each
+ * renewal would be slow, so one round counts for `CONFIRMED_MS`. A leader that was paused or cut
+ * off finds that this time is over, and must reach a majority again.
+ *
+ * C1 the time counts from before the round. No later leader existed at that moment.
+ * C2 a new leader adds at least this time to every lease (lease-expiry.ts). So a lease does not end
+ *    before the time that its former leader has promised.
+ * C3 after a change of leader, a member waits for this time before it reports a lease as gone. So
+ *    the former leader does not renew that lease afterwards.
+ */
+import { type Clock, delay } from "@sagong/base";
+import type { RaftNode } from "@sagong/raft";
+import type { LinearizableReads } from "../consensus/linearizable-reads.js";
+
+/** Time for which a majority's answer counts. It is no flag, because all members must agree on it. */
+const CONFIRMED_MS = 100;
+/** The same time, with an allowance for another member's clock that runs slower. */
+export const FORMER_LEADER_MS: number = 1.25 * CONFIRMED_MS;
+
+interface LeaderConfirmationOptions {
+  readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
+  readonly reads: Pick<LinearizableReads, "wait">;
+  readonly clock: Clock;
+}
+
+export class LeaderConfirmation {
+  readonly #options: LeaderConfirmationOptions;
+  readonly #forgetLeaderChange: () => void;
+  #confirmedMs = Number.NEGATIVE_INFINITY;
+  /** The same moment by the wall clock. The monotonic clock stops while a machine is suspended. */
+  #confirmedWallMs = Number.NEGATIVE_INFINITY;
+  #isRefreshing = false;
+  #leaderChangedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: LeaderConfirmationOptions) {
+    this.#options = options;
+    this.#forgetLeaderChange = options.raft.onLeaderChange(({ term }) => {
+      // The leader of the first term has no predecessor.
+      if (term > 1) this.#leaderChangedMs = options.clock.monotonicMs();
+    });
+  }
+
+  /**
+   * Returns true if a majority has confirmed this leader recently, and all committed entries are
+   * applied. Begins the next round early, so that a steady flow of renewals never waits.
+   */
+  checkCurrent(nowMs: number): boolean {
+    const { raft, clock } = this.#options;
+    const ageMs = Math.max(nowMs - this.#confirmedMs, clock.wallMs() - this.#confirmedWallMs);
+    if (ageMs >= CONFIRMED_MS) return false;
+    if (ageMs >= CONFIRMED_MS / 2 && !this.#isRefreshing) void this.#refresh();
+    // Followers can commit and apply a revocation before the leader's own disk has written it.
+    const { appliedIndex, commitIndex } = raft.status();
+    return appliedIndex >= commitIndex;
+  }
+
+  /** Waits for a linearizable read. The caller must check that this member still leads. */
+  async confirm(): Promise<void> {
+    const { reads, clock } = this.#options;
+    const [beganMs, beganWallMs] = [clock.monotonicMs(), clock.wallMs()];
+    await reads.wait();
+    if (beganMs < this.#confirmedMs) return;
+    this.#confirmedMs = beganMs;
+    this.#confirmedWallMs = beganWallMs;
+  }
+
+  /** Resolves when no former leader answers renewals any more (C3). Usually that is at once. */
+  async outlastFormerLeader(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const leftMs = this.#leaderChangedMs + FORMER_LEADER_MS - clock.monotonicMs();
+    if (leftMs > 0) await delay(clock, leftMs, signal);
+  }
+
+  close(): void {
+    this.#forgetLeaderChange();
+  }
+
+  /** Never rejects. */
+  async #refresh(): Promise<void> {
+    this.#isRefreshing = true;
+    // After a failure, the next renewal waits for a round of its own and gets the error.
+    await this.confirm().catch(() => {});
+    this.#isRefreshing = false;
+  }
+}

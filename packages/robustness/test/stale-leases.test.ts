@@ -1,0 +1,66 @@
+import { LeaseGrantRequest, LeaseService } from "@sagong/kv/testing";
+import { describe, expect, it } from "vitest";
+import type { Machine } from "../src/member/machine.js";
+import { electedCluster, LIMIT_MS } from "./support/elected-cluster.js";
+
+const { leaseGrant, leaseKeepAlive, leaseLeases, leaseRevoke, leaseTimeToLive } =
+  LeaseService.methods;
+const LEASE = { id: 7n };
+
+function grant(member: Machine, ttl: number): Promise<unknown> {
+  return member.channel("owner").unary(leaseGrant, LeaseGrantRequest.create({ ...LEASE, ttl }));
+}
+
+/** Each question returns the seconds that the member reports, or the number of its leases. */
+const QUESTIONS = {
+  renewal: async (member: Machine): Promise<number | undefined> => {
+    const call = member.channel("owner").duplex(leaseKeepAlive);
+    await call.send(LEASE);
+    for await (const { ttl } of call.responses) return ttl;
+    return undefined;
+  },
+  TimeToLive: async (member: Machine): Promise<number> =>
+    (await member.channel("owner").unary(leaseTimeToLive, { ...LEASE, keys: false })).ttl,
+  list: async (member: Machine): Promise<number> =>
+    (await member.channel("owner").unary(leaseLeases, {})).leases.length,
+};
+
+describe.each([
+  ["renewal", 0],
+  ["TimeToLive", -1],
+  ["list", 0],
+] as const)("the %s of a revoked lease", (name, gone) => {
+  const ask = QUESTIONS[name];
+
+  it("says that it is gone on a leader whose disk has not written the revocation", async () => {
+    const { world, leader, follower, done } = await electedCluster();
+    await done(grant(leader, 60));
+    expect(await done(QUESTIONS.renewal(leader))).toBe(60);
+    leader.disk.faults.stalledUntilMs = world.nowMs + 500;
+    await done(follower.channel("owner").unary(leaseRevoke, LEASE));
+    expect(leader.raftStatus()?.appliedIndex).toBeLessThan(leader.raftStatus()?.commitIndex ?? 0);
+    expect(await done(ask(leader))).toBe(gone);
+  });
+
+  it("fails on a former leader that was paused and is cut off", async () => {
+    const { cluster, world, leader, follower, done, isolate } = await electedCluster();
+    await done(grant(leader, 20));
+    expect(await done(QUESTIONS.renewal(leader))).toBe(20);
+    isolate(leader);
+    leader.pause(14_000);
+    await world.runUntilTrue(() => cluster.leader !== leader, world.nowMs + LIMIT_MS);
+    await world.runUntil(world.nowMs + 1_000);
+    await done(follower.channel("owner").unary(leaseRevoke, LEASE));
+    await world.runUntilTrue(() => !leader.isPaused, world.nowMs + LIMIT_MS);
+    await expect(done<unknown>(ask(leader))).rejects.toThrow(/no leader|timed out/);
+  });
+});
+
+it("a lease that a renewal has reported as expired does not return with the next leader", async () => {
+  const { world, leader, follower, done } = await electedCluster();
+  await done(grant(leader, 2));
+  await world.runUntil(world.nowMs + 2_001);
+  expect(await done(QUESTIONS.renewal(leader))).toBe(0);
+  leader.kill("process");
+  expect(await done(QUESTIONS.renewal(follower))).toBe(0);
+});
