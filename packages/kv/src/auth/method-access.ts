@@ -21,6 +21,11 @@ export interface MethodAccess {
   readonly isOpen: boolean;
   /** Members that serve the method, in addition to voting members with intact data. */
   readonly alsoOn: readonly SpecialMember[];
+  /**
+   * Whether the member answers the request from its own state, without asking the leader. Such a
+   * request waits until the member has caught up after its start. Default: it does not.
+   */
+  readonly isLocal?: (request: never) => boolean;
 }
 
 export type SpecialMember = "learner" | "damaged member";

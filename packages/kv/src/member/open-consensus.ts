@@ -7,6 +7,7 @@ import { LeaderPresenceMonitor } from "../consensus/leader-presence.js";
 import { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { Proposals } from "../consensus/proposals.js";
 import { RequestProposer } from "../consensus/request-proposer.js";
+import { lastEntryWithData, StartupGate } from "../consensus/startup-gate.js";
 import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
 import { type HeaderOf, responseOf } from "./response-headers.js";
 import type { MemberContext } from "./surroundings.js";
@@ -16,6 +17,7 @@ export interface Consensus {
   readonly timeoutMs: number;
   readonly applied: AppliedWaiters;
   readonly reads: LinearizableReads;
+  readonly startup: StartupGate;
   readonly proposals: Proposals<ApplyResult, ApplyResponse>;
   readonly log: RequestProposer;
   readonly presence: LeaderPresenceMonitor;
@@ -35,6 +37,16 @@ export function openConsensus(context: MemberContext, header: HeaderOf): Consens
   const timeoutMs = REQUEST_TIMEOUT_BASE_MS + 2 * electionTimeoutMs;
   const applied = new AppliedWaiters(machine.appliedIndex);
   const reads = new LinearizableReads({ raft, applied, clock, timeoutMs, afterCurrent });
+  const startup = new StartupGate({
+    ...context,
+    reads,
+    applied,
+    // A member that once lost its disk may have applied more than its log has.
+    formerIndex: Math.max(lastEntryWithData(raft.inspect().log), state.rejoinPoint?.lastIndex ?? 0),
+    hasServed: () => state.membership.hasServed(identity.memberId),
+    electionTimeoutMs,
+    timeoutMs,
+  });
   const proposals = new Proposals<ApplyResult, ApplyResponse>({
     memberId: identity.memberId,
     raft,
@@ -60,11 +72,13 @@ export function openConsensus(context: MemberContext, header: HeaderOf): Consens
     timeoutMs,
     applied,
     reads,
+    startup,
     proposals,
     log,
     presence,
     close: (stopped) => {
       presence.close();
+      startup.close();
       proposals.close(stopped);
       reads.close();
       applied.close(stopped);

@@ -63,11 +63,12 @@ export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 export function openServices(context: MemberContext, parts: ServedParts): Services {
   const { clock, clientUse, isServing } = context;
   const { admin, integrity, leases, guard } = parts;
+  const { startup } = parts.consensus;
   const edge = edgeOf(context, parts);
   const isClosedTo =
     guard && ((call: Parameters<GuardedKeyAccess["closedTo"]>[0]) => !!guard.closedTo(call));
   const guarded = (service: ServiceImplementation): ServiceImplementation =>
-    intercept(guardMethods(service, { ...parts, isClosedTo }), { ...edge, clientUse });
+    intercept(guardMethods(service, { ...parts, startup, isClosedTo }), { ...edge, clientUse });
   const basic = [
     createKvService(parts.kv),
     createLeaseService(parts.lease),
@@ -111,7 +112,7 @@ function edgeOf(
 
 function watchService(
   { config, state, clientUse, clock, random }: MemberContext,
-  { header, background, guard, access }: ServedParts,
+  { header, background, guard, access, consensus }: ServedParts,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({
@@ -119,6 +120,7 @@ function watchService(
     sessions: clientUse.watchSessions,
     revision: () => store.revision,
     header,
+    startup: consensus.startup,
     wakeCatchUp: () => background.catchUp.wake(),
     clock,
     random,

@@ -28,6 +28,7 @@ const HEALTHY: MethodGuard = {
   access,
   isLearner: () => false,
   isDamaged: () => false,
+  startup: { isOpen: true, wait: () => Promise.resolve() },
   isClosedTo: () => false,
 };
 const call: ServerCall = { signal: new AbortController().signal, metadata: {}, peer: "test" };

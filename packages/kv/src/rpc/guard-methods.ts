@@ -2,11 +2,13 @@
  * The guard in front of every method. It compares the state of the member and the caller with the
  * access to the method (methods.ts). As in etcd, a learner serves its status, a snapshot, and
  * serializable reads. A member with damaged data serves its status and alarms, so that the damage is
- * visible. Clients must send all other requests to a voting member with intact data.
+ * visible. Clients must send all other requests to a voting member with intact data. A member that
+ * has just started answers from its own state only when it has caught up.
  */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
 import type { Access } from "../auth/edge/access.js";
 import type { MethodAccess, Need } from "../auth/method-access.js";
+import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
 import { KvService, type RangeRequest } from "../gen/rpc.js";
 import { METHODS } from "./methods.js";
@@ -15,6 +17,7 @@ export interface MethodGuard {
   readonly access: Access;
   readonly isLearner: () => boolean;
   readonly isDamaged: () => boolean;
+  readonly startup: Pick<StartupGate, "isOpen" | "wait">;
   /** Whether guarded keys are closed to the caller. Undefined if every caller may access all keys. */
   readonly isClosedTo: ((call: ServerCall) => boolean) | undefined;
 }
@@ -34,12 +37,20 @@ export function guardMethods(
     if (handlers[name] === undefined) continue;
     // `implement` has checked that the handler exists.
     const handler = handlers[name] as AnyHandler;
-    const answer = authenticated(handler, { access, isUnary: kind === "unary" }, guard.access);
+    const isUnary = kind === "unary";
+    const answer = authenticated(handler, { access, isUnary }, guard.access);
     const refuse = refusalOf(path, access, guard);
-    guarded[name] = (input: unknown, call: ServerCall): unknown => {
+    // The function is called only with requests of its own method.
+    const isLocal = access.isLocal as ((request: unknown) => boolean) | undefined;
+    const serve: AnyHandler = (input, call) => {
       refuse(input, call);
+      if (!guard.startup.isOpen && isLocal?.(input)) {
+        // The checks are repeated, because users and roles may have changed.
+        return answerAfter(guard.startup.wait(), () => serve(input, call), isUnary);
+      }
       return guard.access.auth.isEnabled ? answer(input, call) : handler(input, call);
     };
+    guarded[name] = serve;
   }
   return { descriptor, handlers: guarded };
 }
@@ -81,10 +92,15 @@ function authenticated(
   return (input, call) => {
     const settled = authenticator.settle(call);
     if (!settled) return answer(input, call);
-    if (isUnary) return settled.then(() => answer(input, call));
-    // Only handlers of streams reach this line, and they return an async iterable.
-    return later(settled, () => answer(input, call) as AsyncIterable<unknown>);
+    return answerAfter(settled, () => answer(input, call), isUnary);
   };
+}
+
+function answerAfter(settled: Promise<void>, answer: () => unknown, isUnary: boolean): unknown {
+  if (isUnary) return settled.then(answer);
+  settled.catch(() => {}); // The stream reports the error, unless its client has left before.
+  // Only handlers of streams reach this line, and they return an async iterable.
+  return later(settled, () => answer() as AsyncIterable<unknown>);
 }
 
 async function* later(

@@ -5,6 +5,7 @@
  */
 import type { ServiceDescriptor } from "@sagong/rpc";
 import { REQUEST_TYPES } from "../apply/request-types.js";
+import { isSerializableTxn } from "../apply/txn.js";
 import type { MethodAccess, Need, SpecialMember } from "../auth/method-access.js";
 import { ElectionService } from "../gen/election.js";
 import { LockService } from "../gen/lock.js";
@@ -14,6 +15,7 @@ import {
   KvService,
   LeaseService,
   MaintenanceService,
+  type RangeRequest,
   WatchService,
 } from "../gen/rpc.js";
 
@@ -24,14 +26,15 @@ const { alarm, downgrade, auth } = REQUEST_TYPES;
 export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
   ...rowsOf(KvService, {
     // A learner answers only serializable ranges (guard-methods.ts).
-    range: open("per-request", "learner"),
-    rangeStream: closed("per-request"),
+    range: local(open("per-request", "learner"), isSerializable),
+    rangeStream: local(closed("per-request"), isSerializable),
     put: put.method,
     deleteRange: deleteRange.method,
-    txn: txn.method,
+    txn: local(txn.method, isSerializableTxn),
     compact: compact.method,
   }),
-  // A refused watch gets a refusal as its answer, and the stream continues.
+  // A refused watch gets a refusal as its answer, and the stream continues. The stream itself
+  // waits until the member has caught up (watch-service.ts).
   ...rowsOf(WatchService, { watch: open("per-request") }),
   ...rowsOf(LeaseService, {
     leaseGrant: leaseGrant.method,
@@ -55,9 +58,9 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     alarm: alarm.method,
     status: open("user", "learner", "damaged member"),
     defragment: open("root"),
-    hash: open("root"),
-    hashKv: open("root"),
-    snapshot: closed("root", "learner"),
+    hash: local(open("root")),
+    hashKv: local(open("root")),
+    snapshot: local(closed("root", "learner")),
     moveLeader: open("root"),
     downgrade: downgrade.method,
   }),
@@ -101,6 +104,17 @@ function open(needs: Need, ...alsoOn: SpecialMember[]): MethodAccess {
 
 function closed(needs: Need, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: false, alsoOn };
+}
+
+function local(
+  access: MethodAccess,
+  isLocal: (request: never) => boolean = () => true,
+): MethodAccess {
+  return { ...access, isLocal };
+}
+
+function isSerializable({ serializable }: RangeRequest): boolean {
+  return serializable;
 }
 
 function rowsOf<Service extends ServiceDescriptor>(

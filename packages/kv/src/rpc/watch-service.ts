@@ -5,6 +5,7 @@
 import { implement, type Outbox, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
 import type { Access } from "../auth/edge/access.js";
+import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
 import {
   type WatchCreateRequest,
@@ -25,6 +26,8 @@ interface WatchServiceDependencies extends Omit<
   readonly sessions: Set<WatchSession>;
   readonly closedTo: (call: ServerCall) => GuardedKeys | undefined;
   readonly access: Access;
+  /** Requests are read only when the member has caught up after its start. */
+  readonly startup: Pick<StartupGate, "isOpen" | "wait">;
 }
 
 export function createWatchService(dependencies: WatchServiceDependencies): ServiceImplementation {
@@ -50,7 +53,7 @@ function watch(
     onClosed: () => sessions.delete(session),
   });
   sessions.add(session);
-  void receive(requests, session);
+  void receive(requests, session, dependencies);
   return session.outbox;
 }
 
@@ -73,8 +76,10 @@ function refusalOf(
 async function receive(
   requests: AsyncIterable<WatchRequest>,
   session: WatchSession,
+  { startup }: WatchServiceDependencies,
 ): Promise<void> {
   try {
+    if (!startup.isOpen) await startup.wait();
     for await (const request of requests) {
       session.handle(request);
       await session.room();
