@@ -46,6 +46,9 @@ async function simulationOf() {
   if (simulation === "raft") {
     return (await import("../../packages/robustness/dist/mutants/simulate-group.js")).simulateGroup;
   }
+  if (simulation === "state") {
+    return (await import("../../packages/robustness/dist/mutants/simulate-state.js")).simulateState;
+  }
   return (await import("../../packages/robustness/dist/simulation/simulate.js")).simulate;
 }
 

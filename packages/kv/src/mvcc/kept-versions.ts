@@ -69,7 +69,7 @@ function isKept(
   }: Pick<KeptVersion, "head" | "revision"> & Pick<KeptRange, "compactRevision">,
 ): boolean {
   const history = index.get(index.textOf(head.key));
-  const at = history?.positionAt(main) ?? -1;
+  const at = history?.positionOf({ main, sub }) ?? -1;
   if (!history || at < 0 || history.mainAt(at) !== main || history.subAt(at) !== sub) return false;
   return at >= history.keepFrom(compactRevision);
 }

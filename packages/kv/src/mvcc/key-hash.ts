@@ -1,4 +1,13 @@
-/** The hash of a key for the index. */
+/**
+ * The hash of a key for the index. Each start of a member has its own seed, so that no list of keys
+ * collides on every member.
+ */
+
+/** The position of a key in an array of bytes. */
+export interface ByteRange {
+  readonly start: number;
+  readonly end: number;
+}
 
 const PRIME = 0x01000193; // The prime of FNV.
 
@@ -7,12 +16,12 @@ const PRIME = 0x01000193; // The prime of FNV.
  * so it needs no object of its own. Four independent chains are faster than one, because each
  * product must wait for the previous one in its chain.
  */
-export function hashOfText(key: string): number {
+export function hashOfText(key: string, seed = 0): number {
   const { length } = key;
-  let a = length;
-  let b = 1;
-  let c = 2;
-  let d = 3;
+  let a = length ^ seed;
+  let b = 1 ^ seed;
+  let c = 2 ^ seed;
+  let d = 3 ^ seed;
   let i = 0;
   for (const end = length - 3; i < end; i += 4) {
     a = Math.imul(a ^ key.charCodeAt(i), PRIME);
@@ -25,11 +34,11 @@ export function hashOfText(key: string): number {
 }
 
 /** Returns the same hash for a key given as bytes. The loops keep every index in range. */
-export function hashOfBytes(bytes: Uint8Array, start = 0, end: number = bytes.length): number {
-  let a = end - start;
-  let b = 1;
-  let c = 2;
-  let d = 3;
+export function hashOfBytes(bytes: Uint8Array, { start, end }: ByteRange, seed = 0): number {
+  let a = (end - start) ^ seed;
+  let b = 1 ^ seed;
+  let c = 2 ^ seed;
+  let d = 3 ^ seed;
   let i = start;
   for (const last = end - 3; i < last; i += 4) {
     a = Math.imul(a ^ (bytes[i] as number), PRIME);

@@ -12,7 +12,7 @@ function changesOf(history: KeyHistory) {
 
 /** Writes a history in which a transaction may change the key several times. */
 function write(steps: readonly { isDelete: boolean; isSameTransaction: boolean }[]) {
-  const history = new KeyHistory("key");
+  const history = new KeyHistory("key", 0);
   let [main, sub] = [1, 0];
   const stored = steps.map(({ isDelete, isSameTransaction }) => {
     [main, sub] = isSameTransaction && main > 1 ? [main, sub + 1] : [main + 1, 0];
@@ -40,7 +40,7 @@ describe("KeyHistory.restore()", () => {
       );
     fc.assert(
       fc.property(loads, ({ written, order }) => {
-        const loaded = new KeyHistory("key");
+        const loaded = new KeyHistory("key", 0);
         for (const change of order) loaded.restore(change, change);
         expect(changesOf(loaded)).toEqual(changesOf(written));
         expect([loaded.created, loaded.version]).toEqual([written.created, written.version]);

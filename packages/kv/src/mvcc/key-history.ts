@@ -13,7 +13,6 @@
  * A position is the index of a revision, from 0 for the oldest.
  */
 
-import { hashOfText } from "./key-hash.js";
 import type { Revision } from "./revision.js";
 import { numberAt, type RevisionList, tailOf, withPair, withPairAt } from "./revision-list.js";
 
@@ -22,7 +21,7 @@ const NONE: RevisionList = [];
 
 export class KeyHistory {
   readonly key: string;
-  /** The hash of the key. */
+  /** The hash of the key in its `KeyTable`. */
   readonly hash: number;
   /** Pairs of main and sub. For a deletion, the complement of sub is stored, which is negative. */
   #older: RevisionList = NONE;
@@ -32,7 +31,7 @@ export class KeyHistory {
   created = 0;
   version = 0;
 
-  constructor(key: string, hash: number = hashOfText(key)) {
+  constructor(key: string, hash: number) {
     this.key = key;
     this.hash = hash;
   }
@@ -80,7 +79,7 @@ export class KeyHistory {
   }
 
   #insert(main: number, signedSub: number): void {
-    const at = 2 * (this.#positionOf({ main, sub: unsigned(signedSub) }) + 1);
+    const at = 2 * (this.positionOf({ main, sub: unsigned(signedSub) }) + 1);
     if (this.#older === NONE) this.#older = [main, signedSub];
     else this.#older = withPairAt(this.#older, at, [main, signedSub]);
   }
@@ -119,7 +118,7 @@ export class KeyHistory {
   }
 
   /** Returns the position of the last change at or before a revision, or -1 if there is none. */
-  #positionOf({ main, sub }: Revision): number {
+  positionOf({ main, sub }: Revision): number {
     let at = this.positionAt(main);
     while (at >= 0 && this.mainAt(at) === main && this.subAt(at) > sub) at--;
     return at;
@@ -143,15 +142,16 @@ export class KeyHistory {
   }
 
   /**
-   * Returns the first position that a compaction at `revision` keeps. The compaction keeps the last
-   * change at or before `revision` and all later ones. It keeps a deletion only if its revision is
-   * exactly `revision`, so that a watch that begins there still reports it (etcd issues 18089 and
-   * 19179).
+   * Returns the first position that a compaction at `revision` keeps. The compaction keeps all
+   * changes from `revision` on, so that a watch that begins there reports each of them (etcd issues
+   * 18089 and 19179). If the key did not change in `revision`, it also keeps the put that is current
+   * there.
    */
   keepFrom(revision: number): number {
     const at = this.positionAt(revision);
     if (at < 0) return 0;
-    return this.isDeleteAt(at) && this.mainAt(at) < revision ? at + 1 : at;
+    if (this.mainAt(at) === revision) return this.positionAt(revision - 1) + 1;
+    return this.isDeleteAt(at) ? at + 1 : at;
   }
 
   /** Removes the changes before `position`. */

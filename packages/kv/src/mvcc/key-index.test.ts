@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { collidingKeys } from "../testing/colliding-keys.js";
 import { KeyHistory } from "./key-history.js";
 import { KeyIndex } from "./key-index.js";
 import { hashOfBytes, hashOfText } from "./key-hash.js";
@@ -15,7 +16,7 @@ const key = fc
 const keys = fc.uniqueArray(key, { maxLength: 400 });
 
 const historyOf = (name: string, main = 2): KeyHistory => {
-  const history = new KeyHistory(name);
+  const history = new KeyHistory(name, 0);
   history.put(main, 0);
   return history;
 };
@@ -58,37 +59,44 @@ describe("sortHistories()", () => {
 describe("KeyTable", () => {
   it("hashes a key the same as text and as bytes", () => {
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
-        expect(hashOfBytes(bytes)).toBe(hashOfText(String.fromCharCode(...bytes)));
+      fc.property(fc.uint8Array({ maxLength: 40 }), fc.integer(), (bytes, seed) => {
+        const hash = hashOfBytes(bytes, { start: 0, end: bytes.length }, seed);
+        expect(hash).toBe(hashOfText(String.fromCharCode(...bytes), seed));
       }),
     );
   });
 
-  it("finds what is in it and nothing else, through growth and removals", () => {
-    const table = new KeyTable();
-    const all = Array.from({ length: 30_000 }, (_, i) => historyOf(`key ${i}`));
-    for (const history of all) table.add(history);
-    for (const [i, history] of all.entries()) if (i % 3 !== 0) table.delete(history);
-    for (const [i, history] of all.entries()) {
-      const expected = i % 3 === 0 ? history : undefined;
-      expect(table.get(history.key)).toBe(expected);
+  function checkTable(names: readonly string[], seed: number): void {
+    const table = new KeyTable(seed);
+    const all = names.map((name) => table.add(name));
+    for (const [i, history] of all.entries()) if (i % 3 === 1) table.delete(history);
+    const wrong = all.filter((history, i) => {
+      const expected = i % 3 === 1 ? undefined : history;
       const bytes = fromBinaryString(`..${history.key}.`);
-      const range = { start: 2, end: bytes.length - 1 };
-      const hash = hashOfBytes(bytes, range.start, range.end);
-      expect(table.find(bytes, range, hash)).toBe(expected);
-    }
+      const found = table.find(bytes, { start: 2, end: bytes.length - 1 });
+      return table.get(history.key) !== expected || found !== expected;
+    });
+    expect(wrong).toEqual([]);
+  }
+
+  it("finds what is in it and nothing else, through growth and removals", () => {
+    const names = Array.from({ length: 30_000 }, (_, i) => `key ${i}`);
+    checkTable(names, 1);
   });
 
-  it("does not know where too many keys have one hash, instead of looking long", () => {
-    const table = new KeyTable();
-    const meeting = Array.from({ length: 100 }, (_, i) => historyOf(`key ${i}`));
-    for (const history of meeting) {
-      Object.defineProperty(history, "hash", { value: hashOfText("key 0") });
-      table.add(history);
-    }
-    expect(table.get("key 0")).toBe(meeting[0]);
-    Object.defineProperty(meeting[0], "hash", { value: 0 });
-    expect(table.get("key 0")).toBe("unknown");
+  it("finds keys that collide, in whatever order they were added", () => {
+    const colliding = collidingKeys({ hashSeed: 1, count: 140 });
+    const orders = fc.shuffledSubarray(colliding, { minLength: 40 });
+    fc.assert(
+      fc.property(orders, (names) => checkTable(names, 1)),
+      { seed: 1 },
+    );
+  });
+
+  it("spreads keys that collide with another seed", () => {
+    const colliding = collidingKeys({ hashSeed: 1, count: 140 });
+    const tables = new Set(colliding.map((name) => hashOfText(name, 2) % 1_024));
+    expect(tables.size).toBeGreaterThan(100);
   });
 });
 
@@ -118,7 +126,6 @@ describe("KeyTree", () => {
         const live = expected.filter((name) => histories.get(name)?.isDeleted === false);
         expect(tree.liveBefore(undefined)).toBe(live.length);
         expect(tree.liveBefore(bound)).toBe(live.filter((name) => name < bound).length);
-        for (const name of names) expect(tree.get(name)).toBe(histories.get(name));
       }),
     );
   });
@@ -148,7 +155,7 @@ describe("KeyIndex", () => {
     const change = fc.tuple(key, fc.constantFrom("put", "delete", "remove"));
     fc.assert(
       fc.property(fc.array(change, { maxLength: 300 }), key, key, (changes, start, end) => {
-        const index = new KeyIndex();
+        const index = new KeyIndex(0);
         const model = new Map<string, boolean>();
         for (const [i, [name, kind]] of changes.entries()) {
           const place = { main: i + 2, sub: 0 };
@@ -165,7 +172,7 @@ describe("KeyIndex", () => {
           }
         }
         const inRange = [...model.keys()].toSorted().filter((name) => name >= start && name < end);
-        const restarted = new KeyIndex();
+        const restarted = new KeyIndex(0);
         index.forEach({ start: "", end: undefined }, (name, history) => {
           const at = history.count - 1;
           const version = history.isDeleted ? 0 : history.version;

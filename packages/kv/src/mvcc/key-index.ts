@@ -3,9 +3,9 @@
  * range. A deleted key remains until a compaction removes its last revision.
  */
 import { toBinaryString } from "./binary-string.js";
-import { hashOfBytes } from "./key-hash.js";
-import { KeyHistory } from "./key-history.js";
-import { type ByteRange, KeyTable } from "./key-table.js";
+import type { ByteRange } from "./key-hash.js";
+import type { KeyHistory } from "./key-history.js";
+import { KeyTable } from "./key-table.js";
 import { KeyTree } from "./key-tree.js";
 import type { Revision } from "./revision.js";
 import { sortHistories } from "./sort-histories.js";
@@ -55,13 +55,19 @@ export function without(range: KeyRange, hidden: KeyRange): readonly KeyRange[] 
 
 export class KeyIndex {
   #tree = new KeyTree();
-  #table = new KeyTable();
+  #table: KeyTable;
   /** The last result, because a put looks for its key several times. */
   #last: KeyHistory | undefined;
   /** Keys that were loaded at startup and are not in the tree yet. */
   #restored: KeyHistory[] = [];
-  /** Loaded keys that the hash table has no place for. */
-  #restoredBeside = new Map<string, KeyHistory>();
+
+  constructor(hashSeed: number) {
+    this.#table = new KeyTable(hashSeed);
+  }
+
+  get hashSeed(): number {
+    return this.#table.seed;
+  }
 
   get size(): number {
     return this.#tree.size;
@@ -70,20 +76,16 @@ export class KeyIndex {
   get(key: string): KeyHistory | undefined {
     if (this.#last?.key === key) return this.#last;
     const found = this.#table.get(key);
-    return this.#remember(found === "unknown" ? this.#tree.get(key) : found);
+    if (found) this.#last = found;
+    return found;
   }
 
   /** Returns the key as text. If the index contains the key, its string is reused. */
   textOf(key: Uint8Array): string {
-    const found = this.#table.find(key, { start: 0, end: key.length }, hashOfBytes(key));
-    if (found === undefined || found === "unknown") return toBinaryString(key);
+    const found = this.#table.find(key, { start: 0, end: key.length });
+    if (found === undefined) return toBinaryString(key);
     this.#last = found;
     return found.key;
-  }
-
-  #remember(history: KeyHistory | undefined): KeyHistory | undefined {
-    if (history) this.#last = history;
-    return history;
   }
 
   /** Adds a change of the key, and the key itself if it is new. */
@@ -94,10 +96,9 @@ export class KeyIndex {
       known.put(place.main, place.sub);
       return known;
     }
-    const history = new KeyHistory(key);
+    const history = this.#table.add(key);
     history.put(place.main, place.sub);
     this.#tree.add(history);
-    this.#table.add(history);
     return history;
   }
 
@@ -117,23 +118,17 @@ export class KeyIndex {
   // ── Opening ──────────────────────────────────────────────────────────────────────────────────
 
   /** Returns the history of a stored key. Histories are unsorted until `finishRestore`. */
-  restore(bytes: Uint8Array, { start, end }: ByteRange): KeyHistory {
-    const hash = hashOfBytes(bytes, start, end);
-    const found = this.#table.find(bytes, { start, end }, hash);
-    if (found !== undefined && found !== "unknown") return found;
-    const key = toBinaryString(bytes, start, end);
-    const known = found === "unknown" ? this.#restoredBeside.get(key) : undefined;
+  restore(bytes: Uint8Array, range: ByteRange): KeyHistory {
+    const known = this.#table.find(bytes, range);
     if (known) return known;
-    const history = new KeyHistory(key, hash);
+    const history = this.#table.add(toBinaryString(bytes, range.start, range.end));
     this.#restored.push(history);
-    if (!this.#table.add(history)) this.#restoredBeside.set(key, history);
     return history;
   }
 
   finishRestore(): void {
     const restored = this.#restored;
     this.#restored = [];
-    this.#restoredBeside.clear();
     sortHistories(restored);
     this.#tree.fill(restored);
   }

@@ -3,12 +3,14 @@
  * long common prefix, which would take more time than the rest of the put. There are many small
  * hash tables with open addressing, so that no table takes long to grow.
  *
- * If there is no free slot near a key's home slot, the key is not added to the table. Then `get`
- * and `find` return "unknown", and the tree is searched instead. So an attacker cannot slow down
- * the store with colliding keys.
+ * If there is no free slot near a key's home slot, the key goes into a map beside the tables. So
+ * colliding keys cannot make a search long.
+ *
+ * K1 every key that was added and not deleted is either in a slot or in that map.
  */
-import { hashOfText } from "./key-hash.js";
-import type { KeyHistory } from "./key-history.js";
+import { toBinaryString } from "./binary-string.js";
+import { type ByteRange, hashOfBytes, hashOfText } from "./key-hash.js";
+import { KeyHistory } from "./key-history.js";
 
 const TABLES = 1_024;
 const SLOTS_MIN = 8;
@@ -18,24 +20,20 @@ const DISTANCE_MAX = 32;
 interface Table {
   slots: (KeyHistory | undefined)[];
   used: number;
-  /** Some keys of this table had no free slot. */
-  isPartial: boolean;
 }
-
-/** The position of a key in an array of bytes. */
-export interface ByteRange {
-  readonly start: number;
-  readonly end: number;
-}
-
-/** "unknown" means that the key may exist outside the table. */
-type Lookup = KeyHistory | "unknown" | undefined;
 
 export class KeyTable {
   readonly #tables: (Table | undefined)[] = Array.from({ length: TABLES }, () => undefined);
+  /** Keys without a slot. */
+  readonly #overflow = new Map<string, KeyHistory>();
+  readonly seed: number;
 
-  get(key: string): Lookup {
-    const hash = hashOfText(key);
+  constructor(seed: number) {
+    this.seed = seed | 0;
+  }
+
+  get(key: string): KeyHistory | undefined {
+    const hash = hashOfText(key, this.seed);
     const table = this.#tables[hash & (TABLES - 1)];
     if (table === undefined) return undefined;
     const { slots } = table;
@@ -44,29 +42,31 @@ export class KeyTable {
       if (found === undefined) break;
       if (found.hash === hash && found.key === key) return found;
     }
-    return table.isPartial ? "unknown" : undefined;
+    return this.#overflow.size === 0 ? undefined : this.#overflow.get(key);
   }
 
-  /** Finds a key by its bytes and their hash, without converting the key to text. */
-  find(bytes: Uint8Array, { start, end }: ByteRange, hash: number): Lookup {
+  /** Finds a key by its bytes, without converting it to text. */
+  find(bytes: Uint8Array, range: ByteRange): KeyHistory | undefined {
+    const hash = hashOfBytes(bytes, range, this.seed);
     const table = this.#tables[hash & (TABLES - 1)];
     if (table === undefined) return undefined;
     const { slots } = table;
     for (let i = 0; i < DISTANCE_MAX; i++) {
       const found = slots[slotOf(hash, i, slots.length)];
       if (found === undefined) break;
-      if (found.hash === hash && isKey(found.key, bytes, { start, end })) return found;
+      if (found.hash === hash && isKey(found.key, bytes, range)) return found;
     }
-    return table.isPartial ? "unknown" : undefined;
+    if (this.#overflow.size === 0) return undefined;
+    return this.#overflow.get(toBinaryString(bytes, range.start, range.end));
   }
 
-  /** Returns false if there is no free slot. */
-  add(history: KeyHistory): boolean {
+  /** Adds a key that is not in the table yet, and returns its empty history. */
+  add(key: string): KeyHistory {
+    const history = new KeyHistory(key, hashOfText(key, this.seed));
     const table = this.#tableOf(history.hash);
-    if (2 * ++table.used > table.slots.length) grow(table);
-    const isPlaced = place(table.slots, history);
-    table.isPartial ||= !isPlaced;
-    return isPlaced;
+    if (2 * ++table.used > table.slots.length) this.#grow(table);
+    this.#place(table, history);
+    return history;
   }
 
   delete(history: KeyHistory): void {
@@ -80,23 +80,27 @@ export class KeyTable {
       closeGap(slots, slot);
       return;
     }
+    this.#overflow.delete(history.key);
   }
 
   #tableOf(hash: number): Table {
     const index = hash & (TABLES - 1);
     const known = this.#tables[index];
     if (known) return known;
-    const table = { slots: emptySlots(SLOTS_MIN), used: 0, isPartial: false };
+    const table = { slots: emptySlots(SLOTS_MIN), used: 0 };
     this.#tables[index] = table;
     return table;
   }
-}
 
-function grow(table: Table): void {
-  const old = table.slots;
-  table.slots = emptySlots(2 * old.length);
-  for (const history of old) {
-    if (history && !place(table.slots, history)) table.isPartial = true;
+  /** A key can lose its slot here, because the keys are placed in another order than before. */
+  #grow(table: Table): void {
+    const old = table.slots;
+    table.slots = emptySlots(2 * old.length);
+    for (const history of old) if (history) this.#place(table, history);
+  }
+
+  #place({ slots }: Table, history: KeyHistory): void {
+    if (!takeSlot(slots, history)) this.#overflow.set(history.key, history);
   }
 }
 
@@ -112,7 +116,8 @@ function slotOf(hash: number, distance: number, slots: number): number {
   return ((hash >>> 10) + distance) & (slots - 1);
 }
 
-function place(slots: (KeyHistory | undefined)[], history: KeyHistory): boolean {
+/** Returns false if there is no free slot near the key's home slot. */
+function takeSlot(slots: (KeyHistory | undefined)[], history: KeyHistory): boolean {
   for (let i = 0; i < DISTANCE_MAX; i++) {
     const slot = slotOf(history.hash, i, slots.length);
     if (slots[slot] !== undefined) continue;

@@ -65,13 +65,6 @@ export class KeyTree {
     this.#root = nodes[0] ?? { isLeaf: true, items: [], live: 0 };
   }
 
-  get(key: string): KeyHistory | undefined {
-    let node = this.#root;
-    while (!node.isLeaf) node = node.nodes[childFor(node, key)] as Node; // In range.
-    const found = node.items[lowerBound(node.items, key)];
-    return found?.key === key ? found : undefined;
-  }
-
   /** Adds a key that is not in the tree yet. */
   add(history: KeyHistory): void {
     this.#size++;

@@ -19,7 +19,7 @@ import { toBinaryString } from "./binary-string.js";
 import { BlockCleaner } from "./block-cleaner.js";
 import { type Change, changeType, StoredChange } from "./change.js";
 import { IndexCompaction } from "./compact-index.js";
-import { type KeptRange, visitKept } from "./kept-versions.js";
+import { type KeptRange, type KeptVersion, visitKept } from "./kept-versions.js";
 import type { KeyHistory } from "./key-history.js";
 import { contains, isSingleKey, KeyIndex, type KeyRange } from "./key-index.js";
 import { OperationCounts } from "./operation-counts.js";
@@ -46,7 +46,7 @@ export interface HashResult {
 const DYING_MAX = 250_000;
 
 export class MvccStore {
-  readonly index: KeyIndex = new KeyIndex();
+  readonly index: KeyIndex;
   readonly operations: OperationCounts = new OperationCounts();
   #log: VersionLog;
   #cleaner: BlockCleaner;
@@ -60,8 +60,12 @@ export class MvccStore {
   #sub = 0;
   #changes: Change[] = [];
 
-  /** `heldBytesMax` limits the size of versions in memory. Default: chosen by the log. */
-  constructor(backend: Backend, heldBytesMax?: number) {
+  /**
+   * `heldBytesMax` limits the size of versions in memory. Default: chosen by the log. `hashSeed` is
+   * the seed of the index's hash table.
+   */
+  constructor(backend: Backend, heldBytesMax?: number, hashSeed = 0) {
+    this.index = new KeyIndex(hashSeed);
     this.#log = new VersionLog(backend, heldBytesMax);
     this.#cleaner = new BlockCleaner(this.#log, backend);
     this.#walk = new IndexCompaction({
@@ -350,13 +354,24 @@ export class MvccStore {
     const hash = hashOf(range);
     const steps = visitKept(this, range, (version) => {
       if (hidden && contains(hidden, toBinaryString(version.head.key))) return;
-      hash.add(version);
+      const isKeptForWatches =
+        version.revision.main === range.compactRevision && this.#isSuperseded(version);
+      if (!isKeptForWatches) hash.add(version);
     });
     while (!steps.next().done) {
       yield undefined;
       if (this.#compactRevision !== range.compactRevision) throw new StoreError("compacted");
     }
     return { hash: hash.value, ...range };
+  }
+
+  /**
+   * Whether the version's own transaction has changed its key again. etcd and earlier releases
+   * remove such a version when they compact at its revision, so no hash may cover it.
+   */
+  #isSuperseded({ head, revision: { main, sub } }: KeptVersion): boolean {
+    const history = this.index.get(this.index.textOf(head.key));
+    return history?.subAt(history.positionAt(main)) !== sub;
   }
 }
 

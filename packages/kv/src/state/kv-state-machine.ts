@@ -210,7 +210,7 @@ export class KvStateMachine implements StateMachine {
     // The new state is loaded separately. Until the image has replaced the database, readers use
     // the old state.
     const next = {
-      store: new MvccStore(medium, store.log.heldBytesMax),
+      store: new MvccStore(medium, store.log.heldBytesMax, store.index.hashSeed),
       lessor: new Lessor(),
       auth: auth.empty(),
       membership: membership.empty(),

@@ -54,6 +54,8 @@ export interface OpenStateDependencies {
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
   readonly heldBytesMax?: number;
+  /** The seed of the index's hash table. Default: 0. */
+  readonly randomSeed?: number;
   /** Time after which an unused simple token expires. Default: etcd's. */
   readonly authTokenTtlMs?: number | undefined;
   /**
@@ -102,7 +104,7 @@ async function open(
     ...(onWritten ? { onWritten } : {}),
   });
   try {
-    const store = new MvccStore(medium, heldBytesMax);
+    const store = new MvccStore(medium, heldBytesMax, dependencies.randomSeed);
     const lessor = new Lessor();
     const auth = new AuthStore(medium, new SimpleTokens(dependencies.authTokenTtlMs));
     const membership = new Membership(identity, medium);

@@ -1,4 +1,4 @@
-// The wire protocol, for tests that need calls that `StoreClient` does not have
+// Helpers for tests of other packages. The wire protocol is for calls that `StoreClient` does not have.
 export {
   AlarmAction,
   AlarmRequest,
@@ -48,3 +48,4 @@ export {
   ProclaimRequest,
 } from "../gen/election.js";
 export { LockRequest, LockService } from "../gen/lock.js";
+export { simulateRebuilds } from "./simulate-rebuilds.js";

@@ -11,27 +11,47 @@ import {
   RangeRequest,
   type TxnRequest,
 } from "../gen/rpc.js";
-import { InternalRequest, type Requester } from "../gen/store.js";
+import { AppliedMark, InternalRequest, type Requester } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
+import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
+import { sealValue } from "../mvcc/checksummed-value.js";
 import { type HashResult, MvccStore } from "../mvcc/mvcc-store.js";
+import { StoreLoader } from "../mvcc/open-store.js";
 import { WatchableStore, type WatchableStoreOptions } from "../watch/watchable-store.js";
 
 export const text = (value: string): Uint8Array => encodeUtf8(value);
 
 export class StateFixture {
   readonly backend: MemoryBackend = new MemoryBackend();
-  readonly store: MvccStore = new MvccStore(this.backend);
+  readonly store: MvccStore;
   readonly lessor: Lessor = new Lessor();
   readonly auth: AuthStore = new AuthStore(this.backend);
   /** The members' attributes are not part of this fixture. */
   readonly members: { apply(): void } = { apply: () => {} };
-  readonly applier: Applier = new Applier(this);
+  readonly applier: Applier;
   readonly watchable: WatchableStore;
   /** If true, watchers are notified at the end of a batch instead of after each request. */
   isBatching = false;
 
-  constructor(watch: WatchableStoreOptions = { clock: new VirtualClock() }) {
+  constructor(watch: WatchableStoreOptions = { clock: new VirtualClock() }, hashSeed = 0) {
+    this.store = new MvccStore(this.backend, undefined, hashSeed);
+    this.applier = new Applier(this);
     this.watchable = new WatchableStore(this.store, watch);
+  }
+
+  /** Returns the keys and leases that a restart would load from the database now. */
+  reopen(): StateFixture {
+    const { revision, compactRevision, index } = this.store;
+    const mark = AppliedMark.create({ revision, compactRevision, leasesCheck: this.lessor.check });
+    this.backend.put(APPLIED_MARK_KEY, sealValue(APPLIED_MARK_KEY, AppliedMark.encode(mark)));
+    const pairs = this.backend.pairs();
+    const next = new StateFixture(undefined, index.hashSeed);
+    for (const [key, value] of pairs) next.backend.put(key, value);
+    next.backend.commit();
+    const loader = new StoreLoader(next.store, next.lessor);
+    loader.load(pairs);
+    loader.finish();
+    return next;
   }
 
   apply(request: InternalRequest["request"], term = 1, requester?: Requester): ApplyResult {

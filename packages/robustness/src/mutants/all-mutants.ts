@@ -6,6 +6,7 @@ import { MEMBERSHIP_MUTANTS } from "./membership-mutants.js";
 import type { Mutant } from "./mutant.js";
 import { RAFT_MUTANTS } from "./raft-mutants.js";
 import { AUTH_MUTANTS } from "./auth-mutants.js";
+import { STATE_MUTANTS } from "./state-mutants.js";
 import { STORAGE_MUTANTS } from "./storage-mutants.js";
 import { ROLLOUT_MUTANTS } from "../rollout/rollout-mutants.js";
 import { WORKLOAD_MUTANTS } from "../rollout/workload-mutants.js";
@@ -17,6 +18,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...MEMBERSHIP_MUTANTS,
   ...STORAGE_MUTANTS,
   ...KV_MUTANTS,
+  ...STATE_MUTANTS,
   ...WATCH_MUTANTS,
   ...LEASE_MUTANTS,
   ...AUTH_MUTANTS,

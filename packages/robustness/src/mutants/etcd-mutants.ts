@@ -202,8 +202,8 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/mvcc/key-history.ts",
     edits: [
       {
-        find: "this.mainAt(at) < revision ? at + 1 : at;",
-        replace: "(this.mainAt(at) < revision || at + 1 < this.count) ? at + 1 : at;",
+        find: "if (this.mainAt(at) === revision)",
+        replace: "if (this.mainAt(at) === revision && at + 1 === this.count)",
       },
     ],
     expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],
@@ -226,8 +226,8 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/mvcc/key-history.ts",
     edits: [
       {
-        find: "this.mainAt(at) < revision ? at + 1 : at;",
-        replace: "(this.mainAt(at) < revision || at + 1 === this.count) ? at + 1 : at;",
+        find: "if (this.mainAt(at) === revision)",
+        replace: "if (this.mainAt(at) === revision && at + 1 < this.count)",
       },
     ],
     expects: ["watch-reliable", "watch-resumable", "members-equal-hash"],

@@ -19,7 +19,9 @@ export type Promised =
   | "progress-after-heal"
   | "members-equal"
   /** Violations in a simulation of raft's cores: see packages/raft/src/testing/simulation.ts. */
-  | "raft-group";
+  | "raft-group"
+  /** Violations in a simulation of one state machine: see packages/kv/src/testing/simulate-rebuilds.ts. */
+  | "rebuilt-as-served";
 
 /** The etcd issue whose class of bug is recreated, or a class of our own. */
 export type MutantClass = `etcd #${string}` | `own: ${string}`;
@@ -43,9 +45,9 @@ export interface Mutant {
 
 /**
  * `rollout`: the simulation of the orchestrator (simulate-rollout.ts). `raft`: that of raft's cores
- * alone (simulate-group.ts).
+ * alone (simulate-group.ts). `state`: that of one state machine (simulate-state.ts).
  */
-export type SimulationName = "store" | "rollout" | "raft";
+export type SimulationName = "store" | "rollout" | "raft" | "state";
 
 export interface Edit {
   /** A text in the compiled JavaScript, which contains the code without types. Must occur exactly once. */

@@ -1,0 +1,16 @@
+/**
+ * Simulates one state machine with restarts (packages/kv/src/testing/simulate-rebuilds.ts). For
+ * mistakes that need certain keys or requests, but no other member.
+ */
+import { simulateRebuilds } from "@sagong/kv/testing";
+import type { Violation } from "../history/history.js";
+
+export async function simulateState({
+  seed,
+}: {
+  readonly seed: number;
+}): Promise<{ readonly violations: readonly Violation[]; readonly digest: string }> {
+  const text = simulateRebuilds(seed);
+  const violations = text === undefined ? [] : [{ guarantee: "rebuilt-as-served", text }];
+  return { violations, digest: text ?? "" };
+}
