@@ -63,6 +63,8 @@ tests:
           values: 0x90,
         }
       - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 90x90 }
+      - { series: 'sagong_store_heap_bytes{instance="a"}', values: 90x90 }
+      - { series: 'sagong_store_heap_limit_bytes{instance="a"}', values: 100x90 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
       - {
           series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="a", le="0.512"}',
@@ -104,5 +106,6 @@ tests:
           - { labels: '{alertname="SagongPodCrashes"}', value: 1 }
           - { labels: '{alertname="SagongStoreDiskSlow"}', value: 1 }
           - { labels: '{alertname="SagongStoreHasNoLeader"}', value: 1 }
+          - { labels: '{alertname="SagongStoreHeapNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongStoreMemberLost"}', value: 1 }
           - { labels: '{alertname="SagongStoreNearlyFull"}', value: 1 }

@@ -5,6 +5,7 @@ export { backgroundClock, realClock } from "./real-clock.js";
 export { randomSeed } from "./random-seed.js";
 export { streamLogger, type StreamLoggerOptions } from "./stream-logger.js";
 export { RotatingLogFile, type LogFileOptions, type LogFileRotation } from "./rotating-log-file.js";
+export { heapLimitBytes } from "./heap-limit.js";
 export { limitHeapGrowth } from "./limit-heap-growth.js";
 export { installCommand } from "./install-command.js";
 export { findExecutable, isExecutable } from "./find-executable.js";

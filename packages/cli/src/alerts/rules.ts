@@ -49,6 +49,14 @@ const STORE: RuleGroup = {
       description:
         "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of --quota-backend-bytes. At 100% it refuses writes.",
     }),
+    alert("SagongStoreHeapNearlyFull", {
+      expr: "sagong_store_heap_bytes / sagong_store_heap_limit_bytes > 0.8",
+      for: "10m",
+      severity: "warning",
+      summary: "The store's keys and leases are close to their limit on the heap.",
+      description:
+        "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit. At 100% it refuses writes. --max-old-space-size in NODE_OPTIONS raises the limit.",
+    }),
     alert("SagongStoreDiskSlow", {
       expr: "histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5",
       for: "10m",

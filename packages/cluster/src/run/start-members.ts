@@ -3,7 +3,7 @@
  * failure, or one member in memory.
  */
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { randomSeed } from "@sagong/base/real";
+import { heapLimitBytes, randomSeed } from "@sagong/base/real";
 import { loadStoreConfig, memoryMemberDisk, startStore, type StoreConfig } from "@sagong/kv";
 import { makeStoreCertificates, STORE_ROOT } from "@sagong/orchestrator/launcher";
 import type { Channel } from "@sagong/rpc";
@@ -57,6 +57,7 @@ async function startKept(
             clock,
             logger: logger.with({ part: member.name }),
             randomSeed: randomSeed(),
+            heapBytes: heapShareOf(layout),
             signal,
           }),
       }),
@@ -95,6 +96,7 @@ async function startPassing(
           clock,
           logger: logger.with({ part: member.name }),
           randomSeed: randomSeed(),
+          heapBytes: heapShareOf(layout),
           disk: memoryMemberDisk(),
         },
       ),
@@ -118,4 +120,9 @@ function storeConfig(layout: ClusterLayout, member: MemberLayout): StoreConfig {
   throw new ClusterError(
     `Cannot start ${member.name}: ${loaded.kind === "error" ? loaded.error : loaded.kind}`,
   );
+}
+
+/** The members share the heap of this process. The other components together count as one more. */
+function heapShareOf({ members }: ClusterLayout): number {
+  return heapLimitBytes() / (members.length + 1);
 }

@@ -4,12 +4,14 @@ import type { AuthStore } from "../auth/auth-store.js";
 import type { Lessor } from "../lease/lessor.js";
 import type { KeyRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { HeapUse } from "../upkeep/heap-use.js";
 
 interface StateReadings {
   readonly store: Pick<MvccStore, "revision" | "compactRevision" | "index" | "operations">;
   readonly lessor: Pick<Lessor, "renewals">;
   readonly auth: Pick<AuthStore, "revision">;
   readonly dbSizeBytes: () => number;
+  readonly heap: HeapUse;
 }
 
 const ALL_KEYS: KeyRange = { start: "", end: undefined };
@@ -91,4 +93,17 @@ export function registerStateMetrics(registry: MetricsRegistry, readings: StateR
   for (const [name, help, value] of gauges) {
     registry.read({ name: `etcd_${name}`, help, kind: "gauge" }, value);
   }
+  registerHeapMetrics(registry, readings.heap);
+}
+
+/** etcd has no such limit, so these metrics have our own names. */
+function registerHeapMetrics(registry: MetricsRegistry, heap: HeapUse): void {
+  const gauge = (name: string, help: string, value: () => number): void =>
+    registry.read({ name: `sagong_store_${name}`, help, kind: "gauge" }, value);
+  gauge("heap_bytes", "Estimated space of keys, revisions and leases on the heap.", heap.usedBytes);
+  gauge(
+    "heap_limit_bytes",
+    "Writes are refused while sagong_store_heap_bytes is above this limit.",
+    () => heap.limitBytes,
+  );
 }

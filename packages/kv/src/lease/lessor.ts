@@ -36,6 +36,16 @@ export class Lessor {
     return this.#leases.size;
   }
 
+  /** Number of keys that are attached to a lease. */
+  get keyCount(): number {
+    return this.#leaseOfKey.size;
+  }
+
+  /** Returns 0n if the key is attached to no lease. */
+  leaseOf(key: string): bigint {
+    return this.#leaseOfKey.get(key) ?? 0n;
+  }
+
   get(id: bigint): Lease | undefined {
     return this.#leases.get(id);
   }

@@ -7,7 +7,7 @@
  * is transferred to a peer, and raft and the state are closed.
  */
 import { type Clock, errorText, ETCD_API_VERSION, type Logger } from "@sagong/base";
-import { registerFileMetrics, registerProcessMetrics } from "@sagong/base/real";
+import { heapLimitBytes, registerFileMetrics, registerProcessMetrics } from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import { readJwtKeys } from "../auth/edge/jwt-keys.js";
@@ -34,6 +34,8 @@ export interface StoreDependencies {
   readonly signal?: AbortSignal | undefined;
   /** The storage of the member. Default: the folder in its settings. */
   readonly disk?: MemberDisk;
+  /** The part of V8's heap that this member may use. Default: all of it. */
+  readonly heapBytes?: number;
   /** Allows browsers to use the JSON gateway over WebSockets. The store itself has no library for them. */
   readonly acceptWebsocket?: AcceptSocket;
   /** Resolves names for `discoverySrv`. Default: the system's resolver. */
@@ -88,6 +90,7 @@ class Store implements RunningStore {
   #logger: Logger;
   readonly #randomSeed: number;
   readonly #disk: MemberDisk;
+  readonly #heapBytes: number;
   readonly #signal: AbortSignal | undefined;
   readonly #acceptWebsocket: AcceptSocket | undefined;
   readonly #fatalListeners = new Set<(error: unknown) => void>();
@@ -111,6 +114,7 @@ class Store implements RunningStore {
     this.#acceptWebsocket = dependencies.acceptWebsocket;
     this.#randomSeed = randomSeed;
     this.#disk = disk;
+    this.#heapBytes = dependencies.heapBytes ?? heapLimitBytes();
     this.#signal = dependencies.signal;
   }
 
@@ -166,6 +170,7 @@ class Store implements RunningStore {
       clock,
       logger,
       randomSeed: this.#randomSeed,
+      heapBytes: this.#heapBytes,
       jwtKeys,
       afterCurrent: (callback) => process.nextTick(callback),
       defer: setImmediate,

@@ -12,7 +12,11 @@ export function registerMetrics(
   const { machine, membership } = state;
   const { memberId } = identity;
   const { watchSessions } = clientUse;
-  registerStateMetrics(registry, { ...state, dbSizeBytes: () => quota.sizeBytes });
+  registerStateMetrics(registry, {
+    ...state,
+    dbSizeBytes: () => quota.sizeBytes,
+    heap: quota.heap,
+  });
   registerReadings(registry, {
     memberId,
     hasLeader: () => raft.status().leaderId !== undefined,

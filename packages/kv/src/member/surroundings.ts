@@ -36,6 +36,8 @@ export interface MemberSurroundings {
   readonly isServing: () => boolean;
   /** The keys for login tokens if `config.authToken` is jwt. */
   readonly jwtKeys?: JwtKeys | undefined;
+  /** The part of V8's heap that this member may use. Default: unlimited. */
+  readonly heapBytes?: number;
   /** Size of the segments of raft's log. Default: chosen by the log. */
   readonly segmentBytes?: number;
   /** Maximum size of versions in memory. Default: chosen by the store. */
@@ -60,6 +62,7 @@ export interface MemberContext extends Pick<
   | "onFatal"
   | "isServing"
   | "jwtKeys"
+  | "heapBytes"
 > {
   readonly config: StoreConfig;
   readonly state: OpenState;

@@ -2,6 +2,7 @@
  * The first half of a clean-up. It goes through all keys in steps, and removes superseded versions
  * of a compaction from the index.
  */
+import { historyHeapBytes } from "./history-heap-bytes.js";
 import type { KeyHistory } from "./key-history.js";
 import type { KeyIndex } from "./key-index.js";
 
@@ -19,6 +20,10 @@ export class IndexCompaction {
   #killed = 0;
   /** The compacted revision has increased after some keys had been visited. */
   #isAgainNeeded = false;
+  /** Heap of the keys that stay only for their deletion at the compacted revision, after the last walk. */
+  keptDeletionBytes = 0;
+  /** The same for the keys that the current walk has visited. */
+  #deletionBytes = 0;
 
   constructor(options: IndexWalkOptions) {
     this.#options = options;
@@ -38,6 +43,7 @@ export class IndexCompaction {
   restart(): void {
     this.#cursor = this.#options.revision() > 0 ? "" : undefined;
     this.#killed = 0;
+    this.#deletionBytes = 0;
     this.#isAgainNeeded = false;
   }
 
@@ -63,12 +69,17 @@ export class IndexCompaction {
         this.#killed = killed;
         return true;
       }
-      history.dropBefore(killed);
+      index.dropBefore(history, killed);
       if (history.isEmpty) empty.push(history);
+      else if (history.count === 1 && history.isDeleted)
+        this.#deletionBytes += historyHeapBytes(history);
       return false;
     });
     for (const history of empty) index.remove(history);
-    if (this.#cursor !== undefined || !this.#isAgainNeeded) return;
+    if (this.#cursor !== undefined) return;
+    this.keptDeletionBytes = this.#deletionBytes;
+    this.#deletionBytes = 0;
+    if (!this.#isAgainNeeded) return;
     this.#isAgainNeeded = false;
     this.#cursor = "";
   }

@@ -3,6 +3,7 @@
  * range. A deleted key remains until a compaction removes its last revision.
  */
 import { toBinaryString } from "./binary-string.js";
+import { historyHeapBytes } from "./history-heap-bytes.js";
 import type { ByteRange } from "./key-hash.js";
 import type { KeyHistory } from "./key-history.js";
 import { KeyTable } from "./key-table.js";
@@ -60,6 +61,7 @@ export class KeyIndex {
   #last: KeyHistory | undefined;
   /** Keys that were loaded at startup and are not in the tree yet. */
   #restored: KeyHistory[] = [];
+  #heapBytes = 0;
 
   constructor(hashSeed: number) {
     this.#table = new KeyTable(hashSeed);
@@ -67,6 +69,11 @@ export class KeyIndex {
 
   get hashSeed(): number {
     return this.#table.seed;
+  }
+
+  /** Estimated space of all keys and their histories on the heap. */
+  get heapBytes(): number {
+    return this.#heapBytes;
   }
 
   get size(): number {
@@ -93,11 +100,14 @@ export class KeyIndex {
     const known = this.get(key);
     if (known) {
       if (known.isDeleted) this.#tree.addLive(key, 1);
+      const before = historyHeapBytes(known);
       known.put(place.main, place.sub);
+      this.#heapBytes += historyHeapBytes(known) - before;
       return known;
     }
     const history = this.#table.add(key);
     history.put(place.main, place.sub);
+    this.#heapBytes += historyHeapBytes(history);
     this.#tree.add(history);
     return history;
   }
@@ -105,11 +115,21 @@ export class KeyIndex {
   /** The key of `history` must exist. */
   markDeleted(history: KeyHistory, place: Revision): void {
     this.#tree.addLive(history.key, -1);
+    const before = historyHeapBytes(history);
     history.delete(place.main, place.sub);
+    this.#heapBytes += historyHeapBytes(history) - before;
+  }
+
+  /** Removes the changes of a key before `position`. */
+  dropBefore(history: KeyHistory, position: number): void {
+    const before = historyHeapBytes(history);
+    history.dropBefore(position);
+    this.#heapBytes += historyHeapBytes(history) - before;
   }
 
   /** Removes a key without history. */
   remove(history: KeyHistory): void {
+    this.#heapBytes -= historyHeapBytes(history);
     this.#tree.remove(history);
     this.#table.delete(history);
     this.#last = undefined;
@@ -129,6 +149,7 @@ export class KeyIndex {
   finishRestore(): void {
     const restored = this.#restored;
     this.#restored = [];
+    for (const history of restored) this.#heapBytes += historyHeapBytes(history);
     sortHistories(restored);
     this.#tree.fill(restored);
   }
@@ -137,6 +158,7 @@ export class KeyIndex {
   adopt(other: KeyIndex): void {
     this.#tree = other.#tree;
     this.#table = other.#table;
+    this.#heapBytes = other.#heapBytes;
     this.#last = undefined;
   }
 

@@ -305,6 +305,11 @@ export class MvccStore {
     return this.#walk.isUnderWay || this.#cleaner.dyingCount > 0;
   }
 
+  /** Heap of the keys that were deleted at the compacted revision. The next compaction removes them. */
+  get keptDeletionBytes(): number {
+    return this.#walk.keptDeletionBytes;
+  }
+
   /** Whether `compactStep` has work to do: the clean-up of a compaction, or blocks to merge. */
   get wantsCleanUp(): boolean {
     return this.isCompacting || this.#cleaner.isSweeping || this.#cleaner.wantsMerge;

@@ -9,14 +9,16 @@ import type { RequestProposer } from "../consensus/request-proposer.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
 import { AutoCompactor } from "./auto-compactor.js";
+import { heapUseOf, type StateOnHeap } from "./heap-use.js";
 import { Quota } from "./space-quota.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
-interface UpkeepSurroundings {
+interface UpkeepSurroundings extends StateOnHeap {
+  readonly heapBytes?: number;
   readonly config: Pick<StoreConfig, "quotaBackendBytes" | "autoCompaction">;
   readonly memberId: bigint;
   readonly medium: Pick<StateMedium, "sizeBytes">;
-  readonly store: Pick<MvccStore, "revision" | "compactRevision">;
+  readonly store: Pick<MvccStore, "revision" | "compactRevision"> & StateOnHeap["store"];
   readonly applier: Pick<Applier, "declarations">;
   readonly membership: Pick<Membership, "isRemoved">;
   readonly refillable: Pick<ResettableStateMachine, "isHeld">;
@@ -52,6 +54,7 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     ...around,
     quotaBytes: quotaBackendBytes,
     sizeBytes: () => medium.sizeBytes(),
+    heap: heapUseOf(around, around.heapBytes ?? Infinity),
     onLost: onFatal,
     onLook: () => alarm.look(),
     onDiskShort: () => raft.shrinkLog(),
@@ -77,7 +80,10 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     });
   return {
     quota,
-    applied: () => alarm.applied(),
+    applied: () => {
+      alarm.applied();
+      quota.checkHeap();
+    },
     close: () => {
       compactor?.close();
       alarm.close();

@@ -9,7 +9,7 @@ const GIBIBYTE = 1024 ** 3;
 
 async function setup(quotaBytes: number, size = 0) {
   const clock = new VirtualClock();
-  const state = { size, freeBytes: 100 * GIBIBYTE };
+  const state = { size, freeBytes: 100 * GIBIBYTE, heapBytes: 0 };
   const failures: unknown[] = [];
   const quota = new Quota({
     quotaBytes,
@@ -18,6 +18,7 @@ async function setup(quotaBytes: number, size = 0) {
       if (state.freeBytes < 0) throw new DataDirError("the folder is gone");
       return { freeBytes: state.freeBytes, totalBytes: 200 * GIBIBYTE };
     },
+    heap: { usedBytes: () => state.heapBytes, limitBytes: 1_000 },
     onLost: (error) => failures.push(error),
     clock,
     logger: silentLogger,
@@ -136,6 +137,20 @@ describe("Quota", () => {
     state.size = 40 * 1024 ** 2;
     await measure();
     expect(quota.shortage).toBe("disk");
+  });
+
+  it("refuses writes from the limit of the heap until the state is well below it", async () => {
+    const { quota, state, measure } = await setup(-1);
+    state.heapBytes = 1_001;
+    quota.checkHeap();
+    expect(() => quota.admit(1)).toThrow("space exceeded");
+    quota.admit(0);
+    state.heapBytes = 960;
+    await measure();
+    expect([quota.isAlarmed, quota.shortage]).toEqual([true, "heap"]);
+    state.heapBytes = 940;
+    await measure();
+    expect([quota.isAlarmed, quota.shortage]).toEqual([false, undefined]);
   });
 
   it("tells once that the member's folder is gone", async () => {

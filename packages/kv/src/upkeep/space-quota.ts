@@ -1,12 +1,12 @@
 /**
  * The space quota. Requests that need space are refused before they enter the log, so a refused
  * request has no effect. (etcd applies the write that exceeds its quota, and then reports an
- * error.) Each member decides on its own alarm by measuring its size and the free space on its
- * disk. It raises and clears the alarm without an operator. `publish-space-alarm.ts` informs the other
- * members.
+ * error.) Each member decides on its own alarm by measuring its size, the free space on its
+ * disk, and its use of the heap. It raises and clears the alarm without an operator.
+ * `publish-space-alarm.ts` informs the other members.
  *
- *     refused ◀── 100 % of the quota, or the disk's reserve ─────── writes are accepted
- *        └───▶ 95 % of the quota, 1.5 reserves, and room for the refused requests ───────▶┘
+ *     refused ◀── 100 % of quota or heap limit, or the disk's reserve ── writes are accepted
+ *        └───▶ 95 % of both, 1.5 reserves, and room for the refused requests ────────▶┘
  */
 import {
   type Clock,
@@ -20,6 +20,7 @@ import {
 import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
+import type { HeapUse } from "./heap-use.js";
 
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */
@@ -27,6 +28,7 @@ interface QuotaOptions {
   readonly sizeBytes: () => Promise<number>;
   /** Rejects with `DataDirError` if the member's folder no longer exists. */
   readonly room: () => Promise<DiskReserve>;
+  readonly heap: HeapUse;
   /** Called once if the folder no longer exists. The member would write to files that nobody can find again. */
   readonly onLost: (error: DataDirError) => void;
   /** Called after each measurement, and when the alarm is raised. */
@@ -90,6 +92,10 @@ export class Quota {
     return this.#measuredBytes;
   }
 
+  get heap(): HeapUse {
+    return this.#options.heap;
+  }
+
   get isAlarmed(): boolean {
     return this.#alarmed;
   }
@@ -97,8 +103,13 @@ export class Quota {
   /** Defined while writes are refused, if this member's own data is a cause that the quota does not show. */
   get shortage(): Shortage | undefined {
     if (!this.#shut) return undefined;
+    if (this.#isHeapShort) return "heap";
     const freeIfEmpty = this.#room.freeBytes + this.#measuredBytes;
     return this.#isDiskShort && freeIfEmpty >= neededBytesOf(this.#room) ? "disk" : undefined;
+  }
+
+  get #isHeapShort(): boolean {
+    return this.heap.usedBytes() > this.heap.limitBytes * CLEAR_SHARE;
   }
 
   get #isDiskShort(): boolean {
@@ -116,6 +127,11 @@ export class Quota {
     this.#alarmed = false;
     this.#refusedBytes = 0;
     this.#shut = this.#isShutByAll;
+  }
+
+  /** Raises the alarm if the state is over its limit on the heap. Cheap enough for every batch of entries. */
+  checkHeap(): void {
+    if (this.heap.usedBytes() > this.heap.limitBytes) this.#raise();
   }
 
   /** Throws `StoreError` "database space exceeded" if there is no space for `costBytes`. */
@@ -166,6 +182,8 @@ export class Quota {
       sizeBytes: this.#measuredBytes,
       quotaBytes: this.#options.quotaBytes,
       diskFreeBytes: this.#room.freeBytes,
+      heapBytes: this.heap.usedBytes(),
+      heapLimitBytes: this.heap.limitBytes,
     });
   }
 
@@ -174,7 +192,7 @@ export class Quota {
     const bytes = this.#measuredBytes + this.#refusedBytes;
     const isSmall = quotaBytes < 0 || bytes <= quotaBytes * CLEAR_SHARE;
     const neededBytes = Math.max(neededBytesOf(this.#room), this.#diskBytesFor(this.#refusedBytes));
-    return isSmall && this.#room.freeBytes >= neededBytes;
+    return isSmall && !this.#isHeapShort && this.#room.freeBytes >= neededBytes;
   }
 
   #schedule(): void {
@@ -212,6 +230,7 @@ export class Quota {
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.
     if (this.#leftBytes < 0) this.#raise();
+    this.checkHeap();
     if (this.#alarmed && this.#hasRoomAgain) {
       this.disarm();
       logger.info("there is enough space again: writes are accepted", {
