@@ -1,6 +1,7 @@
 /**
  * Puts, deletions and transactions as the log applies them. Each method makes every check that can
- * refuse the request before it changes anything, so a refused request has no effect.
+ * refuse the request before it changes anything, so a refused request has no effect. The
+ * response to a request that can read many pairs must be completed (postponed-reads.ts).
  */
 import { unreachable } from "@sagong/base";
 import { StoreError } from "../errors/store-error.js";
@@ -23,6 +24,13 @@ import { toBinaryString } from "../mvcc/binary-string.js";
 import type { KeyHistory } from "../mvcc/key-history.js";
 import { keyRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
+import {
+  deletionReadsMuch,
+  type Postponed,
+  postponeRange,
+  readOfDeleted,
+  txnReadsMuch,
+} from "./postponed-reads.js";
 import { range, type RangeOptions } from "./range.js";
 import { chooseTxnPath, isReadOnlyTxn, operationsOn, runTxn, type TxnPath } from "./txn.js";
 
@@ -41,34 +49,42 @@ export class KeyOperations {
     return this.#put(request);
   }
 
-  deleteRange(request: DeleteRangeRequest): DeleteRangeResponse {
+  deleteRange(
+    request: DeleteRangeRequest,
+    postpones: boolean = deletionReadsMuch(request),
+  ): Postponed<DeleteRangeResponse> {
     this.#store.operations.deletes++;
     const keys = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
     const found: [string, KeyHistory, number][] = [];
     this.#store.forEachAt(keys, this.#store.writeRevision, (key, history, position) => {
       found.push([key, history, position]);
     });
-    const prevKvs = request.prevKv
-      ? found.map(([, history, position]) => this.#store.valueAt(history, position))
-      : [];
+    const postponed = request.prevKv && postpones ? readOfDeleted(this.#store, request) : undefined;
+    const prevKvs =
+      request.prevKv && !postpones
+        ? found.map(([, history, position]) => this.#store.valueAt(history, position))
+        : [];
     for (const [key, history] of found) {
       this.#store.delete(key, history);
       this.#lessor.attach(key, 0n);
     }
-    return DeleteRangeResponse.create({ deleted: found.length, prevKvs });
+    const response = DeleteRangeResponse.create({ deleted: found.length, prevKvs });
+    return postponed ? { ...response, postponed } : response;
   }
 
   txn(request: TxnRequest): TxnResponse {
+    if (isReadOnlyTxn(request)) return this.evaluate(request);
     const path = chooseTxnPath(this.#store, request);
-    if (isReadOnlyTxn(request)) return runTxn(request, path, (op) => this.#runRead(op));
     this.#checkTxn(request, path);
-    return runTxn(request, path, (op) => this.#runOp(op));
+    const postpones = txnReadsMuch(request);
+    return runTxn(request, path, (op) => this.#runOp(op, postpones));
   }
 
   /** Answers a read-only transaction from the current state, without the log. */
   evaluate(request: TxnRequest, options: Pick<RangeOptions, "hidden"> = {}): TxnResponse {
     const path = chooseTxnPath(this.#store, request);
-    return runTxn(request, path, (op) => this.#runRead(op, options));
+    const postpones = txnReadsMuch(request);
+    return runTxn(request, path, (op) => this.#runRead(op, postpones, options));
   }
 
   #checkPutLease({ lease }: PutRequest): void {
@@ -117,14 +133,17 @@ export class KeyOperations {
     }
   }
 
-  #runOp(op: NonNullable<RequestOp["request"]>): ResponseOp {
+  #runOp(op: NonNullable<RequestOp["request"]>, postpones: boolean): ResponseOp {
     switch (op.kind) {
       case "requestRange":
-        return answer("responseRange", this.#withHeader(this.#rangeInTxn(op.value)));
+        return answer("responseRange", this.#withHeader(this.#rangeInTxn(op.value, postpones)));
       case "requestPut":
         return answer("responsePut", this.#withHeader(this.#put(op.value)));
       case "requestDeleteRange":
-        return answer("responseDeleteRange", this.#withHeader(this.deleteRange(op.value)));
+        return answer(
+          "responseDeleteRange",
+          this.#withHeader(this.deleteRange(op.value, postpones)),
+        );
       case "requestTxn":
         throw new Error("A nested transaction is run by runTxn");
       default:
@@ -132,9 +151,16 @@ export class KeyOperations {
     }
   }
 
-  #runRead(op: NonNullable<RequestOp["request"]>, options?: RangeOptions): ResponseOp {
+  #runRead(
+    op: NonNullable<RequestOp["request"]>,
+    postpones: boolean,
+    options: RangeOptions,
+  ): ResponseOp {
     if (op.kind !== "requestRange") throw new Error(`A read-only transaction holds a ${op.kind}`);
-    return answer("responseRange", this.#withHeader(range(this.#store, op.value, options)));
+    const response = postpones
+      ? postponeRange(this.#store, op.value, options.hidden)
+      : range(this.#store, op.value, options);
+    return answer("responseRange", this.#withHeader(response));
   }
 
   /** Inside a transaction, a header holds only the revision after the operation. */
@@ -145,7 +171,8 @@ export class KeyOperations {
   }
 
   /** A read of the latest revision sees the earlier writes of the transaction. */
-  #rangeInTxn(request: RangeRequest): RangeResponse {
+  #rangeInTxn(request: RangeRequest, postpones: boolean): RangeResponse {
+    if (postpones) return postponeRange(this.#store, request);
     return range(this.#store, request, { latest: this.#store.writeRevision });
   }
 }

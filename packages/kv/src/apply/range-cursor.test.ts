@@ -1,31 +1,24 @@
 import { decodeUtf8, equalBytes, VirtualClock } from "@sagong/base";
 import type { EncodedMessage } from "@sagong/rpc/message";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { type RangeRequest, RangeResponse, SortOrder, SortTarget } from "../gen/rpc.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { ChunkPool } from "./chunk-pool.js";
-import { openRange } from "./range-cursor.js";
+import { openRange, type ReadableState } from "./range-cursor.js";
 import { range } from "./range.js";
 
 const HEADER = { clusterId: 1n, memberId: 2n, revision: 3, raftTerm: 4 };
 const ALL = { rangeEnd: text("\0") };
 
-/** The whole answer; undefined where there is no cursor for the request. */
-function answerOf(
-  store: MvccStore,
-  request: RangeRequest,
-  pool?: ChunkPool,
-): EncodedMessage | undefined {
-  const cursor = openRange(store, request, pool ? { pool } : {});
-  while (cursor?.step() === false);
-  return cursor?.finish(HEADER);
+function answerOf(state: ReadableState, request: RangeRequest, pool?: ChunkPool): EncodedMessage {
+  const cursor = openRange(state, request, pool ? { pool } : {});
+  while (!cursor.step());
+  return cursor.finish(HEADER);
 }
 
-function decoded(store: MvccStore, request: RangeRequest): RangeResponse | undefined {
-  const message = answerOf(store, request);
-  return message && RangeResponse.decode(message.toBytes());
+function decoded(state: ReadableState, request: RangeRequest): RangeResponse {
+  return RangeResponse.decode(answerOf(state, request).toBytes());
 }
 
 /** Stored keys with `value` bytes each, some deleted, over several revisions. */
@@ -40,8 +33,7 @@ function filled(keys: number, valueBytes: number): StateFixture {
 
 /** Steps to the end; `between` is called before each but the first. */
 function run(fixture: StateFixture, request: RangeRequest, between: () => void): RangeResponse {
-  const cursor = openRange(fixture.store, request);
-  if (!cursor) throw new Error("not a plain range");
+  const cursor = openRange(fixture, request);
   let steps = 1;
   while (!cursor.step()) {
     steps++;
@@ -54,59 +46,96 @@ function run(fixture: StateFixture, request: RangeRequest, between: () => void):
 describe("openRange()", () => {
   const key = fc.constantFrom("a", "b", "c", "d", "e", "f");
   const change = fc.oneof(
-    fc.record({ key, value: fc.string({ maxLength: 3 }) }),
+    fc.record({ key, value: fc.string({ maxLength: 3 }), lease: fc.constantFrom(0n, 7n, -8n) }),
     fc.record({ key, end: fc.constantFrom("", "\0", "d") }),
+  );
+  const bound = fc.oneof(
+    { arbitrary: fc.constant(0), weight: 5 },
+    { arbitrary: fc.nat(25), weight: 1 },
   );
   const asked = fc.record({
     key,
     rangeEnd: fc.constantFrom("", "\0", "a", "c", "z"),
-    revision: fc.nat(30),
+    revision: fc.oneof(fc.constant(0), fc.nat(30)),
     limit: fc.nat(4),
     keysOnly: fc.boolean(),
-    countOnly: fc.boolean(),
+    countOnly: fc.constantFrom(false, false, true),
+    sortOrder: fc.constantFrom(...Object.values(SortOrder)),
+    sortTarget: fc.constantFrom(...Object.values(SortTarget)),
+    minModRevision: bound,
+    maxModRevision: bound,
+    minCreateRevision: bound,
+    maxCreateRevision: bound,
   });
 
   it("answers what range() answers, whatever is asked", () => {
     fc.assert(
-      fc.property(fc.array(change, { maxLength: 25 }), asked, (changes, { rangeEnd, ...more }) => {
-        const fixture = new StateFixture();
-        for (const one of changes) {
-          if ("value" in one) fixture.put(one.key, one.value);
-          else fixture.delete(one.key, one.end);
-          if (one.key < "c") fixture.backend.commit();
-        }
-        const revision = Math.min(more.revision, fixture.store.revision);
-        const request = rangeRequest(more.key, {
-          ...more,
-          key: text(more.key),
-          revision,
-          rangeEnd: text(rangeEnd),
-        });
-        const expected = { ...range(fixture.store, request), header: HEADER };
-        expect(decoded(fixture.store, request)).toEqual(expected);
-      }),
-      { numRuns: 200 },
+      fc.property(
+        fc.array(change, { maxLength: 25, size: "max" }),
+        asked,
+        (changes, { rangeEnd, ...more }) => {
+          const fixture = new StateFixture();
+          for (const id of [7n, -8n]) fixture.grant(id, 60);
+          for (const one of changes) {
+            if ("value" in one) fixture.put(one.key, one.value, { lease: one.lease });
+            else fixture.delete(one.key, one.end);
+            if (one.key < "c") fixture.backend.commit();
+          }
+          const revision = Math.min(more.revision, fixture.store.revision);
+          const request = rangeRequest(more.key, {
+            ...more,
+            key: text(more.key),
+            revision,
+            rangeEnd: text(rangeEnd),
+          });
+          const expected = { ...range(fixture.store, request), header: HEADER };
+          expect(decoded(fixture, request)).toEqual(expected);
+        },
+      ),
+      { numRuns: 1_000, seed: 1 },
     );
   });
 
-  it("leaves alone what must be decoded", () => {
-    const { store } = new StateFixture();
-    const left: Partial<RangeRequest>[] = [
-      { sortOrder: SortOrder.DESCEND },
-      { sortTarget: SortTarget.MOD },
-      { minModRevision: 2 },
-      { maxCreateRevision: 2 },
-    ];
-    for (const more of left) {
-      expect(openRange(store, rangeRequest("a", more))).toBeUndefined();
+  it("reads no value for keys, counts, filters and sorting at the current revision", () => {
+    const fixture = filled(600, 100);
+    const reads = vi.spyOn(fixture.store, "bytesAt");
+    for (const sortTarget of [
+      SortTarget.KEY,
+      SortTarget.VERSION,
+      SortTarget.CREATE,
+      SortTarget.MOD,
+    ]) {
+      const more = { ...ALL, sortTarget, sortOrder: SortOrder.DESCEND, minCreateRevision: 102 };
+      const { kvs } = decoded(fixture, rangeRequest("key", { ...more, keysOnly: true }));
+      expect(kvs).toHaveLength(500);
+      expect(decoded(fixture, rangeRequest("key", { ...more, countOnly: true })).count).toBe(600);
     }
+    expect(reads).not.toHaveBeenCalled();
+    decoded(
+      fixture,
+      rangeRequest("key", {
+        ...ALL,
+        sortTarget: SortTarget.MOD,
+        sortOrder: SortOrder.DESCEND,
+        limit: 3,
+      }),
+    );
+    expect(reads).toHaveBeenCalledTimes(3);
+  });
+
+  it("gives keys that are longer than a chunk", () => {
+    const fixture = new StateFixture();
+    const sizes = [2_000, 20_000, 100_000];
+    for (const size of sizes) fixture.put("k".repeat(size), "value");
+    const { kvs } = decoded(fixture, rangeRequest("k", { ...ALL, keysOnly: true }));
+    expect(kvs.map((kv) => kv.key.length)).toEqual(sizes);
   });
 
   it("keeps the lease of a pair whose value is left out", () => {
     const fixture = new StateFixture();
     fixture.grant(9n, 60);
     fixture.put("a", "value", { lease: 9n });
-    const [kv] = decoded(fixture.store, rangeRequest("a", { keysOnly: true }))?.kvs ?? [];
+    const [kv] = decoded(fixture, rangeRequest("a", { keysOnly: true })).kvs;
     expect(kv).toMatchObject({ lease: 9n, value: new Uint8Array(0), version: 1 });
   });
 
@@ -115,18 +144,14 @@ describe("openRange()", () => {
     const sizes = [0, 1, 1_000, 16_384, 100_000, 3, 70_000];
     for (const size of sizes)
       fixture.put(`size ${String(size).padStart(6, "0")}`, "x".repeat(size));
-    const kvs = decoded(fixture.store, rangeRequest("size", ALL))?.kvs ?? [];
+    const kvs = decoded(fixture, rangeRequest("size", ALL)).kvs;
     expect(kvs.map(({ value }) => value.length)).toEqual(sizes.toSorted((a, b) => a - b));
   });
 
   it("uses memory again once its answer is sent, and not before", () => {
     const pool = new ChunkPool(new VirtualClock());
     const fixture = filled(500, 1_000);
-    const answer = (): EncodedMessage => {
-      const whole = answerOf(fixture.store, rangeRequest("key", ALL), pool);
-      if (!whole) throw new Error("not a plain range");
-      return whole;
-    };
+    const answer = (): EncodedMessage => answerOf(fixture, rangeRequest("key", ALL), pool);
     const first = answer();
     const bytes = first.toBytes();
     const second = answer();
@@ -146,7 +171,7 @@ describe("openRange()", () => {
     const fixture = filled(5, 1);
     fixture.compact(4);
     const at = (revision: number): unknown =>
-      decoded(fixture.store, rangeRequest("a", { ...ALL, revision }));
+      decoded(fixture, rangeRequest("a", { ...ALL, revision }));
     expect(() => at(3)).toThrow("mvcc: required revision has been compacted");
     expect(() => at(9)).toThrow("mvcc: required revision is a future revision");
     expect(at(4)).toMatchObject({ count: 3 });
@@ -154,11 +179,18 @@ describe("openRange()", () => {
 });
 
 describe("RangeCursor", () => {
-  it("shows one revision, whatever is written and deleted between its steps", () => {
+  it.each<Partial<RangeRequest>>([
+    {},
+    { keysOnly: true },
+    { sortOrder: SortOrder.DESCEND },
+    { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: 700, keysOnly: true },
+    { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND, minModRevision: 500 },
+  ])("shows one revision, whatever is written and deleted between its steps: %j", (more) => {
     const fixture = filled(2_000, 10);
-    const before = range(fixture.store, rangeRequest("key", ALL));
+    const request = rangeRequest("key", { ...ALL, ...more });
+    const before = range(fixture.store, request);
     let i = 0;
-    const response = run(fixture, rangeRequest("key", ALL), () => {
+    const response = run(fixture, request, () => {
       fixture.delete(`key ${i}`, `key ${i}9`);
       fixture.put(`key ${1_999 - i}`, "changed");
       fixture.put(`key ${i}+`, "new");
@@ -203,22 +235,22 @@ describe("RangeCursor", () => {
 
   it("close() gives up what is held", () => {
     const fixture = filled(2_000, 10);
-    const cursor = openRange(fixture.store, rangeRequest("key", ALL));
-    expect(cursor?.step()).toBe(false);
+    const cursor = openRange(fixture, rangeRequest("key", ALL));
+    expect(cursor.step()).toBe(false);
     fixture.put("key", "later");
     fixture.compact(fixture.store.revision);
     expect(fixture.store.isCleanUpHeld).toBe(true);
-    cursor?.close();
+    cursor.close();
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });
 
   it("a page of many keys visits the page, and counts all", () => {
     const fixture = filled(3_000, 10);
-    const cursor = openRange(fixture.store, rangeRequest("key", { ...ALL, limit: 10 }));
-    expect(cursor?.step()).toBe(true);
-    const response = cursor && RangeResponse.decode(cursor.finish(HEADER).toBytes());
+    const cursor = openRange(fixture, rangeRequest("key", { ...ALL, limit: 10 }));
+    expect(cursor.step()).toBe(true);
+    const response = RangeResponse.decode(cursor.finish(HEADER).toBytes());
     expect(response).toMatchObject({ count: 3_000, more: true });
-    expect(response?.kvs.map((kv) => decodeUtf8(kv.key)).slice(0, 3)).toEqual([
+    expect(response.kvs.map((kv) => decodeUtf8(kv.key)).slice(0, 3)).toEqual([
       "key 0",
       "key 1",
       "key 10",

@@ -1,10 +1,10 @@
 /**
- * Answers a range request directly from the stored bytes. A stored version already is the wire form
- * of an mvccpb.KeyValue, so nothing is decoded, and only small pairs are copied. The cursor works
- * in steps, all at the revision of the first step, so that the event loop can do other work in
- * between.
+ * Reads a range directly from the stored bytes. A stored version already is the wire form of an
+ * mvccpb.KeyValue, so nothing is decoded. Everything except the value comes from the index if the
+ * version is the latest of its key. The cursor works in steps, all at one revision, so that the
+ * event loop can do other work in between.
  *
- *     const cursor = openRange(store, request);         undefined: sorted or filtered, see range()
+ *     const cursor = openRange(state, request);
  *     while (!cursor.step()) await others();            the caller decides how many steps in a row
  *     return cursor.finish(header);                     an EncodedMessage
  *
@@ -13,8 +13,10 @@
  * R2 `count` is exact: taken from the index for the current state, and counted key by key for an
  *    older revision.
  */
-import { EncodedMessage } from "@sagong/rpc/message";
+import { assert, EMPTY_BYTES } from "@sagong/base";
+import type { EncodedMessage } from "@sagong/rpc/message";
 import { StoreError } from "../errors/store-error.js";
+import { KeyValue } from "../gen/kv.js";
 import {
   type RangeRequest,
   RangeResponse,
@@ -22,97 +24,112 @@ import {
   SortOrder,
   SortTarget,
 } from "../gen/rpc.js";
+import type { Lessor } from "../lease/lessor.js";
 import type { KeyHistory } from "../mvcc/key-history.js";
 import { isSingleKey, type KeyRange, keyRange, without } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import { VersionHead, writeVarint } from "../mvcc/version-bytes.js";
-import { CHUNK_BYTES, type ChunkPool } from "./chunk-pool.js";
+import type { Revision } from "../mvcc/revision.js";
+import { type Version, versionBytesMax, VersionHead, writeVersion } from "../mvcc/version-bytes.js";
+import type { ChunkPool } from "./chunk-pool.js";
+import { KeySorter, type Rank } from "./key-sorter.js";
+import { PairWriter } from "./pair-writer.js";
+import { fetchCount, isFiltered, limitOf, passes, sorts } from "./range.js";
 
-/**
- * Limits of one step: the keys that it visits, and the bytes that it adds to the answer. A step
- * takes about 0.2 ms.
- */
-const STEP_KEYS = 256;
-const STEP_BYTES = 256 * 1024;
-/** Size of the first chunk: most ranges are small. */
-const FIRST_CHUNK_BYTES = 4 * 1024;
-/** Maximum size of a pair that is copied. A larger pair becomes a part of its own. */
-const COPIED_BYTES_MAX = 16 * 1024;
-/** The tag of field 2 (`kvs`) of RangeResponse, and the maximum length of the tag and the length field. */
-const TAG_KVS = (2 << 3) | 2;
-const FIELD_BYTES_MAX = 6;
+export interface ReadableState {
+  readonly store: MvccStore;
+  readonly lessor: Pick<Lessor, "leaseOf">;
+}
 
-interface RangeCursorOptions {
-  /**
-   * Lends memory for the answer. The answer must then be sent only once, by a transport that
-   * reports when it is sent.
-   */
-  readonly pool?: ChunkPool;
+/** A range and the state in which it is read. */
+export interface RangeRead {
+  readonly request: RangeRequest;
+  /** The last change that the read sees. `sub` is infinite if it sees the whole revision. */
+  readonly upTo: Revision;
   /** Keys to treat as if they did not exist. */
   readonly hidden?: KeyRange | undefined;
 }
 
-/** Throws `StoreError`. Returns undefined if the request sorts or filters: its pairs must be decoded. */
-export function openRange(
-  store: MvccStore,
-  request: RangeRequest,
-  options: RangeCursorOptions = {},
-): RangeCursor | undefined {
-  return isPlain(request) ? new RangeCursor(store, request, options) : undefined;
-}
+/** The tag of field 2 (`kvs`) of RangeResponse. */
+export const TAG_KVS: number = (2 << 3) | 2;
 
-function isPlain(request: RangeRequest): boolean {
-  return (
-    request.minModRevision === 0 &&
-    request.maxModRevision === 0 &&
-    request.minCreateRevision === 0 &&
-    request.maxCreateRevision === 0 &&
-    request.sortTarget === SortTarget.KEY &&
-    request.sortOrder !== SortOrder.DESCEND
-  );
+/**
+ * Limits of one step: the keys that it visits, and the bytes that it reads. A step takes about
+ * 0.2 ms.
+ */
+const STEP_KEYS = 256;
+const STEP_BYTES = 256 * 1024;
+/** Holds a pair without its value until it is copied. Longer keys get memory of their own. */
+const SCRATCH = new Uint8Array(1024);
+
+/** Throws `StoreError`. `pool` lends memory for the answer. */
+export function openRange(
+  state: ReadableState,
+  request: RangeRequest,
+  { pool, hidden }: { readonly pool?: ChunkPool; readonly hidden?: KeyRange | undefined } = {},
+): RangeCursor {
+  const upTo = { main: state.store.readRevision(request.revision), sub: Infinity };
+  state.store.operations.ranges++;
+  const writer = new PairWriter(pool);
+  writer.isForOnePair = request.rangeEnd.length === 0 || request.limit === 1;
+  return new RangeCursor(state, { request, upTo, hidden }, { writer, tag: TAG_KVS });
 }
 
 export class RangeCursor {
   readonly #store: MvccStore;
+  readonly #lessor: ReadableState["lessor"];
+  readonly #request: RangeRequest;
+  readonly #upTo: Revision;
+  readonly #writer: PairWriter;
+  readonly #tag: number;
   /** The range that is being visited, and the range after the hidden keys, if there are any in between. */
   #range: KeyRange;
   #rest: KeyRange | undefined;
-  readonly #keysOnly: boolean;
-  readonly #revision: number;
-  /** Maximum number of pairs in the answer. */
+  readonly #isFiltered: boolean;
+  /** Defined if the pairs are not in the order of their keys, until the last one is in the answer. */
+  #sorter: KeySorter | undefined;
+  /** Maximum number of pairs in the answer, and of keys that are candidates for it. */
   readonly #limit: number;
+  readonly #fetch: number;
   /** Known from the start if the revision is the current one. */
   readonly #knownCount: number | undefined;
-  /** The first key of the next step. Undefined at the end. */
+  /** The first key of the next step. Undefined when all keys are visited. */
   #next: string | undefined;
+  /** Numbers of keys that were visited, that passed the filters, and that are in the answer. */
   #count = 0;
+  #matching = 0;
   #taken = 0;
   #unpin: (() => void) | undefined;
   readonly #loads: number;
-  readonly #pool: ChunkPool | undefined;
-  /** Chunks borrowed from the pool. */
-  readonly #lent: Uint8Array[] = [];
-  readonly #parts: Uint8Array[] = [];
-  #chunk: Uint8Array = new Uint8Array(0);
-  #used = 0;
+  #stepKeys = 0;
   #stepBytes = 0;
 
-  constructor(store: MvccStore, request: RangeRequest, { pool, hidden }: RangeCursorOptions) {
+  /** The pairs go to `writer`, as fields with the tag `tag`. */
+  constructor(
+    { store, lessor }: ReadableState,
+    { request, upTo, hidden }: RangeRead,
+    { writer, tag }: { readonly writer: PairWriter; readonly tag: number },
+  ) {
     this.#store = store;
-    this.#pool = pool;
-    this.#revision = store.readRevision(request.revision);
-    store.operations.ranges++;
+    this.#lessor = lessor;
+    this.#request = request;
+    this.#upTo = upTo;
+    this.#writer = writer;
+    this.#tag = tag;
     const { index } = store;
     this.#range = keyRange(index.textOf(request.key), index.textOf(request.rangeEnd));
     this.#next = this.#range.start;
     if (hidden) this.#hide(hidden);
-    this.#keysOnly = request.keysOnly;
-    this.#limit = request.countOnly ? 0 : request.limit > 0 ? request.limit : Infinity;
+    this.#isFiltered = isFiltered(request);
+    this.#limit = request.countOnly ? 0 : limitOf(request);
+    const isDescending = request.sortOrder === SortOrder.DESCEND;
+    if (sorts(request)) this.#sorter = new KeySorter({ isDescending, limit: this.#limit });
+    this.#fetch = this.#sorter || this.#isFiltered ? fetchCount(request) : this.#limit;
     this.#loads = store.loads;
-    const isPresent = store.isPresent(this.#revision) && !isSingleKey(this.#range);
-    this.#knownCount = isPresent
-      ? index.countLive(this.#range) + (this.#rest ? index.countLive(this.#rest) : 0)
-      : undefined;
+    const isPresent = upTo.sub === Infinity && store.isPresent(upTo.main);
+    this.#knownCount =
+      isPresent && !isSingleKey(this.#range)
+        ? index.countLive(this.#range) + (this.#rest ? index.countLive(this.#rest) : 0)
+        : undefined;
   }
 
   #hide(hidden: KeyRange): void {
@@ -122,22 +139,34 @@ export class RangeCursor {
     this.#rest = second;
   }
 
+  /** Size of the pairs in the answer so far. */
+  get byteLength(): number {
+    return this.#writer.byteLength;
+  }
+
   /**
    * Runs the next step. Returns true at the end. After the end or an error, the cursor holds no
    * resources any more.
    */
   step(): boolean {
-    if (this.#next === undefined) return true;
+    this.#stepKeys = this.#stepBytes = 0;
     try {
       this.#checkLoads();
-      this.#visit(this.#next);
+      if (this.#next !== undefined) this.#visit(this.#next);
+      if (this.#next === undefined && this.#sorter) this.#takeSorted(this.#sorter);
     } catch (error) {
       this.close();
       throw error;
     }
-    if (this.#next === undefined) this.close();
-    else this.#unpin ??= this.#store.pin(this.#revision);
-    return this.#next === undefined;
+    const isDone = this.#next === undefined && this.#sorter === undefined;
+    if (isDone) this.close();
+    else this.pin();
+    return isDone;
+  }
+
+  /** Pins the revision. Needed only if the first step is not in the turn in which the cursor was opened. */
+  pin(): void {
+    this.#unpin ??= this.#store.pin(this.#oldestRevision);
   }
 
   /** Releases the pinned revision. Needed only if the reader stops before the end. */
@@ -146,108 +175,131 @@ export class RangeCursor {
     this.#unpin = undefined;
   }
 
+  /** The fields of the response beside its pairs. Call it after the last step. */
+  get totals(): Pick<RangeResponse, "count" | "more"> {
+    const count = this.#knownCount ?? this.#count;
+    const matching = this.#isFiltered ? this.#matching : count;
+    return { count, more: this.#limit > 0 && matching > this.#taken };
+  }
+
   /** Returns the answer. Call it after the last step. */
   finish(header: ResponseHeader): EncodedMessage {
-    const count = this.#knownCount ?? this.#count;
-    const more = this.#limit > 0 && count > this.#taken;
-    this.#endChunk();
+    const { count, more } = this.totals;
     const rest = RangeResponse.encode({ header, kvs: [], more, count });
     // Protobuf fields may come in any order, so the fields that are known last can come first.
-    const parts = [rest, ...this.#parts];
-    const [pool, lent] = [this.#pool, this.#lent];
-    if (pool === undefined || lent.length === 0) return new EncodedMessage(parts);
-    return new EncodedMessage(parts, () => pool.giveBack(lent.splice(0)));
+    return this.#writer.toMessage([rest, ...this.#writer.takeParts()]);
+  }
+
+  /** A read in the middle of a transaction needs versions that the rest of it supersedes. */
+  get #oldestRevision(): number {
+    return this.#upTo.sub === Infinity ? this.#upTo.main : this.#upTo.main - 1;
   }
 
   /** An image has replaced the content of the store. It still holds this revision, unless it has been compacted. */
   #checkLoads(): void {
     const { loads, compactRevision } = this.#store;
-    if (loads !== this.#loads && this.#revision < compactRevision) {
+    if (loads !== this.#loads && this.#oldestRevision < compactRevision) {
       throw new StoreError("compacted");
     }
   }
 
+  /** Counts one more key for this step. Returns false if the step has no room for it. */
+  #spend(): boolean {
+    return this.#stepKeys++ < STEP_KEYS && this.#stepBytes < STEP_BYTES;
+  }
+
+  /** Whether later keys cannot change the answer. */
+  get #hasEnough(): boolean {
+    if (this.#knownCount === undefined) return false;
+    return this.#count >= this.#fetch || (!this.#sorter && this.#matching > this.#limit);
+  }
+
   #visit(start: string): void {
     const range = start === this.#range.start ? this.#range : { ...this.#range, start };
-    const isDone = (): boolean => this.#knownCount !== undefined && this.#taken >= this.#limit;
-    let seen = 0;
-    this.#stepBytes = 0;
     this.#next = undefined;
-    if (isDone()) return;
+    if (this.#hasEnough) return;
     this.#store.index.forEach(range, (key, history) => {
-      if (seen++ >= STEP_KEYS || this.#stepBytes >= STEP_BYTES) {
+      if (!this.#spend()) {
         this.#next = key;
         return true;
       }
-      const at = history.positionAt(this.#revision);
+      const at = history.positionOf(this.#upTo);
       if (at < 0 || history.isDeleteAt(at)) return false;
-      this.#count++;
-      if (this.#taken < this.#limit) this.#take(history, at);
-      return isDone();
+      if (this.#count++ < this.#fetch) this.#consider(history, at);
+      return this.#hasEnough;
     });
-    if (this.#next !== undefined || !this.#rest || isDone()) return;
+    if (this.#next !== undefined || !this.#rest || this.#hasEnough) return;
     this.#range = this.#rest;
     this.#rest = undefined;
     this.#next = this.#range.start;
   }
 
+  #consider(history: KeyHistory, position: number): void {
+    if (this.#isFiltered && !passes(this.#request, this.#headAt(history, position))) return;
+    this.#matching++;
+    if (this.#sorter) this.#sorter.add(history.key, this.#rankAt(history, position));
+    else if (this.#taken < this.#limit) this.#take(history, position);
+  }
+
+  #rankAt(history: KeyHistory, position: number): Rank {
+    switch (this.#request.sortTarget) {
+      case SortTarget.VERSION:
+        return this.#headAt(history, position).version;
+      case SortTarget.CREATE:
+        return this.#headAt(history, position).createRevision;
+      case SortTarget.MOD:
+        return history.mainAt(position);
+      case SortTarget.VALUE:
+        return KeyValue.decode(this.#bytesAt(history, position)).value;
+      default:
+        return this.#count; // Keys are visited in their order.
+    }
+  }
+
+  #takeSorted(sorter: KeySorter): void {
+    while (this.#spend()) {
+      if (sorter.sortOne()) continue;
+      const key = sorter.takeFirst();
+      if (key === undefined) {
+        this.#sorter = undefined;
+        return;
+      }
+      // A compaction may have moved the position since the key was visited.
+      const history = this.#store.index.get(key);
+      assert(history !== undefined, "A key of a pinned revision has left the index");
+      this.#take(history, history.positionOf(this.#upTo));
+    }
+  }
+
   #take(history: KeyHistory, position: number): void {
     this.#taken++;
-    const bytes = this.#store.bytesAt(history, position);
-    if (this.#keysOnly) this.#addWithoutValue(bytes);
-    else this.#add(bytes);
+    if (!this.#request.keysOnly)
+      return this.#writer.add(this.#tag, this.#bytesAt(history, position));
+    const head = this.#headAt(history, position);
+    const bytesMax = versionBytesMax(head);
+    const into = bytesMax <= SCRATCH.length ? SCRATCH : new Uint8Array(bytesMax);
+    this.#writer.addCopy(this.#tag, into.subarray(0, writeVersion(head, into, 0)));
+    this.#stepBytes += bytesMax;
   }
 
-  #addWithoutValue(bytes: Uint8Array): void {
-    const head = new VersionHead(bytes);
-    head.read(0, bytes.length);
-    const [before, after] = [bytes.subarray(0, head.valueStart), bytes.subarray(head.valueEnd)];
-    this.#open(before.length + after.length, before.length + after.length);
-    this.#copy(before);
-    this.#copy(after);
-  }
-
-  #add(bytes: Uint8Array): void {
-    const isCopied = bytes.length <= COPIED_BYTES_MAX;
-    this.#open(bytes.length, isCopied ? bytes.length : 0);
-    if (isCopied) return this.#copy(bytes);
-    this.#stepBytes += bytes.length;
-    this.#endChunk();
-    this.#parts.push(bytes);
-  }
-
-  /** Begins a pair of `length` bytes, and makes room for the `copied` bytes of it. */
-  #open(length: number, copied: number): void {
-    const needed = FIELD_BYTES_MAX + copied;
-    if (this.#chunk.length - this.#used < needed) {
-      this.#endChunk();
-      const isLast = isSingleKey(this.#range) || this.#limit === 1;
-      this.#chunk = isLast ? new Uint8Array(needed) : this.#newChunk(needed);
+  /** Returns the pair without its value. Only an older version must be read for that. */
+  #headAt(history: KeyHistory, position: number): Version {
+    const { key } = history;
+    const modRevision = history.mainAt(position);
+    if (position === history.count - 1) {
+      const { created: createRevision, version } = history;
+      const lease = this.#lessor.leaseOf(key);
+      return { key, createRevision, modRevision, version, value: EMPTY_BYTES, lease };
     }
-    this.#chunk[this.#used++] = TAG_KVS;
-    this.#used = writeVarint(length, this.#chunk, this.#used);
+    const head = new VersionHead(this.#bytesAt(history, position));
+    head.read(0, head.bytes.length);
+    const { createRevision, version, lease } = head;
+    return { key, createRevision, modRevision, version, value: EMPTY_BYTES, lease };
   }
 
-  /** Returns a chunk with room for `needed` bytes. A chunk of the pool is always large enough. */
-  #newChunk(needed: number): Uint8Array {
-    if (this.#parts.length === 0) return new Uint8Array(Math.max(FIRST_CHUNK_BYTES, needed));
-    if (this.#pool === undefined) return new Uint8Array(CHUNK_BYTES);
-    const chunk = this.#pool.take();
-    this.#lent.push(chunk);
-    return chunk;
-  }
-
-  #copy(bytes: Uint8Array): void {
-    this.#chunk.set(bytes, this.#used);
-    this.#used += bytes.length;
+  #bytesAt(history: KeyHistory, position: number): Uint8Array {
+    const bytes = this.#store.bytesAt(history, position);
     this.#stepBytes += bytes.length;
-  }
-
-  /** Adds the used part of the chunk to the answer. The rest of the chunk is used for the next pairs. */
-  #endChunk(): void {
-    if (this.#used === 0) return;
-    this.#parts.push(this.#chunk.subarray(0, this.#used));
-    this.#chunk = this.#chunk.subarray(this.#used);
-    this.#used = 0;
+    return bytes;
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Reads a range as decoded pairs, with every field of etcd's Range and its quirks (see the API's
- * docs). Used in transactions, and for requests that sort or filter. See range-cursor.ts for all
- * other ranges.
+ * docs). Used in transactions that read only a few keys. All other ranges are read by
+ * range-cursor.ts, with the same rules.
  */
 import { compareBytes } from "@sagong/base";
 import type { KeyValue } from "../gen/kv.js";
@@ -77,7 +77,7 @@ export function fetchCount(request: RangeRequest): number {
   return sorts(request) ? limit + 1 : limit;
 }
 
-function limitOf({ limit }: RangeRequest): number {
+export function limitOf({ limit }: RangeRequest): number {
   return limit > 0 ? limit : Number.POSITIVE_INFINITY;
 }
 
@@ -87,7 +87,7 @@ function withoutValue(kv: KeyValue): KeyValue {
   return { ...kv, value: NO_VALUE };
 }
 
-function isFiltered(request: RangeRequest): boolean {
+export function isFiltered(request: RangeRequest): boolean {
   return (
     request.minModRevision !== 0 ||
     request.maxModRevision !== 0 ||
@@ -96,7 +96,10 @@ function isFiltered(request: RangeRequest): boolean {
   );
 }
 
-function passes(request: RangeRequest, kv: KeyValue): boolean {
+export function passes(
+  request: RangeRequest,
+  kv: Pick<KeyValue, "modRevision" | "createRevision">,
+): boolean {
   const within = (value: number, min: number, max: number): boolean =>
     (min === 0 || value >= min) && (max === 0 || value <= max);
   return (
@@ -106,7 +109,7 @@ function passes(request: RangeRequest, kv: KeyValue): boolean {
 }
 
 /** Keys are already in ascending order. */
-function sorts({ sortOrder, sortTarget }: RangeRequest): boolean {
+export function sorts({ sortOrder, sortTarget }: RangeRequest): boolean {
   if (sortTarget === SortTarget.KEY) return sortOrder === SortOrder.DESCEND;
   return true;
 }

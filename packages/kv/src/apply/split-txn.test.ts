@@ -43,9 +43,8 @@ function expected(fixture: StateFixture, request: RangeRequest): RangeResponse {
   return arrange(request, { found: kvs.slice(0, fetchCount(request)), count: kvs.length });
 }
 
-function byCursor(fixture: StateFixture, request: RangeRequest): RangeResponse | undefined {
-  const cursor = openRange(fixture.store, request, { hidden: HIDDEN });
-  if (!cursor) return undefined;
+function byCursor(fixture: StateFixture, request: RangeRequest): RangeResponse {
+  const cursor = openRange(fixture, request, { hidden: HIDDEN });
   while (!cursor.step());
   const header = { clusterId: 0n, memberId: 0n, revision: 0, raftTerm: 0 };
   return { ...RangeResponse.decode(cursor.finish(header).toBytes()), header: undefined };
@@ -84,8 +83,7 @@ describe("a Range around hidden keys", () => {
         });
         const answer = expected(fixture, request);
         expect(range(fixture.store, request, { hidden: HIDDEN })).toEqual(answer);
-        // Ranges that sort or filter have no cursor.
-        expect(byCursor(fixture, request) ?? answer).toEqual(answer);
+        expect(byCursor(fixture, request)).toEqual(answer);
         const read: RequestOp = { request: { kind: "requestRange", value: request } };
         const write = PutRequest.create({ key: text("zz") });
         const [joined] = run(fixture, [read, { request: { kind: "requestPut", value: write } }]);

@@ -11,6 +11,7 @@ import {
   type RangeResponse,
   type RequestOp,
   type ResponseOp,
+  SortTarget,
   TxnRequest,
   type TxnResponse,
 } from "../gen/rpc.js";
@@ -51,11 +52,12 @@ function splitOp(op: RequestOp, hidden: KeyRange): RequestOp {
     case "requestRange": {
       const { revision, countOnly } = request.value;
       const fetch = fetchCount(request.value);
+      const keysOnly = request.value.keysOnly && request.value.sortTarget !== SortTarget.VALUE;
       // Sorting, filtering and the limit are applied when the parts are joined. 0 means no limit.
       const limit = Number.isFinite(fetch) ? fetch : 0;
       return splitKeys(op, { asked: request.value, hidden }, (keys) => ({
         kind: "requestRange",
-        value: RangeRequest.create({ ...keys, revision, countOnly, limit }),
+        value: RangeRequest.create({ ...keys, revision, countOnly, keysOnly, limit }),
       }));
     }
     default:

@@ -3,13 +3,17 @@
  *
  *     write   validate ─▶ quota ─▶ log ─▶ raft ─▶ apply ─▶ result ─▶ response
  *     read    validate ─▶ (linearizable: one ReadIndex round for all) ─▶ local state ─▶ response
+ *
+ * Many pairs are read in turns, for a write after it is applied (large-range.ts).
  */
 import { assert, type Deferred } from "@sagong/base";
+import type { EncodedMessage } from "@sagong/rpc";
+import { AnswerCursor } from "../apply/answer-cursor.js";
 import type { Applier } from "../apply/applier.js";
 import type { ChunkPool } from "../apply/chunk-pool.js";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
-import { openRange } from "../apply/range-cursor.js";
-import { range } from "../apply/range.js";
+import { deletionReadsMuch, txnReadsMuch } from "../apply/postponed-reads.js";
+import { openRange, type ReadableState } from "../apply/range-cursor.js";
 import { joinTxn, splitTxn } from "../apply/split-txn.js";
 import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
 import {
@@ -22,6 +26,7 @@ import type { Access } from "../auth/edge/access.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { PendingRead } from "../consensus/pending-read.js";
 import type { ClientProposer } from "../consensus/request-proposer.js";
+import { StoreError } from "../errors/store-error.js";
 import {
   type CompactionRequest,
   type CompactionResponse,
@@ -32,20 +37,18 @@ import {
   type RangeRequest,
   type RequestOp,
   TxnRequest,
-  type TxnResponse,
+  TxnResponse,
 } from "../gen/rpc.js";
 import type { KeyRange } from "../mvcc/key-index.js";
-import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Caller, KvApi, RangeAnswer } from "../rpc/store-api.js";
+import type { Caller, DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import { finishRange, type LargeRangeDependencies } from "./large-range.js";
+import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
 import type { HeaderOf } from "./response-headers.js";
 
-interface KvRequestsParts extends LargeRangeDependencies {
+interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   readonly maxTxnOps: number;
   readonly header: HeaderOf;
-  readonly store: MvccStore;
   readonly applier: Pick<Applier, "keys">;
   readonly log: ClientProposer;
   readonly reads: LinearizableReads;
@@ -56,6 +59,12 @@ interface KvRequestsParts extends LargeRangeDependencies {
   /** Undefined if every caller may access all keys. */
   readonly guard: GuardedKeyAccess | undefined;
 }
+
+/**
+ * The answer to a transaction may be this much larger than all stored versions together. Without a
+ * limit, a small request could read the whole store thousands of times.
+ */
+const TXN_EXTRA_BYTES = 256 * 1024 * 1024;
 
 export class KvRequests implements KvApi {
   readonly #parts: KvRequestsParts;
@@ -71,7 +80,7 @@ export class KvRequests implements KvApi {
       this.#whenReadable(() => {
         const { auth, authenticator, authorization } = this.#parts.access;
         if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
-        return this.#rangeNow(request, hidden);
+        return this.#rangeNow(request, hidden, caller);
       });
     return request.serializable ? read() : this.#linearizably(read);
   }
@@ -83,28 +92,34 @@ export class KvRequests implements KvApi {
     return this.#parts.log.propose("put", request, caller, caller?.encodedRequest);
   }
 
-  deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeResponse> {
+  deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer> {
     validateDeleteRange(request);
     const hidden = this.#closedTo(caller)?.hiddenFrom(request);
     if (hidden) return this.#deleteAround(hidden, request, caller);
-    return this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
+    const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
+    return deletionReadsMuch(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
-  txn(request: TxnRequest, caller?: Caller): TxnResponse | PromiseLike<TxnResponse> {
+  txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
     const { applier, log, maxTxnOps } = this.#parts;
     validateTxn(request, maxTxnOps);
     const hidden = this.#closedTo(caller)?.hiddenFromTxn(request);
     if (isReadOnlyTxn(request)) {
-      const read = (): TxnResponse | Promise<TxnResponse> =>
+      const read = (): TxnAnswer | Promise<TxnAnswer> =>
         this.#whenReadable(() => {
           const { auth, authenticator, authorization } = this.#parts.access;
           if (auth.isEnabled) authorization.checkTxn(authenticator.requesterOf(caller), request);
-          return { ...applier.keys.evaluate(request, { hidden }), header: this.#parts.header() };
+          const response = {
+            ...applier.keys.evaluate(request, { hidden }),
+            header: this.#parts.header(),
+          };
+          return txnReadsMuch(request) ? this.#complete(response, caller) : response;
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
     if (hidden) return this.#txnAround(hidden, request, caller);
-    return log.propose("txn", request, caller, caller?.encodedRequest);
+    const applied = log.propose("txn", request, caller, caller?.encodedRequest);
+    return txnReadsMuch(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
   async #deleteAround(
@@ -130,7 +145,43 @@ export class KvRequests implements KvApi {
     caller: Caller | undefined,
   ): Promise<TxnResponse> {
     const split = splitTxn(request, hidden);
-    return joinTxn(request, await this.#parts.log.propose("txn", split, caller));
+    const applied = this.#parts.log.propose("txn", split, caller);
+    if (!txnReadsMuch(split)) return joinTxn(request, await applied);
+    const answer = await this.#completeWrite(applied, caller);
+    return joinTxn(request, TxnResponse.decode(answer.toBytes()));
+  }
+
+  async #completeWrite(
+    applied: PromiseLike<TxnResponse | DeleteRangeResponse>,
+    caller: Caller | undefined,
+  ): Promise<EncodedMessage> {
+    const response = await applied;
+    try {
+      return await this.#complete(response, caller);
+    } catch (error) {
+      // An image has replaced the pairs. "compacted" would tell the client that nothing was written.
+      const isLost = error instanceof StoreError && error.code === "compacted";
+      throw isLost ? new StoreError("timeout", { cause: error }) : error;
+    }
+  }
+
+  /** Reads the pairs that the applier has postponed. */
+  #complete(
+    response: TxnResponse | DeleteRangeResponse,
+    caller: Caller | undefined,
+  ): EncodedMessage | Promise<EncodedMessage> {
+    const { store, chunks } = this.#parts;
+    const cursor = new AnswerCursor(this.#parts, response, chunks);
+    try {
+      if (!this.#parts.replacement() && cursor.step()) return cursor.finish();
+    } catch (error) {
+      cursor.close();
+      throw error;
+    }
+    const bytesMax = Math.min(ANSWER_BYTES_MAX, store.log.directory.bytes + TXN_EXTRA_BYTES);
+    return finishRange(cursor, this.#parts, { signal: caller?.signal, bytesMax }).then(() =>
+      cursor.finish(),
+    );
   }
 
   /** With `physical`, resolves only after the space has been freed. */
@@ -150,16 +201,13 @@ export class KvRequests implements KvApi {
   #rangeNow(
     request: RangeRequest,
     hidden: KeyRange | undefined,
+    caller: Caller | undefined,
   ): RangeAnswer | Promise<RangeAnswer> {
-    const { store, chunks } = this.#parts;
     const header = this.#parts.header();
-    const cursor = openRange(store, request, { pool: chunks, hidden });
-    if (cursor === undefined) {
-      const { kvs, more, count } = range(store, request, { hidden });
-      return { header, kvs, more, count };
-    }
+    const cursor = openRange(this.#parts, request, { pool: this.#parts.chunks, hidden });
     if (cursor.step()) return cursor.finish(header);
-    return finishRange(cursor, this.#parts).then(() => cursor.finish(header));
+    const limits = { signal: caller?.signal, bytesMax: ANSWER_BYTES_MAX };
+    return finishRange(cursor, this.#parts, limits).then(() => cursor.finish(header));
   }
 
   #closedTo(caller: Caller | undefined): GuardedKeys | undefined {

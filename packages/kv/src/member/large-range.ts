@@ -1,9 +1,10 @@
 /**
- * Reads a range that is too large for one turn of the event loop. Each turn runs a few steps of its
- * cursor, so that small requests, heartbeats and watchers are served in between. All steps read the
- * same revision (range-cursor.ts).
+ * Reads an answer that is too large for one turn of the event loop. Each turn runs a few steps of
+ * its cursor, so that small requests, heartbeats and watchers are served in between. All steps read
+ * the same revision (range-cursor.ts).
  */
 import type { Clock } from "@sagong/base";
+import { RpcError, StatusCode } from "@sagong/rpc";
 import type { RangeCursor } from "../apply/range-cursor.js";
 
 export interface LargeRangeDependencies {
@@ -14,20 +15,42 @@ export interface LargeRangeDependencies {
   readonly replacement: () => Promise<void> | undefined;
 }
 
+export interface ReadLimits {
+  /** Aborted when the client has left. */
+  readonly signal: AbortSignal | undefined;
+  readonly bytesMax: number;
+}
+
+/** Maximum size of an answer, as in etcd. */
+export const ANSWER_BYTES_MAX: number = 2 ** 31 - 1;
 /** Time that a range may use in one turn. Concurrent ranges use separate turns. */
 const TURN_MS = 2;
 
-/** Resolves after the cursor's last step. Rejects with the error of a step. */
+/** Resolves after the cursor's last step. Rejects with the error of a step, or at one of the limits. */
 export async function finishRange(
-  cursor: RangeCursor,
+  cursor: Pick<RangeCursor, "step" | "close" | "byteLength">,
   { clock, defer, replacement }: LargeRangeDependencies,
+  { signal, bytesMax }: ReadLimits,
 ): Promise<void> {
-  for (;;) {
-    await new Promise<void>((resolve) => defer(resolve));
-    await replacement();
-    const endMs = clock.monotonicMs() + TURN_MS;
-    do {
-      if (cursor.step()) return;
-    } while (clock.monotonicMs() < endMs);
+  try {
+    for (let isDone = false; !isDone;) {
+      await new Promise<void>((resolve) => defer(resolve));
+      await replacement();
+      signal?.throwIfAborted();
+      const endMs = clock.monotonicMs() + TURN_MS;
+      do {
+        isDone = cursor.step();
+        if (cursor.byteLength > bytesMax) throw tooLarge(bytesMax);
+      } while (!isDone && clock.monotonicMs() < endMs);
+    }
+  } finally {
+    cursor.close();
   }
+}
+
+function tooLarge(bytesMax: number): RpcError {
+  return new RpcError(
+    StatusCode.resourceExhausted,
+    `Cannot send the answer: it has more than ${bytesMax} bytes; read fewer keys at a time. Any writes of the request were applied`,
+  );
 }

@@ -286,6 +286,11 @@ export class MvccStore {
     return changes;
   }
 
+  /** Number of changes of the current transaction so far. */
+  get changeCount(): number {
+    return this.#sub;
+  }
+
   get hasChanges(): boolean {
     return this.#changes.length > 0;
   }

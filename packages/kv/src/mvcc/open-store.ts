@@ -103,7 +103,7 @@ export class StoreLoader {
   #version(place: Revision, head: VersionHead): void {
     if (place.main > this.#mark.compactRevision) this.#revisions.add(place.main);
     const key = this.#store.restoreVersion(place, head);
-    if (key === undefined || this.#lessor.size === 0) return;
+    if (key === undefined) return;
     this.#lessor.attach(key, head.version === 0 ? 0n : head.lease);
   }
 

@@ -57,8 +57,10 @@ import type {
   TxnResponse,
 } from "../gen/rpc.js";
 
-/** An `EncodedMessage` consists of stored bytes. It is used if nothing has to be sorted or filtered. */
+/** An `EncodedMessage` consists of stored bytes. It is used for answers that can hold many pairs. */
 export type RangeAnswer = RangeResponse | EncodedMessage;
+export type DeleteRangeAnswer = DeleteRangeResponse | EncodedMessage;
+export type TxnAnswer = TxnResponse | EncodedMessage;
 
 /**
  * The caller, and the encoded request, which need not be encoded again. Undefined if the member
@@ -67,13 +69,14 @@ export type RangeAnswer = RangeResponse | EncodedMessage;
 export type Caller = Pick<
   ServerCall,
   "encodedRequest" | "isInProcess" | "peerIdentity" | "metadata"
->;
+> &
+  Partial<Pick<ServerCall, "signal">>;
 
 export interface KvApi {
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer>;
   put(request: PutRequest, caller?: Caller): PromiseLike<PutResponse>;
-  deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeResponse>;
-  txn(request: TxnRequest, caller?: Caller): TxnResponse | PromiseLike<TxnResponse>;
+  deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer>;
+  txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer>;
   compact(request: CompactionRequest, caller?: Caller): Promise<CompactionResponse>;
 }
 

@@ -1,15 +1,18 @@
 /** The whole state machine on an in-memory backend, with short methods for requests, for tests. */
 import { encodeUtf8, VirtualClock } from "@sagong/base";
+import { AnswerCursor } from "../apply/answer-cursor.js";
 import { Applier, type ApplyResult } from "../apply/applier.js";
 import { AuthStore } from "../auth/auth-store.js";
 import { MemoryBackend } from "../backend/memory-backend.js";
 import {
   CompactionRequest,
   DeleteRangeRequest,
+  DeleteRangeResponse,
   LeaseGrantRequest,
   PutRequest,
   RangeRequest,
   type TxnRequest,
+  TxnResponse,
 } from "../gen/rpc.js";
 import { AppliedMark, InternalRequest, type Requester } from "../gen/store.js";
 import { Lessor } from "../lease/lessor.js";
@@ -61,7 +64,21 @@ export class StateFixture {
       this.watchable.notify(result.changes, result.revision);
     }
     if (!this.isBatching) this.watchable.flush();
-    return result;
+    if ("error" in result) return result;
+    const { response } = result;
+    if (!("responses" in response) && !("prevKvs" in response)) return result;
+    return { ...result, response: this.complete(response) };
+  }
+
+  /** Reads the postponed pairs of a response, as the member does. `between` is called between the steps. */
+  complete(
+    response: TxnResponse | DeleteRangeResponse,
+    between?: () => void,
+  ): TxnResponse | DeleteRangeResponse {
+    const cursor = new AnswerCursor(this, response);
+    while (!cursor.step()) between?.();
+    const bytes = cursor.finish().toBytes();
+    return "responses" in response ? TxnResponse.decode(bytes) : DeleteRangeResponse.decode(bytes);
   }
 
   put(key: string, value: string, more: Partial<PutRequest> = {}): ApplyResult {

@@ -1,0 +1,94 @@
+/**
+ * Collects the pairs of an answer in their wire form. Small pairs are copied into chunks. A large
+ * pair becomes a part of its own, without a copy.
+ */
+import { EncodedMessage } from "@sagong/rpc/message";
+import { writeVarint } from "../mvcc/version-bytes.js";
+import { CHUNK_BYTES, type ChunkPool } from "./chunk-pool.js";
+
+/** Size of the first chunk: most ranges are small. */
+const FIRST_CHUNK_BYTES = 4 * 1024;
+/** Maximum size of a pair that is copied. */
+const COPIED_BYTES_MAX = 16 * 1024;
+/** Maximum length of a tag and a length field. */
+const FIELD_BYTES_MAX = 6;
+const NO_CHUNK = new Uint8Array(0);
+
+export class PairWriter {
+  /** Size of all pairs so far. */
+  byteLength = 0;
+  /** Whether the answer has at most one pair, which then gets no more memory than it needs. */
+  isForOnePair = false;
+  readonly #pool: ChunkPool | undefined;
+  /** Chunks borrowed from the pool. */
+  readonly #lent: Uint8Array[] = [];
+  #parts: Uint8Array[] = [];
+  #chunk: Uint8Array = NO_CHUNK;
+  #used = 0;
+
+  /** With a pool, the answer must be sent only once, by a transport that reports when it is sent. */
+  constructor(pool?: ChunkPool) {
+    this.#pool = pool;
+  }
+
+  /** Adds stored bytes, which never change. */
+  add(tag: number, pair: Uint8Array): void {
+    if (pair.length <= COPIED_BYTES_MAX) return this.addCopy(tag, pair);
+    this.#open(tag, pair.length, 0);
+    this.#endChunk();
+    this.#parts.push(pair);
+  }
+
+  /** Adds bytes that the caller may reuse. */
+  addCopy(tag: number, pair: Uint8Array): void {
+    this.#open(tag, pair.length, pair.length);
+    this.#chunk.set(pair, this.#used);
+    this.#used += pair.length;
+  }
+
+  /** Returns the pairs that were added since the last call. */
+  takeParts(): Uint8Array[] {
+    this.#endChunk();
+    const parts = this.#parts;
+    this.#parts = [];
+    return parts;
+  }
+
+  /** Returns a message that gives the chunks back to the pool when it is sent. */
+  toMessage(parts: readonly Uint8Array[]): EncodedMessage {
+    const [pool, lent] = [this.#pool, this.#lent];
+    if (pool === undefined || lent.length === 0) return new EncodedMessage(parts);
+    return new EncodedMessage(parts, () => pool.giveBack(lent.splice(0)));
+  }
+
+  /** Begins a pair of `length` bytes, and makes room for the `copied` bytes of it. */
+  #open(tag: number, length: number, copied: number): void {
+    const needed = FIELD_BYTES_MAX + copied;
+    if (this.#chunk.length - this.#used < needed) {
+      this.#endChunk();
+      this.#chunk = this.#newChunk(needed);
+    }
+    const start = this.#used;
+    this.#chunk[start] = tag;
+    this.#used = writeVarint(length, this.#chunk, start + 1);
+    this.byteLength += this.#used - start + length;
+  }
+
+  #newChunk(needed: number): Uint8Array {
+    if (this.isForOnePair || needed > COPIED_BYTES_MAX + FIELD_BYTES_MAX)
+      return new Uint8Array(needed);
+    if (this.byteLength === 0) return new Uint8Array(Math.max(FIRST_CHUNK_BYTES, needed));
+    if (this.#pool === undefined) return new Uint8Array(CHUNK_BYTES);
+    const chunk = this.#pool.take();
+    this.#lent.push(chunk);
+    return chunk;
+  }
+
+  /** Adds the used part of the chunk to the answer. The rest of the chunk is used for the next pairs. */
+  #endChunk(): void {
+    if (this.#used === 0) return;
+    this.#parts.push(this.#chunk.subarray(0, this.#used));
+    this.#chunk = this.#chunk.subarray(this.#used);
+    this.#used = 0;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Applying a request stops everything else on every member. So a request that can read many pairs
+ * does not read them while it is applied. Its response only notes each read and its place in the
+ * history. The member that answers the client reads the pairs afterwards, in steps
+ * (answer-cursor.ts).
+ */
+import {
+  type DeleteRangeRequest,
+  type DeleteRangeResponse,
+  RangeRequest,
+  RangeResponse,
+  type RequestOp,
+  type TxnRequest,
+} from "../gen/rpc.js";
+import type { KeyRange } from "../mvcc/key-index.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+import type { RangeRead } from "./range-cursor.js";
+
+/** A response whose pairs are still to be read if it has the field `postponed`. */
+export type Postponed<Response extends RangeResponse | DeleteRangeResponse> = Response & {
+  readonly postponed?: RangeRead;
+};
+
+/** Maximum number of single keys that a transaction reads while it is applied. */
+const IMMEDIATE_KEYS_MAX = 16;
+
+export function deletionReadsMuch({ prevKv, rangeEnd }: DeleteRangeRequest): boolean {
+  return prevKv && rangeEnd.length > 0;
+}
+
+export function txnReadsMuch(request: TxnRequest): boolean {
+  return keysReadMax(request) > IMMEDIATE_KEYS_MAX;
+}
+
+/** Throws `StoreError` if the revision cannot be read. */
+export function postponeRange(
+  store: MvccStore,
+  request: RangeRequest,
+  hidden?: KeyRange,
+): Postponed<RangeResponse> {
+  store.operations.ranges++;
+  const upTo =
+    request.revision > 0 || !store.hasChanges
+      ? { main: store.readRevision(request.revision), sub: Infinity }
+      : lastChange(store);
+  return { ...RangeResponse.create(), postponed: { request, upTo, hidden } };
+}
+
+/** Returns the read of the pairs that a deletion is about to remove. */
+export function readOfDeleted(store: MvccStore, { key, rangeEnd }: DeleteRangeRequest): RangeRead {
+  const upTo = store.hasChanges ? lastChange(store) : { main: store.revision, sub: Infinity };
+  return { request: RangeRequest.create({ key, rangeEnd }), upTo };
+}
+
+function lastChange({ writeRevision, changeCount }: MvccStore): RangeRead["upTo"] {
+  return { main: writeRevision, sub: changeCount - 1 };
+}
+
+function keysReadMax({ success, failure }: TxnRequest): number {
+  return Math.max(keysReadBy(success), keysReadBy(failure));
+}
+
+function keysReadBy(ops: readonly RequestOp[]): number {
+  let keys = 0;
+  for (const { request: op } of ops) {
+    if (op?.kind === "requestTxn") keys += keysReadMax(op.value);
+    else if (
+      op?.kind === "requestRange" ||
+      (op?.kind === "requestDeleteRange" && op.value.prevKv)
+    ) {
+      keys += op.value.rangeEnd.length > 0 ? Infinity : 1;
+    }
+  }
+  return keys;
+}

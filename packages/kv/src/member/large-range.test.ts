@@ -1,0 +1,21 @@
+import { expect, it } from "vitest";
+import { finishRange } from "./large-range.js";
+
+it("finishRange() closes the cursor and runs no further step when the client has left", async () => {
+  const client = new AbortController();
+  const calls: string[] = [];
+  const cursor = {
+    byteLength: 0,
+    step: () => {
+      if (calls.push("step") === 2) client.abort(new Error("cancelled"));
+      return false;
+    },
+    close: () => void calls.push("close"),
+  };
+  // Each step takes a whole turn.
+  const clock = { monotonicMs: () => 10 * calls.length };
+  const around = { clock, defer: setImmediate, replacement: () => undefined };
+  const finished = finishRange(cursor, around, { signal: client.signal, bytesMax: Infinity });
+  await expect(finished).rejects.toThrow("cancelled");
+  expect(calls).toEqual(["step", "step", "close"]);
+});
