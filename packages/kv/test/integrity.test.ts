@@ -4,19 +4,24 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createLogger, encodeUtf8, type LogRecord, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { recordedIdentity } from "../src/cluster/data-dir.js";
 import type { StoreConfig } from "../src/config/store-config.js";
 import { nodeMemberDisk } from "../src/disk/node-member-disk.js";
 import {
   AlarmRequest,
   AlarmType,
+  AuthService,
+  AuthUserAddRequest,
   HashKVRequest,
   KvService,
+  LeaseGrantRequest,
+  LeaseService,
   MaintenanceService,
   PutRequest,
   RangeRequest,
 } from "../src/gen/rpc.js";
+import { KvStateMachine, type KvStateMachineParts } from "../src/state/kv-state-machine.js";
 import { openState } from "../src/state/open-state.js";
 import {
   clusterConfigs,
@@ -42,6 +47,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await Promise.all(members.map(stopMember));
   members = [];
+  vi.restoreAllMocks();
   await dir.remove();
 });
 
@@ -219,4 +225,47 @@ describe("a member whose data is not the others'", () => {
     ).rejects.toThrow("etcdserver: corrupt cluster");
     expect([await countAt(first, true), await countAt(members[1], true)]).toEqual([10, 11]);
   }, 60_000);
+});
+
+describe("a member that has the others' history but serves something else", () => {
+  const mistakes: Record<string, (state: KvStateMachineParts) => void> = {
+    "has lost a key": ({ store }) => {
+      const history = store.index.get("key-1");
+      if (history) store.index.remove(history);
+    },
+    "has lost the key of a lease": ({ lessor }) => lessor.attach("key-leased", 0n),
+    "has lost a lease": ({ lessor }) => void lessor.revoke(7n),
+    "gives a user another role": ({ auth }) =>
+      void Object.assign(auth.user("ann") ?? {}, { roles: ["root"] }),
+  };
+  const served = ({ store, lessor, auth }: KvStateMachineParts) => ({
+    keys: store.index.size,
+    leases: lessor.all().map(({ id, keys }) => [id, [...keys]]),
+    roles: auth.user("ann")?.roles,
+  });
+
+  it.each(Object.entries(mistakes))("is filled again if it %s", async (_name, mistake) => {
+    const open = vi.spyOn(KvStateMachine, "open");
+    await start(await clusterConfigs(dir.path, 3, { corruptCheck: SOON }));
+    const states = open.mock.calls.map(([parts]) => parts);
+    const [[first], [damaged]] = [members, states];
+    if (!first || !damaged) throw new Error("no members");
+    for (let i = 0; i < 3; i++) await put(first, i);
+    const user = AuthUserAddRequest.create({ name: "ann", options: { noPassword: true } });
+    const lease = LeaseGrantRequest.create({ id: 7n, ttl: 600 });
+    const leased = PutRequest.create({ key: encodeUtf8("key-leased"), lease: 7n });
+    await first.channel.unary(AuthService.methods.userAdd, user);
+    await first.channel.unary(LeaseService.methods.leaseGrant, lease);
+    await first.channel.unary(kv.put, leased);
+    const expected = { keys: 4, leases: [[7n, ["key-leased"]]], roles: [] };
+    await expect.poll(() => states.map(served)).toEqual([expected, expected, expected]);
+    expect(log.filter(({ message }) => message.includes("differ"))).toEqual([]);
+
+    mistake(damaged);
+
+    expect(served(damaged)).not.toEqual(expected);
+    await expect.poll(() => states.map(served)).toEqual([expected, expected, expected]);
+    const found = log.find(({ message }) => message === "members' data differ from the majority's");
+    expect(found?.fields).toMatchObject({ of: "keys, leases and users" });
+  });
 });

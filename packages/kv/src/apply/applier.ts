@@ -17,6 +17,7 @@ import {
   type Requests,
   type Responses,
 } from "./request-types.js";
+import { ServedRecords } from "./served-records.js";
 
 export type ApplyResponse = Responses[RequestKind];
 
@@ -31,15 +32,16 @@ export type ApplyResult =
 
 export class Applier {
   readonly declarations: AlarmsAndDowngrade = new AlarmsAndDowngrade();
+  readonly served: ServedRecords = new ServedRecords();
   readonly keys: KeyOperations;
   readonly #state: ReplicatedState;
   readonly #rights: Authorization;
 
-  constructor(parts: Omit<ReplicatedState, "keys" | "declarations">) {
+  constructor(parts: Omit<ReplicatedState, "keys" | "declarations" | "served">) {
     const { store, lessor, auth, members, backend } = parts;
-    const { declarations } = this;
+    const { declarations, served } = this;
     this.keys = new KeyOperations(store, lessor);
-    this.#state = { keys: this.keys, store, lessor, auth, declarations, members, backend };
+    this.#state = { keys: this.keys, store, lessor, auth, declarations, served, members, backend };
     this.#rights = new Authorization(auth, lessor);
   }
 

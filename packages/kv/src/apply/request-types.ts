@@ -49,6 +49,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
+import type { ServedRecords } from "./served-records.js";
 import { LEASE_COST_BYTES, putCostBytes, txnCostBytes } from "./space-cost.js";
 
 type AnyRequest = NonNullable<InternalRequest["request"]>;
@@ -82,6 +83,7 @@ export interface ReplicatedState {
   readonly lessor: Lessor;
   readonly auth: AuthStore;
   readonly declarations: AlarmsAndDowngrade;
+  readonly served: ServedRecords;
   readonly members: { apply(attributes: MemberAttributes): void };
   readonly backend: Backend;
 }
@@ -263,8 +265,9 @@ export const REQUEST_TYPES: {
     authorize: isAllowed,
     changesData: false,
     costBytes: needsNoSpace,
-    apply: ({ declarations }, request) => {
-      declarations.changeDamaged(request);
+    apply: (state, request) => {
+      state.declarations.changeDamaged(request);
+      if (request.comparisonId !== 0) state.served.record(request.comparisonId, state);
       return { header: undefined };
     },
   },

@@ -109,23 +109,27 @@ export const InternalRequest: MessageType<InternalRequest> = messageType("sagong
 export interface DamageReport {
   readonly damaged: readonly bigint[];
   readonly repaired: readonly bigint[];
+  readonly comparisonId: number;
 }
 
 function createDamageReport(fields: Partial<DamageReport> = {}): DamageReport {
   return {
     damaged: fields.damaged ?? [],
     repaired: fields.repaired ?? [],
+    comparisonId: fields.comparisonId ?? 0,
   };
 }
 
 function writeDamageReport(message: DamageReport, writer: Writer): void {
   if (message.damaged.length > 0) { writer.uint32(10); writer.packed(() => { for (const item of message.damaged) writer.uint64Big(item); }); }
   if (message.repaired.length > 0) { writer.uint32(18); writer.packed(() => { for (const item of message.repaired) writer.uint64Big(item); }); }
+  if (message.comparisonId !== 0) { writer.uint32(24); writer.uint32(message.comparisonId); }
 }
 
 function readDamageReport(reader: Reader, end: number): DamageReport {
   const damaged_: bigint[] = [];
   const repaired_: bigint[] = [];
+  let comparisonId_: number = 0;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -133,16 +137,96 @@ function readDamageReport(reader: Reader, end: number): DamageReport {
       case 10: reader.packed(() => { damaged_.push(reader.uint64Big()); }); break;
       case 16: repaired_.push(reader.uint64Big()); break;
       case 18: reader.packed(() => { repaired_.push(reader.uint64Big()); }); break;
+      case 24: comparisonId_ = reader.uint32(); break;
       default: reader.skip(tag);
     }
   }
-  return { damaged: damaged_, repaired: repaired_ };
+  return { damaged: damaged_, repaired: repaired_, comparisonId: comparisonId_ };
 }
 
 export const DamageReport: MessageType<DamageReport> = messageType("sagong.store.DamageReport", {
   create: createDamageReport,
   write: writeDamageReport,
   read: readDamageReport,
+});
+
+export interface ServedRequest {
+  readonly comparisonId: number;
+}
+
+function createServedRequest(fields: Partial<ServedRequest> = {}): ServedRequest {
+  return {
+    comparisonId: fields.comparisonId ?? 0,
+  };
+}
+
+function writeServedRequest(message: ServedRequest, writer: Writer): void {
+  if (message.comparisonId !== 0) { writer.uint32(8); writer.uint32(message.comparisonId); }
+}
+
+function readServedRequest(reader: Reader, end: number): ServedRequest {
+  let comparisonId_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: comparisonId_ = reader.uint32(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { comparisonId: comparisonId_ };
+}
+
+export const ServedRequest: MessageType<ServedRequest> = messageType("sagong.store.ServedRequest", {
+  create: createServedRequest,
+  write: writeServedRequest,
+  read: readServedRequest,
+});
+
+export interface ServedChecksums {
+  readonly revision: number;
+  readonly keys: number;
+  readonly leases: number;
+  readonly users: number;
+}
+
+function createServedChecksums(fields: Partial<ServedChecksums> = {}): ServedChecksums {
+  return {
+    revision: fields.revision ?? 0,
+    keys: fields.keys ?? 0,
+    leases: fields.leases ?? 0,
+    users: fields.users ?? 0,
+  };
+}
+
+function writeServedChecksums(message: ServedChecksums, writer: Writer): void {
+  if (message.revision !== 0) { writer.uint32(8); writer.int64(message.revision); }
+  if (message.keys !== 0) { writer.uint32(16); writer.uint32(message.keys); }
+  if (message.leases !== 0) { writer.uint32(24); writer.uint32(message.leases); }
+  if (message.users !== 0) { writer.uint32(32); writer.uint32(message.users); }
+}
+
+function readServedChecksums(reader: Reader, end: number): ServedChecksums {
+  let revision_: number = 0;
+  let keys_: number = 0;
+  let leases_: number = 0;
+  let users_: number = 0;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: revision_ = reader.int64(); break;
+      case 16: keys_ = reader.uint32(); break;
+      case 24: leases_ = reader.uint32(); break;
+      case 32: users_ = reader.uint32(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { revision: revision_, keys: keys_, leases: leases_, users: users_ };
+}
+
+export const ServedChecksums: MessageType<ServedChecksums> = messageType("sagong.store.ServedChecksums", {
+  create: createServedChecksums,
+  write: writeServedChecksums,
+  read: readServedChecksums,
 });
 
 export interface Requester {

@@ -8,7 +8,7 @@ import { majorityOf } from "@sagong/raft";
 export interface MemberHash {
   readonly memberId: bigint;
   readonly isVoter: boolean;
-  readonly hash: number;
+  readonly hash: number | string;
 }
 
 export type Verdict =

@@ -1,20 +1,18 @@
 /**
- * Compares the members' data by hashes of one revision. The leader does this at intervals and after
- * compactions. A member does it before it serves its first client. Flags enable each of these
- * checks. A difference from the majority is reported through the log, so that the affected member
- * sees it in order with the other entries (repair.ts). If there is no majority, the alarm CORRUPT
- * without a member stops all writes, as in etcd. No data is changed then, because nobody knows what
- * was acknowledged.
+ * Decides when the members' data is compared (compare-members.ts), and acts on the result. The
+ * leader compares at intervals and after compactions. A member compares before it serves its first
+ * client, or in the background after its start. Flags enable each of these checks.
+ *
+ * A difference from the majority is reported through the log, so that the affected member sees it in
+ * order with the other entries (repair.ts). If there is no majority, no data is changed, because
+ * nobody knows what was acknowledged. The alarm CORRUPT without a member then stops all writes, as in
+ * etcd. The check after a start only logs an error, because it runs without an operator's request.
  */
 import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
 import { idText } from "../cluster/identity.js";
-import type { Membership } from "../cluster/membership.js";
-import type { PeerChannels } from "../cluster/peer-channels.js";
-import type { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
 import type { DamageReport } from "../gen/store.js";
-import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.js";
-import { askHash, NO_SUCH_REVISION } from "./peer-state-service.js";
+import type { Comparison } from "./compare-members.js";
 
 export interface HashCheckPolicy {
   /** Whether to compare before this member serves its first client. */
@@ -27,17 +25,13 @@ export interface HashCheckPolicy {
 
 interface HashChecksOptions {
   readonly policy: HashCheckPolicy;
-  readonly memberId: bigint;
-  readonly membership: Pick<Membership, "list">;
-  readonly channels: Pick<PeerChannels, "to">;
-  readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
+  readonly compare: () => Promise<Comparison>;
   /** Resolves when this member has applied all committed entries. Rejects if there is no leader. */
   readonly upToDate: () => Promise<void>;
-  readonly revision: () => number;
   readonly compactRevision: () => number;
   /** Whether this member is the leader and its own data is not known to be damaged. */
   readonly mayJudge: () => boolean;
-  readonly report: (report: DamageReport) => Promise<unknown>;
+  readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
   /** Raises the alarm CORRUPT without a member. */
   readonly alarmAll: () => Promise<unknown>;
   readonly clock: Clock;
@@ -45,22 +39,14 @@ interface HashChecksOptions {
   readonly onFatal: (error: unknown) => void;
 }
 
-/** Each member reads its whole store to compute its hash. */
-const HASH_TIMEOUT_MS = 60_000;
 /** Maximum time that a member waits for a majority. After that, it serves clients without a comparison. */
 const INITIAL_MS = 10_000;
 const RETRY_MS = 200;
-
-/** Used instead of hashes, which are never negative. */
-const BEHIND = -1;
-const AHEAD = -2;
-
-interface Comparison {
-  readonly verdict: Verdict;
-  readonly revision: number;
-  readonly answers: readonly MemberHash[];
-  readonly voterCount: number;
-}
+/**
+ * Pauses before the attempts to compare after a start. The first one lets the member catch up. The
+ * others grow, because each member reads its whole store for an attempt.
+ */
+const AFTER_START_MS = [5_000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000];
 
 export class HashChecks {
   readonly #options: HashChecksOptions;
@@ -85,6 +71,25 @@ export class HashChecks {
     });
   }
 
+  /** Compares in the background, until a majority has answered. */
+  afterStart(): void {
+    const { logger, upToDate } = this.#options;
+    this.#tasks.run("check hashes after the start", async () => {
+      let why = "no majority has answered";
+      for (const pauseMs of AFTER_START_MS) {
+        await this.#pause(pauseMs);
+        if (this.#over.signal.aborted) return;
+        try {
+          await upToDate();
+          if (hasMajority(await this.#checkNow({ mayStopWrites: false }))) return;
+        } catch (error) {
+          why = errorText(error);
+        }
+      }
+      logger.warn("members' data not compared", { error: why });
+    });
+  }
+
   async close(): Promise<void> {
     this.#over.abort(new Error("this member is closed"));
     await this.#tasks.settled();
@@ -99,8 +104,7 @@ export class HashChecks {
     while (clock.monotonicMs() < endMs && !this.#over.signal.aborted) {
       try {
         await this.#options.upToDate();
-        const { answers, voterCount } = await this.#checkNow();
-        if (answers.length >= majorityOf(voterCount)) return;
+        if (hasMajority(await this.#checkNow())) return;
       } catch (error) {
         why = errorText(error);
       }
@@ -129,19 +133,27 @@ export class HashChecks {
    * Acts only if a second comparison confirms the result. Between the answers of two members, one
    * of them may have installed an image.
    */
-  async #checkNow(): Promise<Comparison> {
-    const { logger, report, alarmAll } = this.#options;
-    const first = await this.#compare();
+  async #checkNow({ mayStopWrites } = { mayStopWrites: true }): Promise<Comparison> {
+    const { logger, compare, report, alarmAll } = this.#options;
+    const first = await compare();
     const { answers, revision } = first;
     if (first.verdict.kind === "alike") {
-      logger.info("members' data compared", { revision, members: answers.length });
+      logger.info("members' data compared", {
+        revision,
+        members: answers.length,
+        of: first.subject,
+      });
       return first;
     }
-    const second = await this.#compare();
+    const second = await compare();
     const { verdict } = second;
     if (verdict.kind === "alike") return second;
     const hashes = second.answers.map(({ memberId, hash }) => `${idText(memberId)}=${hash}`);
-    const found = { revision: second.revision, hashes: hashes.join(",") };
+    const found = { revision: second.revision, of: second.subject, hashes: hashes.join(",") };
+    if (verdict.kind === "undecided" && !mayStopWrites) {
+      logger.error("members' data differ, and no majority agrees: nothing was repaired", found);
+      return second;
+    }
     if (verdict.kind === "undecided") {
       logger.error("members' data differ, and no majority agrees: all writes are stopped", found);
       await alarmAll();
@@ -153,45 +165,12 @@ export class HashChecks {
     return second;
   }
 
-  /**
-   * Compares the hashes of all members. A member with more or fewer revisions than the others
-   * counts as different.
-   */
-  async #compare(): Promise<Comparison> {
-    const { memberId, membership, hashState, upToDate } = this.#options;
-    const own = await hashState({ revision: 0 });
-    const { hashRevision: revision, compactRevision, hash } = own;
-    const members = membership.list();
-    const asked = members.map(async ({ id, isLearner }): Promise<MemberHash | undefined> => {
-      const isVoter = !isLearner;
-      if (id === memberId) return { memberId, isVoter, hash };
-      const answer = await this.#ask(id, revision);
-      if (answer?.hashRevision === NO_SUCH_REVISION) return { memberId: id, isVoter, hash: BEHIND };
-      // After another compaction, the hash covers other versions.
-      if (answer?.compactRevision !== compactRevision) return undefined;
-      await upToDate();
-      const isAhead = (answer.header?.revision ?? 0) > this.#options.revision();
-      return { memberId: id, isVoter, hash: isAhead ? AHEAD : answer.hash };
-    });
-    const answers = (await Promise.all(asked)).filter((answer) => answer !== undefined);
-    const voterCount = members.filter(({ isLearner }) => !isLearner).length;
-    return { verdict: compareHashes(answers, voterCount), revision, answers, voterCount };
-  }
-
-  /** Returns undefined if the member does not answer, because it is down or still receiving its data. */
-  async #ask(id: bigint, revision: number): Promise<HashKVResponse | undefined> {
-    const channel = this.#options.channels.to(id);
-    try {
-      return channel && (await askHash(channel, revision, { timeoutMs: HASH_TIMEOUT_MS }));
-    } catch (error) {
-      const fields = { member: idText(id), error: errorText(error) };
-      this.#options.logger.debug("a member's data was not compared", fields);
-      return undefined;
-    }
-  }
-
   async #pause(ms: number): Promise<void> {
     // Only the end of the member interrupts the delay.
     await delay(this.#options.clock, ms, this.#over.signal).catch(() => {});
   }
+}
+
+function hasMajority({ answers, voterCount }: Comparison): boolean {
+  return answers.length >= majorityOf(voterCount);
 }

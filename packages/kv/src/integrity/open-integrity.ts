@@ -2,7 +2,7 @@
  * Connects the components that keep a member's data equal to that of the others: comparisons, and
  * the repair of differences.
  */
-import type { Clock, Logger } from "@sagong/base";
+import type { Clock, Logger, Random } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
@@ -12,15 +12,17 @@ import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import { StoreError } from "../errors/store-error.js";
 import { AlarmAction, AlarmType, type HashKVRequest, type HashKVResponse } from "../gen/rpc.js";
-import type { DamageReport } from "../gen/store.js";
+import { DamageReport, type ServedChecksums } from "../gen/store.js";
 import type { Gate } from "../rpc/gate-calls.js";
 import type { OpenState } from "../state/open-state.js";
-import { HashChecks } from "./hash-checks.js";
+import { compareMembers } from "./compare-members.js";
+import { type HashCheckPolicy, HashChecks } from "./hash-checks.js";
 import { createPeerStateService } from "./peer-state-service.js";
 import { Repair } from "./repair.js";
+import { servedChecksums } from "./served-checksums.js";
 
 interface IntegritySurroundings {
-  readonly config: Pick<StoreConfig, "corruptCheck">;
+  readonly config: Pick<StoreConfig, "corruptCheck" | "comparesAfterStart">;
   readonly memberId: bigint;
   readonly state: OpenState;
   readonly raft: RaftNode;
@@ -30,6 +32,9 @@ interface IntegritySurroundings {
   readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
   readonly log: RequestProposer;
   readonly clock: Clock;
+  readonly random: Random;
+  /** Runs a callback in the next turn of the event loop. */
+  readonly defer: (callback: () => void) => void;
   readonly logger: Logger;
   readonly onFatal: (error: unknown) => void;
 }
@@ -45,47 +50,52 @@ export interface Integrity {
   close(): Promise<void>;
 }
 
+const NO_CHECKS: HashCheckPolicy = { isInitial: false, intervalMs: 0, compactionMs: 0 };
+
 export function openIntegrity(around: IntegritySurroundings): Integrity {
   const { config, state, raft, reads, memberId, log } = around;
   const { refillable, store, applier } = state;
   const isDamaged = (): boolean => refillable.isHeld;
-  const report = (found: DamageReport): Promise<unknown> => log.proposeOwn("damage", found);
+  const report = (found: Partial<DamageReport>): Promise<unknown> =>
+    log.proposeOwn("damage", DamageReport.create(found));
   const repair = new Repair({ ...around, ...state, report, declarations: applier.declarations });
-  const policy = config.corruptCheck;
-  const checks =
-    policy &&
-    new HashChecks({
-      ...around,
-      ...state,
-      policy,
-      report,
-      upToDate: () => reads.wait(),
-      revision: () => store.revision,
-      compactRevision: () => store.compactRevision,
-      mayJudge: () => raft.status().role === "leader" && !isDamaged(),
-      alarmAll: () =>
-        log.proposeOwn("alarm", {
-          action: AlarmAction.ACTIVATE,
-          memberId: 0n,
-          alarm: AlarmType.CORRUPT,
-        }),
-    });
-  const gate = policy?.isInitial ? new OpenLater() : undefined;
+  const policy = config.corruptCheck ?? NO_CHECKS;
+  const upToDate = (): Promise<void> => reads.wait();
+  const servedAt = (comparisonId: number): Promise<ServedChecksums> =>
+    servedChecksums(comparisonId, { ...state, records: applier.served, defer: around.defer });
+  const members = { ...around, ...state, upToDate, servedAt, report };
+  const checks = new HashChecks({
+    ...around,
+    policy,
+    report,
+    upToDate,
+    compare: () => compareMembers(members),
+    compactRevision: () => store.compactRevision,
+    mayJudge: () => raft.status().role === "leader" && !isDamaged(),
+    alarmAll: () =>
+      log.proposeOwn("alarm", {
+        action: AlarmAction.ACTIVATE,
+        memberId: 0n,
+        alarm: AlarmType.CORRUPT,
+      }),
+  });
+  const gate = policy.isInitial ? new OpenLater() : undefined;
   return {
-    service: createPeerStateService({ ...around, machine: refillable, isDamaged }),
+    service: createPeerStateService({ ...around, machine: refillable, isDamaged, servedAt }),
     gate,
     start: () => {
       repair.start();
-      checks?.start();
+      checks.start();
       // Without peers, there is no other data to compare with.
       const isAlone = state.membership.list().every(({ id }) => id === memberId);
-      if (!gate || !checks || isAlone) gate?.open();
-      else void checks.initial().then(() => gate.open());
+      if (isAlone) gate?.open();
+      else if (gate) void checks.initial().then(() => gate.open());
+      else if (config.comparesAfterStart && store.revision > 1) checks.afterStart();
     },
     applied: () => repair.applied(),
     close: async () => {
       gate?.refuse(new StoreError("stopped"));
-      await checks?.close();
+      await checks.close();
       await repair.close();
     },
   };

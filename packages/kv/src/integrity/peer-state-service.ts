@@ -1,6 +1,6 @@
 /**
  * The service on the peer port by which members request each other's state: its hash at a revision,
- * or an image of all of it.
+ * checksums of what it serves, or an image of all of it.
  */
 import type { SnapshotMetadata, StateMachine } from "@sagong/raft";
 import {
@@ -13,12 +13,13 @@ import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { StoreError } from "../errors/store-error.js";
 import { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
-import { ImagePart, ImageRequest } from "../gen/store.js";
+import { ImagePart, ImageRequest, ServedChecksums, ServedRequest } from "../gen/store.js";
 
 const PeerStateService: {
   readonly name: string;
   readonly methods: {
     readonly hash: MethodDescriptor<HashKVRequest, HashKVResponse, "unary">;
+    readonly served: MethodDescriptor<ServedRequest, ServedChecksums, "unary">;
     readonly image: MethodDescriptor<ImageRequest, ImagePart, "server-stream">;
   };
 } = {
@@ -29,6 +30,12 @@ const PeerStateService: {
       kind: "unary",
       request: HashKVRequest,
       response: HashKVResponse,
+    },
+    served: {
+      path: "/sagong.store.PeerState/Served",
+      kind: "unary",
+      request: ServedRequest,
+      response: ServedChecksums,
     },
     image: {
       path: "/sagong.store.PeerState/Image",
@@ -41,6 +48,7 @@ const PeerStateService: {
 
 interface PeerState {
   readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
+  readonly servedAt: (comparisonId: number) => Promise<ServedChecksums>;
   readonly machine: Pick<StateMachine, "openSnapshot">;
   readonly reads: Pick<LinearizableReads, "wait">;
   readonly applied: Pick<AppliedWaiters, "until">;
@@ -73,6 +81,11 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
         return HashKVResponse.create({ hashRevision: NO_SUCH_REVISION });
       }
     },
+    served: async ({ comparisonId }) => {
+      checkSound();
+      await reads.wait();
+      return await state.servedAt(comparisonId);
+    },
     image: async function* ({ index }) {
       await applied.until(index);
       checkSound();
@@ -94,6 +107,15 @@ export function askHash(
   options: { readonly timeoutMs: number },
 ): Promise<HashKVResponse> {
   return channel.unary(PeerStateService.methods.hash, { revision }, options);
+}
+
+/** Rejects with `RpcError` if the member is of a release that does not have the method. */
+export function askServed(
+  channel: Channel,
+  comparisonId: number,
+  options: { readonly timeoutMs: number },
+): Promise<ServedChecksums> {
+  return channel.unary(PeerStateService.methods.served, { comparisonId }, options);
 }
 
 interface PeerImage {

@@ -22,7 +22,7 @@ interface RepairOptions {
   readonly channels: Pick<PeerChannels, "to">;
   readonly raft: Pick<RaftNode, "status" | "transferLeadership">;
   /** Goes through the log. */
-  readonly report: (report: DamageReport) => Promise<unknown>;
+  readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onFatal: (error: unknown) => void;
@@ -171,7 +171,7 @@ export class Repair {
   }
 
   /** Never rejects. If the report is necessary, it is repeated later. */
-  async #report(report: DamageReport): Promise<void> {
+  async #report(report: Partial<DamageReport>): Promise<void> {
     try {
       await this.#options.report(report);
     } catch (error) {

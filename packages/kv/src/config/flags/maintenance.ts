@@ -4,7 +4,7 @@ import type { AutoCompaction } from "../../upkeep/auto-compaction-plan.js";
 import { parseAutoCompaction } from "../../upkeep/parse-auto-compaction.js";
 import type { FeatureGateFlags, FeatureGates } from "../feature-gates.js";
 import { ConfigError, type FlagGroup } from "../flag-group.js";
-import { DURATION, INTEGER, TEXT } from "../flag-kinds.js";
+import { DURATION, INTEGER, SWITCH, TEXT } from "../flag-kinds.js";
 import { STORE_DEFAULTS } from "../store-defaults.js";
 
 export interface MaintenanceFlags {
@@ -13,6 +13,7 @@ export interface MaintenanceFlags {
   readonly "auto-compaction-retention": string;
   readonly "corrupt-check-time": number;
   readonly "compact-hash-check-time": number;
+  readonly "compare-after-start": boolean;
 }
 
 export interface MaintenanceConfig {
@@ -22,6 +23,8 @@ export interface MaintenanceConfig {
   readonly autoCompaction?: AutoCompaction | undefined;
   /** Occasions on which members compare their data. Default: never. */
   readonly corruptCheck?: HashCheckPolicy | undefined;
+  /** Whether a member that starts with data compares it with the others' in the background. Default: false. */
+  readonly comparesAfterStart?: boolean | undefined;
 }
 
 export const MAINTENANCE: FlagGroup<
@@ -58,6 +61,11 @@ export const MAINTENANCE: FlagGroup<
       formerly: "experimental-compact-hash-check-time",
       help: "Interval at which members compare their data after a compaction. Needs --feature-gates=CompactHashCheck=true.",
     },
+    "compare-after-start": {
+      kind: SWITCH,
+      default: "true",
+      help: "Compare this member's data with the others' once after each start. A member that differs is filled again.",
+    },
   },
   read(flags) {
     const compaction = parseAutoCompaction(
@@ -69,6 +77,7 @@ export const MAINTENANCE: FlagGroup<
       quotaBackendBytes: flags["quota-backend-bytes"] || STORE_DEFAULTS.quotaBackendBytes,
       autoCompaction: compaction.policy,
       corruptCheck: corruptCheck(flags, flags["feature-gates"]),
+      comparesAfterStart: flags["compare-after-start"],
     };
   },
 };

@@ -1,0 +1,69 @@
+/**
+ * Records what this member serves at the log entry of a comparison. Leases and users have no
+ * history, so members can compare them only if all look at the same entry. The checksums are
+ * computed from the structures that answer requests, not from the database.
+ *
+ * Members of two releases compare these checksums during an upgrade, so their definition must not
+ * change.
+ */
+import { crc32c, encodeUtf8 } from "@sagong/base";
+import type { AuthStore } from "../auth/auth-store.js";
+import { Role, User } from "../gen/auth.js";
+import type { ServedChecksums } from "../gen/store.js";
+import type { Lessor } from "../lease/lessor.js";
+import { fromBinaryString } from "../mvcc/binary-string.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
+
+/** Each member makes one comparison at a time, so this is more than a cluster needs. */
+const RECORDS_MAX = 32;
+
+/** The keys themselves can be read later, at `revision`. */
+export interface ServedRecord extends Omit<ServedChecksums, "keys"> {
+  readonly keyCount: number;
+}
+
+interface ServedState {
+  readonly store: MvccStore;
+  readonly lessor: Lessor;
+  readonly auth: AuthStore;
+}
+
+export class ServedRecords {
+  readonly #records = new Map<number, ServedRecord>();
+
+  record(comparisonId: number, { store, lessor, auth }: ServedState): void {
+    this.#records.set(comparisonId, {
+      revision: store.revision,
+      keyCount: store.index.countLive({ start: "", end: undefined }),
+      leases: leasesChecksum(lessor),
+      users: usersChecksum(auth),
+    });
+    const [oldest] = this.#records.keys();
+    if (oldest !== undefined && this.#records.size > RECORDS_MAX) this.#records.delete(oldest);
+  }
+
+  /** Returns undefined if this member has not applied the entry itself, for example after a snapshot. */
+  get(comparisonId: number): ServedRecord | undefined {
+    return this.#records.get(comparisonId);
+  }
+}
+
+/** A sum, because the order of a lease's keys depends on how the member got them. */
+function leasesChecksum(lessor: Lessor): number {
+  let sum = 0;
+  for (const { id, ttlSeconds, keys } of lessor.all()) {
+    const ofLease = crc32c(encodeUtf8(`${id} ${ttlSeconds}`));
+    sum = (sum + ofLease) >>> 0;
+    for (const key of keys) sum = (sum + crc32c(fromBinaryString(key), ofLease)) >>> 0;
+  }
+  return sum;
+}
+
+function usersChecksum(auth: AuthStore): number {
+  const records = [
+    ...auth.users().map((user) => User.encode(user)),
+    ...auth.roles().map((role) => Role.encode(role)),
+  ];
+  const state = crc32c(encodeUtf8(`${auth.isEnabled} ${auth.revision}`));
+  return records.reduce((sum, record) => (sum + crc32c(record)) >>> 0, state);
+}

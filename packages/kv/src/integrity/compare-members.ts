@@ -1,0 +1,107 @@
+/**
+ * Compares the members' data in two rounds. The first one compares their histories: all stored
+ * versions up to one revision. If those are equal, the second one compares what the members serve at
+ * one entry of the log: keys, leases and users. Members with equal histories can differ there,
+ * because each one builds its index by itself.
+ */
+import { errorText, type Logger, type Random } from "@sagong/base";
+import type { Channel } from "@sagong/rpc";
+import { idText } from "../cluster/identity.js";
+import type { Membership } from "../cluster/membership.js";
+import type { PeerChannels } from "../cluster/peer-channels.js";
+import type { HashKVRequest, HashKVResponse } from "../gen/rpc.js";
+import type { DamageReport, ServedChecksums } from "../gen/store.js";
+import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.js";
+import { askHash, askServed, NO_SUCH_REVISION } from "./peer-state-service.js";
+
+export interface Comparison {
+  /** The round that has decided. */
+  readonly subject: "history" | "keys, leases and users";
+  readonly verdict: Verdict;
+  readonly revision: number;
+  readonly answers: readonly MemberHash[];
+  readonly voterCount: number;
+}
+
+interface ComparedMembers {
+  readonly memberId: bigint;
+  readonly membership: Pick<Membership, "list">;
+  readonly channels: Pick<PeerChannels, "to">;
+  readonly store: { readonly revision: number };
+  readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
+  readonly servedAt: (comparisonId: number) => Promise<ServedChecksums>;
+  /** Resolves when this member has applied all committed entries. Rejects if there is no leader. */
+  readonly upToDate: () => Promise<void>;
+  /** Goes through the log. */
+  readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Each member reads its whole store to compute its hash. */
+const CALL = { timeoutMs: 60_000 };
+
+export async function compareMembers(members: ComparedMembers): Promise<Comparison> {
+  const history = await compareHistories(members);
+  if (history.verdict.kind !== "alike" || history.answers.length < 2) return history;
+  const served = await compareServed(members);
+  // Members of earlier releases answer only in the first round.
+  const isComplete = served.answers.length >= history.answers.length;
+  return isComplete || served.verdict.kind !== "alike" ? served : history;
+}
+
+/** A member with more or fewer revisions than the others counts as different. */
+async function compareHistories(members: ComparedMembers): Promise<Comparison> {
+  const { hashState, upToDate, store } = members;
+  const { hashRevision: revision, compactRevision, hash } = await hashState({ revision: 0 });
+  const round = await askAll(members, hash, async (channel) => {
+    const answer = await askHash(channel, revision, CALL);
+    if (answer.hashRevision === NO_SUCH_REVISION) return "behind";
+    // After another compaction, the hash covers other versions.
+    if (answer.compactRevision !== compactRevision) return undefined;
+    await upToDate();
+    return (answer.header?.revision ?? 0) > store.revision ? "ahead" : answer.hash;
+  });
+  return { subject: "history", revision, ...round };
+}
+
+async function compareServed(members: ComparedMembers): Promise<Comparison> {
+  const comparisonId = members.random.nextUint32() || 1;
+  await members.report({ comparisonId });
+  const own = await members.servedAt(comparisonId);
+  const round = await askAll(members, checksumsText(own), async (channel) =>
+    checksumsText(await askServed(channel, comparisonId, CALL)),
+  );
+  return { subject: "keys, leases and users", revision: own.revision, ...round };
+}
+
+function checksumsText({ revision, keys, leases, users }: ServedChecksums): string {
+  return `revision:${revision}/keys:${keys}/leases:${leases}/users:${users}`;
+}
+
+/** Leaves out members that do not answer, because they are down or still receiving their data. */
+async function askAll(
+  { memberId: ownId, membership, channels, logger }: ComparedMembers,
+  own: MemberHash["hash"],
+  ask: (channel: Channel) => Promise<MemberHash["hash"] | undefined>,
+): Promise<Omit<Comparison, "subject" | "revision">> {
+  const hashOf = async (id: bigint): Promise<MemberHash["hash"] | undefined> => {
+    if (id === ownId) return own;
+    const channel = channels.to(id);
+    try {
+      return channel && (await ask(channel));
+    } catch (error) {
+      const fields = { member: idText(id), error: errorText(error) };
+      logger.debug("a member's data was not compared", fields);
+      return undefined;
+    }
+  };
+  const members = membership.list();
+  const asked = members.map(async ({ id, isLearner }) => {
+    const hash = await hashOf(id);
+    return hash === undefined ? [] : [{ memberId: id, isVoter: !isLearner, hash }];
+  });
+  const answers = (await Promise.all(asked)).flat();
+  const voterCount = members.filter(({ isLearner }) => !isLearner).length;
+  return { verdict: compareHashes(answers, voterCount), answers, voterCount };
+}
