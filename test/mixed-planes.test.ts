@@ -15,7 +15,7 @@ import { storeCluster, type StoreProcess } from "./support/store-process.js";
 import { findRelease, findTool, run } from "./support/tools.js";
 import { until } from "./support/until.js";
 
-const RELEASE = findRelease() ?? "";
+const RELEASE = findRelease("9b27a4f2") ?? "";
 const CURRENT = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;

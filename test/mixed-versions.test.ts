@@ -1,5 +1,5 @@
 /**
- * The last released version and this one in one cluster, while clients write: members are replaced
+ * A released version and this one in one cluster, while clients write: members are replaced
  * by the new version one after the other, and then by the old one again.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -10,17 +10,17 @@ import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { storeCluster, type StoreProcess } from "./support/store-process.js";
-import { findRelease } from "./support/tools.js";
+import { findRelease, RELEASES } from "./support/tools.js";
 import { until } from "./support/until.js";
 import { WriteLoad } from "./support/write-load.js";
 
-const RELEASE = findRelease() ?? "";
 const LIMIT_MS = 100_000;
 const TEST_MS = 600_000;
 /** Members compare their data each second, and stop all writes if it differs. */
 const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptCheck=true" };
 
-describe.skipIf(RELEASE === "")("a store with members of two versions", () => {
+describe.each(RELEASES)("a store with members of this version and of %s", (commit) => {
+  const release = findRelease(commit) ?? "";
   let root = "";
   let members: readonly StoreProcess[] = [];
   afterEach(async () => {
@@ -28,19 +28,19 @@ describe.skipIf(RELEASE === "")("a store with members of two versions", () => {
     rmSync(root, { recursive: true, force: true });
   });
 
-  it(
+  it.skipIf(release === "")(
     "loses and refuses no write while it is upgraded, and back again",
     async () => {
       root = mkdtempSync(join(tmpdir(), "sagong-versions-"));
       members = await storeCluster(root, { count: 3, flags: COMPARES });
       const current = members.map(({ program }) => program);
-      for (const member of members) member.program = RELEASE;
+      for (const member of members) member.program = release;
       await Promise.all(members.map((member) => member.start()));
       for (const member of members) await isHealthy(member);
 
       const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
       let output = "";
-      for (const programs of [current, members.map(() => RELEASE)]) {
+      for (const programs of [current, members.map(() => release)]) {
         for (const [i, member] of members.entries()) {
           await member.end("SIGTERM");
           output += member.output;

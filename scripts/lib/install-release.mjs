@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Builds the last released version from the repository's history, as the package that its users
- * have. Upgrade tests run it beside the current version. The package uses the dependencies of the
+ * Builds the released versions from the repository's history, as the packages that their users
+ * have. Upgrade tests run them beside the current version. A package uses the dependencies of the
  * clone, which are the same.
  */
 import { execFileSync } from "node:child_process";
@@ -19,29 +19,32 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { install, root } from "./prepare.mjs";
 
-/** Commit of the last release. The program of another commit is built again. */
-const COMMIT = "9b27a4f2";
-const SOURCES = ["package.json", "tsconfig.base.json", "bin", "packages", "proto", "scripts"];
+/** The commits of the releases. test/support/tools.ts has the same list. */
+const COMMITS = ["9b27a4f2", "ade8ad53"];
 const SHIPPED = ["package.json", "bin", "dist"];
 
-/** Builds the release in `.tools/released/COMMIT` if it is missing. @param {string} tools */
+/** Builds each release in `.tools/released/COMMIT` if it is missing. @param {string} tools */
 export async function installRelease(tools) {
-  const folder = join(tools, "released", COMMIT);
+  for (const commit of COMMITS) await installCommit(tools, commit);
+}
+
+/** @param {string} tools @param {string} commit */
+async function installCommit(tools, commit) {
+  const folder = join(tools, "released", commit);
   if (existsSync(folder)) return;
-  if (!hasCommit()) {
+  if (!hasCommit(commit)) {
     console.error(
-      `Cannot build the last release: the clone lacks commit ${COMMIT}; run git fetch --unshallow. ` +
+      `Cannot build a release: the clone lacks commit ${commit}; run git fetch --unshallow. ` +
         "Tests of upgrades are skipped",
     );
     return;
   }
   install(); // The bundler is a dependency.
-  console.log("Building the last release …");
-  rmSync(join(tools, "released"), { recursive: true, force: true });
+  console.log(`Building the release ${commit} …`);
   mkdirSync(join(tools, "released"), { recursive: true });
   const sources = mkdtempSync(join(tools, "release-"));
   try {
-    await bundle(sources);
+    await bundle(commit, sources);
     const packed = join(sources, "packed");
     mkdirSync(packed);
     for (const name of SHIPPED) renameSync(join(sources, name), join(packed, name));
@@ -51,18 +54,19 @@ export async function installRelease(tools) {
   }
 }
 
-function hasCommit() {
+/** @param {string} commit */
+function hasCommit(commit) {
   try {
-    execFileSync("git", ["cat-file", "-e", `${COMMIT}^{commit}`], { cwd: root, stdio: "ignore" });
+    execFileSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root, stdio: "ignore" });
     return true;
   } catch {
     return false;
   }
 }
 
-/** Unpacks the commit, and bundles it with its own scripts. @param {string} folder */
-async function bundle(folder) {
-  const archive = execFileSync("git", ["archive", COMMIT, ...SOURCES], {
+/** Unpacks the commit, and bundles it with its own scripts. @param {string} commit @param {string} folder */
+async function bundle(commit, folder) {
+  const archive = execFileSync("git", ["archive", commit], {
     cwd: root,
     maxBuffer: Number.POSITIVE_INFINITY,
   });
@@ -75,6 +79,11 @@ async function bundle(folder) {
   }
   /** @param {string} path */
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
+  // Only later releases have a web console. Its page reads a style sheet from this folder.
+  if (existsSync(join(folder, "scripts/lib/build-page.mjs"))) {
+    symlinkSync(`${root}node_modules/@xterm`, join(folder, "node_modules/@xterm"));
+    await (await load("scripts/lib/build-page.mjs")).buildPage();
+  }
   const { bundlePrograms } = await load("scripts/bundle/bundle-programs.mjs");
   const { shareShapes } = await load("scripts/lib/shared-shapes.mjs");
   const { dependencies, peerDependencies } = JSON.parse(

@@ -3,7 +3,7 @@
  * message. In CI they fail.
  */
 import { execFile, spawnSync } from "node:child_process";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 const TOOLS = fileURLToPath(new URL("../../.tools/", import.meta.url));
@@ -38,16 +38,18 @@ export function findModule(name: keyof typeof MODULES): string | undefined {
   return existsSync(path) ? path : missing(name);
 }
 
+/** The commits of the releases, oldest first. */
+export const RELEASES = ["9b27a4f2", "ade8ad53"] as const;
+
 /**
- * Program of the last released version; undefined if it is not installed. That is no failure in CI,
- * because a clone without the full history cannot build it.
+ * Program of a released version; undefined if it is not installed. That is no failure in CI, because
+ * a clone without the full history cannot build it.
  */
-export function findRelease(): string | undefined {
-  const releases = `${TOOLS}released`;
-  const [commit] = existsSync(releases) ? readdirSync(releases) : [];
-  if (commit !== undefined) return `${releases}/${commit}/bin/sagong.mjs`;
+export function findRelease(commit: (typeof RELEASES)[number]): string | undefined {
+  const program = `${TOOLS}released/${commit}/bin/sagong.mjs`;
+  if (existsSync(program)) return program;
   console.log(
-    "skipped: needs the last release, which `npm run tools` builds from the full history",
+    `skipped: needs the release ${commit}, which \`npm run tools\` builds from the full history`,
   );
   return undefined;
 }
