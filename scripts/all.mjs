@@ -3,15 +3,17 @@
  * `npm run all`: every check in one command: build, types, lint, format, generated code, then all
  * tests with the package's. Arguments after `--` select tests, as for `npm test`.
  *
- * With `--tools` as the first argument, it also installs the programs that the end-to-end tests use.
- * That mostly waits for the network, so it runs beside the build and the first checks.
+ * With `--tools`, it also installs the programs that the end-to-end tests use. That mostly waits for
+ * the network, so it runs beside the build and the first checks. With `--no-tests`, it ends before
+ * the tests.
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { build, install, root } from "./lib/prepare.mjs";
 import { runTests } from "./lib/run-tests.mjs";
 
-const hasTools = process.argv[2] === "--tools";
+const given = process.argv.slice(2);
+const hasTools = given.includes("--tools");
 install();
 const tools = hasTools
   ? once(
@@ -41,6 +43,7 @@ if (code !== 0) {
   console.error("tools: failed");
   process.exit(1);
 }
+if (given.includes("--no-tests")) process.exit(0);
 console.log("── tests");
-const words = process.argv.slice(hasTools ? 3 : 2);
+const words = given.filter((word) => word !== "--tools");
 process.exitCode = (await runTests(words, { hasPackage: true })) ? 0 : 1;
