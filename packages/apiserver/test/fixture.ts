@@ -160,9 +160,9 @@ export async function openServer(
     remote: aggregation?.objects,
     clock,
     nodeTls: await pki.nodeCertificate("node-1", ["127.0.0.1"]),
-    send: async (request) => collected(await transport.begin(request)),
+    send: (request) => transport.send(request),
     raw: async (request) => bytesOf(await transport.begin(request)),
-    open: async (request) => lines(await transport.begin(request)),
+    open: (request) => transport.open(request),
     begin: (request) => transport.begin(request),
     close: async () => {
       transport.close();
@@ -186,7 +186,7 @@ export interface Begun {
 
 type Identity = "admin" | "nobody" | "stranger";
 
-class Transport {
+export class Transport {
   readonly #port: number;
   readonly #ca: string;
   readonly #pairs: Readonly<Record<Identity, KeyPair | undefined>>;
@@ -202,6 +202,14 @@ class Transport {
   close(): void {
     for (const agent of this.#agents.values()) agent.destroy();
     for (const session of this.#sessions.values()) session.destroy();
+  }
+
+  async send(request: SentRequest): Promise<Answer> {
+    return collected(await this.begin(request));
+  }
+
+  async open(request: SentRequest): Promise<Lines> {
+    return lines(await this.begin(request));
   }
 
   begin(request: SentRequest): Promise<Begun> {

@@ -8,6 +8,7 @@ import type { Stored } from "../storage/storage.js";
 import { followChanges } from "./follow-changes.js";
 import type { PartName } from "./history-keys.js";
 import { findNote, NoteTable } from "./note-table.js";
+import { onePerRevision } from "./one-per-revision.js";
 import type { PastDependencies } from "./past.js";
 import type { RawValue, RecordedChange } from "./record-codec.js";
 import { rangeInPages, type RecordReader } from "./record-reader.js";
@@ -42,7 +43,7 @@ interface FindDependencies extends PastDependencies {
 
 const KEYS_AT_ONCE = 1_000;
 
-/** Latest first. */
+/** Latest first, and by key within one revision. */
 export async function findDeletions(
   { prefix, limit }: DeletionQuery,
   record: HistoryRecord,
@@ -60,8 +61,9 @@ export async function findDeletions(
   );
   /** Revision of the last change of each object that is gone. */
   const ends = new Map<string, number>();
-  const add = ({ key: one, version }: RecordedChange): void => {
-    if (!existing.has(one)) ends.set(one, version);
+  const add = ({ key: one, version, before }: RecordedChange): void => {
+    // A key that one transaction has created and deleted never existed.
+    if (before && before.version < version && !existing.has(one)) ends.set(one, version);
   };
   for (const part of record.parts) {
     for (const change of await record.reader.changesIn(part, prefix)) add(change);
@@ -72,7 +74,9 @@ export async function findDeletions(
     dependencies,
   );
   for (const change of recent) add(change);
-  const latest = [...ends].toSorted(([, a], [, b]) => b - a).slice(0, limit);
+  const latest = [...ends]
+    .toSorted(([keyA, a], [keyB, b]) => b - a || (keyA < keyB ? -1 : 1))
+    .slice(0, limit);
   return latest.length === 0 ? [] : describe(new Map(latest), record, { ...dependencies, prefix });
 }
 
@@ -82,18 +86,19 @@ async function describe(
   { reader, parts, recorded }: HistoryRecord,
   { notes, decode, prefix, ...dependencies }: FindDependencies & { readonly prefix: string },
 ): Promise<readonly Deletion[]> {
-  const tables = [new NoteTable(notes.pending), ...(await reader.looseNotes())];
+  const unrecorded = [new NoteTable(notes.pending), ...(await reader.looseNotes())];
   const changes = new Map<string, RecordedChange[]>([...ends].map(([key]) => [key, []]));
   for (const part of parts) {
     const own = (await reader.changesIn(part, prefix)).filter(({ key }) => ends.has(key));
-    if (own.length > 0) tables.push(await reader.notesIn(part));
     for (const change of own) changes.get(change.key)?.push(change);
   }
   return Promise.all(
     [...ends].map(async ([key, to]) => {
       const recent = await followChanges({ key }, { after: recorded, to }, dependencies);
-      const version = requestOf([...(changes.get(key) ?? []), ...recent], decode) ?? to;
-      const { ms, user } = findNote(tables, version) ?? {};
+      const own = [...(changes.get(key) ?? []).filter(({ version }) => version <= to), ...recent];
+      const version = requestOf(onePerRevision(own), decode) ?? to;
+      const { ms, user } =
+        findNote(unrecorded, version) ?? (await reader.findNote(parts, version)) ?? {};
       return { key, version, ms, user };
     }),
   );

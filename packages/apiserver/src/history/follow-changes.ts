@@ -51,7 +51,8 @@ async function follow(
   const ending = new AbortController();
   const watch = store.watch({
     ...watchedKeys(keys),
-    startRevision: after + 1,
+    // A compaction at `after + 1` keeps the events of that revision, but not their previous values.
+    startRevision: Math.max(1, after),
     prevKv: true,
     progressNotify: true,
     signal: ending.signal,
@@ -66,7 +67,7 @@ async function follow(
   try {
     for await (const batch of watch) {
       for (const { type, kv, prevKv } of batch.events) {
-        if (!kv || kv.modRevision > to) continue;
+        if (!kv || kv.modRevision <= after || kv.modRevision > to) continue;
         if (type === EventType.DELETE && !prevKv) continue;
         const before = prevKv && { bytes: prevKv.value, version: prevKv.modRevision };
         const key = decodeUtf8(kv.key).slice(STORE_ROOT.length);

@@ -13,7 +13,10 @@ export class NoteTable {
   readonly #names: readonly (string | undefined)[];
 
   constructor(notes: readonly WriteNote[]) {
-    const sorted = notes.toSorted((a, b) => a.version - b.version);
+    // A transaction has a note for each of its kinds. Those of leases have no user.
+    const sorted = notes.toSorted(
+      (a, b) => a.version - b.version || Number(!a.user) - Number(!b.user),
+    );
     this.#versions = Float64Array.from(sorted, ({ version }) => version);
     this.#times = Float64Array.from(sorted, ({ ms }) => ms);
     this.#names = [...new Set(sorted.map(({ user }) => user))];

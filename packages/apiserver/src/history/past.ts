@@ -10,11 +10,13 @@ import type { Stored, StoredItem } from "../storage/storage.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
 import { followChanges } from "./follow-changes.js";
 import { findNote, NoteTable } from "./note-table.js";
+import { onePerRevision } from "./one-per-revision.js";
+import { partsNear } from "./parts-near.js";
 import { folderOf, type RawValue, type RecordedChange } from "./record-codec.js";
 import { isLeftOut, type PartName } from "./history-keys.js";
 import { parseMoment, secondText } from "./moment.js";
 import { rangeInPages, RecordReader } from "./record-reader.js";
-import { readState, type RecordState } from "./record-state.js";
+import { readState, type RecordState, type StoredState } from "./record-state.js";
 import { isCompacted, isKept } from "./compacted-revisions.js";
 import type { WriteAuthors } from "./write-authors.js";
 
@@ -105,18 +107,17 @@ export class Past {
 
   /** All recorded changes of one object. */
   async changes(key: string): Promise<ObjectHistory> {
-    const { store } = this.#dependencies;
     for (let attempt = 1; ; attempt++) {
-      const known = await readState(store);
+      const known = await this.#continuedRecord();
       const found = await this.#changesWith(key, known?.state);
-      const isWhole = (await readState(store))?.version === known?.version;
+      const isWhole = (await this.#continuedRecord())?.version === known?.version;
       if (isWhole || attempt === MAX_ATTEMPTS) return found;
     }
   }
 
   /** Deleted objects that do not exist now, latest first. */
   async deletions(query: DeletionQuery): Promise<readonly Deletion[]> {
-    const state = (await readState(this.#dependencies.store))?.state;
+    const state = (await this.#continuedRecord())?.state;
     const decode = (key: string, value: RawValue): Stored => this.#read(key, value);
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);
@@ -124,28 +125,37 @@ export class Past {
     return findDeletions(query, record, { ...this.#dependencies, decode });
   }
 
+  /**
+   * The state of the record, unless the store has compacted changes that are not recorded. The store's
+   * changes would not continue such a record, and the next turn deletes it.
+   */
+  async #continuedRecord(): Promise<StoredState | undefined> {
+    const stored = await readState(this.#dependencies.store);
+    return stored && (await this.#isInStore(stored.state.recorded)) ? stored : undefined;
+  }
+
   async #changesWith(key: string, state: RecordState | undefined): Promise<ObjectHistory> {
     const { notes } = this.#dependencies;
-    const tables = [new NoteTable(notes.pending), ...(await this.#record.looseNotes())];
-    const steps: RecordedChange[] = [];
+    const unrecorded = [new NoteTable(notes.pending), ...(await this.#record.looseNotes())];
+    const found: RecordedChange[] = [];
     const recorded = state?.recorded ?? 0;
-    for (const part of await this.#partsBetween(state?.since ?? 0, recorded)) {
-      const own = (await this.#record.changesIn(part, key)).filter((change) => change.key === key);
-      if (own.length > 0) tables.push(await this.#record.notesIn(part));
-      steps.push(...own);
-    }
+    const parts = await this.#partsBetween(state?.since ?? 0, recorded);
+    for (const part of parts)
+      found.push(...(await this.#record.changesIn(part, key)).filter((one) => one.key === key));
     const { since, last } = await this.#latest(key, recorded);
-    steps.push(...since);
+    const steps = onePerRevision([...found, ...since]);
     const read = (value: RawValue | undefined): Stored | undefined =>
       value && this.#read(key, value);
-    return {
-      first: read(steps.length > 0 ? steps[0]?.before : last),
-      changes: steps.map(({ version }, at) => {
-        const next = steps[at + 1];
-        const { ms, user } = findNote(tables, version) ?? {};
-        return { version, ms, user, after: read(next ? next.before : last) };
-      }),
-    };
+    const changes: ObjectChange[] = [];
+    for (const [at, { version, before }] of steps.entries()) {
+      const next = steps[at + 1];
+      const after = next ? next.before : last;
+      if (!before && !after) continue; // One transaction has created and deleted the key.
+      const { ms, user } =
+        findNote(unrecorded, version) ?? (await this.#record.findNote(parts, version)) ?? {};
+      changes.push({ version, ms, user, after: read(after) });
+    }
+    return { first: read(steps.length > 0 ? steps[0]?.before : last), changes };
   }
 
   /** The changes after `revision` that the store still has, and the current state. */
@@ -224,7 +234,7 @@ export class Past {
     if (state && ms < state.sinceMs) throw await this.#forgotten(state);
     const names = await this.#record.names();
     const at = names.findIndex((name) => name.ms >= ms);
-    const around = at < 0 ? [] : names.slice(at, at + 2);
+    const around = partsNear(names, names[at]);
     const before = (at < 0 ? names : names.slice(0, at)).at(-1);
     const known = [new NoteTable(notes.pending), ...(await this.#notesAround(around))];
     const floor = before?.to ?? state?.since ?? 0;
@@ -236,7 +246,9 @@ export class Past {
   /** The time of a revision: that of its own note, or of the last one before it. */
   async #timeOf(revision: number, state: RecordState | undefined): Promise<number> {
     const { notes, clock } = this.#dependencies;
-    const around = (await this.#record.names(revision - 1)).slice(0, 2);
+    const names = await this.#record.names();
+    const own = names.find(({ to }) => to >= revision);
+    const around = partsNear(names, own);
     const known = [new NoteTable(notes.pending), ...(await this.#notesAround(around))];
     const last = Math.max(...known.map((notes) => notes.timeOf(revision)));
     return last || (state?.sinceMs ?? clock.wallMs());

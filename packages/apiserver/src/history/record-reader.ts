@@ -11,6 +11,7 @@ import {
   partsAfter,
 } from "./history-keys.js";
 import { NoteTable } from "./note-table.js";
+import { partsNear } from "./parts-near.js";
 import {
   changesBelow,
   decodeFolder,
@@ -19,6 +20,7 @@ import {
   folderOf,
   type FolderChanges,
   type RecordedChange,
+  type WriteNote,
 } from "./record-codec.js";
 import { SharedReads } from "./shared-reads.js";
 
@@ -55,6 +57,16 @@ export class RecordReader {
       decodeFolder(decodePart(await this.#part(name)), folder),
     );
     return changesBelow(found, prefix);
+  }
+
+  /** The note of a revision, if one of the parts has it. */
+  async findNote(parts: readonly PartName[], version: number): Promise<WriteNote | undefined> {
+    const own = parts.find(({ to }) => to >= version);
+    for (const name of partsNear(parts, own)) {
+      const note = (await this.notesIn(name)).find(version);
+      if (note) return note;
+    }
+    return undefined;
   }
 
   notesIn(name: PartName): Promise<NoteTable> {

@@ -128,7 +128,8 @@ export class Recorder {
     const watch = store.watch({
       key,
       rangeEnd: prefixEnd(key),
-      startRevision: after + 1,
+      // A compaction at `after + 1` keeps the events of that revision, but not their previous values.
+      startRevision: Math.max(FIRST_REVISION, after),
       prevKv: true,
       fragment: true,
       signal: ending.signal,
@@ -143,7 +144,7 @@ export class Recorder {
     try {
       for await (const { revision, events } of watch) {
         for (const event of events) {
-          const change = recordedChange(event, now);
+          const change = recordedChange(event, { after, now });
           if (!change) continue;
           changes.push(change);
           bytes += (change.before?.bytes.length ?? 0) + change.key.length;
@@ -251,8 +252,11 @@ interface Span {
   readonly ms: number;
 }
 
-function recordedChange({ kv, prevKv }: Event, now: number): RecordedChange | undefined {
-  if (!kv || kv.modRevision > now) return undefined;
+function recordedChange(
+  { kv, prevKv }: Event,
+  { after, now }: Omit<Span, "ms">,
+): RecordedChange | undefined {
+  if (!kv || kv.modRevision <= after || kv.modRevision > now) return undefined;
   const key = decodeUtf8(kv.key).slice(STORE_ROOT.length);
   if (isLeftOut(folderOf(key))) return undefined;
   const before = prevKv && { bytes: prevKv.value, version: prevKv.modRevision };

@@ -19,7 +19,7 @@ export class Transaction {
   readonly registry: Registry;
   readonly #storage: TransactionStorage;
   readonly #noted: Noted;
-  #first: { readonly kind: KindDefinition; readonly context: WriteContext } | undefined;
+  readonly #written = new Map<KindDefinition, WriteContext>();
 
   constructor({ storage, open, noted }: TransactionDependencies) {
     this.#storage = new TransactionStorage(storage);
@@ -27,7 +27,7 @@ export class Transaction {
     this.registry = open({
       storage: this.#storage,
       noted: (kind, _version, context) => {
-        this.#first ??= { kind, context };
+        if (!this.#written.has(kind)) this.#written.set(kind, context);
       },
     });
   }
@@ -43,8 +43,9 @@ export class Transaction {
    */
   async finish(): Promise<number | undefined> {
     const version = await this.#storage.finish();
-    const { kind, context } = this.#first ?? {};
-    if (version !== undefined && kind && context) this.#noted(kind, version, context);
+    // Without changes, the version is that of another client's write.
+    if (version === undefined || !this.#storage.hasChanges) return version;
+    for (const [kind, context] of this.#written) this.#noted(kind, version, context);
     return version;
   }
 

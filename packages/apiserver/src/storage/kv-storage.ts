@@ -105,10 +105,10 @@ export class KvStorage implements Storage {
   }
 
   async create(key: string, object: KubeObject, ttlSeconds?: number): Promise<number | undefined> {
-    const lease = ttlSeconds === undefined ? 0n : await this.#lease(ttlSeconds);
+    if (ttlSeconds !== undefined) return this.commit([{ key, object, expected: 0, ttlSeconds }]);
     return this.#transact(
       [{ key, expected: 0 }],
-      [putOp(key, this.#codec.encode(key, object), lease)],
+      [putOp(key, this.#codec.encode(key, object), 0n)],
     );
   }
 
@@ -118,11 +118,9 @@ export class KvStorage implements Storage {
     expected: number,
     ttlSeconds?: number,
   ): Promise<number | undefined> {
-    const lease = ttlSeconds === undefined ? undefined : await this.#lease(ttlSeconds);
-    return this.#transact(
-      [{ key, expected }],
-      [putOp(key, this.#codec.encode(key, object), lease)],
-    );
+    if (ttlSeconds !== undefined) return this.commit([{ key, object, expected, ttlSeconds }]);
+    const put = putOp(key, this.#codec.encode(key, object), undefined);
+    return this.#transact([{ key, expected }], [put]);
   }
 
   #lease(ttlSeconds: number): Promise<bigint> {
@@ -139,6 +137,21 @@ export class KvStorage implements Storage {
     changes: readonly StorageChange[],
     others: readonly StorageCondition[] = [],
     removed: readonly StorageCondition[] = [],
+  ): Promise<number | undefined> {
+    try {
+      return await this.#commit(changes, others, removed);
+    } catch (error) {
+      // A shared lease is gone if the store was restored from an earlier backup.
+      if (!errorText(error).includes("requested lease not found")) throw error;
+      this.#shared.leases?.clear();
+      return this.#commit(changes, others, removed);
+    }
+  }
+
+  async #commit(
+    changes: readonly StorageChange[],
+    others: readonly StorageCondition[],
+    removed: readonly StorageCondition[],
   ): Promise<number | undefined> {
     const conditions = [...changes, ...others, ...removed];
     const [change] = changes;

@@ -43,4 +43,9 @@ export class LeaseManager {
       throw error;
     }
   }
+
+  /** Makes the next objects get new leases. */
+  clear(): void {
+    this.#leases.clear();
+  }
 }

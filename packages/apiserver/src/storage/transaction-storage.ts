@@ -42,6 +42,11 @@ export class TransactionStorage implements Storage {
     return new Set([...this.#read.keys(), ...this.#changes.keys()]).size;
   }
 
+  /** False if nothing was written, or only objects that were created and deleted again. */
+  get hasChanges(): boolean {
+    return [...this.#changes].some(([key, { object }]) => object || this.#read.get(key));
+  }
+
   /**
    * Stores the changes, and resolves with their version. Undefined if an object that was read has
    * changed since.
@@ -58,7 +63,7 @@ export class TransactionStorage implements Storage {
       } else if (change && expected > 0) removed.push({ key, expected });
       else others.push({ key, expected });
     }
-    if (changes.length + removed.length === 0) return this.#storage.currentVersion();
+    if (!this.hasChanges) return this.#storage.currentVersion();
     return this.#storage.commit(changes, others, removed);
   }
 

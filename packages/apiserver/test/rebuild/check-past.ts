@@ -1,0 +1,122 @@
+/** Compares the history of objects, their deletions, and reads at a revision or a time with the timeline. */
+import { expect } from "vitest";
+import { secondText } from "../../src/history/moment.js";
+import { at, type Tree } from "../fixture.js";
+import {
+  expectGet,
+  expectList,
+  expectObject,
+  get,
+  pickKey,
+  pickRevision,
+  type View,
+} from "./check-present.js";
+import { collectionPath, objectPath, pick, targetOf } from "./resources.js";
+import { type Change, historyStart, oldestReadable, stateAt } from "./timeline.js";
+
+export async function checkPast(view: View): Promise<void> {
+  await checkRevision(view, pickRevision(view));
+  await checkTime(view);
+  const key = pickKey(view);
+  if (key) await checkChanges(view, key);
+  await checkDeletions(view);
+}
+
+async function checkRevision(view: View, revision: number): Promise<void> {
+  const { resource, timeline } = view;
+  const list = await get(view, `/sagong/at/${revision}${collectionPath(resource)}`);
+  if (revision < oldestReadable(timeline)) return expect(list.status).toBe(410);
+  // The first revision is older than the definition of the custom resource.
+  if (revision === 1 && list.status === 404) return;
+  expectList(view, list, stateAt(timeline, revision));
+  const key = pickKey(view);
+  if (!key) return;
+  const one = await get(view, `/sagong/at/${revision}${objectPath(targetOf(resource, key))}`);
+  expectGet(view, one, { key, revision });
+}
+
+/**
+ * The store has no times, so a server knows them only for turns and for writes with a known author.
+ * The answer must include all of those, and nothing that was written later.
+ */
+async function checkTime(view: View): Promise<void> {
+  const { timeline, random } = view;
+  const mark = pick(random, [...timeline.marks, ...timeline.marks.slice(-3)]);
+  const noted = [...timeline.authors].flatMap(([revision, { ms }]) =>
+    isAuthorKnown(view, revision) ? [{ revision, ms }] : [],
+  );
+  const known = [...noted, ...timeline.turns].filter(({ ms }) => ms <= mark.ms);
+  const least = Math.max(0, ...known.map(({ revision }) => revision));
+  const answer = await get(view, `/sagong/at/${new Date(mark.ms).toISOString()}`);
+  const mayBeGone = least <= historyStart(timeline) || mark.ms < (timeline.since?.ms ?? 0);
+  if (mayBeGone && answer.status === 410) return;
+  expect(answer.status).toBe(200);
+  const revision = Number(at(answer.json(), "revision"));
+  expect(revision).toBeLessThanOrEqual(mark.revision);
+  if (!mayBeGone) expect(revision).toBeGreaterThanOrEqual(least);
+  await checkRevision(view, revision);
+}
+
+async function checkChanges(view: View, key: string): Promise<void> {
+  const { timeline, resource } = view;
+  const expected = keptChanges(view).filter((change) => change.key === key);
+  const first = stateAt(timeline, historyStart(timeline)).get(key);
+  const answer = await get(view, `/sagong/history${objectPath(targetOf(resource, key))}`);
+  expect(answer.status).toBe(first || expected.length > 0 ? 200 : 404);
+  if (answer.status === 404) return;
+  const actual = answer.json() as { first?: Tree; changes: (Tree & { object?: Tree })[] }; // The API's form.
+  expect(actual.changes.map(({ revision, object }) => [revision, object !== undefined])).toEqual(
+    expected.map(({ revision, after }) => [revision, after !== undefined]),
+  );
+  expect(actual.first !== undefined).toBe(first !== undefined);
+  if (first) expectObject(timeline, key, first, actual.first ?? {});
+  for (const [index, { revision, after }] of expected.entries()) {
+    const change = actual.changes[index] ?? {};
+    if (after) expectObject(timeline, key, after, change.object ?? {});
+    expectAuthor(view, revision, change);
+  }
+}
+
+async function checkDeletions(view: View): Promise<void> {
+  const { timeline, resource } = view;
+  const changes = keptChanges(view);
+  const now = stateAt(timeline, timeline.revision);
+  const expected = [...new Map(changes.map((change) => [change.key, change])).values()]
+    .filter(({ key }) => !now.has(key))
+    .toSorted((a, b) => b.revision - a.revision || (a.key < b.key ? -1 : 1))
+    .map(({ key, revision: end }) => {
+      // The request is the last change of the object that was not being deleted yet.
+      const request = changes.findLast(
+        (one) => one.key === key && !one.before?.object.metadata.deletionTimestamp,
+      );
+      const { namespace, name } = targetOf(resource, key);
+      return { namespace, name, revision: request?.revision ?? end };
+    });
+  const answer = await get(view, `/sagong/history${collectionPath(resource)}`);
+  expect(answer.status).toBe(200);
+  const actual = answer.json()["deletions"] as Tree[]; // The API's form.
+  expect(actual.map(({ namespace, name, revision }) => ({ namespace, name, revision }))).toEqual(
+    expected,
+  );
+  for (const one of actual) expectAuthor(view, Number(one["revision"]), one);
+}
+
+function keptChanges({ timeline, resource }: View): readonly Change[] {
+  const start = historyStart(timeline);
+  return timeline.changes.filter(
+    ({ key, revision }) => key.startsWith(resource.prefix) && revision > start,
+  );
+}
+
+/** An author may be missing while only another server knows it, but it is never wrong. */
+function expectAuthor(view: View, revision: number, { user, time }: Tree): void {
+  if (user === undefined && !isAuthorKnown(view, revision)) return;
+  const author = view.timeline.authors.get(revision);
+  const expected = { revision, user: author?.user, time: author && secondText(author.ms) };
+  expect({ revision, user, time }).toEqual(expected);
+}
+
+function isAuthorKnown({ timeline, server }: View, revision: number): boolean {
+  const author = timeline.authors.get(revision);
+  return author !== undefined && [undefined, server.name].includes(author.pendingAt);
+}

@@ -1,0 +1,18 @@
+/** The state of one seeded run, which its steps and checks share. */
+import type { Random } from "@sagong/base";
+import type { ControlPlane, TestServer } from "./control-plane.js";
+import type { Timeline } from "./timeline.js";
+
+export interface Run {
+  readonly random: Random;
+  readonly plane: ControlPlane;
+  timeline: Timeline;
+  /** The timeline at the last backup. */
+  backup: Timeline | undefined;
+  /** By server and resource: a revision that the watch cache had reached since its last list. */
+  readonly cachedSince: Map<TestServer, Map<string, number>>;
+  /** The steps so far, for the message of a failure. */
+  readonly log: string[];
+}
+
+export type Step = (run: Run) => Promise<void>;

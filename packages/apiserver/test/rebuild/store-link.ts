@@ -1,0 +1,34 @@
+/** The connection of one client to the store. Tests can break it, and move it to a restarted store. */
+import { type Channel, RpcError, StatusCode } from "@sagong/rpc";
+
+export class StoreLink implements Channel {
+  /** Runs after each put, before the client gets the answer. */
+  afterPut: (() => Promise<void>) | undefined;
+  #channel: Channel | undefined;
+
+  /** Ends all calls. New ones are refused until `connect()`. */
+  async close(): Promise<void> {
+    const channel = this.#channel;
+    this.#channel = undefined;
+    await channel?.close();
+  }
+
+  connect(channel: Channel): void {
+    this.#channel = channel;
+  }
+
+  unary: Channel["unary"] = async (method, request, options) => {
+    const response = await this.#connected().unary(method, request, options);
+    if (method.path.endsWith("/Put")) await this.afterPut?.();
+    return response;
+  };
+
+  serverStream: Channel["serverStream"] = (...call) => this.#connected().serverStream(...call);
+  clientStream: Channel["clientStream"] = (...call) => this.#connected().clientStream(...call);
+  duplex: Channel["duplex"] = (...call) => this.#connected().duplex(...call);
+
+  #connected(): Channel {
+    if (!this.#channel) throw new RpcError(StatusCode.unavailable, "the link is broken");
+    return this.#channel;
+  }
+}

@@ -1,0 +1,162 @@
+/** Generated writes: requests to an API server, and writes to the store that bypass the servers. */
+import { encodeUtf8, prefixEnd, type Random, randomBelow } from "@sagong/base";
+import { DeleteRangeRequest, PutRequest, type RequestOp } from "@sagong/kv/client";
+import { at, type Tree } from "../fixture.js";
+import { expectObject } from "./check-present.js";
+import { type TestServer, USERS } from "./control-plane.js";
+import {
+  collectionPath,
+  CONFIG_MAPS,
+  EVENTS,
+  LEASES,
+  NAMESPACE_NAMES,
+  NAMESPACES,
+  objectPath,
+  pick,
+  pickTarget,
+  storeKey,
+  type Target,
+} from "./resources.js";
+import type { Run, Step } from "./run.js";
+import { readChanges } from "./timeline.js";
+
+interface Write {
+  readonly method: string;
+  readonly path: string;
+  readonly contentType?: string;
+  readonly body?: unknown;
+}
+
+type WriteOf = (target: Target, random: Random) => Write;
+
+/** Success, or a refusal because of the state: generated requests do not look at it first. */
+const EXPECTED_CODES = [200, 201, 202, 403, 404, 409, 422];
+/** Longer than the time for which an API server gives one lease to new events. */
+const LEASE_REUSE_MS = 120_000;
+
+export const create: WriteOf = (target, random) => ({
+  method: "POST",
+  path: collectionPath(target.resource, target.namespace),
+  body: newObject(target, random),
+});
+const update: WriteOf = (target, random) => ({
+  method: "PUT",
+  path: objectPath(target),
+  body: newObject(target, random),
+});
+const remove: WriteOf = (target) => ({ method: "DELETE", path: objectPath(target) });
+const relabel: WriteOf = (target, random) => patch(target, { labels: newLabels(random) });
+const hold: WriteOf = (target) => patch(target, { finalizers: ["example.com/hold"] });
+const release: WriteOf = (target) => patch(target, { finalizers: null });
+const removeCollection: WriteOf = ({ resource, namespace }, random) => ({
+  method: "DELETE",
+  path: `${collectionPath(resource, namespace)}${pick(random, ["", "?labelSelector=on=yes"])}`,
+});
+const OBJECT_WRITES = [create, create, create, update, relabel, relabel, remove, hold, release];
+
+export async function writeObject(run: Run, server?: TestServer): Promise<void> {
+  const { random } = run;
+  const write = pick(random, [...OBJECT_WRITES, removeCollection]);
+  await send(run, write(pickTarget(random), random), server);
+}
+
+/** No controller runs here, so the objects of a deleted namespace stay. */
+export const writeNamespace: Step = async (run) => {
+  const target = { resource: NAMESPACES, namespace: undefined, name: NAMESPACE_NAMES.at(-1) ?? "" };
+  await send(run, remove(target, run.random));
+  const path = objectPath(target);
+  const { metadata } = (await pick(run.random, run.plane.servers).http.send({ path })).json();
+  await send(run, { method: "PUT", path: `${path}/finalize`, body: { metadata, spec: {} } });
+  await send(run, create(target, run.random));
+};
+
+export const writeTransaction: Step = async (run) => {
+  const { random } = run;
+  const [one, other] = [pickTarget(random), pickTarget(random)];
+  const lease = { ...pickTarget(random, LEASES), name: `lease-${run.log.length}` };
+  const requests = pick(random, [
+    [create(one, random), create(other, random)],
+    [create(one, random), relabel(one, random)],
+    [create(one, random), remove(one, random)],
+    [remove(one, random), create(one, random)],
+    [relabel(one, random), pick(random, OBJECT_WRITES)(other, random)],
+    [create(lease, random), pick(random, OBJECT_WRITES)(one, random)],
+  ]);
+  await send(run, { method: "POST", path: "/sagong/transaction", body: { requests } });
+};
+
+/** Changes several keys at one revision, and some of them twice. Only an open range allows that. */
+export const writeToStore: Step = async (run) => {
+  const { random, plane } = run;
+  const [one, other] = [pickTarget(random, CONFIG_MAPS), pickTarget(random, CONFIG_MAPS)];
+  const put = (target: Target): RequestOp => {
+    const value = encodeUtf8(JSON.stringify(newObject(target, random)));
+    const request = PutRequest.create({ key: encodeUtf8(storeKey(target)), value });
+    return { request: { kind: "requestPut", value: request } };
+  };
+  const key = encodeUtf8(`${CONFIG_MAPS.prefix}${one.namespace}/`);
+  const removeAll = deleteOp(key, prefixEnd(key));
+  // Namespaces come last among the keys, so an open range after them deletes nothing else.
+  const last = { resource: NAMESPACES, namespace: undefined, name: pick(random, ["y", "z"]) };
+  const removeLast = deleteOp(encodeUtf8(`${NAMESPACES.prefix}y`), Uint8Array.of(0));
+  const [what, success] = pick(random, [
+    ["puts", storeKey(one) === storeKey(other) ? [put(one)] : [put(one), put(other)]],
+    ["delete of a range", [removeAll]],
+    ["put", [put(last)]],
+    ["delete, then put", [removeLast, put(last)]],
+    ["put, then delete", [put(last), removeLast]],
+  ] as const);
+  run.log.push(`  ${what}: ${[one, other, last].map(storeKey).join(" ")}`);
+  await plane.store.txn({ success: [...success] });
+  await readChanges(run.timeline, plane.store);
+};
+
+/** The store revokes a lease when it expires. This step does so earlier. */
+export const expireEvents: Step = async (run) => {
+  const { store, clock } = run.plane;
+  await send(run, create(pickTarget(run.random, EVENTS), run.random));
+  clock.advance(LEASE_REUSE_MS);
+  const { leases } = await store.leaseLeases();
+  for (const { id } of leases.toSorted((a, b) => (a.id < b.id ? -1 : 1)))
+    await store.leaseRevoke(id);
+  await readChanges(run.timeline, store);
+};
+
+export async function send(
+  run: Run,
+  { method, path, contentType, body }: Write,
+  server: TestServer = pick(run.random, run.plane.servers),
+): Promise<void> {
+  const { timeline, plane } = run;
+  const as = pick(run.random, ["admin", "stranger"] as const);
+  const headers: Record<string, string> = contentType ? { "content-type": contentType } : {};
+  const answer = await server.http.send({ method, path, headers, body, as });
+  run.log.push(`  ${server.name}: ${method} ${path} ${JSON.stringify(body)}: ${answer.status}`);
+  if (!EXPECTED_CODES.includes(answer.status)) throw new Error(`The write failed: ${answer.text}`);
+  for (const { key, revision, after } of await readChanges(timeline, plane.store)) {
+    const author = { user: USERS[as], ms: plane.clock.wallMs(), pendingAt: server.name };
+    timeline.authors.set(revision, author);
+    const isAnswered = at(answer.json(), "metadata.name") !== undefined;
+    if (after && isAnswered) expectObject(timeline, key, after, answer.json());
+  }
+}
+
+function patch(target: Target, metadata: Tree): Write {
+  const contentType = "application/merge-patch+json";
+  return { method: "PATCH", path: objectPath(target), contentType, body: { metadata } };
+}
+
+function newObject({ resource, namespace, name }: Target, random: Random): Tree {
+  const { apiVersion, kind } = resource;
+  const event = resource === EVENTS ? { involvedObject: { namespace } } : {};
+  return { apiVersion, kind, metadata: { namespace, name, labels: newLabels(random) }, ...event };
+}
+
+function newLabels(random: Random): Tree {
+  return { on: pick(random, ["yes", "no"]), value: String(randomBelow(random, 1_000_000)) };
+}
+
+function deleteOp(key: Uint8Array, rangeEnd: Uint8Array): RequestOp {
+  const value = DeleteRangeRequest.create({ key, rangeEnd });
+  return { request: { kind: "requestDeleteRange", value } };
+}
