@@ -95,6 +95,12 @@ export function writePostgresFiles(folder: string): string {
 }
 
 /** The newest installed version. */
+/** Folder with the programs of the newest PostgreSQL; undefined if there is none. */
+export function postgresBin(): string | undefined {
+  const version = postgresVersion();
+  return version && `${POSTGRES_VERSIONS}/${version}/bin`;
+}
+
 function postgresVersion(): string | undefined {
   const versions = existsSync(POSTGRES_VERSIONS) ? readdirSync(POSTGRES_VERSIONS) : [];
   return versions

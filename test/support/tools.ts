@@ -19,6 +19,7 @@ export type Tool =
   | "kube-controller-manager"
   | "kube-scheduler"
   | "openssl"
+  | "patroni"
   | "podman"
   | "prometheus"
   | "promtool"
