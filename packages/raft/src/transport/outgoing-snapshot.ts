@@ -77,7 +77,8 @@ class OutgoingSnapshot {
   async send(): Promise<void> {
     const { clock, onBreak } = this.#options;
     for (let isResumed = false; ; isResumed = true) {
-      this.#expectAnswer();
+      // An attempt is no answer of the peer, so it does not restart a running timer.
+      if (!this.#patience) this.#expectAnswer();
       try {
         return await this.#stream(isResumed);
       } catch (error) {
@@ -140,8 +141,9 @@ class OutgoingSnapshot {
     this.#confirmedBytes = receivedBytes;
     this.#wake();
     // Installing the snapshot has no time limit.
-    if (this.#isRead && this.#window.length === 0) this.#patience?.cancel();
-    else this.#expectAnswer();
+    this.#patience?.cancel();
+    this.#patience = undefined;
+    if (!this.#isRead || this.#window.length > 0) this.#expectAnswer();
   }
 
   /**
@@ -188,7 +190,6 @@ class OutgoingSnapshot {
   }
 
   #expectAnswer(): void {
-    this.#patience?.cancel();
     this.#patience = this.#options.clock.schedule(GIVE_UP_MS, () =>
       this.giveUp(
         new Error(`the peer has not received any part of the image for ${GIVE_UP_MS / 1_000} s`),

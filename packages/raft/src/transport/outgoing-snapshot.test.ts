@@ -1,0 +1,27 @@
+import { VirtualClock } from "@sagong/base";
+import { RpcError, StatusCode } from "@sagong/rpc";
+import { expect, it } from "vitest";
+import { SnapshotHeader } from "../gen/raft.js";
+import { GIVE_UP_MS, sendImage } from "./outgoing-snapshot.js";
+
+const STEP_MS = 250;
+
+async function* chunks(): AsyncGenerator<Uint8Array> {
+  yield Uint8Array.of(1);
+}
+
+it("sendImage() gives up a peer that refuses every connection", async () => {
+  const clock = new VirtualClock();
+  const open = (): never => {
+    throw new RpcError(StatusCode.unavailable, "the connection was refused");
+  };
+  const options = { header: SnapshotHeader.create(), chunks: chunks(), clock, open };
+  const errors: unknown[] = [];
+  const sent = sendImage({ ...options, onBreak: () => {} }, new AbortController().signal);
+  sent.catch((error: unknown) => errors.push(error));
+  for (let ms = 0; ms <= GIVE_UP_MS + STEP_MS; ms += STEP_MS) {
+    await new Promise(setImmediate);
+    clock.advance(STEP_MS);
+  }
+  expect(errors.map(String)).toEqual([expect.stringContaining("has not received any part")]);
+});
