@@ -14,12 +14,18 @@ const STALL_MS = 50;
 const PAUSE_WRITES = 1_000;
 
 export class BlockingWrites {
+  readonly #isAllowed: () => boolean;
   #slow = 0;
   #pause = 0;
 
+  /** `isAllowed` returns false while the thread has work that must go on if the disk hangs. */
+  constructor(isAllowed: () => boolean = () => true) {
+    this.#isAllowed = isAllowed;
+  }
+
   /** Must be called once for each write. */
   mayBlock(): boolean {
-    if (this.#pause === 0) return true;
+    if (this.#pause === 0) return this.#isAllowed();
     this.#pause--;
     return false;
   }

@@ -31,6 +31,8 @@ const BLOCKING_BYTES_MAX = 2 * BLOCK_BYTES;
 export interface DirectFileOptions {
   /** Whether each write is on disk when it resolves (`O_DSYNC`). */
   readonly isDurable: boolean;
+  /** Whether a short durable write may block this thread now. Default: it may. */
+  readonly mayBlock?: (() => boolean) | undefined;
   /** The block size in bytes: a power of two. Every write is a multiple of it. */
   readonly blockBytes?: number | undefined;
 }
@@ -46,23 +48,23 @@ export class DirectFile {
   #end = -1;
   readonly #tail: Uint8Array;
 
-  private constructor(handle: FileHandle, blockBytes: number, isDurable: boolean) {
+  private constructor(
+    handle: FileHandle,
+    { isDurable, mayBlock, blockBytes = BLOCK_BYTES }: DirectFileOptions,
+  ) {
     this.#handle = handle;
     this.#blockBytes = blockBytes;
-    this.#blocking = isDurable ? new BlockingWrites() : undefined;
+    this.#blocking = isDurable ? new BlockingWrites(mayBlock) : undefined;
     this.#tail = new Uint8Array(blockBytes);
   }
 
   /** Opens an existing file. Returns undefined if the system does not support direct writes. */
-  static async open(
-    path: string,
-    { isDurable, blockBytes = BLOCK_BYTES }: DirectFileOptions,
-  ): Promise<DirectFile | undefined> {
+  static async open(path: string, options: DirectFileOptions): Promise<DirectFile | undefined> {
     const { O_DIRECT, O_DSYNC, O_RDWR } = constants;
     if (process.platform !== "linux") return undefined;
     try {
-      const handle = await open(path, O_RDWR | O_DIRECT | (isDurable ? O_DSYNC : 0));
-      return new DirectFile(handle, blockBytes, isDurable);
+      const handle = await open(path, O_RDWR | O_DIRECT | (options.isDurable ? O_DSYNC : 0));
+      return new DirectFile(handle, options);
     } catch (error) {
       if (isRefusal(error)) return undefined;
       throw error;

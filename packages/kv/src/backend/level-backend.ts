@@ -84,6 +84,7 @@ export class LevelBackend implements StateMedium {
   #late: LateWriter | undefined;
   #gathering: Timer | undefined;
   #pump: Promise<void> | undefined;
+  #writeStartedMs = 0;
   #flushWanted = false;
   /** Blocks that the next write copies to a file with less garbage. */
   #moves: readonly BlockMove[] = [];
@@ -151,6 +152,10 @@ export class LevelBackend implements StateMedium {
    */
   get backlogBytes(): number {
     return this.#waitingBytes() + this.#writing.bytes + this.#folder.stagedBytes;
+  }
+
+  get writingMs(): number {
+    return this.#pump ? this.#options.clock.monotonicMs() - this.#writeStartedMs : 0;
   }
 
   #hasWaiting(): boolean {
@@ -365,7 +370,7 @@ export class LevelBackend implements StateMedium {
     this.#waiting = this.#writing;
     this.#writing = written;
     const { clock, onWritten } = this.#options;
-    const startedMs = clock.monotonicMs();
+    this.#writeStartedMs = clock.monotonicMs();
     try {
       await folder.stage(written, moves);
       this.#writing.clear();
@@ -374,7 +379,7 @@ export class LevelBackend implements StateMedium {
       const sync = flush || isFull || this.#compaction !== undefined || folder.wantsSync;
       if (folder.mustSync && !sync) return;
       await folder.write({ sync });
-      onWritten?.((clock.monotonicMs() - startedMs) / 1_000);
+      onWritten?.((clock.monotonicMs() - this.#writeStartedMs) / 1_000);
       this.#bufferedBytes = buffered;
       if (isFull && !this.#compaction) this.#beginNewLog();
     } catch (error) {

@@ -47,6 +47,10 @@ export class MemoryMedium implements StateMedium {
     return 0;
   }
 
+  get writingMs(): number {
+    return 0;
+  }
+
   async sizeBytes(): Promise<number> {
     return this.#bytes + (this.#late?.waitingBytes ?? 0);
   }

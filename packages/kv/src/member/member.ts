@@ -218,6 +218,7 @@ async function startRaft(
       transport,
       stateMachine: state.refillable,
       imageBytes: () => state.store.log.directory.bytes,
+      stateWriteMs: () => state.medium.writingMs,
       isRemoved: (id) => state.membership.isRemoved(id),
       mayLeave: (id) => state.membership.mayLeave(id),
       isIdle: around.isIdle,

@@ -14,9 +14,9 @@ export function describeMessage(message: Message): string {
     case "commit":
       return `${head} at=${message.index}@${message.logTerm} commit=${message.commit}`;
     case "heartbeat":
-      return `${head} commit=${message.commit} round=${message.round}`;
+      return `${head} commit=${message.commit} round=${message.round}${message.resigns ? " resigns" : ""}`;
     case "heartbeat-response":
-      return `${head} round=${message.round}${message.idle ? " idle" : ""}`;
+      return `${head} round=${message.round}${message.idle ? " idle" : ""}${message.stalled ? " stalled" : ""}`;
     case "vote":
     case "pre-vote":
       return `${head} last=${message.lastIndex}@${message.lastTerm}${message.transfer ? " transfer" : ""}`;

@@ -4,7 +4,8 @@
  *   started     a short timeout by rank: there may be no leader, and a pre-vote disturbs nobody;
  *               the same as restarted if pre-vote is off or the member must start slowly
  *   restarted   a random timeout of [n, 2n) ticks, as in the Raft paper
- *   suspected   a short timeout by rank: the connection to the leader broke
+ *   suspected   a short timeout by rank: the connection to the leader broke, the leader has
+ *               resigned, or the votes of a term are split
  *
  * A suspicion alone does not depose a leader: one heartbeat ends it, and a majority must share it.
  */

@@ -50,6 +50,15 @@ export function isHeldByLease(
   return leader !== undefined && heardLately && !message.transfer;
 }
 
+/**
+ * Whether a candidate goes first after it has split the votes of a term with `rival`. Exactly one of
+ * the two does: the one with the longer log, or else with the lower id.
+ */
+export function precedes({ id, log }: Pick<Candidate, "id" | "log">, rival: Vote): boolean {
+  const isSame = log.lastIndex === rival.lastIndex && log.lastTerm === rival.lastTerm;
+  return isSame ? id < rival.from : !log.isUpToDate(rival.lastIndex, rival.lastTerm);
+}
+
 /** Asks all other voters for their votes in `term`. */
 export function askForVotes(
   candidate: Candidate,
@@ -83,6 +92,10 @@ export class Election {
 
   end(): void {
     this.#votes.clear();
+  }
+
+  get isOpen(): boolean {
+    return this.#votes.size > 0;
   }
 
   count(from: NodeId, granted: boolean): void {

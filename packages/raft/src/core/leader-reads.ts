@@ -60,12 +60,12 @@ export class LeaderReads {
     else this.broadcastHeartbeat();
   }
 
-  broadcastHeartbeat(): void {
+  broadcastHeartbeat(resigns = false): void {
     const { id: from, term, log } = this.#leader;
     const round = this.#queue.openRound;
     for (const [to, { match }] of this.#replication.progress) {
       const commit = Math.min(match, log.committed);
-      this.#leader.send({ from, to, term, kind: "heartbeat", commit, round });
+      this.#leader.send({ from, to, term, kind: "heartbeat", commit, round, resigns });
     }
   }
 

@@ -11,6 +11,7 @@ import { ProposalRefusedError } from "./errors.js";
 import { LeaderReads } from "./leader-reads.js";
 import type { AppendResponse, HeartbeatResponse } from "./message.js";
 import { type Leader, Replication } from "./replication.js";
+import { Resignation, type ResignReason } from "./resignation.js";
 import type { Entry, EntryKind, LogIndex, NodeId } from "./types.js";
 
 /** The member that leads. */
@@ -34,6 +35,9 @@ export function refusedError(refusal: Refusal): ProposalRefusedError {
 export class Leadership {
   readonly replication: Replication;
   readonly reads: LeaderReads;
+  /** The reason of this member's last resignation, until the owner takes it for its log. */
+  resignedFor: ResignReason | undefined;
+  readonly #resignation: Resignation;
   readonly #member: LeadingMember;
   readonly #electionTimer: ElectionTimer;
   #heartbeatElapsed = 0;
@@ -46,6 +50,7 @@ export class Leadership {
     this.#electionTimer = electionTimer;
     this.replication = new Replication(member);
     this.reads = new LeaderReads(member, this.replication);
+    this.#resignation = new Resignation(member, this.replication.progress);
   }
 
   begin(): void {
@@ -53,6 +58,7 @@ export class Leadership {
     this.#electionTimer.rewind();
     this.#heartbeatElapsed = 0;
     this.replication.begin();
+    this.#resignation.begin();
     // Append an entry of our own term, so that earlier entries can be committed (§5.4.2, §8).
     this.#append([new Uint8Array(0)]);
     if (!configuration.isVoter(id)) this.#leavesAt = log.lastIndex;
@@ -74,8 +80,11 @@ export class Leadership {
     if (this.#electionTimer.elapsed >= config.electionTicks) {
       this.#electionTimer.rewind();
       this.#transferTarget = undefined; // The target's time is up.
-      // A leader without answers from a majority steps down, so that clients look for another one.
-      if (!this.replication.hasActiveQuorum()) return this.#member.stepDown();
+    }
+    const reason = this.#resignation.tick();
+    if (reason !== undefined) return this.#resign(reason);
+    if (this.#resignation.needsProbe && this.refusalOf(0) === undefined) {
+      this.propose([new Uint8Array(0)]);
     }
     if (this.#heartbeatElapsed >= config.heartbeatTicks) {
       this.#heartbeatElapsed = 0;
@@ -162,9 +171,10 @@ export class Leadership {
     }
   }
 
-  onHeartbeatResponse({ from, round, idle }: HeartbeatResponse): void {
+  onHeartbeatResponse(message: HeartbeatResponse): void {
+    const { from, round } = message;
     if (!this.replication.progress.has(from)) return;
-    this.replication.heard(from, idle);
+    this.replication.heard(message);
     if (round > 0) this.reads.confirm(from, round);
   }
 
@@ -188,6 +198,13 @@ export class Leadership {
     this.#electionTimer.rewind();
     if (progress.match === this.#member.log.lastIndex) this.#sendTimeoutNow(target);
     else this.replication.probe(target);
+  }
+
+  /** Steps down and tells the followers, which may still hear this member. */
+  #resign(reason: ResignReason): void {
+    this.resignedFor = reason;
+    this.reads.broadcastHeartbeat(true);
+    this.#member.stepDown();
   }
 
   #leave(): void {

@@ -50,6 +50,11 @@ export interface Heartbeat extends Envelope {
   readonly kind: "heartbeat";
   readonly commit: LogIndex;
   readonly round: number;
+  /**
+   * True in the last heartbeat of a leader that resigns (resignation.ts). Followers then elect
+   * another one without waiting for their timeout. Older releases ignore it.
+   */
+  readonly resigns?: boolean;
 }
 
 export interface HeartbeatResponse extends Envelope {
@@ -60,6 +65,8 @@ export interface HeartbeatResponse extends Envelope {
    * appends (idle-follower.ts).
    */
   readonly idle: boolean;
+  /** True if a write to this member's disk has taken an election timeout. Older releases never set it. */
+  readonly stalled?: boolean;
 }
 
 /** Candidate to all (§5.2). A pre-vote asks whether a campaign would succeed (thesis §9.6). */

@@ -26,8 +26,10 @@ export class Progress {
   next: LogIndex;
   /** The last commit index that was sent to the follower. */
   sentCommit: LogIndex = 0;
-  /** Whether the follower has answered since the last check-quorum. */
-  recentlyActive = false;
+  /** Ticks since the follower's last answer. Negative while a new follower has extra time. */
+  silentTicks = 0;
+  /** Whether the follower reported that a write to its disk has taken an election timeout. */
+  isStalled = false;
   /** In probe: whether an append is in flight. */
   probing = false;
   /** Whether the follower reported that no client uses it. */

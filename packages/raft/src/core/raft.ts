@@ -18,16 +18,25 @@ import { accepts, commitShared, takeAppend } from "./append-entries.js";
 import type { RaftConfig } from "./raft-config.js";
 import { Configuration } from "./configuration.js";
 import { type MemberChange, readChange } from "./configuration-change.js";
-import { askForVotes, commitOfCandidate, Election, isHeldByLease, mayVoteFor } from "./election.js";
+import { type DiskWaits, isLogLate, isLogStalled, isStalled, NO_WAITS } from "./disk-waits.js";
+import {
+  askForVotes,
+  commitOfCandidate,
+  Election,
+  isHeldByLease,
+  mayVoteFor,
+  precedes,
+} from "./election.js";
 import { ElectionTimer } from "./election-timer.js";
 import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.js";
 import type { LeaderReads } from "./leader-reads.js";
 import { Leadership, type Refusal, refusedError } from "./leadership.js";
 import type { RaftLog } from "./log.js";
-import type { Message, Vote, VoteResponse } from "./message.js";
+import type { Heartbeat, Message, Vote, VoteResponse } from "./message.js";
 import { isOfLeader } from "./message.js";
 import { furthest, isBehind } from "./rejoin-after-disk-loss.js";
 import type { Replication } from "./replication.js";
+import type { ResignReason } from "./resignation.js";
 import type { Entry, LogIndex, LogPoint, NodeId, SnapshotMetadata, Term } from "./types.js";
 
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
@@ -43,12 +52,16 @@ export class Raft {
   leader: NodeId | undefined;
   /** Whether no client reads, writes or watches at this member. The owner sets it. */
   isIdle = false;
+  /** The durations of the disk's current writes. The owner sets them. */
+  diskWaits: DiskWaits = NO_WAITS;
   /** Messages since the owner last took them. */
   outbox: Message[] = [];
   readonly reads: LeaderReads;
   readonly replication: Replication;
   readonly #leadership: Leadership;
+  /** The votes for this member in its current term. They stay valid during a later pre-vote. */
   readonly #election = new Election();
+  readonly #preElection = new Election();
   readonly #electionTimer: ElectionTimer;
   /** Set if this member has lost its disk (rejoin-after-disk-loss.ts). */
   #rejoinPoint: LogPoint | undefined;
@@ -100,11 +113,26 @@ export class Raft {
   }
 
   /** Whether the log has not yet reached the rejoin point (J3 in rejoin-after-disk-loss.ts). */
-  get #isRejoining(): boolean {
+  get isRejoining(): boolean {
     return this.#rejoinPoint !== undefined && isBehind(this.log, this.#rejoinPoint);
   }
 
+  /** Whether a write to the disk has taken an election timeout. */
+  get isStalled(): boolean {
+    return isStalled(this.diskWaits, this.config.electionTicks);
+  }
+
+  /** Returns the reason if this member has resigned since the last call. */
+  takeResignation(): ResignReason | undefined {
+    const reason = this.#leadership.resignedFor;
+    this.#leadership.resignedFor = undefined;
+    return reason;
+  }
+
   tick(): void {
+    // Votes and requests for them wait for the disk, so that time does not count. A member whose
+    // disk hangs thus starts no election, and slow disks have the time to finish one.
+    if (this.role !== "leader" && isLogLate(this.diskWaits)) return;
     this.#electionTimer.tick();
     if (this.role === "leader") return this.#leadership.tick();
     if (this.#electionTimer.isDue) {
@@ -203,6 +231,8 @@ export class Raft {
         return this.#onVoteResponse(message);
       case "append":
         this.#follow(message.from);
+        // Entries for a stalled log would collect in memory. The leader sends them again.
+        if (isLogStalled(this.diskWaits, this.config.electionTicks)) return;
         return this.send(takeAppend(this, message));
       case "commit":
         this.#follow(message.from);
@@ -211,16 +241,7 @@ export class Raft {
         }
         return;
       case "heartbeat":
-        this.#follow(message.from);
-        commitShared(this, message.commit);
-        return this.send({
-          from: this.id,
-          to: message.from,
-          term: this.term,
-          kind: "heartbeat-response",
-          round: message.round,
-          idle: this.isIdle,
-        });
+        return this.#onHeartbeat(message);
       case "append-response":
         if (this.role === "leader") this.#leadership.onAppendResponse(message);
         return;
@@ -245,13 +266,25 @@ export class Raft {
       case "read-index-response":
         return this.reads.answer({ context: message.context, index: message.index });
       case "timeout-now":
-        if (this.role !== "leader") this.#campaign("vote", { transfer: true });
+        if (this.role !== "leader" && !this.isStalled) this.#campaign("vote", { transfer: true });
         return;
       case "snapshot":
         return this.#follow(message.from); // The snapshot itself has its own stream.
       default:
         return unreachable(message, "message");
     }
+  }
+
+  #onHeartbeat({ from, commit, round, resigns }: Heartbeat): void {
+    this.#follow(from);
+    commitShared(this, commit);
+    if (resigns) {
+      this.#becomeFollower(this.term, undefined);
+      if (!this.isStalled) this.#electionTimer.suspectLeader();
+      return;
+    }
+    const { id, term, isIdle: idle, isStalled: stalled } = this;
+    this.send({ from: id, to: from, term, kind: "heartbeat-response", round, idle, stalled });
   }
 
   // ── Terms and roles ──────────────────────────────────────────────────────────────────────────
@@ -312,17 +345,16 @@ export class Raft {
     kind: "pre-vote" | "vote",
     { transfer }: { transfer: boolean } = { transfer: false },
   ): void {
-    if (this.#isRejoining || !this.#mayLead) {
+    if (this.isRejoining || !this.#mayLead) {
       this.#becomeFollower(this.term, undefined);
       // This member cannot win, but it needs the answers: it may have been removed without being
       // told.
-      if (this.#isRejoining || this.#isLearner)
+      if (this.isRejoining || this.#isLearner)
         askForVotes(this, { kind: "pre-vote", term: this.term + 1 });
       return;
     }
     this.leader = undefined;
     this.#leadership.end();
-    this.#election.end();
     this.role = kind === "pre-vote" ? "pre-candidate" : "candidate";
     const term = this.term + 1;
     if (kind === "vote") {
@@ -330,8 +362,9 @@ export class Raft {
       this.vote = this.id;
       this.#electionTimer.restart();
     }
-    this.#election.begin(this.id);
-    if (!this.#isDecided()) askForVotes(this, { kind, term, transfer });
+    const election = kind === "vote" ? this.#election : this.#preElection;
+    election.begin(this.id);
+    if (!this.#isDecided(election)) askForVotes(this, { kind, term, transfer });
   }
 
   /**
@@ -350,11 +383,14 @@ export class Raft {
 
   #onVote(message: Vote): void {
     commitOfCandidate(this.log, message);
-    const granted = !this.#isRejoining && mayVoteFor(this, message);
+    const granted = !this.isRejoining && mayVoteFor(this, message);
     if (granted && message.kind === "vote") {
       this.vote = message.from;
       this.#electionTimer.rewind();
     }
+    // After a split vote one of the rivals asks again soon, instead of after a whole timeout.
+    const isRival = this.role === "candidate" && message.kind === "vote";
+    if (isRival && precedes(this, message)) this.#electionTimer.suspectLeader();
     this.send({
       from: this.id,
       to: message.from,
@@ -366,20 +402,20 @@ export class Raft {
   }
 
   #onVoteResponse(message: VoteResponse): void {
-    const wanted = this.role === "pre-candidate" ? "pre-vote-response" : "vote-response";
-    if ((this.role !== "pre-candidate" && this.role !== "candidate") || message.kind !== wanted)
-      return;
-    if (message.kind === "pre-vote-response" && message.granted && message.term !== this.term + 1)
-      return;
-    this.#election.count(message.from, message.granted);
-    this.#isDecided();
+    // A vote from a slow disk may arrive after the candidate's timeout. It still counts.
+    const isPreVote = message.kind === "pre-vote-response";
+    if (isPreVote ? this.role !== "pre-candidate" : !this.#election.isOpen) return;
+    if (isPreVote && message.granted && message.term !== this.term + 1) return;
+    const election = isPreVote ? this.#preElection : this.#election;
+    election.count(message.from, message.granted);
+    this.#isDecided(election);
   }
 
   /** Acts on the election's result. Returns false while the election is undecided. */
-  #isDecided(): boolean {
-    switch (this.#election.result(this.configuration)) {
+  #isDecided(election: Election): boolean {
+    switch (election.result(this.configuration)) {
       case "won":
-        if (this.role === "pre-candidate") this.#campaign("vote");
+        if (election === this.#preElection) this.#campaign("vote");
         else this.#becomeLeader();
         return true;
       case "lost":

@@ -5,8 +5,9 @@
  */
 import type { RaftConfig } from "./raft-config.js";
 import type { Configuration } from "./configuration.js";
+import type { DiskWaits } from "./disk-waits.js";
 import type { RaftLog } from "./log.js";
-import type { AppendResponse, Message } from "./message.js";
+import type { AppendResponse, HeartbeatResponse, Message } from "./message.js";
 import { Progress } from "./progress.js";
 import { chooseDelayed } from "./idle-follower.js";
 import type { LogIndex, NodeId, Term } from "./types.js";
@@ -18,6 +19,7 @@ export interface Leader {
   readonly config: RaftConfig;
   readonly log: RaftLog;
   readonly configuration: Configuration;
+  readonly diskWaits: DiskWaits;
   send(message: Message): void;
 }
 
@@ -32,19 +34,17 @@ export class Replication {
   }
 
   begin(): void {
-    // Count every peer as active until the first check: a new leader must not resign because it has
-    // not heard anything yet.
     const { configuration, id } = this.#leader;
-    for (const peer of configuration.peers(id)) this.#begin(peer).recentlyActive = true;
+    for (const peer of configuration.peers(id)) this.#begin(peer);
   }
 
   /**
    * Resets the progress of a follower that has lost its log. Its request does not count as an
-   * answer to the leader, so `recentlyActive` stays as it was.
+   * answer to the leader, so `silentTicks` stays as it was.
    */
   restart(id: NodeId): void {
     const before = this.progress.get(id);
-    if (before) this.#begin(id).recentlyActive = before.recentlyActive;
+    if (before) this.#begin(id).silentTicks = before.silentTicks;
   }
 
   /**
@@ -62,9 +62,7 @@ export class Replication {
     }
     for (const peer of configuration.peers(id)) {
       if (this.progress.has(peer)) continue;
-      const progress = this.#begin(peer);
-      progress.recentlyActive = true;
-      this.#sendOne(peer, progress);
+      this.#sendOne(peer, this.#begin(peer));
     }
   }
 
@@ -79,6 +77,9 @@ export class Replication {
     const { config, log } = this.#leader;
     const limits = { messages: config.maxInflightMessages, bytes: config.maxInflightBytes };
     const progress = new Progress(log.lastIndex + 1, limits);
+    // The first answer may take twice as long: the connection may be new, and the vote still on its
+    // way to the disk.
+    progress.silentTicks = -config.electionTicks;
     this.progress.set(peer, progress);
     return progress;
   }
@@ -95,10 +96,11 @@ export class Replication {
   // ── Followers that receive appends late (idle-follower.ts) ──────────────────────────────────────────
 
   /**
-   * Called once per tick: chooses again which followers may receive appends late, and sends the
-   * delayed entries to the others.
+   * Called once per tick: counts the followers' silence, chooses again which followers may receive
+   * appends late, and sends the delayed entries to the others.
    */
   tick(): void {
+    for (const progress of this.progress.values()) progress.silentTicks++;
     const isBusy = this.#appends >= this.#leader.config.idleFollowers.appendsATick;
     this.#appends = 0;
     const before = [...this.progress].filter(([, { isDelayed }]) => isDelayed);
@@ -158,7 +160,7 @@ export class Replication {
     const progress = this.progress.get(from);
     if (!progress) return undefined;
     const { log } = this.#leader;
-    progress.recentlyActive = true;
+    progress.silentTicks = 0;
     if (message.rejected) {
       const hint = log.findConflict(message.hintIndex, message.hintTerm);
       if (!progress.maybeDecrease(message.index, hint.index)) return undefined;
@@ -184,12 +186,13 @@ export class Replication {
   }
 
   /** Handles the answer to a heartbeat: entries that were lost on the way are sent again. */
-  heard(from: NodeId, isIdle: boolean): void {
+  heard({ from, idle: isIdle, stalled = false }: HeartbeatResponse): void {
     const progress = this.progress.get(from);
     if (!progress) return;
     if (!isIdle) this.hasClients(from);
     progress.isIdle = isIdle;
-    progress.recentlyActive = true;
+    progress.isStalled = stalled;
+    progress.silentTicks = 0;
     progress.resume();
     if (this.#isHeld(progress)) return;
     if (progress.match < this.#leader.log.lastIndex || progress.state === "probe") {
@@ -208,16 +211,6 @@ export class Replication {
   /** The match index of a voter. The leader's own is what is on its disk (thesis §10.2.1). */
   readonly #matchOf = (voter: NodeId): LogIndex =>
     voter === this.#leader.id ? this.#leader.log.stable : (this.progress.get(voter)?.match ?? 0);
-
-  /** Whether a majority has answered since the last call (thesis §6.2). */
-  hasActiveQuorum(): boolean {
-    const { configuration, id } = this.#leader;
-    const isActive = configuration.hasMajority(
-      (voter) => voter === id || this.progress.get(voter)?.recentlyActive === true,
-    );
-    for (const progress of this.progress.values()) progress.recentlyActive = false;
-    return isActive;
-  }
 
   /** Whether a follower could be sent a newer commit index. */
   get hasNews(): boolean {

@@ -14,6 +14,8 @@ import type { CachedLogFile } from "./cached-log-file.js";
 export interface DirectLogFileOptions {
   /** Block size of direct writes in bytes: a power of two. */
   readonly blockBytes?: number;
+  /** Whether a short write may block the main thread now. Default: it may. */
+  readonly mayBlock?: (() => boolean) | undefined;
 }
 
 export class DirectLogFile implements LogFile {
@@ -38,9 +40,9 @@ export class DirectLogFile implements LogFile {
   static async over(
     cached: CachedLogFile,
     path: string,
-    { blockBytes }: DirectLogFileOptions = {},
+    { blockBytes, mayBlock }: DirectLogFileOptions = {},
   ): Promise<DirectLogFile | undefined> {
-    const durable = await DirectFile.open(path, { isDurable: true, blockBytes });
+    const durable = await DirectFile.open(path, { isDurable: true, blockBytes, mayBlock });
     if (!durable) return undefined;
     let plain: DirectFile | undefined;
     try {

@@ -270,6 +270,8 @@ export interface PeerMessage {
   readonly transfer: boolean;
   readonly data: readonly Uint8Array[];
   readonly idle: boolean;
+  readonly resigns: boolean;
+  readonly stalled: boolean;
 }
 
 function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
@@ -289,6 +291,8 @@ function createPeerMessage(fields: Partial<PeerMessage> = {}): PeerMessage {
     transfer: fields.transfer ?? false,
     data: fields.data ?? [],
     idle: fields.idle ?? false,
+    resigns: fields.resigns ?? false,
+    stalled: fields.stalled ?? false,
   };
 }
 
@@ -308,6 +312,8 @@ function writePeerMessage(message: PeerMessage, writer: Writer): void {
   if (message.transfer) { writer.uint32(104); writer.bool(message.transfer); }
   for (const item of message.data) { writer.uint32(114); writer.bytes(item); }
   if (message.idle) { writer.uint32(120); writer.bool(message.idle); }
+  if (message.resigns) { writer.uint32(128); writer.bool(message.resigns); }
+  if (message.stalled) { writer.uint32(136); writer.bool(message.stalled); }
 }
 
 function readPeerMessage(reader: Reader, end: number): PeerMessage {
@@ -326,6 +332,8 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
   let transfer_: boolean = false;
   const data_: Uint8Array[] = [];
   let idle_: boolean = false;
+  let resigns_: boolean = false;
+  let stalled_: boolean = false;
   while (reader.position < end) {
     const tag = reader.tag();
     switch (tag) {
@@ -344,10 +352,12 @@ function readPeerMessage(reader: Reader, end: number): PeerMessage {
       case 104: transfer_ = reader.bool(); break;
       case 114: data_.push(reader.bytes()); break;
       case 120: idle_ = reader.bool(); break;
+      case 128: resigns_ = reader.bool(); break;
+      case 136: stalled_ = reader.bool(); break;
       default: reader.skip(tag);
     }
   }
-  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_ };
+  return { kind: kind_, from: from_, to: to_, term: term_, index: index_, logTerm: logTerm_, commit: commit_, entries: entries_, rejected: rejected_, hintIndex: hintIndex_, hintTerm: hintTerm_, context: context_, transfer: transfer_, data: data_, idle: idle_, resigns: resigns_, stalled: stalled_ };
 }
 
 export const PeerMessage: MessageType<PeerMessage> = messageType("sagong.raft.PeerMessage", {

@@ -12,6 +12,7 @@ export class LogDisk {
   readonly #sent: () => Promise<void>;
   #isBusy = false;
   #isStopped = false;
+  #busyTicks = 0;
   /** Callbacks that wait until the disk is idle. They check again in this order. */
   #waiting: (() => void)[] = [];
 
@@ -22,6 +23,15 @@ export class LogDisk {
 
   get isBusy(): boolean {
     return this.#isBusy;
+  }
+
+  /** Ticks that have passed during the current call to the storage. */
+  get busyTicks(): number {
+    return this.#busyTicks;
+  }
+
+  tick(): void {
+    if (this.#isBusy) this.#busyTicks++;
   }
 
   /** Wakes up everyone who waits for the disk. After a failed batch the disk would stay busy forever. */
@@ -57,6 +67,7 @@ export class LogDisk {
 
   #release(): void {
     this.#isBusy = false;
+    this.#busyTicks = 0;
     this.#letLook();
   }
 

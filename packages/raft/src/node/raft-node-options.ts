@@ -49,6 +49,8 @@ export interface RaftNodeDependencies {
    * log. Default: the age of entries does not matter.
    */
   readonly imageBytes?: () => number;
+  /** Milliseconds since the state machine began its current write to the disk. Default: 0, as without one. */
+  readonly stateWriteMs?: () => number;
   /**
    * Whether no client uses this member. If so, a busy leader may delay its appends, and the member
    * applies entries a little later. Default: false.

@@ -60,6 +60,8 @@ export interface RaftNode {
   /** Starts to drop all applied entries from the disk. The owner repeats the call while the disk is nearly full. */
   shrinkLog(): void;
   status(): RaftStatus;
+  /** Milliseconds for which the disk has worked on a write that has stalled (core/disk-waits.ts). Otherwise 0. */
+  diskStalledMs(): number;
   /** The member's state for observers; the same object for the whole life of the member. */
   inspect(): RaftView;
   /**

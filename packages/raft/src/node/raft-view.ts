@@ -12,6 +12,8 @@ export interface RaftView {
   readonly role: RaftRole;
   readonly term: Term;
   readonly vote: NodeId | undefined;
+  /** Whether the member has lost its disk and may not vote yet. */
+  readonly isRejoining: boolean;
   /** The current configuration. A new object after each change. */
   readonly configuration: Pick<ConfState, "voters">;
   readonly log: RaftLogView;

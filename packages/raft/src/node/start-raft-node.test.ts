@@ -230,10 +230,12 @@ describe("startRaftNode() over sockets", () => {
     const text = "x".repeat(1_100_000);
     propose(now, text);
     await everywhere(text);
-    now.node.shrinkLog();
-    await vi.waitUntil(() => !readdirSync(`${dir}/${now.id}`).includes("0000000000000001.wal"), {
-      timeout: 20_000,
-    });
+    // An empty entry that is not applied yet may keep the segment, so the call is repeated.
+    const isGone = (): boolean => {
+      now.node.shrinkLog();
+      return !readdirSync(`${dir}/${now.id}`).includes("0000000000000001.wal");
+    };
+    await vi.waitUntil(isGone, { timeout: 20_000 });
     members[behind] = await startMember(behind);
     await everywhere(text);
     expect(members[behind]?.machine.installed).toBe(0);

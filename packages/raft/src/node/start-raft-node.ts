@@ -16,6 +16,7 @@
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
 import type { MemberChange } from "../core/configuration-change.js";
+import { isLogLate } from "../core/disk-waits.js";
 import type { Message, Propose } from "../core/message.js";
 import { RawNode, type RestoredState } from "../core/raw-node.js";
 import type { Ready } from "../core/ready.js";
@@ -23,6 +24,7 @@ import type { HardState, LogIndex, LogPoint, NodeId } from "../core/types.js";
 import { CommitNotices } from "./commit-notices.js";
 import { DelayedAppends } from "./delayed-appends.js";
 import { DelayedApplies } from "./delayed-applies.js";
+import { DiskWatch } from "./disk-watch.js";
 import { FirstElection } from "./first-election.js";
 import { SnapshotTraffic } from "./snapshot-traffic.js";
 import { LeaderWatch } from "./leader-watch.js";
@@ -70,6 +72,7 @@ class Node implements RaftNode, MemberHost {
   readonly #images: SnapshotTraffic;
   readonly #compaction: LogCompaction;
   readonly #firstElection = new FirstElection(this);
+  readonly #diskWatch = new DiskWatch(this);
   readonly #leaderWatch = new LeaderWatch();
   readonly #fatalListeners = new Set<(error: unknown) => void>();
   readonly #removalListeners = new Set<() => void>();
@@ -96,6 +99,7 @@ class Node implements RaftNode, MemberHost {
     if (options.rejoinPoint) this.raw.raft.rejoin(options.rejoinPoint);
     this.#early = options.awaitsAdmission ? new Map() : undefined;
     this.disk = new LogDisk(dependencies);
+    this.raw.raft.diskWaits = this.#diskWatch;
     this.applies = new PendingApplies(stateMachine, defer, () => this.#applyInTurn());
     this.#passes = new PassScheduler(dependencies, pass);
     const { heldMs } = this.raw.raft.config.idleFollowers;
@@ -244,6 +248,10 @@ class Node implements RaftNode, MemberHost {
     };
   }
 
+  diskStalledMs(): number {
+    return this.#diskWatch.stalledMs;
+  }
+
   onLeaderChange(listener: (status: RaftStatus) => void): () => void {
     return this.#leaderWatch.add(listener);
   }
@@ -348,7 +356,8 @@ class Node implements RaftNode, MemberHost {
 
   /**
    * Hands waiting proposals to the core. A leader's own proposals wait while its disk writes, and
-   * form the next batch. A follower's are forwarded at once, all of a turn in one message. During a
+   * form the next batch. If that write is late they go on, because the followers can commit them
+   * without this disk. A follower's are forwarded at once, all of a turn in one message. During a
    * leadership transfer or an election, or while followers are far behind, proposals wait. In every
    * case a proposal leaves the queue when it is sent, so it is in one place at a time and in at
    * most one log entry.
@@ -356,7 +365,8 @@ class Node implements RaftNode, MemberHost {
   #feedProposals(): void {
     const { raft } = this.raw;
     const { bytes } = this.#proposals;
-    if (bytes === 0 || (raft.role === "leader" && this.disk.isBusy)) return;
+    if (bytes === 0) return;
+    if (raft.role === "leader" && this.disk.isBusy && !isLogLate(this.#diskWatch)) return;
     const refusal = raft.refusalOf(bytes);
     if (refusal === "no-leader") return this.#proposals.missLeader();
     this.#proposals.meetLeader();
@@ -416,10 +426,12 @@ class Node implements RaftNode, MemberHost {
       this.#reads.refuseAsked(new ReadIndexRefusedError("the leader changed"));
     }
     const status = this.status();
+    const resigned = this.raw.raft.takeResignation();
     this.dependencies.logger.info("leader changed", {
       leader: leader?.toString(16),
       term,
       role: status.role,
+      ...(resigned && { resigned }),
     });
     this.#leaderWatch.tell(status);
   }
@@ -433,7 +445,10 @@ class Node implements RaftNode, MemberHost {
       const ticks = Math.max(1, Math.min(due, MAX_TICKS_AT_ONCE));
       this.#lastTickMs = nowMs;
       this.guard(() => {
-        for (let i = 0; i < ticks; i++) this.raw.tick();
+        for (let i = 0; i < ticks; i++) {
+          this.#diskWatch.tick();
+          this.raw.tick();
+        }
         this.#pass();
       });
       if (!this.#isStopped) this.#scheduleTick();

@@ -33,6 +33,8 @@ function wireOf(kind: number, { from, to, term }: Message): Mutable<PeerMessage>
     transfer: false,
     data: NO_DATA,
     idle: false,
+    resigns: false,
+    stalled: false,
   };
 }
 
@@ -105,10 +107,12 @@ function messageToWire(message: Message): Mutable<PeerMessage> {
     case "heartbeat":
       wire.commit = message.commit;
       wire.context = message.round;
+      wire.resigns = message.resigns === true;
       return wire;
     case "heartbeat-response":
       wire.context = message.round;
       wire.idle = message.idle;
+      wire.stalled = message.stalled === true;
       return wire;
     case "vote":
     case "pre-vote":
@@ -208,10 +212,15 @@ export function messageFromWire(wire: PeerMessage): Message {
     }
     case PeerMessageKind.COMMIT:
       return { kind: "commit", from, to, term, index, logTerm, commit };
-    case PeerMessageKind.HEARTBEAT:
-      return { kind: "heartbeat", from, to, term, commit, round: context };
-    case PeerMessageKind.HEARTBEAT_RESPONSE:
-      return { kind: "heartbeat-response", from, to, term, round: context, idle: wire.idle };
+    case PeerMessageKind.HEARTBEAT: {
+      const heartbeat = { kind: "heartbeat", from, to, term, commit, round: context } as const;
+      return wire.resigns ? { ...heartbeat, resigns: true } : heartbeat;
+    }
+    case PeerMessageKind.HEARTBEAT_RESPONSE: {
+      const { idle, stalled } = wire;
+      const answer = { kind: "heartbeat-response", from, to, term, round: context, idle } as const;
+      return stalled ? { ...answer, stalled } : answer;
+    }
     case PeerMessageKind.VOTE:
     case PeerMessageKind.PRE_VOTE: {
       const kind = wire.kind === PeerMessageKind.VOTE ? "vote" : "pre-vote";

@@ -35,6 +35,7 @@ function bodyOf(
     const [, value] = new RegExp(`\\b${name}=(\\d+)(?!@)`).exec(rest) ?? [];
     return Number(value);
   };
+  const has = (word: string): boolean => rest.split(" ").includes(word);
   switch (kind) {
     case "append": {
       const [prevIndex, prevTerm] = place("prev");
@@ -53,9 +54,9 @@ function bodyOf(
       return { kind, index, logTerm, commit: figure("commit") };
     }
     case "heartbeat":
-      return { kind, commit: figure("commit"), round: figure("round") };
+      return { kind, commit: figure("commit"), round: figure("round"), resigns: has("resigns") };
     case "heartbeat-response":
-      return { kind, round: figure("round"), idle: rest.endsWith(" idle") };
+      return { kind, round: figure("round"), idle: has("idle"), stalled: has("stalled") };
     case "vote":
     case "pre-vote": {
       const [lastIndex, lastTerm] = place("last");

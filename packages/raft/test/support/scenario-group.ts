@@ -17,6 +17,8 @@
  *   read 1 7                          asks for a read index under this number
  *   write 1                           what waits is written, and what depends on it leaves
  *   begin-write 1, end-write 1        the same, with time in between
+ *   stall 1 log 10, stall 1 state 50  the current write has taken so many ticks; each further tick adds one.
+ *                                     0 ends it
  *   deliver, deliver 1→2              what is under way arrives: all that is so now
  *   lose, lose 1→2                    …never does
  *   settle, settle quietly            writes and deliveries until nothing is left; shows only the end
@@ -115,6 +117,7 @@ export class ScenarioGroup {
       write: () => this.#write(nodeId, member),
       "begin-write": () => this.#beginWrite(nodeId, member),
       "end-write": () => this.#send(member.endWrite()),
+      stall: () => member.stall(words[0] === "log" ? "logTicks" : "stateTicks", Number(words[1])),
       crash: () => member.crash(),
       start: () => member.start(),
       rejoin: () => {
@@ -170,7 +173,7 @@ export class ScenarioGroup {
   /** Ticks the member. Repeated lines are shown once, with their number. */
   #tick(id: NodeId, { member, times }: { member: ScenarioMember; times: number }): void {
     for (let i = 0; i < times; i++) {
-      member.node.tick();
+      member.tick();
       this.#observe(id);
     }
     const counts = new Map<string, number>();

@@ -2,6 +2,7 @@
 import { seededRandom } from "@sagong/base";
 import { RAFT_DEFAULTS, type RaftConfig } from "../../src/core/raft-config.js";
 import { describeEntry } from "../../src/core/describe.js";
+import type { DiskWaits } from "../../src/core/disk-waits.js";
 import type { ReadAnswer } from "../../src/core/leader-reads.js";
 import type { Message } from "../../src/core/message.js";
 import { RawNode } from "../../src/core/raw-node.js";
@@ -122,6 +123,20 @@ export class ScenarioMember {
     if (hardState && mustSync) this.#hardState = hardState;
     this.node.advance();
     return afterPersist;
+  }
+
+  /** Sets how long a write has taken so far. */
+  stall(write: keyof DiskWaits, ticks: number): void {
+    const { raft } = this.node;
+    raft.diskWaits = { ...raft.diskWaits, [write]: ticks };
+  }
+
+  tick(): void {
+    for (const write of ["logTicks", "stateTicks"] as const) {
+      const ticks = this.node.raft.diskWaits[write];
+      if (ticks > 0) this.stall(write, ticks + 1);
+    }
+    this.node.tick();
   }
 
   get isWriting(): boolean {

@@ -21,6 +21,7 @@ function leader(term: number, voters: readonly NodeId[], log: readonly Entry[] =
   return {
     id: 1n,
     role: "leader",
+    isRejoining: false,
     term,
     vote: 1n,
     configuration: { voters },

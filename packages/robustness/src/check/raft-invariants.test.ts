@@ -6,6 +6,7 @@ import { RaftInvariants } from "./raft-invariants.js";
 
 /** A member's raft state that a test changes as it likes. */
 class FakeMember implements RaftView {
+  readonly isRejoining = false;
   readonly id: NodeId;
   role: RaftView["role"] = "follower";
   term = 0;

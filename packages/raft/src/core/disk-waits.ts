@@ -1,0 +1,35 @@
+/** The durations of the current writes to a member's disk. The owner measures them in ticks. */
+export interface DiskWaits {
+  /** Ticks that have passed during the log's current write; 0 if there is none. */
+  readonly logTicks: number;
+  /** The same for the state machine's current write. */
+  readonly stateTicks: number;
+}
+
+export const NO_WAITS: DiskWaits = { logTicks: 0, stateTicks: 0 };
+
+/** A tick may fall into any write. A write that meets two ticks has taken a whole heartbeat interval. */
+const LATE_TICKS = 2;
+
+/** No client waits for the state machine's writes, and a busy database may pause them for seconds. */
+const STATE_ELECTION_TIMEOUTS = 5;
+
+/** Whether the log's current write takes longer than a heartbeat interval. */
+export function isLogLate({ logTicks }: DiskWaits): boolean {
+  return logTicks >= LATE_TICKS;
+}
+
+/** Whether the log's current write has taken an election timeout. */
+export function isLogStalled({ logTicks }: DiskWaits, electionTicks: number): boolean {
+  return logTicks >= electionTicks;
+}
+
+/** Whether the state machine's current write has taken several election timeouts. */
+export function isStateStalled({ stateTicks }: DiskWaits, electionTicks: number): boolean {
+  return stateTicks >= STATE_ELECTION_TIMEOUTS * electionTicks;
+}
+
+/** Whether any write has taken an election timeout. Such a member is a poor choice as the next leader. */
+export function isStalled({ logTicks, stateTicks }: DiskWaits, electionTicks: number): boolean {
+  return Math.max(logTicks, stateTicks) >= electionTicks;
+}

@@ -1,0 +1,42 @@
+/** Measures how long the disk has worked on its current writes, and logs when it stalls and returns. */
+import { type DiskWaits, isLogStalled, isStateStalled } from "../core/disk-waits.js";
+import type { MemberHost } from "./member-host.js";
+
+export class DiskWatch implements DiskWaits {
+  stateTicks = 0;
+  readonly #host: MemberHost;
+  #wasStalled = false;
+
+  constructor(host: MemberHost) {
+    this.#host = host;
+  }
+
+  get logTicks(): number {
+    return this.#host.disk.busyTicks;
+  }
+
+  /** Milliseconds of the write that has stalled; 0 if there is none. */
+  get stalledMs(): number {
+    const { raw, options } = this.#host;
+    const { electionTicks } = raw.raft.config;
+    if (isLogStalled(this, electionTicks)) return this.logTicks * options.heartbeatMs;
+    return isStateStalled(this, electionTicks) ? this.stateTicks * options.heartbeatMs : 0;
+  }
+
+  /** Must be called before each tick of the core. */
+  tick(): void {
+    const { disk, dependencies, options } = this.#host;
+    disk.tick();
+    // At most one more per tick: a pause of the process is no fault of the disk.
+    const writingTicks = Math.floor((dependencies.stateWriteMs?.() ?? 0) / options.heartbeatMs);
+    this.stateTicks = Math.min(this.stateTicks + 1, writingTicks);
+    const isStalledNow = this.stalledMs > 0;
+    if (isStalledNow === this.#wasStalled) return;
+    this.#wasStalled = isStalledNow;
+    if (!isStalledNow) return dependencies.logger.info("the disk has finished the stalled write");
+    dependencies.logger.warn("the disk has stalled: a write does not finish", {
+      logWriteMs: this.logTicks * options.heartbeatMs,
+      databaseWriteMs: this.stateTicks * options.heartbeatMs,
+    });
+  }
+}
