@@ -16,6 +16,8 @@ tests:
           series: 'etcd_network_active_peers{job="kube-etcd", instance="c", Remote="b"}',
           values: 0x90,
         }
+      - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 1+60x90 }
+      - { series: 'sagong_store_disk_full{instance="a"}', values: 1x90 }
       - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 10x90 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
       - {
@@ -104,7 +106,9 @@ tests:
           - { labels: '{alertname="SagongNodeDiskNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongNodeNotReady"}', value: 1 }
           - { labels: '{alertname="SagongPodCrashes"}', value: 1 }
+          - { labels: '{alertname="SagongStoreDiskFull"}', value: 1 }
           - { labels: '{alertname="SagongStoreDiskSlow"}', value: 1 }
+          - { labels: '{alertname="SagongStoreDiskStalled"}', value: 1 }
           - { labels: '{alertname="SagongStoreHasNoLeader"}', value: 1 }
           - { labels: '{alertname="SagongStoreHeapNearlyFull"}', value: 1 }
           - { labels: '{alertname="SagongStoreMemberLost"}', value: 1 }

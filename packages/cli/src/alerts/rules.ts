@@ -57,6 +57,22 @@ const STORE: RuleGroup = {
       description:
         "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of the limit. At 100% it refuses writes. --max-old-space-size in NODE_OPTIONS raises the limit.",
     }),
+    alert("SagongStoreDiskStalled", {
+      expr: "sagong_store_disk_stalled_seconds > 0",
+      for: "1m",
+      severity: "critical",
+      summary: "A store member's disk does not finish its writes.",
+      description:
+        "On {{ $labels.instance }}, a write has taken {{ $value | humanizeDuration }} so far. The member cannot work until its disk does.",
+    }),
+    alert("SagongStoreDiskFull", {
+      expr: "sagong_store_disk_full == 1",
+      for: "1m",
+      severity: "critical",
+      summary: "A store member's disk is full.",
+      description:
+        "{{ $labels.instance }} refuses writes, and stops when no space is left. Free space on its disk.",
+    }),
     alert("SagongStoreDiskSlow", {
       expr: "histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5",
       for: "10m",

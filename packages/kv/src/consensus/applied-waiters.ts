@@ -2,6 +2,9 @@
  * Tasks that wait until the state machine has applied a given index. The apply path calls this
  * after each batch, which costs only one comparison if nobody waits.
  */
+import type { Clock } from "@sagong/base";
+import { StoreError } from "../errors/store-error.js";
+
 interface Waiter {
   readonly index: number;
   readonly resolve: () => void;
@@ -27,6 +30,25 @@ export class AppliedWaiters {
     if (index <= this.#applied) return Promise.resolve();
     if (this.#closed) return Promise.reject(this.#closed);
     return new Promise((resolve, reject) => this.#waiters.push({ index, resolve, reject }));
+  }
+
+  /** Like `until`, but rejects with "request timed out" after `timeoutMs`. A hung log applies nothing. */
+  async within(
+    index: number,
+    { clock, timeoutMs }: { readonly clock: Clock; readonly timeoutMs: number },
+  ): Promise<void> {
+    if (index <= this.#applied || this.#closed) return await this.until(index);
+    const applied = this.until(index);
+    const waiter = this.#waiters.at(-1);
+    const timer = clock.schedule(timeoutMs, () => {
+      this.#waiters = this.#waiters.filter((other) => other !== waiter);
+      waiter?.reject(new StoreError("timeout"));
+    });
+    try {
+      await applied;
+    } finally {
+      timer.cancel();
+    }
   }
 
   advanceTo(index: number): void {

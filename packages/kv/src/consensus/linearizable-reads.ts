@@ -103,7 +103,8 @@ export class LinearizableReads {
   async #serve(round: Round, readers: readonly Reader[]): Promise<void> {
     try {
       const index = await this.#end(round);
-      await this.#options.applied.until(index);
+      const { applied } = this.#options;
+      if (index > applied.appliedIndex) await applied.within(index, this.#options);
     } catch (error) {
       return refuse(readers, error);
     }

@@ -30,8 +30,12 @@ import { logIn, type MediumOptions, type MemberDisk } from "./member-disk.js";
  */
 const BLOCK_FILE_SHARE = 1 / 64;
 
-/** `walDir` is a separate location for the log. */
-export function nodeMemberDisk(root: string, walDir?: string): MemberDisk {
+/** `walDir` is a separate location for the log. `mayBlock` tells whether its short writes may block the main thread. */
+export function nodeMemberDisk(
+  root: string,
+  walDir?: string,
+  mayBlock?: () => boolean,
+): MemberDisk {
   const member = join(root, "member");
   const storeDir = join(member, "store");
   const logDir = join(member, "log");
@@ -44,7 +48,7 @@ export function nodeMemberDisk(root: string, walDir?: string): MemberDisk {
     openMedium: (options) => openMedium(options, { root, storeDir }),
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
-    ...logIn(nodeLogFiles(logDir)),
+    ...logIn(nodeLogFiles(logDir, { mayBlock })),
     room: () => roomFor(root, [identityFile, storeDir, logDir]),
   };
 }

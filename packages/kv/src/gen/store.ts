@@ -782,6 +782,62 @@ export const BootstrapResponse: MessageType<BootstrapResponse> = messageType("sa
   read: readBootstrapResponse,
 });
 
+export interface SpaceRequest {
+}
+
+function createSpaceRequest(): SpaceRequest {
+  return {};
+}
+
+function writeSpaceRequest(_message: SpaceRequest, _writer: Writer): void {
+}
+
+function readSpaceRequest(reader: Reader, end: number): SpaceRequest {
+  while (reader.position < end) {
+    const tag = reader.tag();
+    reader.skip(tag);
+  }
+  return {  };
+}
+
+export const SpaceRequest: MessageType<SpaceRequest> = messageType("sagong.store.SpaceRequest", {
+  create: createSpaceRequest,
+  write: writeSpaceRequest,
+  read: readSpaceRequest,
+});
+
+export interface SpaceResponse {
+  readonly hasSpace: boolean;
+}
+
+function createSpaceResponse(fields: Partial<SpaceResponse> = {}): SpaceResponse {
+  return {
+    hasSpace: fields.hasSpace ?? false,
+  };
+}
+
+function writeSpaceResponse(message: SpaceResponse, writer: Writer): void {
+  if (message.hasSpace) { writer.uint32(8); writer.bool(message.hasSpace); }
+}
+
+function readSpaceResponse(reader: Reader, end: number): SpaceResponse {
+  let hasSpace_: boolean = false;
+  while (reader.position < end) {
+    const tag = reader.tag();
+    switch (tag) {
+      case 8: hasSpace_ = reader.bool(); break;
+      default: reader.skip(tag);
+    }
+  }
+  return { hasSpace: hasSpace_ };
+}
+
+export const SpaceResponse: MessageType<SpaceResponse> = messageType("sagong.store.SpaceResponse", {
+  create: createSpaceResponse,
+  write: writeSpaceResponse,
+  read: readSpaceResponse,
+});
+
 export interface ImageRequest {
   readonly index: number;
 }

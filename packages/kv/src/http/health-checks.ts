@@ -2,13 +2,18 @@
  * Computes the responses of `/health`, `/livez` and `/readyz`, with the texts of etcd 3.6. It gets
  * the state of the member from `HealthSource` and does not depend on HTTP.
  */
-import { errorText } from "@sagong/base";
+import { type Clock, errorText, type Timer } from "@sagong/base";
+import { StoreError } from "../errors/store-error.js";
 
 export interface HealthSource {
   /** etcd's names of active alarms: NOSPACE, CORRUPT. */
   alarms(): readonly string[];
   hasLeader(): boolean;
   isLearner(): boolean;
+  /** The reason why this member's disk keeps it from working, if it does. */
+  diskTrouble(): string | undefined;
+  readonly clock: Clock;
+  readonly electionTimeoutMs: number;
   /** Reads one key of the store. Rejects with the same error as a client's Range. */
   read(options: { readonly serializable: boolean }): Promise<void>;
 }
@@ -30,7 +35,7 @@ export async function checkHealth(
     return { healthy: false, reason: "RAFT NO LEADER" };
   }
   try {
-    await source.read({ serializable: options.serializable });
+    await (options.serializable ? serializableRead : linearizableRead)(source);
   } catch (error) {
     return { healthy: false, reason: `RANGE ERROR:${errorText(error)}` };
   }
@@ -42,6 +47,33 @@ type Check = (source: HealthSource) => Promise<void>;
 
 const serializableRead: Check = (source) => source.read({ serializable: true });
 
+/** Interval at which a waiting read looks whether the member can still answer it. */
+const LOOK_MS = 100;
+
+/**
+ * A client's read may wait for seconds. This one fails as soon as the member knows that it cannot
+ * work: its disk has trouble, or it has no leader after an election timeout.
+ */
+const linearizableRead: Check = async (source) => {
+  const { clock, electionTimeoutMs } = source;
+  let timer: Timer | undefined;
+  const hopeless = new Promise<never>((_resolve, reject) => {
+    const look = (waitedMs: number): void => {
+      const trouble = source.diskTrouble();
+      if (trouble !== undefined) reject(new Error(trouble));
+      else if (waitedMs >= electionTimeoutMs && !source.hasLeader())
+        reject(new StoreError("noLeader"));
+      else timer = clock.schedule(LOOK_MS, () => look(waitedMs + LOOK_MS));
+    };
+    look(0);
+  });
+  try {
+    await (timer ? Promise.race([hopeless, source.read({ serializable: false })]) : hopeless);
+  } finally {
+    timer?.cancel();
+  }
+};
+
 const CHECKS: Readonly<Record<Probe, ReadonlyMap<string, Check>>> = {
   livez: new Map([["serializable_read", serializableRead]]),
   readyz: new Map<string, Check>([
@@ -52,7 +84,7 @@ const CHECKS: Readonly<Record<Probe, ReadonlyMap<string, Check>>> = {
       },
     ],
     ["serializable_read", serializableRead],
-    ["linearizable_read", (source) => source.read({ serializable: false })],
+    ["linearizable_read", linearizableRead],
     [
       "non_learner",
       async (source) => {

@@ -16,6 +16,9 @@ import { WebAccess, type WebAccessOptions } from "./cors-and-host-whitelist.js";
 interface World {
   alarms: string[];
   leader: boolean;
+  /** Whether linearizable reads never end. */
+  hangs: boolean;
+  diskTrouble: () => string | undefined;
   readError: Error | undefined;
 }
 
@@ -33,12 +36,16 @@ function clientPort(options: WebAccessOptions) {
 }
 
 async function start(world: Partial<World> = {}, options: WebAccessOptions | "metrics" = {}) {
-  const { alarms = [], leader = true, readError } = world;
+  const { alarms = [], leader = true, readError, hangs, diskTrouble = () => undefined } = world;
   const source: HttpSource = {
     alarms: () => alarms,
     hasLeader: () => leader,
     isLearner: () => false,
+    diskTrouble,
+    clock: realClock(),
+    electionTimeoutMs: 100,
     read: async ({ serializable }) => {
+      if (hangs && !serializable) await new Promise(() => {});
       if (readError && !serializable) throw readError;
     },
     version: () => ({ etcdserver: "3.6.0", etcdcluster: "3.6.0", storage: "3.6.0" }),
@@ -196,5 +203,21 @@ describe("browsers", () => {
     const [mine, other] = ["http://page.example", "http://other.example"];
     expect((await ask("/health", "GET", { host, origin: mine })).origin).toBe(mine);
     expect((await ask("/health", "GET", { host, origin: other })).origin).toBeUndefined();
+  });
+});
+
+describe("a member whose linearizable reads do not end", () => {
+  it.each(["/readyz", "/health"])("fails %s when its disk stalls during the read", async (path) => {
+    const troubles = [undefined, "the disk has stalled"];
+    const { ask } = await start({ hangs: true, diskTrouble: () => troubles.shift() });
+    const body = expect.stringContaining("the disk has stalled");
+    expect(await ask(path)).toMatchObject({ status: 503, body });
+    expect((await ask("/livez")).status).toBe(200);
+  });
+
+  it("fails /readyz when it has no leader", async () => {
+    const { ask } = await start({ hangs: true, leader: false });
+    const body = expect.stringContaining("[-]linearizable_read failed: etcdserver: no leader");
+    expect(await ask("/readyz")).toMatchObject({ status: 503, body });
   });
 });

@@ -106,7 +106,8 @@ class Store implements RunningStore {
       clock,
       logger,
       randomSeed,
-      disk = nodeMemberDisk(config.dataDir, config.walDir),
+      // A member with peers must go on if its disk hangs: it resigns, and reports the disk.
+      disk = nodeMemberDisk(config.dataDir, config.walDir, () => this.#isOnlyVoter),
     } = dependencies;
     this.#config = config;
     this.#clock = clock;
@@ -116,6 +117,10 @@ class Store implements RunningStore {
     this.#disk = disk;
     this.#heapBytes = dependencies.heapBytes ?? heapLimitBytes();
     this.#signal = dependencies.signal;
+  }
+
+  get #isOnlyVoter(): boolean {
+    return this.#member?.raft.inspect().configuration.voters.length === 1;
   }
 
   get clientUrls(): readonly string[] {
@@ -251,13 +256,15 @@ class Store implements RunningStore {
   async #close(): Promise<void> {
     const alive = this.#fatal === undefined;
     const graceMs = alive ? CLOSE_GRACE_MS : 0;
-    await this.#listeners.client.close(graceMs);
+    // A failed leader hands nothing over. Its followers send it writes for as long as they can reach it.
+    const peerClosed = alive ? undefined : this.#listeners.peer.close(0);
+    await Promise.all([peerClosed, this.#listeners.client.close(graceMs)]);
     await this.#listeners.http.close(0);
     await this.#listeners.metrics.close(0);
     this.#stopLagGauges?.();
     if (alive) await this.#member?.handLeadershipOver();
     await this.#member?.close();
-    await this.#listeners.peer.close(0);
+    if (alive) await this.#listeners.peer.close(0);
     await this.#member?.closeState().catch((error: unknown) => {
       // If a disk error has stopped the member, the database cannot be flushed either. The first
       // error has the reason.

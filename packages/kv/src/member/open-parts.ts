@@ -51,8 +51,8 @@ export function openParts(context: MemberContext): MemberParts {
 
   const consensus = openConsensus(context, header);
   const background = openBackground(context);
-  const upkeep = openUpkeep({ ...context, ...identity, ...state, log: consensus.log });
   const channels = new PeerChannels({ ...context, ...state });
+  const upkeep = openUpkeep({ ...context, ...identity, ...state, channels, log: consensus.log });
   const leases = openLeases(context, consensus, { channels, signal });
   const membership = openMembership(context, consensus, { channels, signal, header });
   const { access, users } = openUsers({ ...context, ...state, ...consensus, header });
@@ -82,7 +82,7 @@ export function openParts(context: MemberContext): MemberParts {
       isDamaged,
       signal,
     }),
-    http: httpSource({ ...requests, consensus, isLearner }),
+    http: httpSource(context, { ...requests, consensus, upkeep, isLearner }),
     start: async () => {
       await upkeep.quota.start();
       integrity.start();
@@ -138,22 +138,33 @@ function observeApply(
   });
 }
 
-function httpSource({
-  kv,
-  admin,
-  consensus,
-  isLearner,
-}: {
-  readonly kv: KvApi;
-  readonly admin: MaintenanceRequests;
-  readonly consensus: Consensus;
-  readonly isLearner: () => boolean;
-}): HttpSource {
+function httpSource(
+  { raft, clock, config }: MemberContext,
+  {
+    kv,
+    admin,
+    consensus,
+    upkeep,
+    isLearner,
+  }: {
+    readonly kv: KvApi;
+    readonly admin: MaintenanceRequests;
+    readonly consensus: Consensus;
+    readonly upkeep: Upkeep;
+    readonly isLearner: () => boolean;
+  },
+): HttpSource {
   const probe = RangeRequest.create({ key: new Uint8Array(1), keysOnly: true, limit: 1 });
   return {
     alarms: () => admin.ownAlarms().map(({ alarm }) => ALARM_NAMES.get(alarm) ?? ""),
     hasLeader: () => consensus.presence.hasLeader(),
     isLearner,
+    diskTrouble: () => {
+      if (raft.diskStalledMs() > 0) return "the disk has stalled: a write does not finish";
+      return upkeep.isFullAlone() ? "the disk is full: other members accept writes" : undefined;
+    },
+    clock,
+    electionTimeoutMs: config.electionTimeoutMs,
     read: async ({ serializable }) => {
       await kv.range({ ...probe, serializable });
     },

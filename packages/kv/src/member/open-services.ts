@@ -21,6 +21,7 @@ import {
 } from "../rpc/services.js";
 import type { KvApi, LeaseApi } from "../rpc/store-api.js";
 import { createWatchService } from "../rpc/watch-service.js";
+import type { Upkeep } from "../upkeep/open-upkeep.js";
 import type { MaintenanceRequests } from "./maintenance-requests.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import type { Background } from "./open-background.js";
@@ -40,6 +41,7 @@ interface ServedParts {
   readonly consensus: Consensus;
   readonly background: Background;
   readonly leases: Leases;
+  readonly upkeep: Upkeep;
   readonly integrity: Integrity;
   readonly isLearner: () => boolean;
   readonly isDamaged: () => boolean;
@@ -87,9 +89,12 @@ export function openServices(context: MemberContext, parts: ServedParts): Servic
       ...services.map((service) => (integrity.gate ? gateCalls(service, integrity.gate) : service)),
       createHealthService(isServing, { clock }),
     ],
-    peerServices: [leases.service, createClusterService(admin), integrity.service].map((service) =>
-      intercept(service, edge),
-    ),
+    peerServices: [
+      leases.service,
+      createClusterService(admin),
+      integrity.service,
+      parts.upkeep.service,
+    ].map((service) => intercept(service, edge)),
   };
 }
 

@@ -17,6 +17,22 @@ export function registerMetrics(
     dbSizeBytes: () => quota.sizeBytes,
     heap: quota.heap,
   });
+  registry.read(
+    {
+      name: "sagong_store_disk_stalled_seconds",
+      help: "Time for which the disk has worked on a write that keeps the member from working. 0 if there is none.",
+      kind: "gauge",
+    },
+    () => raft.diskStalledMs() / 1_000,
+  );
+  registry.read(
+    {
+      name: "sagong_store_disk_full",
+      help: "1 if the member refuses writes because its disk is full, 0 otherwise.",
+      kind: "gauge",
+    },
+    () => Number(quota.isAlarmedByDisk),
+  );
   registerReadings(registry, {
     memberId,
     hasLeader: () => raft.status().leaderId !== undefined,

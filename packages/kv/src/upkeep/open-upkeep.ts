@@ -1,8 +1,10 @@
 /** Connects the components that limit the size of the store: the quota, its alarm, and automatic compaction. */
 import type { Clock, DiskReserve, Logger } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
+import type { ServiceImplementation } from "@sagong/rpc";
 import type { Applier } from "../apply/applier.js";
 import type { Membership } from "../cluster/membership.js";
+import type { PeerChannels } from "../cluster/peer-channels.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
@@ -10,6 +12,7 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
 import { AutoCompactor } from "./auto-compactor.js";
 import { heapUseOf, type StateOnHeap } from "./heap-use.js";
+import { createSpaceService, othersHaveSpace } from "./peer-space.js";
 import { Quota } from "./space-quota.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
@@ -20,7 +23,8 @@ interface UpkeepSurroundings extends StateOnHeap {
   readonly medium: Pick<StateMedium, "sizeBytes">;
   readonly store: Pick<MvccStore, "revision" | "compactRevision"> & StateOnHeap["store"];
   readonly applier: Pick<Applier, "declarations">;
-  readonly membership: Pick<Membership, "isRemoved">;
+  readonly membership: Pick<Membership, "isRemoved" | "confState">;
+  readonly channels: Pick<PeerChannels, "to">;
   readonly refillable: Pick<ResettableStateMachine, "isHeld">;
   readonly raft: Pick<RaftNode, "status" | "shrinkLog">;
   readonly room: () => Promise<DiskReserve>;
@@ -32,6 +36,10 @@ interface UpkeepSurroundings extends StateOnHeap {
 
 export interface Upkeep {
   readonly quota: Quota;
+  /** For the peer port. */
+  readonly service: ServiceImplementation;
+  /** Whether this member refuses writes that the others accept, because its disk is full. */
+  isFullAlone(): boolean;
   /** Called after each batch of entries. */
   applied(): void;
   close(): void;
@@ -62,6 +70,7 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
   const alarm = new SpaceAlarmPublisher({
     ...around,
     quota,
+    othersHaveSpace: () => othersHaveSpace(around),
     declarations: applier.declarations,
     isLeader: () => raft.status().role === "leader",
     change: (request) => log.proposeOwn("alarm", request),
@@ -80,6 +89,8 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     });
   return {
     quota,
+    service: createSpaceService(quota),
+    isFullAlone: () => alarm.isFullAlone,
     applied: () => {
       alarm.applied();
       quota.checkHeap();

@@ -10,7 +10,13 @@ it("SpaceAlarmPublisher leaves the refusal to the log while another alarm report
   const declarations: { alarms: readonly AlarmMember[] } = { alarms: [full] };
   const alarm = new SpaceAlarmPublisher({
     memberId: 3n,
-    quota: { isAlarmed: false, disarm: () => {}, setAlarmOfAll: (isOn) => void isShut.push(isOn) },
+    othersHaveSpace: () => Promise.resolve(true),
+    quota: {
+      isAlarmed: false,
+      isAlarmedByDisk: false,
+      disarm: () => {},
+      setAlarmOfAll: (isOn) => void isShut.push(isOn),
+    },
     declarations,
     membership: { isRemoved: () => false },
     isLeader: () => false,
@@ -33,7 +39,8 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
   const leads = { isLeader: false };
   const alarm = new SpaceAlarmPublisher({
     memberId: 3n,
-    quota: { isAlarmed: false, disarm: () => {}, setAlarmOfAll: () => {} },
+    othersHaveSpace: () => Promise.resolve(true),
+    quota: { isAlarmed: false, isAlarmedByDisk: false, disarm: () => {}, setAlarmOfAll: () => {} },
     declarations,
     membership: { isRemoved: (id) => id === 2n },
     isLeader: () => leads.isLeader,
@@ -55,3 +62,29 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
     { action: AlarmAction.DEACTIVATE, memberId: 2n, alarm: AlarmType.NOSPACE },
   ]);
 });
+
+it.each([
+  { cause: "disk", othersHaveSpace: true, published: 0 },
+  { cause: "disk", othersHaveSpace: false, published: 1 },
+  { cause: "quota", othersHaveSpace: true, published: 1 },
+])(
+  "SpaceAlarmPublisher keeps only a full disk to itself, if the others have space: %j",
+  async (one) => {
+    const requests: AlarmRequest[] = [];
+    const isAlarmedByDisk = one.cause === "disk";
+    const alarm = new SpaceAlarmPublisher({
+      memberId: 3n,
+      othersHaveSpace: () => Promise.resolve(one.othersHaveSpace),
+      quota: { isAlarmed: true, isAlarmedByDisk, disarm: () => {}, setAlarmOfAll: () => {} },
+      declarations: { alarms: [] },
+      membership: { isRemoved: () => false },
+      isLeader: () => false,
+      change: (request) => Promise.resolve(requests.push(request)),
+      logger: silentLogger,
+    });
+    alarm.look();
+    await new Promise(setImmediate);
+    expect(requests).toHaveLength(one.published);
+    expect(alarm.isFullAlone).toBe(one.published === 0);
+  },
+);

@@ -3,6 +3,9 @@
  * `etcdctl alarm list` shows the alarm on every member, and no member accepts writes that a full
  * member would have to store. Alarms of other members remain until those members or an operator
  * disarm them. A member that was removed from the cluster cannot do that, so the leader does it.
+ *
+ * A full disk is the trouble of one machine. Its alarm is not published while the other members
+ * have a majority with space, so that they go on accepting writes.
  */
 import { errorText, type Logger } from "@sagong/base";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
@@ -12,7 +15,9 @@ import type { Quota } from "./space-quota.js";
 
 interface SpaceAlarmOptions {
   readonly memberId: bigint;
-  readonly quota: Pick<Quota, "isAlarmed" | "disarm" | "setAlarmOfAll">;
+  readonly quota: Pick<Quota, "isAlarmed" | "isAlarmedByDisk" | "disarm" | "setAlarmOfAll">;
+  /** Never rejects. */
+  readonly othersHaveSpace: () => Promise<boolean>;
   readonly declarations: Pick<AlarmsAndDowngrade, "alarms">;
   readonly membership: Pick<Membership, "isRemoved">;
   readonly isLeader: () => boolean;
@@ -26,10 +31,17 @@ export class SpaceAlarmPublisher {
   #seen: AlarmsAndDowngrade["alarms"] = [];
   #isDeclared = false;
   #isTelling = false;
+  #isAsking = false;
+  #othersHaveSpace = false;
   #isClosed = false;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
+  }
+
+  /** Whether this member refuses writes that the others accept. */
+  get isFullAlone(): boolean {
+    return this.#options.quota.isAlarmedByDisk && this.#othersHaveSpace;
   }
 
   /** Called after each applied batch. If no alarm has changed, this costs only one comparison. */
@@ -53,9 +65,22 @@ export class SpaceAlarmPublisher {
    * also disarms the alarm of a removed member.
    */
   look(): void {
+    if (this.#isClosed || this.#isAsking) return;
+    if (this.#options.quota.isAlarmedByDisk) void this.#askOthers();
+    else this.#update();
+  }
+
+  async #askOthers(): Promise<void> {
+    this.#isAsking = true;
+    this.#othersHaveSpace = await this.#options.othersHaveSpace();
+    this.#isAsking = false;
+    this.#update();
+  }
+
+  #update(): void {
     if (this.#isClosed || this.#isTelling) return;
     const { memberId, quota } = this.#options;
-    const isOn = quota.isAlarmed;
+    const isOn = quota.isAlarmed && !this.isFullAlone;
     if (isOn !== this.#isDeclared) {
       return this.#publish(isOn ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE, memberId);
     }

@@ -100,6 +100,11 @@ export class Quota {
     return this.#alarmed;
   }
 
+  /** Whether the alarm is raised although the data is within the quota, because the disk is full. */
+  get isAlarmedByDisk(): boolean {
+    return this.#alarmed && this.#fitsQuota && !this.#fitsDisk;
+  }
+
   /** Defined while writes are refused, if this member's own data is a cause that the quota does not show. */
   get shortage(): Shortage | undefined {
     if (!this.#shut) return undefined;
@@ -188,11 +193,17 @@ export class Quota {
   }
 
   get #hasRoomAgain(): boolean {
+    return this.#fitsQuota && this.#fitsDisk && !this.#isHeapShort;
+  }
+
+  get #fitsQuota(): boolean {
     const { quotaBytes } = this.#options;
-    const bytes = this.#measuredBytes + this.#refusedBytes;
-    const isSmall = quotaBytes < 0 || bytes <= quotaBytes * CLEAR_SHARE;
+    return quotaBytes < 0 || this.#measuredBytes + this.#refusedBytes <= quotaBytes * CLEAR_SHARE;
+  }
+
+  get #fitsDisk(): boolean {
     const neededBytes = Math.max(neededBytesOf(this.#room), this.#diskBytesFor(this.#refusedBytes));
-    return isSmall && !this.#isHeapShort && this.#room.freeBytes >= neededBytes;
+    return this.#room.freeBytes >= neededBytes;
   }
 
   #schedule(): void {

@@ -37,7 +37,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
     class: "own: stale read",
     mistake: "a read does not wait until this member has applied its read index",
     file: `${KV}/consensus/linearizable-reads.ts`,
-    edits: [{ find: "await this.#options.applied.until(index);", replace: "void index;" }],
+    edits: [{ find: "await applied.within(index, this.#options);", replace: "void index;" }],
     expects: ["linearizable"],
     hints: { members: 3, schedule: FOLLOWERS_BEHIND, profile: CONTENDED },
   },

@@ -1,0 +1,61 @@
+/** The question between members, on the peer port, whether they have space for more writes. */
+import { errorText, type Logger } from "@sagong/base";
+import { majorityOf } from "@sagong/raft";
+import { implement, type MethodDescriptor, type ServiceImplementation } from "@sagong/rpc";
+import type { Membership } from "../cluster/membership.js";
+import type { PeerChannels } from "../cluster/peer-channels.js";
+import { SpaceRequest, SpaceResponse } from "../gen/store.js";
+import type { Quota } from "./space-quota.js";
+
+const SpaceService: {
+  readonly name: string;
+  readonly methods: { readonly ask: MethodDescriptor<SpaceRequest, SpaceResponse, "unary"> };
+} = {
+  name: "sagong.store.Space",
+  methods: {
+    ask: {
+      path: "/sagong.store.Space/Ask",
+      kind: "unary",
+      request: SpaceRequest,
+      response: SpaceResponse,
+    },
+  },
+};
+
+export interface SpaceAsker {
+  readonly memberId: bigint;
+  readonly membership: Pick<Membership, "confState">;
+  readonly channels: Pick<PeerChannels, "to">;
+  readonly logger: Logger;
+}
+
+const ASK_TIMEOUT_MS = 1_000;
+
+export function createSpaceService(quota: Pick<Quota, "isAlarmed">): ServiceImplementation {
+  return implement(SpaceService, { ask: () => ({ hasSpace: !quota.isAlarmed }) });
+}
+
+/**
+ * Whether the other voters have a majority with space. Never rejects. A member that does not answer
+ * counts as full, and so does one of an older release.
+ */
+export async function othersHaveSpace(asker: SpaceAsker): Promise<boolean> {
+  const { voters } = asker.membership.confState;
+  const others = voters.filter((id) => id !== asker.memberId);
+  const answers = await Promise.all(others.map((id) => hasSpace(id, asker)));
+  return answers.filter(Boolean).length >= majorityOf(voters.length);
+}
+
+async function hasSpace(id: bigint, { channels, logger }: SpaceAsker): Promise<boolean> {
+  try {
+    const options = { timeoutMs: ASK_TIMEOUT_MS };
+    const answer = await channels.to(id)?.unary(SpaceService.methods.ask, {}, options);
+    return answer?.hasSpace === true;
+  } catch (error) {
+    logger.debug("failed to ask a peer for its space", {
+      peer: id.toString(16),
+      error: errorText(error),
+    });
+    return false;
+  }
+}
