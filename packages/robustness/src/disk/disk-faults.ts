@@ -11,6 +11,9 @@ export type DiskArea = "log" | "database" | "image";
 
 export const DISK_AREAS: readonly DiskArea[] = ["log", "database", "image"];
 
+/** The parts that may be on different devices. A snapshot is received beside the database. */
+export type DiskDevice = "log" | "database";
+
 export class DiskFaults {
   /** Capacity of the whole disk in bytes; undefined means unlimited. Beyond it, writes fail with ENOSPC. */
   quotaBytes: number | undefined;
@@ -33,14 +36,30 @@ export class DiskFaults {
   ignoresFolderSyncs = false;
   /** Factor by which all operations are slower. */
   slowdown = 1;
+  /** The end of the last operation that began while the disk was slow. */
+  slowUntilMs = 0;
   /** No operation ends before this simulated time. */
   stalledUntilMs = 0;
+  /** The same for each device. */
+  readonly hungUntilMs: Record<DiskDevice, number> = { log: 0, database: 0 };
   /**
    * The possible results of a power loss for writes that were in progress or not synced. `sectors`:
    * each sector of 512 bytes is written completely or not at all, as on real disks. `bytes`: a
    * prefix that may end anywhere.
    */
   tearing: "sectors" | "bytes" = "sectors";
+
+  /** The faults that keep the disk from working now. A disk that only lies works. */
+  troubles(nowMs: number): string[] {
+    const { full, writeErrors, syncErrors, readErrors, hungUntilMs } = this;
+    const troubles: string[] = [];
+    if (this.quotaBytes !== undefined || full.size > 0) troubles.push("has a full disk");
+    if (writeErrors.size + syncErrors.size + readErrors.size > 0) troubles.push("has disk errors");
+    if (this.slowdown > 1 || this.slowUntilMs > nowMs) troubles.push("has a slow disk");
+    if (Math.max(this.stalledUntilMs, hungUntilMs.log) > nowMs) troubles.push("has a hung log");
+    if (hungUntilMs.database > nowMs) troubles.push("has a hung database");
+    return troubles;
+  }
 
   /** Ends all faults. Data that was damaged, lost or not synced stays as it is. */
   clear(): void {
@@ -58,6 +77,7 @@ export class DiskFaults {
     this.ignoresFolderSyncs = false;
     this.slowdown = 1;
     this.stalledUntilMs = 0;
+    this.hungUntilMs.log = this.hungUntilMs.database = 0;
     this.tearing = "sectors";
   }
 }

@@ -5,7 +5,7 @@
  */
 import { type Random, randomFraction } from "@sagong/base";
 import type { World } from "../world/world.js";
-import type { DiskFaults } from "./disk-faults.js";
+import type { DiskDevice, DiskFaults } from "./disk-faults.js";
 
 /** The process that gets the disk's answers. It may be paused or dead. */
 export interface DiskProcess {
@@ -65,10 +65,11 @@ export class DiskOperations {
     return this.#underway.size;
   }
 
-  run<T>(process: DiskProcess, call: DiskCall<T>): Promise<T> {
+  run<T>(process: DiskProcess, call: DiskCall<T>, device: DiskDevice = "database"): Promise<T> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
-        const stallMs = this.#faults.stalledUntilMs - this.#world.nowMs;
+        const { stalledUntilMs, hungUntilMs } = this.#faults;
+        const stallMs = Math.max(stalledUntilMs, hungUntilMs[device]) - this.#world.nowMs;
         if (stallMs > 0) {
           one.timer = this.#world.after(stallMs, end);
           return;
@@ -100,7 +101,11 @@ export class DiskOperations {
 
   #durationMs({ takes: [minMs, maxMs], bytes = 0 }: DiskCall<unknown>): number {
     const ms = minMs + randomFraction(this.#pace) * (maxMs - minMs) + bytes / BYTES_PER_MS;
-    return ms * this.#faults.slowdown;
+    const faults = this.#faults;
+    const slowedMs = ms * faults.slowdown;
+    if (slowedMs > ms)
+      faults.slowUntilMs = Math.max(faults.slowUntilMs, this.#world.nowMs + slowedMs);
+    return slowedMs;
   }
 }
 

@@ -16,7 +16,7 @@ import {
   type StateMedium,
 } from "@sagong/kv/parts";
 import type { LogStorage } from "@sagong/raft";
-import type { DiskFaults } from "./disk-faults.js";
+import type { DiskDevice, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DURATIONS } from "./disk-operations.js";
 import type { DiskReserve } from "./disk-room.js";
 import type { FolderNames } from "./folder-names.js";
@@ -42,7 +42,7 @@ export interface Mount {
   readonly log: FolderNames<SimulatedFile>;
   readonly noteWrite: (how: "done" | "failed") => void;
   readonly takeMisdirection: () => boolean;
-  readonly run: <T>(call: DiskCall<T>) => Promise<T>;
+  readonly run: <T>(call: DiskCall<T>, device?: DiskDevice) => Promise<T>;
 }
 
 export class MountedDisk implements MemberDisk {
@@ -58,6 +58,7 @@ export class MountedDisk implements MemberDisk {
     this.identityFile = `${this.root}/member/${IDENTITY}`;
     this.logFiles = new SimulatedLogFiles({
       ...mount,
+      run: (call) => mount.run(call, "log"),
       names: mount.log,
       dir: `${this.root}/member/log`,
     });

@@ -12,7 +12,7 @@
 import { assert, type Random, randomBelow } from "@sagong/base";
 import type { BlockFileLimits } from "@sagong/kv/parts";
 import type { World } from "../world/world.js";
-import { type DiskArea, DiskFaults } from "./disk-faults.js";
+import { type DiskArea, type DiskDevice, DiskFaults } from "./disk-faults.js";
 import { type DiskCall, DiskOperations, type DiskProcess } from "./disk-operations.js";
 import { DiskReserve } from "./disk-room.js";
 import { FolderNames } from "./folder-names.js";
@@ -87,8 +87,8 @@ export class SimulatedDisk {
     const mounted = { isDead: false };
     let hasFailed = false;
     this.#mounted = mounted;
-    const run = <T>(call: DiskCall<T>): Promise<T> =>
-      mounted.isDead ? new Promise<T>(() => {}) : this.#operations.run(process, call);
+    const run = <T>(call: DiskCall<T>, device?: DiskDevice): Promise<T> =>
+      mounted.isDead ? new Promise<T>(() => {}) : this.#operations.run(process, call, device);
     return new MountedDisk({
       name: this.#options.name,
       databaseBufferBytes: this.#options.databaseBufferBytes,

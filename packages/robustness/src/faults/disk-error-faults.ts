@@ -1,7 +1,7 @@
 /** Disks that report problems: no space, errors, long delays. No data is lost, because the problem is reported. */
 import type { DiskArea, DiskFaults } from "../disk/disk-faults.js";
 import { between, happens, oneOf } from "../traffic/random-choices.js";
-import { anyMember, type Fault, isSet, numberOf, textOf } from "./fault.js";
+import { anyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "./fault.js";
 
 /** After a failed write or sync of its log a member stops (ARCHITECTURE.md). */
 const STOPS =
@@ -110,6 +110,51 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
       faults.stalledUntilMs = context.world.nowMs + planned.durationMs;
       return () => {
         faults.stalledUntilMs = 0;
+      };
+    },
+  },
+  {
+    group: "disk-errors",
+    name: "disk-hang",
+    items: ["fsync stall of seconds"],
+    isCovered: true,
+    promise: "the others go on, also if it is the leader's log or database; the member rejoins",
+    plan: (random, setting) => ({
+      durationMs: between(random, [4_000, 40_000]),
+      parameters: {
+        ...anyMember(random, setting),
+        leader: happens(random, 0.6),
+        device: oneOf(random, ["log", "database", "both"]),
+      },
+    }),
+    apply: (context, planned) => {
+      const { hungUntilMs } = leaderOrMember(context, planned).disk.faults;
+      const untilMs = context.world.nowMs + planned.durationMs;
+      const device = textOf(planned, "device");
+      if (device !== "database") hungUntilMs.log = Math.max(hungUntilMs.log, untilMs);
+      if (device !== "log") hungUntilMs.database = Math.max(hungUntilMs.database, untilMs);
+    },
+  },
+  {
+    group: "disk-errors",
+    name: "crawling-disk",
+    items: ["slow disk"],
+    isCovered: true,
+    promise: "a write takes up to seconds: the others go on; if all disks crawl, the leader stays",
+    plan: (random, setting) => ({
+      durationMs: between(random, [4_000, 20_000]),
+      parameters: {
+        ...anyMember(random, setting),
+        leader: happens(random, 0.6),
+        all: happens(random, 0.25),
+        times: between(random, [100, 1_500]),
+      },
+    }),
+    apply: (context, planned) => {
+      const members = isSet(planned, "all") ? context.members : [leaderOrMember(context, planned)];
+      for (const { disk } of members) disk.faults.slowdown = numberOf(planned, "times");
+      return () => {
+        for (const { disk } of members) disk.faults.slowdown = 1;
       };
     },
   },

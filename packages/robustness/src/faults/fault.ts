@@ -5,6 +5,7 @@
  */
 import type { Random } from "@sagong/base";
 import { between } from "../traffic/random-choices.js";
+import type { SimulatedMember } from "../member/simulated-member.js";
 import type { ScheduledFault } from "../simulation/simulation.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
@@ -81,6 +82,12 @@ export function textOf({ fault, parameters }: ScheduledFault, name: string): str
   const value = parameters[name];
   if (typeof value === "string") return value;
   throw new Error(`Cannot apply ${fault}: ${name} is ${String(value)}, expected a text`);
+}
+
+/** The current leader if the parameter `leader` is set. Otherwise the member with the planned number. */
+export function leaderOrMember(context: FaultContext, planned: ScheduledFault): SimulatedMember {
+  const leader = isSet(planned, "leader") ? context.leader : undefined;
+  return leader ?? context.member(numberOf(planned, "member"));
 }
 
 export function isSet({ parameters }: ScheduledFault, name: string): boolean {

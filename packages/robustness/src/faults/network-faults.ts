@@ -2,7 +2,14 @@
 import { between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 import type { LinkState } from "../network/simulated-network.js";
-import { anyMember, type CoveredFault, type Fault, isSet, numberOf, textOf } from "./fault.js";
+import {
+  anyMember,
+  type CoveredFault,
+  type Fault,
+  leaderOrMember,
+  numberOf,
+  textOf,
+} from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 const SIDE_WITH_MAJORITY =
@@ -35,8 +42,7 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       },
     }),
     apply: (context, planned) => {
-      const leader = isSet(planned, "leader") ? context.leader : undefined;
-      const member = leader ?? context.member(numberOf(planned, "member"));
+      const member = leaderOrMember(context, planned);
       const away = textOf(planned, "direction") === "from";
       return cutPairs(
         context,
@@ -44,6 +50,17 @@ export const NETWORK_FAULTS: readonly Fault[] = [
       );
     },
   },
+  cut("partial-one-way-cut", "asymmetric (one-way)", {
+    membersMin: 3,
+    promise: "some followers miss the leader, or it misses them: it goes on, or they elect another",
+    pairs: (context) => {
+      const leader = context.leader ?? context.member(0);
+      const followers = shuffled(context.random, context.others(leader));
+      return followers
+        .slice(0, between(context.random, [1, followers.length]))
+        .map((other): Pair => (happens(context.random, 0.5) ? [leader, other] : [other, leader]));
+    },
+  }),
   cut("bridge", "partial/bridge", {
     membersMin: 3,
     promise: "the one that hears both sides does not make them elect each other away for ever",

@@ -1,6 +1,6 @@
 /** Processes that die, pause, or get little CPU time. */
 import { between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
-import { anyMember, type Fault, isSet, numberOf } from "./fault.js";
+import { anyMember, type Fault, isSet, leaderOrMember, numberOf } from "./fault.js";
 import type { FaultContext } from "./fault-context.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
 
@@ -97,8 +97,7 @@ export const PROCESS_FAULTS: readonly Fault[] = [
       parameters: { ...anyMember(random, setting), leader: happens(random, 0.5) },
     }),
     apply: (context, planned) => {
-      const leader = isSet(planned, "leader") ? context.leader : undefined;
-      const member = leader ?? context.member(numberOf(planned, "member"));
+      const member = leaderOrMember(context, planned);
       member.isLogBlocked = true;
       return () => {
         member.isLogBlocked = false;
@@ -135,8 +134,7 @@ function pause(name: string, item: string, lengths: readonly [number, number]): 
       parameters: { ...anyMember(random, setting), leader: happens(random, 0.5) },
     }),
     apply: (context, planned) => {
-      const leader = isSet(planned, "leader") ? context.leader : undefined;
-      (leader ?? context.member(numberOf(planned, "member"))).pause(planned.durationMs);
+      leaderOrMember(context, planned).pause(planned.durationMs);
     },
   };
 }

@@ -59,6 +59,8 @@ export class Machine implements SimulatedMember {
   readonly clock: MemberClock;
   flags: MemberFlags;
   readonly ownFlags: MemberFlags;
+  /** The flags of the latest start. */
+  runningFlags: MemberFlags;
   initialClusterState: "new" | "existing" = "new";
   readonly #options: MachineOptions;
   readonly #onEnded = new Set<() => void>();
@@ -77,6 +79,7 @@ export class Machine implements SimulatedMember {
     this.name = name;
     this.flags = flags;
     this.ownFlags = flags;
+    this.runningFlags = flags;
     this.disk = options.disk;
     const uptimeMs = (world.chance(`uptime ${name}`).nextUint32() / 2 ** 32) * UPTIME_MS_MAX;
     this.clock = new MemberClock(world, Math.floor(uptimeMs));
@@ -94,6 +97,13 @@ export class Machine implements SimulatedMember {
   /** Whether clients can reach the member's services. */
   get isServing(): boolean {
     return this.#process?.composed !== undefined && !this.isPaused;
+  }
+
+  /** Whether the member has started, is not stopping, and has got back any data that it had lost. */
+  get takesPart(): boolean {
+    const composed = this.#process?.composed;
+    if (!composed || this.#process?.isClosing || composed.bootstrap?.isOpen === false) return false;
+    return !composed.raft.inspect().isRejoining;
   }
 
   get failure(): unknown {
@@ -125,6 +135,7 @@ export class Machine implements SimulatedMember {
       onLogLine: () => this.#logged(process),
     });
     this.#process = process;
+    this.runningFlags = this.flags;
     this.#failure = undefined;
     this.#note("starts", { phase: "begin" });
     this.#started = new Promise((resolve, reject) => {

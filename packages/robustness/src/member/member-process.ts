@@ -81,6 +81,10 @@ export class MemberProcess {
     return this.#composed;
   }
 
+  get isClosing(): boolean {
+    return this.#isClosing || this.#fatal !== undefined;
+  }
+
   get fatal(): { readonly error: unknown } | undefined {
     return this.#fatal;
   }
@@ -144,6 +148,7 @@ export class MemberProcess {
     if (this.#isClosing) return;
     this.#isClosing = true;
     const isAlive = this.#fatal === undefined;
+    if (!isAlive) this.#host.closePort("peer");
     await this.#finishCalls(isAlive ? CLOSE_GRACE_MS : 0);
     this.#host.closePort("client");
     if (isAlive) await this.#composed?.handLeadershipOver();

@@ -4,6 +4,7 @@ import { KV_MUTANTS } from "./kv-mutants.js";
 import { LEASE_MUTANTS } from "./lease-mutants.js";
 import { MEMBERSHIP_MUTANTS } from "./membership-mutants.js";
 import type { Mutant } from "./mutant.js";
+import { PROGRESS_MUTANTS } from "./progress-mutants.js";
 import { RAFT_MUTANTS } from "./raft-mutants.js";
 import { AUTH_MUTANTS } from "./auth-mutants.js";
 import { STATE_MUTANTS } from "./state-mutants.js";
@@ -15,6 +16,7 @@ import { WATCH_MUTANTS } from "./watch-mutants.js";
 export const MUTANTS: readonly Mutant[] = [
   ...ETCD_MUTANTS,
   ...RAFT_MUTANTS,
+  ...PROGRESS_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...STORAGE_MUTANTS,
   ...KV_MUTANTS,

@@ -89,6 +89,11 @@ export class Link {
     });
   }
 
+  /** Whether the link is slow or lossy, or still carries what it took while it was slow. */
+  get isPoor(): boolean {
+    return this.state !== GOOD_LINK || this.#freeAtMs > this.#world.nowMs;
+  }
+
   get isLossy(): boolean {
     const { dropShare, duplicateShare, reorderShare } = this.state;
     return dropShare > 0 || duplicateShare > 0 || reorderShare > 0;

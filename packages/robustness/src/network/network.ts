@@ -54,6 +54,11 @@ export class Network implements SimulatedNetwork, CarrierTap {
     );
   }
 
+  /** Whether the link is slow or lossy. */
+  isPoor(from: string, to: string): boolean {
+    return this.#links.get(pairOf(from, to))?.isPoor ?? false;
+  }
+
   setLink(from: string, to: string, state: Partial<LinkState>): void {
     const link = this.#link(from, to);
     link.state = { ...link.state, ...state };

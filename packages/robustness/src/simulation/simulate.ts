@@ -2,7 +2,7 @@
  * One simulation: a cluster of real members in its own world, with clients, and with faults from a
  * schedule that follows from the seed.
  *
- *     safety    faults and traffic; raft's invariants after every event
+ *     safety    faults and traffic; raft's invariants after every event; progress of healthy majorities
  *     liveness  all faults are over: progress within bounded time, states equal
  *     judgement the clients' history, by the checkers
  *
@@ -29,7 +29,9 @@ import { SimulatedWorld } from "../world/simulated-world.js";
 import { countNoticedFaults } from "./count-noticed-faults.js";
 import { finalStatesOf, LeaderlessTimes } from "./leaderless-times.js";
 import { Liveness } from "./liveness.js";
+import { MemberHealth } from "./member-health.js";
 import { MemberMonitor } from "./member-monitor.js";
+import { ProgressChecker } from "./progress-checker.js";
 import type { ScheduledFault, SimulateOptions, SimulationResult } from "./simulation.js";
 import { MemberRestarter } from "./member-restarter.js";
 
@@ -132,7 +134,9 @@ class Run {
     for (const { atMs, durationMs } of this.#schedule) this.#unsettled.add(atMs, atMs + durationMs);
     this.#traffic.start();
     this.#injector.start(this.#schedule);
+    const progress = this.#checkProgress(this.#traffic, this.#injector);
     await world.runUntilTrue(() => this.#violations.length > 0, safetyMs);
+    progress.stop();
     if (this.#violations.length === 0) await this.#liveness(this.#traffic, this.#injector);
     if (this.#violations.length === 0) this.#judge(this.#traffic, this.#injector);
   }
@@ -159,6 +163,15 @@ class Run {
       events: world.trace.events,
       ...(history && this.#options.keepEvents ? { history } : {}),
     };
+  }
+
+  #checkProgress({ recorder }: Traffic, injector: FaultInjector): ProgressChecker {
+    const cluster = this.#cluster;
+    const health = new MemberHealth(cluster, (member) => injector.standingOf(member) === "damaged");
+    const onViolation = (violation: Violation): void => void this.#add(violation);
+    const checker = new ProgressChecker({ cluster, health, recorder, onViolation });
+    checker.start();
+    return checker;
   }
 
   async #liveness(traffic: Traffic, injector: FaultInjector): Promise<void> {

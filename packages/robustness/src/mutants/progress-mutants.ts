@@ -1,0 +1,23 @@
+/** Mistakes by which the trouble of one member stops a healthy majority. */
+import type { Mutant } from "./mutant.js";
+
+export const PROGRESS_MUTANTS: readonly Mutant[] = [
+  {
+    name: "hung-log-unnoticed",
+    class: "own: progress during faults",
+    mistake: "a leader whose log hangs goes on sending heartbeats, and proposals wait for its disk",
+    file: "packages/raft/src/node/disk-watch.ts",
+    edits: [{ find: "return this.#host.disk.busyTicks;", replace: "return 0;" }],
+    expects: ["progress-during-faults"],
+    hints: { members: 3, safetyMs: 60_000, faults: ["disk-errors"] },
+  },
+  {
+    name: "one-full-disk-stops-all",
+    class: "own: progress during faults",
+    mistake: "a member whose disk is nearly full makes all members refuse writes",
+    file: "packages/kv/src/upkeep/publish-space-alarm.ts",
+    edits: [{ find: "quota.isAlarmed && !this.isFullAlone", replace: "quota.isAlarmed" }],
+    expects: ["progress-during-faults"],
+    hints: { members: 3, safetyMs: 60_000, faults: ["disk-errors"] },
+  },
+];

@@ -1,0 +1,62 @@
+/**
+ * Which members are healthy, judged from the simulated machines and never from what the store
+ * answers. A healthy majority consists of voters without troubles, with good links in both
+ * directions between each two of them.
+ */
+import { STORE_DEFAULTS } from "@sagong/kv";
+import { majorityOf } from "@sagong/raft";
+import type { Cluster } from "../member/cluster.js";
+import type { Machine } from "../member/machine.js";
+
+export class MemberHealth {
+  readonly #cluster: Cluster;
+  readonly #isDamaged: (member: Machine) => boolean;
+
+  constructor(cluster: Cluster, isDamaged: (member: Machine) => boolean) {
+    this.#cluster = cluster;
+    this.#isDamaged = isDamaged;
+  }
+
+  /** Everything that is wrong with the member's process and disk. */
+  troublesOf(member: Machine): string[] {
+    const troubles = member.disk.faults.troubles(this.#cluster.world.nowMs);
+    if (!member.takesPart) troubles.push("does not take part");
+    if (member.isPaused) troubles.push("is paused");
+    if (this.#isDamaged(member)) troubles.push("has damaged data");
+    return troubles;
+  }
+
+  /** The worse of the two directions between two members. */
+  linkOf(a: Machine, b: Machine): "good" | "poor" | "cut" {
+    const { network } = this.#cluster;
+    if (network.isCut(a.name, b.name) || network.isCut(b.name, a.name)) return "cut";
+    return network.isPoor(a.name, b.name) || network.isPoor(b.name, a.name) ? "poor" : "good";
+  }
+
+  /** All healthy majorities of the smallest size. The voters are those of the member that has applied most. */
+  majorities(): (readonly Machine[])[] {
+    const { members } = this.#cluster;
+    const views = members.flatMap((member) => member.raftView() ?? []);
+    const [newest] = views.toSorted((a, b) => b.log.applied - a.log.applied);
+    const voters = newest?.configuration.voters ?? [];
+    const healthy = members.filter(
+      (member) => voters.includes(member.nodeId) && this.troublesOf(member).length === 0,
+    );
+    let groups: Machine[][] = [[]];
+    for (const member of healthy) {
+      const open = groups.filter((group) =>
+        group.every((other) => this.linkOf(member, other) === "good"),
+      );
+      groups = [...groups, ...open.map((group) => [...group, member])];
+    }
+    return groups.filter(({ length }) => length === majorityOf(voters.length));
+  }
+
+  /** The longest election timeout with which a member runs. */
+  get electionMs(): number {
+    const timeouts = this.#cluster.members.map(
+      ({ runningFlags }) => runningFlags.electionTimeoutMs ?? STORE_DEFAULTS.electionTimeoutMs,
+    );
+    return Math.max(...timeouts);
+  }
+}

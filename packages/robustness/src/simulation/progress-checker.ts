@@ -1,0 +1,219 @@
+/**
+ * Checks progress while the faults last: a member of a healthy majority (member-health.ts) answers a
+ * put and then a linearizable read within three election timeouts. The checker knows no fault by
+ * name. It sends its requests after each change of the machines, and regularly while one has trouble.
+ *
+ * The time counts from the latest of: the first unanswered request, the start of the majority's
+ * health, and a new trouble of the leader. Each trouble counts once per term.
+ *
+ * Excused:
+ * E1 a member whose link to the leader is cut, while that leader commits with other members. Members
+ *    do not relay for each other, and a member that misses the leader must not depose it.
+ * E2 a leader whose links are slow or lossy, but not cut. It keeps its office as long as it is heard.
+ * E3 the answer "database space exceeded", after a member has run with a small quota, or was short
+ *    of disk space while it reached no healthy majority. That alarm is for the whole cluster.
+ * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
+ */
+import type { Outcome, Violation } from "../history/history.js";
+import type { HistoryRecorder } from "../history/recording.js";
+import type { Cluster } from "../member/cluster.js";
+import type { Machine } from "../member/machine.js";
+import type { MemberHealth } from "./member-health.js";
+
+const ELECTION_TIMEOUTS = 3;
+/** No fault is shorter. */
+const LOOK_MS = 50;
+/** A request to a former leader may be lost, so a client repeats it. */
+const RETRY_MS = 200;
+/** Minimum pause after an answer: if the machines have changed, and if they have not. */
+const PAUSE_MS = { changed: 400, same: 2_000 } as const;
+const CALL_TIMEOUT_MS = 3_000;
+/** The client's name in the history. */
+const CLIENT = "progress";
+
+export interface ProgressCheckerOptions {
+  readonly cluster: Cluster;
+  readonly health: MemberHealth;
+  readonly recorder: HistoryRecorder;
+  readonly onViolation: (violation: Violation) => void;
+}
+
+/** The requests to one member. */
+interface Probe {
+  readonly member: Machine;
+  /** Set from the first request of a round until any request is answered. */
+  waitingSinceMs: number | undefined;
+  askedMs: number;
+  answeredMs: number;
+  lastError: string;
+}
+
+export class ProgressChecker {
+  readonly #options: ProgressCheckerOptions;
+  readonly #probes: readonly Probe[];
+  /** The start of each healthy majority, by the names of its members. */
+  #healthySinceMs = new Map<string, number>();
+  /** The troubles that leaders have had, with their terms. */
+  readonly #leaderTroubles = new Set<string>();
+  #leader: { readonly member: Machine; readonly term: number } | undefined;
+  #leaderStruckMs = 0;
+  #troubles = "";
+  #changedMs = 0;
+  #mayBeFull = false;
+  #writes = 0;
+  #isStopped = false;
+
+  constructor(options: ProgressCheckerOptions) {
+    this.#options = options;
+    this.#probes = options.cluster.members.map((member) => ({
+      member,
+      waitingSinceMs: undefined,
+      askedMs: 0,
+      answeredMs: 0,
+      lastError: "",
+    }));
+  }
+
+  start(): void {
+    if (this.#isStopped) return;
+    this.#look();
+    this.#options.cluster.world.after(LOOK_MS, () => this.start());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #look(): void {
+    const { cluster, health } = this.#options;
+    const { nowMs } = cluster.world;
+    this.#noticeTroubles();
+    const before = this.#healthySinceMs;
+    const majorities = health.majorities();
+    this.#healthySinceMs = new Map(
+      majorities.map(namesOf).map((names) => [names, before.get(names) ?? nowMs]),
+    );
+    const sinceOf = (majority: readonly Machine[]): number =>
+      this.#healthySinceMs.get(namesOf(majority)) ?? nowMs;
+    for (const probe of this.#probes) {
+      const own = majorities.filter((majority) => majority.includes(probe.member));
+      const [oldest] = own.toSorted((a, b) => sinceOf(a) - sinceOf(b));
+      if (!oldest || this.#isExcused(probe.member)) {
+        probe.waitingSinceMs = undefined;
+        continue;
+      }
+      if (this.#isDue(probe)) void this.#ask(probe);
+      const fromMs = Math.max(probe.waitingSinceMs ?? nowMs, sinceOf(oldest), this.#leaderStruckMs);
+      if (nowMs - fromMs > ELECTION_TIMEOUTS * health.electionMs) {
+        return this.#violate(probe, { majority: oldest, fromMs });
+      }
+    }
+  }
+
+  #noticeTroubles(): void {
+    const { world, members, leader } = this.#options.cluster;
+    const troubles = members.flatMap((member) => this.#troublesOf(member)).join(", ");
+    if (troubles !== this.#troubles) this.#changedMs = world.nowMs;
+    this.#troubles = troubles;
+    // The leader of the last look, because a killed one no longer leads.
+    for (const trouble of this.#leader ? this.#troublesOf(this.#leader.member) : []) {
+      const key = `${trouble} in term ${this.#leader?.term}`;
+      if (!this.#leaderTroubles.has(key)) this.#leaderStruckMs = world.nowMs;
+      this.#leaderTroubles.add(key);
+    }
+    this.#leader = leader && { member: leader, term: leader.raftStatus()?.term ?? 0 };
+    this.#mayBeFull ||= members.some((member) => this.#mayAlarmAll(member));
+  }
+
+  /** E3. */
+  #mayAlarmAll(member: Machine): boolean {
+    const { health } = this.#options;
+    if (member.runningFlags.quotaBackendBytes !== undefined) return true;
+    if (member.disk.faults.quotaBytes === undefined) return false;
+    const isReached = (other: Machine): boolean => health.linkOf(member, other) === "good";
+    return !health.majorities().some((majority) => majority.every(isReached));
+  }
+
+  #troublesOf(member: Machine): string[] {
+    const { cluster, health } = this.#options;
+    const troubles = health.troublesOf(member);
+    for (const other of cluster.members) {
+      const link = other === member ? "good" : health.linkOf(member, other);
+      if (link !== "good") troubles.push(`has a ${link} link to ${other.name}`);
+    }
+    return troubles.map((trouble) => `${member.name} ${trouble}`);
+  }
+
+  #isExcused(member: Machine): boolean {
+    const { cluster, health } = this.#options;
+    const leader = this.#leader?.member;
+    if (!leader || leader === member) return false;
+    const needsSnapshot =
+      (member.raftStatus()?.lastIndex ?? 0) < (leader.raftView()?.log.snapshot.index ?? 0);
+    if (needsSnapshot && leader.disk.faults.troubles(cluster.world.nowMs).length > 0) return true; // E4
+    const others = cluster.members.filter((other) => other !== leader);
+    const isInMajority = health.majorities().some((majority) => majority.includes(leader));
+    const link = health.linkOf(member, leader);
+    if (link === "poor") return true; // E2
+    if (!isInMajority && others.some((other) => health.linkOf(leader, other) === "poor")) {
+      return true; // E2
+    }
+    // E1. A leader in a healthy majority is checked itself.
+    const isAnswered = ({ member: other, answeredMs, waitingSinceMs }: Probe): boolean =>
+      other !== member && waitingSinceMs === undefined && answeredMs > this.#leaderStruckMs;
+    return link === "cut" && (isInMajority || this.#probes.some(isAnswered));
+  }
+
+  #isDue({ waitingSinceMs, askedMs, answeredMs }: Probe): boolean {
+    const { nowMs } = this.#options.cluster.world;
+    if (waitingSinceMs !== undefined) return nowMs - askedMs >= RETRY_MS;
+    if (this.#changedMs > askedMs) return nowMs - answeredMs >= PAUSE_MS.changed;
+    return this.#troubles !== "" && nowMs - answeredMs >= PAUSE_MS.same;
+  }
+
+  /** The requests are recorded in the history, because the other checkers must know every write. */
+  async #ask(probe: Probe): Promise<void> {
+    const { cluster, recorder } = this.#options;
+    const { member } = probe;
+    probe.askedMs = cluster.world.nowMs;
+    probe.waitingSinceMs ??= probe.askedMs;
+    const asking = { client: CLIENT, member: member.name, channel: member.channel(CLIENT) };
+    const key = `${CLIENT}/${member.name}`;
+    const value = `${CLIENT}.${++this.#writes}`;
+    const limit = { timeoutMs: CALL_TIMEOUT_MS };
+    let outcome = await recorder.perform(asking, { kind: "put", key, value }, limit);
+    if (outcome.kind === "answered" || this.#isFull(outcome)) {
+      outcome = await recorder.perform(asking, { kind: "range", key }, limit);
+    }
+    if (outcome.kind === "answered") {
+      probe.waitingSinceMs = undefined;
+      probe.answeredMs = cluster.world.nowMs;
+    } else {
+      probe.lastError = outcome.error;
+    }
+    await asking.channel.close();
+  }
+
+  /** E3. */
+  #isFull({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
+    return this.#mayBeFull && error.includes("database space exceeded");
+  }
+
+  #violate(
+    { member, lastError }: Probe,
+    { majority, fromMs }: { readonly majority: readonly Machine[]; readonly fromMs: number },
+  ): void {
+    this.stop();
+    const atMs = this.#options.cluster.world.nowMs;
+    const text =
+      `${member.name} has not answered a put and a read for ${Math.round(atMs - fromMs)} ms, ` +
+      `although ${namesOf(majority)} are a healthy majority. ` +
+      `Leader: ${this.#leader?.member.name ?? "none"}. Troubles: ${this.#troubles || "none"}. ` +
+      `Last error: ${lastError || "none"}`;
+    this.#options.onViolation({ guarantee: "progress-during-faults", text, atMs });
+  }
+}
+
+function namesOf(members: readonly Machine[]): string {
+  return members.map(({ name }) => name).join(", ");
+}
