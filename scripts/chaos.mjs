@@ -17,10 +17,12 @@ const HELP = `npm run chaos -- [flags]
   --rounds N     run until each fault has struck N times, instead of --minutes
   --members N    cluster size: 3 or 5 (default 3)
   --faults A,B   use only these groups (process, network, clock, disk-errors, disk-lies,
-                 storage-work, service, versions) or names (kill-leader, clock/strobe, …)
+                 storage-work, progress, service, versions) or names (kill-leader, clock/strobe, …)
   --list-faults  list all faults, and the faults that are not covered
   --seed N       seed that determines the faults and their order (default: random)
   --rate N       client operations per second (default 150)
+  --untimed      accept that writes resume later than three election timeouts after a fault
+                 of the group progress has begun, for a busy machine
   --json FILE    write the figures and violations to FILE
   --html FILE    write a page about the run to FILE
   --keep         keep the history, trace, logs and data even without a violation

@@ -13,11 +13,17 @@ import { isChaosPossible } from "./chaos/requirements.js";
 import { repositoryRoot } from "./support/repository-root.js";
 import { type Outcome, run } from "./support/tools.js";
 
-/** One or two faults of each group. */
+/** Faults during which the other members must acknowledge writes. */
+const PROGRESS_FAULTS = [
+  "leader-disk-hangs",
+  "leader-disk-fills",
+  "leader-stops",
+  "leader-cannot-receive",
+];
+/** One or two faults of each other group. */
 const FAULTS = [
+  ...PROGRESS_FAULTS,
   "kill-leader",
-  "pause-leader",
-  "asymmetric-cut",
   "half-open",
   "strobe",
   "full-leader",
@@ -43,18 +49,21 @@ describe.skipIf(!isChaosPossible())("npm run chaos", { timeout: LIMIT_MS }, () =
     const flags = { rounds: 1, faults: faults.join(), json, seed };
     const words = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
     const program = join(repositoryRoot(), "scripts/chaos.mjs");
-    const outcome = await run(process.execPath, [program, ...words], { timeoutMs: LIMIT_MS });
+    const outcome = await run(process.execPath, [program, "--untimed", ...words], {
+      timeoutMs: LIMIT_MS,
+    });
     console.log(`${outcome.stderr}${outcome.stdout}`);
     // The program's own output, which has this type.
     const summary = JSON.parse(readFileSync(json, "utf8")) as ChaosSummary;
     return { ...outcome, summary };
   }
 
-  it("finds nothing that clients were told untruly, and progress after each fault", async () => {
+  it("finds nothing that clients were told untruly, and progress during and after faults", async () => {
     const { code, summary } = await chaos(FAULTS);
     expect(summary.violations).toEqual([]);
     expect(code).toBe(0);
     expect(summary.faults).toBe(FAULTS.length);
+    expect(Object.keys(summary.outagesMsByKind)).toHaveLength(PROGRESS_FAULTS.length);
     expect(summary.acknowledgedWrites).toBeGreaterThan(100);
     expect(summary.eventsWatched).toBeGreaterThan(100);
   });

@@ -24,6 +24,7 @@ interface Flags {
   readonly json: string | undefined;
   readonly html: string | undefined;
   readonly keep: boolean;
+  readonly untimed: boolean;
   readonly listsFaults: boolean;
 }
 
@@ -49,6 +50,7 @@ async function main(): Promise<number> {
     rounds: flags.rounds,
     faults: flags.faults,
     operationsPerSecond: flags.rate,
+    isTimed: !flags.untimed,
     folder,
     keepsData: flags.keep,
     signal: stopping.signal,
@@ -78,10 +80,11 @@ function readFlags(): Flags {
       json: { type: "string" },
       html: { type: "string" },
       keep: { type: "boolean", default: false },
+      untimed: { type: "boolean", default: false },
       "list-faults": { type: "boolean", default: false },
     },
   });
-  const { minutes, rounds, members, seed, rate, faults, json, html, keep } = values;
+  const { minutes, rounds, members, seed, rate, faults, json, html, keep, untimed } = values;
   const isCount = (value: number): boolean => Number.isSafeInteger(value) && value > 0;
   return {
     minutes: numberOf("minutes", minutes, (n) => n > 0),
@@ -93,6 +96,7 @@ function readFlags(): Flags {
     json,
     html,
     keep,
+    untimed,
     listsFaults: values["list-faults"],
   };
 }

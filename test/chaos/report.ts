@@ -21,6 +21,7 @@ export interface ChaosSummary {
   /** Longest time from a heal until every member had acknowledged a new write. */
   readonly longestWaitMs: number;
   readonly waitsMsByKind: ChaosResult["waitsMsByKind"];
+  readonly outagesMsByKind: ChaosResult["outagesMsByKind"];
   readonly violations: ChaosResult["violations"];
 }
 
@@ -41,6 +42,7 @@ export function summaryOf(result: ChaosResult): ChaosSummary {
     faultsByKind,
     longestWaitMs: Math.max(0, ...Object.values(result.waitsMsByKind)),
     waitsMsByKind: result.waitsMsByKind,
+    outagesMsByKind: result.outagesMsByKind,
     violations: result.violations,
   };
 }
@@ -65,7 +67,9 @@ export function reportText(
     line(summary.watches, `watches, which saw ${summary.eventsWatched} events`),
     line(summary.leases, "leases"),
     line(summary.faults, "faults"),
-    ...kinds.map(([name, count]) => line(count, `  ${name}${waitText(summary, name)}`)),
+    ...kinds.map(([name, count]) =>
+      line(count, `  ${name}${outageText(summary, name)}${waitText(summary, name)}`),
+    ),
     line(
       (summary.longestWaitMs / 1000).toFixed(1),
       "s at most from a heal until every member acknowledged a write",
@@ -102,6 +106,11 @@ export function* historyLines({ operations, watches, leases }: History): Generat
   for (const operation of operations) yield `${JSON.stringify({ operation })}\n`;
   for (const watch of watches) yield `${JSON.stringify({ watch })}\n`;
   for (const lease of leases) yield `${JSON.stringify({ lease })}\n`;
+}
+
+function outageText({ outagesMsByKind }: ChaosSummary, name: string): string {
+  const ms = outagesMsByKind[name];
+  return ms === undefined ? "" : `, no write on the others for at most ${(ms / 1000).toFixed(1)} s`;
 }
 
 function waitText({ waitsMsByKind }: ChaosSummary, name: string): string {

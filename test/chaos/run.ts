@@ -5,7 +5,9 @@
  *
  * R1 the seed determines the faults and their order, but not their effect.
  * R2 after each heal all members serve, and each acknowledges a write within `PROGRESS_LIMIT_MS`.
- * R3 the first violation ends the run, because everything after it would be meaningless.
+ * R3 during a fault of the group `progress`, the other members acknowledge writes again within three
+ *    election timeouts.
+ * R4 the first violation ends the run, because everything after it would be meaningless.
  */
 import { errorText, randomBelow, seededRandom } from "@sagong/base";
 import type { FinalState, History, TraceEvent, Traffic, Violation } from "@sagong/robustness";
@@ -15,6 +17,7 @@ import { ChaosCluster } from "./cluster.js";
 import { Deck } from "./faults/deck.js";
 import { type ChaosFault, faultName, type Scene } from "./faults/fault.js";
 import { interruptibleWait } from "./interruptible-wait.js";
+import { measureOutage } from "./measure-outage.js";
 import type { ChaosMember } from "./member.js";
 import { Monitor } from "./monitor.js";
 import type { Progress } from "./progress.js";
@@ -22,6 +25,8 @@ import { RunLog } from "./run-log.js";
 
 /** Much longer than necessary, for busy machines. The longest measured time is reported. */
 const PROGRESS_LIMIT_MS = 30_000;
+const OUTAGE_ELECTION_TIMEOUTS = 3;
+const DEFAULT_ELECTION_MS = 1_000;
 const END_LIMIT_MS = 60_000;
 /** Time without faults between a heal and the next fault. */
 const CALM_MS = [300, 1_500] as const;
@@ -38,6 +43,8 @@ export interface ChaosOptions {
   readonly rounds: number | undefined;
   readonly faults: readonly ChaosFault[];
   readonly operationsPerSecond: number;
+  /** Whether an outage must end within three election timeouts. Otherwise it only must end during the fault. */
+  readonly isTimed: boolean;
   /** Folder for the members' logs and disks. */
   readonly folder: string;
   /** Whether the members' data stays in the folder even without a violation. */
@@ -54,6 +61,8 @@ export interface ChaosResult {
   readonly faultsByKind: Readonly<Record<string, number>>;
   /** Longest time from a heal until every member had acknowledged a write, by fault. */
   readonly waitsMsByKind: Readonly<Record<string, number>>;
+  /** Longest time without an acknowledged write on a healthy member while the fault lasted, by fault. */
+  readonly outagesMsByKind: Readonly<Record<string, number>>;
   readonly violations: readonly Violation[];
   readonly trace: readonly TraceEvent[];
   readonly history: History;
@@ -74,6 +83,9 @@ class ChaosRun {
   readonly #log: RunLog;
   readonly #faultsByKind: Record<string, number> = {};
   readonly #waitsMsByKind: Record<string, number> = {};
+  readonly #outagesMsByKind: Record<string, number> = {};
+  /** The name of the fault that has struck last. */
+  #striking = "";
   readonly #cluster: ChaosCluster;
   /** Times in the clock of the history. */
   readonly #unsettled: { readonly fromMs: number; readonly toMs: number }[] = [];
@@ -125,6 +137,7 @@ class ChaosRun {
       durationMs: this.#log.nowMs(),
       faultsByKind: this.#faultsByKind,
       waitsMsByKind: this.#waitsMsByKind,
+      outagesMsByKind: this.#outagesMsByKind,
       violations: this.#log.violations,
       trace: this.#log.trace,
       history,
@@ -194,6 +207,7 @@ class ChaosRun {
   async #strike(fault: ChaosFault, scene: Scene): Promise<void> {
     const name = faultName(fault);
     this.#faultsByKind[name] = (this.#faultsByKind[name] ?? 0) + 1;
+    this.#striking = name;
     const end = this.#log.begin(name);
     await fault.strike(scene);
     end();
@@ -234,6 +248,27 @@ class ChaosRun {
     }
   }
 
+  /** R3. */
+  async #checkOutage(struck: ChaosMember, { recorder }: Traffic): Promise<void> {
+    const cluster = this.#cluster;
+    const electionMs = Math.max(
+      ...cluster.members.map(({ flags }) =>
+        Number(flags["election-timeout"] ?? DEFAULT_ELECTION_MS),
+      ),
+    );
+    const others = cluster.members.filter((member) => member !== struck);
+    const options = { cluster, recorder, leastMs: 2 * electionMs, limitMs: PROGRESS_LIMIT_MS };
+    const outageMs = Math.round(await measureOutage(others, options));
+    const name = this.#striking;
+    this.#outagesMsByKind[name] = Math.max(this.#outagesMsByKind[name] ?? 0, outageMs);
+    const limitMs = this.#options.isTimed
+      ? OUTAGE_ELECTION_TIMEOUTS * electionMs
+      : PROGRESS_LIMIT_MS;
+    if (outageMs < limitMs) return;
+    const text = `during ${name}, a healthy member acknowledged no write for ${outageMs} ms, expected less than ${limitMs} ms`;
+    this.#log.violate({ guarantee: "progress-during-faults", text });
+  }
+
   /**
    * Stops the clients after a last write that all watches have seen, and reads the final data of
    * the members.
@@ -271,6 +306,7 @@ class ChaosRun {
           throw new Error(`not every member took a write within ${PROGRESS_LIMIT_MS} ms`);
         }
       },
+      othersWrite: (struck) => this.#checkOutage(struck, clients),
       note: (text, member) => {
         this.#log.add({ kind: "fault", text, ...(member && { who: member.name }) });
       },

@@ -6,6 +6,7 @@ import { faultName } from "./fault.js";
 import { NETWORK_FAULTS } from "./network-faults.js";
 import { NOT_COVERED } from "./not-covered.js";
 import { PROCESS_FAULTS } from "./process-faults.js";
+import { PROGRESS_FAULTS } from "./progress-faults.js";
 import { SERVICE_FAULTS } from "./service-faults.js";
 import { VERSION_FAULTS } from "./version-faults.js";
 
@@ -14,6 +15,7 @@ export const CATALOGUE: readonly ChaosFault[] = [
   ...NETWORK_FAULTS,
   ...CLOCK_FAULTS,
   ...DISK_FAULTS,
+  ...PROGRESS_FAULTS,
   ...SERVICE_FAULTS,
   ...VERSION_FAULTS,
 ];

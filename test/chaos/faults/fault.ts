@@ -31,7 +31,7 @@ export interface ChaosFault {
   strike(scene: Scene): Promise<void>;
 }
 
-/** Groups of the fault matrix that apply to real processes. */
+/** Groups of the fault matrix that apply to real processes, and the faults that measure progress. */
 export type FaultGroup =
   | "process"
   | "network"
@@ -39,6 +39,7 @@ export type FaultGroup =
   | "disk-errors"
   | "disk-lies"
   | "storage-work"
+  | "progress"
   | "service"
   | "versions";
 
@@ -50,6 +51,11 @@ export interface Scene {
   readonly hold: (leastMs: number, mostMs: number) => Promise<void>;
   /** Resolves when every member has acknowledged a new write. Rejects after a timeout. */
   readonly everyMemberWrites: () => Promise<void>;
+  /**
+   * Resolves when all other members have acknowledged writes for a while. An outage above the run's
+   * limit is a violation.
+   */
+  readonly othersWrite: (struck: ChaosMember) => Promise<void>;
   /** Adds a line to the run's trace. */
   readonly note: (text: string, member?: ChaosMember) => void;
 }
