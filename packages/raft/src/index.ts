@@ -52,3 +52,4 @@ export type {
 export { majorityOf } from "./core/quorum.js";
 export { furthest } from "./core/rejoin-after-disk-loss.js";
 export type { IdleFollowerLimits } from "./core/idle-follower.js";
+export type { RaftObserver } from "./node/raft-node-options.js";

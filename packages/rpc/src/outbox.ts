@@ -26,6 +26,8 @@ export interface OutboxPort {
 
 /** Sees the result of the call before the client does. */
 export interface OutboxObserver {
+  /** Called with the number of messages that the handler has sent. */
+  sent?(count: number): void;
   ended(): void;
   /** Returns the error that the client gets. */
   failed(error: unknown): unknown;
@@ -86,6 +88,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   /** Sends all messages at once. The list itself is not kept, but the messages must not change any more. */
   send(messages: readonly (T | EncodedMessage)[]): void {
     if (this.#isClosed || this.#ending !== undefined || messages.length === 0) return;
+    this.#observer?.sent?.(messages.length);
     if (this.#port && !this.#isBlocked && messages.length <= DIRECT_MESSAGES_MAX) {
       if (!this.#port.send(messages)) this.#isBlocked = true;
       return;

@@ -27,6 +27,9 @@ export function registerProcessMetrics(registry: MetricsRegistry, clock: Clock):
   gauge("process_open_fds", "Number of open file descriptors.", () => openFiles());
   gauge("process_max_fds", "Maximum number of open file descriptors.", () => limit);
   gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", () => virtualBytes());
+  gauge("process_virtual_memory_max_bytes", "Limit of the virtual memory in bytes.", () =>
+    virtualBytesMax(),
+  );
 }
 
 /** Adds the numbers of open files under the additional names that etcd uses. */
@@ -42,6 +45,12 @@ export function registerFileMetrics(registry: MetricsRegistry): void {
 function virtualBytes(): number {
   const status = readFileSync("/proc/self/status", "latin1");
   return Number(/^VmSize:\s+(\d+) kB/m.exec(status)?.[1] ?? NaN) * 1024;
+}
+
+/** Other client libraries report "unlimited" as the largest 64-bit number. */
+function virtualBytesMax(): number {
+  const limits = readFileSync("/proc/self/limits", "latin1");
+  return Number(/^Max address space +(\d+)/m.exec(limits)?.[1] ?? 2 ** 64);
 }
 
 function openFiles(): number {

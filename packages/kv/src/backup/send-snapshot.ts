@@ -13,6 +13,8 @@ import { openSnapshot, type SnapshotState } from "./snapshot-buckets.js";
 interface SnapshotStreamsOptions extends SnapshotState {
   readonly header: (revision: number) => ResponseHeader;
   readonly clock: Clock;
+  /** Called after each complete snapshot, with its duration. */
+  readonly onSent?: (seconds: number) => void;
 }
 
 /** Size of a message, as in etcd. A multiple of the page size. */
@@ -35,6 +37,7 @@ export class SnapshotStreams {
     if (this.#open >= STREAMS_MAX) throw new StoreError("tooManyRequests");
     this.#open++;
     const { clock, header } = this.#options;
+    const startedMs = clock.monotonicMs();
     const snapshot = openSnapshot(this.#options);
     const close = (): void => snapshot.close();
     signal?.addEventListener("abort", close, { once: true });
@@ -54,6 +57,7 @@ export class SnapshotStreams {
         first = undefined;
       }
       yield { header: undefined, remainingBytes: 0, blob: hash.digest(), version };
+      this.#options.onSent?.((clock.monotonicMs() - startedMs) / 1_000);
     } finally {
       timer.cancel();
       signal?.removeEventListener("abort", close);

@@ -207,6 +207,11 @@ class Routes {
   }
 
   #metrics(): Answer {
+    const scrapes = {
+      name: "promhttp_metric_handler_requests_total",
+      help: "Scrapes by HTTP status.",
+    };
+    this.#options.metrics.counter(scrapes, { code: "200" }).increment();
     return {
       status: 200,
       contentType: PROMETHEUS_TEXT,

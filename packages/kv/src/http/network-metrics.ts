@@ -59,6 +59,10 @@ export function registerNetworkMetrics(
       Number(isConnected),
     ],
   );
+  each(
+    ["disconnected_peers_total", "Connections to peers that have ended.", "counter"],
+    ({ peer, disconnects }) => [{ Local: idText(memberId), Remote: idText(peer) }, disconnects],
+  );
   const roundTrips = {
     name: "etcd_network_peer_round_trip_time_seconds",
     help: "Round-Trip-Time histogram between peers",

@@ -7,7 +7,10 @@ import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { HeapUse } from "../upkeep/heap-use.js";
 
 interface StateReadings {
-  readonly store: Pick<MvccStore, "revision" | "compactRevision" | "index" | "operations">;
+  readonly store: Pick<
+    MvccStore,
+    "revision" | "compactRevision" | "index" | "operations" | "pinCount"
+  >;
   readonly lessor: Pick<Lessor, "renewals">;
   readonly auth: Pick<AuthStore, "revision">;
   readonly dbSizeBytes: () => number;
@@ -85,6 +88,11 @@ export function registerStateMetrics(registry: MetricsRegistry, readings: StateR
       () => store.compactRevision,
     ],
     ["debugging_mvcc_keys_total", "Total number of keys.", () => store.index.countLive(ALL_KEYS)],
+    [
+      "mvcc_db_open_read_transactions",
+      "Reads in progress that take several turns.",
+      () => store.pinCount,
+    ],
     ["debugging_auth_revision", "The current revision of auth store.", () => auth.revision],
   ];
   for (const [name, help, value] of counters) {

@@ -7,15 +7,21 @@ import {
   type Counter,
   ETCD_API_VERSION,
   exponentialBuckets,
+  type Gauge,
   type Histogram,
   type MetricOptions,
   type MetricsRegistry,
 } from "@sagong/base";
 import { idText } from "../cluster/identity.js";
+import { createWorkMetrics, type WorkMetrics } from "./work-metrics.js";
 
 /** The values that a scrape reads from a member. */
 interface MetricReadings {
   readonly memberId: bigint;
+  /** All members of the cluster, including this one. */
+  memberIds(): readonly bigint[];
+  /** The feature gates that have an effect. */
+  readonly features: Readonly<Record<string, boolean>>;
   hasLeader(): boolean;
   isLeader(): boolean;
   isLearner(): boolean;
@@ -31,11 +37,12 @@ interface MetricReadings {
   watchStreamCount(): number;
 }
 
-export interface StoreMetrics {
+export interface StoreMetrics extends WorkMetrics {
   readonly leaderChanges: Counter;
   readonly proposalsFailed: Counter;
   readonly leaseExpired: Counter;
   readonly compactionMs: Histogram;
+  readonly lastCompaction: Gauge;
   readonly backendCommitSeconds: Histogram;
   readonly walFsyncSeconds: Histogram;
   readonly walWriteBytes: Counter;
@@ -46,6 +53,11 @@ export function createStoreMetrics(registry: MetricsRegistry): StoreMetrics {
   const disk = (name: string, help: string): Histogram =>
     registry.histogram({ name, help, buckets: exponentialBuckets(0.001, 2, 14) });
   return {
+    ...createWorkMetrics(registry),
+    lastCompaction: registry.gauge({
+      name: "etcd_debugging_mvcc_db_compaction_last",
+      help: "Unix time at which the last compaction finished. 0 if there was none since the start.",
+    }),
     leaderChanges: counter(
       "etcd_server_leader_changes_seen_total",
       "The number of leader changes seen.",
@@ -161,6 +173,23 @@ export function registerReadings(registry: MetricsRegistry, readings: MetricRead
     () => readIndexes.slow,
   );
   registerNames(registry, memberId);
+  registerLists(registry, readings);
+}
+
+/** Gauges with one value for each member or feature. */
+function registerLists(registry: MetricsRegistry, readings: MetricReadings): void {
+  const Local = idText(readings.memberId);
+  registry.readEach(
+    { name: "etcd_network_known_peers", help: "1 for each member of the cluster.", kind: "gauge" },
+    () => readings.memberIds().map((id) => [{ Local, Remote: idText(id) }, 1]),
+  );
+  const features = {
+    name: "etcd_server_feature_enabled",
+    help: "1 if a feature gate is enabled, otherwise 0.",
+  };
+  for (const [name, isOn] of Object.entries(readings.features)) {
+    registry.gauge(features, { name, stage: "ALPHA" }).set(Number(isOn));
+  }
 }
 
 /** Gauges that are always 1. The information is in the label. */

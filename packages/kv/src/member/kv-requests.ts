@@ -39,6 +39,7 @@ import {
   TxnRequest,
   TxnResponse,
 } from "../gen/rpc.js";
+import type { WorkMetrics } from "../http/work-metrics.js";
 import type { KeyRange } from "../mvcc/key-index.js";
 import type { Caller, DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
@@ -56,6 +57,7 @@ interface KvRequestsParts extends LargeRangeDependencies, ReadableState {
   /** Memory for the answers to large ranges. */
   readonly chunks: ChunkPool;
   readonly access: Access;
+  readonly metrics: Pick<WorkMetrics, "onRange">;
   /** Undefined if every caller may access all keys. */
   readonly guard: GuardedKeyAccess | undefined;
 }
@@ -80,7 +82,7 @@ export class KvRequests implements KvApi {
       this.#whenReadable(() => {
         const { auth, authenticator, authorization } = this.#parts.access;
         if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
-        return this.#rangeNow(request, hidden, caller);
+        return this.#timedRange(request, hidden, caller);
       });
     return request.serializable ? read() : this.#linearizably(read);
   }
@@ -196,6 +198,31 @@ export class KvRequests implements KvApi {
   #whenReadable<T>(read: () => T | Promise<T>): T | Promise<T> {
     const replacement = this.#parts.replacement();
     return replacement ? replacement.then(() => this.#whenReadable(read)) : read();
+  }
+
+  #timedRange(
+    request: RangeRequest,
+    hidden: KeyRange | undefined,
+    caller: Caller | undefined,
+  ): RangeAnswer | Promise<RangeAnswer> {
+    const { clock, metrics } = this.#parts;
+    const startedMs = clock.monotonicMs();
+    const ended = (isSuccess: boolean): void =>
+      metrics.onRange(isSuccess, (clock.monotonicMs() - startedMs) / 1_000);
+    try {
+      const answer = this.#rangeNow(request, hidden, caller);
+      // The caller gets the error from `answer` itself.
+      if (answer instanceof Promise)
+        answer.then(
+          () => ended(true),
+          () => ended(false),
+        );
+      else ended(true);
+      return answer;
+    } catch (error) {
+      ended(false);
+      throw error;
+    }
   }
 
   #rangeNow(

@@ -3,7 +3,7 @@
  * of the members and declarations of operators go through the log. Sizes are those of this member
  * only.
  */
-import { ETCD_API_VERSION } from "@sagong/base";
+import { type Clock, ETCD_API_VERSION, type Histogram } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import {
   AlarmAction,
@@ -47,6 +47,7 @@ import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { ClientProposer } from "../consensus/request-proposer.js";
 import { SHORTAGE_TEXTS } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
+import type { WorkMetrics } from "../http/work-metrics.js";
 import type { Quota } from "../upkeep/space-quota.js";
 import type { HeaderOf } from "./response-headers.js";
 
@@ -69,6 +70,8 @@ interface MaintenanceRequestsParts {
   /** Undefined if every caller may access all keys. */
   readonly guard: GuardedKeyAccess | undefined;
   readonly quotaBytes: number;
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly metrics: Pick<WorkMetrics, "onPromotion" | "hashSeconds" | "hashKvSeconds">;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
@@ -100,8 +103,19 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
     return this.#parts.changes.update(request);
   }
 
-  memberPromote(request: MemberPromoteRequest): Promise<MemberPromoteResponse> {
-    return this.#parts.changes.promote(request);
+  async memberPromote(request: MemberPromoteRequest): Promise<MemberPromoteResponse> {
+    const { changes, raft, metrics } = this.#parts;
+    // A follower passes the request on, and the leader counts it.
+    const count = raft.status().role === "leader" ? metrics.onPromotion : undefined;
+    try {
+      const response = await changes.promote(request);
+      count?.(undefined);
+      return response;
+    } catch (error) {
+      // Other errors can have any text, and the number of labels must be limited.
+      count?.(error instanceof StoreError ? error.message : "other");
+      throw error;
+    }
   }
 
   async memberList({ linearizable }: MemberListRequest): Promise<MemberListResponse> {
@@ -203,7 +217,10 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
   }
 
   async hash(caller?: Caller): Promise<HashResponse> {
-    const { hash, revision } = await this.#finish(this.#hashKv(0, caller));
+    const { hash, revision } = await this.#finish(
+      this.#hashKv(0, caller),
+      this.#parts.metrics.hashSeconds,
+    );
     return { header: this.#parts.header(revision), hash };
   }
 
@@ -246,11 +263,19 @@ export class MaintenanceRequests implements ClusterApi, MaintenanceApi {
   }
 
   /** Runs the steps. Between them, the event loop can do other work. */
-  async #finish(steps: HashSteps): Promise<HashResult> {
+  async #finish(
+    steps: HashSteps,
+    durations: Histogram = this.#parts.metrics.hashKvSeconds,
+  ): Promise<HashResult> {
+    const { clock } = this.#parts;
+    const startedMs = clock.monotonicMs();
     for (;;) {
       await this.#parts.machine.replacement;
       const step = steps.next();
-      if (step.done) return step.value;
+      if (step.done) {
+        durations.observe((clock.monotonicMs() - startedMs) / 1_000);
+        return step.value;
+      }
       await new Promise<void>((resolve) => this.#parts.defer(resolve));
     }
   }

@@ -16,6 +16,7 @@ import { recordRefusal, recordRejoinPoint } from "../cluster/data-dir.js";
 import { idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { isPortOpen } from "../config/store-url.js";
+import { createRaftMetrics } from "../http/raft-metrics.js";
 import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
 import { ClientActivity } from "../rpc/client-activity.js";
 import { gateCalls } from "../rpc/gate-calls.js";
@@ -66,7 +67,12 @@ export async function startMember(
     const clientUse = new ClientActivity(clock);
     const { isIdle = () => clientUse.isIdle } = surroundings;
     const awaitsAdmission = isNew(state) && identity.members.length > 1;
-    const raft = await startRaft(config, state, { ...surroundings, isIdle, awaitsAdmission });
+    const raft = await startRaft(config, state, {
+      ...surroundings,
+      isIdle,
+      awaitsAdmission,
+      registry,
+    });
     open.push(() => raft.close());
     const bootstrap = awaitsAdmission
       ? bootstrapOf(config, { ...surroundings, raft, onFatal, onRemoved: () => follow.leave() })
@@ -195,7 +201,11 @@ async function startRaft(
     logger,
     transport,
     ...around
-  }: MemberSurroundings & { readonly isIdle: () => boolean; readonly awaitsAdmission: boolean },
+  }: MemberSurroundings & {
+    readonly isIdle: () => boolean;
+    readonly awaitsAdmission: boolean;
+    readonly registry: MetricsRegistry;
+  },
 ): Promise<RaftNode> {
   const raft = await startRaftNode(
     {
@@ -222,6 +232,7 @@ async function startRaft(
       isRemoved: (id) => state.membership.isRemoved(id),
       mayLeave: (id) => state.membership.mayLeave(id),
       isIdle: around.isIdle,
+      observer: createRaftMetrics(around.registry, clock),
       defer: around.defer,
       afterCurrent: around.afterCurrent,
     },

@@ -30,7 +30,11 @@ export function openBackground(context: MemberContext): Background {
     ...state,
     ...context,
     onError: onFatal,
-    onFinished: (tookMs) => metrics.compactionMs.observe(tookMs),
+    onFinished: (tookMs) => {
+      metrics.compactionMs.observe(tookMs);
+      metrics.lastCompaction.set(Math.floor(clock.wallMs() / 1_000));
+    },
+    onSlice: (tookMs) => metrics.compactionPauseMs.observe(tookMs),
   });
   const catchUp = new BackgroundLoop({
     clock,

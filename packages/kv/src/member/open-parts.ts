@@ -128,6 +128,7 @@ function observeApply(
         if ("error" in result) metrics.proposalsFailed.increment();
       }
     },
+    onRequest: metrics.onApplied,
     onMembers: (changes) => membership.applied(changes),
     onApplied: (index) => {
       upkeep.applied();

@@ -23,7 +23,7 @@ export interface RequestHandlers {
 }
 
 export function openRequests(
-  { config, identity, state, raft, clock, defer, random }: MemberContext,
+  { config, identity, state, raft, clock, defer, random, metrics }: MemberContext,
   parts: {
     readonly header: HeaderOf;
     readonly consensus: Consensus;
@@ -42,7 +42,7 @@ export function openRequests(
   const { reads } = consensus;
   const chunks = new ChunkPool(clock);
   const log = new ClientProposer(consensus.log, upkeep.quota, access.authenticator);
-  const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random };
+  const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random, metrics };
   return {
     kv: new KvRequests({
       ...shared,
@@ -64,7 +64,13 @@ export function openRequests(
       raft,
       quota: upkeep.quota,
       quotaBytes: config.quotaBackendBytes,
-      snapshots: new SnapshotStreams({ ...state, header, clock, defer }),
+      snapshots: new SnapshotStreams({
+        ...state,
+        header,
+        clock,
+        defer,
+        onSent: (seconds) => metrics.snapshotSeconds.observe(seconds),
+      }),
     }),
     close: () => chunks.close(),
   };

@@ -116,13 +116,14 @@ function edgeOf(
 }
 
 function watchService(
-  { config, state, clientUse, clock, random }: MemberContext,
+  { config, state, clientUse, clock, random, metrics }: MemberContext,
   { header, background, guard, access, consensus }: ServedParts,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({
     watchable,
     sessions: clientUse.watchSessions,
+    events: metrics.watchEvents,
     revision: () => store.revision,
     header,
     startup: consensus.startup,

@@ -35,6 +35,11 @@ export function registerMetrics(
   );
   registerReadings(registry, {
     memberId,
+    memberIds: () => membership.list().map(({ id }) => id),
+    features: {
+      CompactHashCheck: (config.corruptCheck?.compactionMs ?? 0) > 0,
+      InitialCorruptCheck: config.corruptCheck?.isInitial === true,
+    },
     hasLeader: () => raft.status().leaderId !== undefined,
     isLeader: () => raft.status().role === "leader",
     isLearner: () => membership.isLearner(memberId),

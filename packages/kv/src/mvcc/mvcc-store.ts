@@ -176,6 +176,11 @@ export class MvccStore {
     };
   }
 
+  /** Number of readers that have pinned a revision. */
+  get pinCount(): number {
+    return [...this.#pins.values()].reduce((sum, count) => sum + count, 0);
+  }
+
   /** Visits the keys in `range` that exist at `revision`. `visit` returns true to stop. */
   forEachAt(
     range: KeyRange,

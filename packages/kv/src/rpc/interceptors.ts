@@ -121,7 +121,7 @@ function stream(
     try {
       if (!leader.hasLeader()) requireLeader(call);
       const needsLeader = requiresLeader(call);
-      const responses = handler(input, call);
+      const responses = handler(observer.counted(input), call);
       if (!(responses instanceof Outbox)) {
         const bounded = needsLeader ? untilLeaderMissing(responses, leader) : responses;
         return observed(bounded, observer, startedMs);
@@ -130,6 +130,7 @@ function stream(
         ? leader.onLeaderMissing(() => responses.abandon(new StoreError("noLeader")))
         : undefined;
       responses.observe({
+        sent: (count) => observer.sent(count),
         ended: () => {
           forget?.();
           observer.resolved(startedMs);
@@ -152,10 +153,23 @@ async function* observed(
   startedMs: number,
 ): AsyncGenerator<unknown> {
   try {
-    yield* responses;
+    for await (const response of responses) {
+      observer.sent(1);
+      yield response;
+    }
     observer.resolved(startedMs);
   } catch (error) {
     throw observer.rejected(error, startedMs);
+  }
+}
+
+async function* countEach(
+  messages: AsyncIterable<unknown>,
+  counter: Counter,
+): AsyncGenerator<unknown> {
+  for await (const message of messages) {
+    counter.increment();
+    yield message;
   }
 }
 
@@ -201,6 +215,9 @@ class MethodObserver implements Tap {
   readonly #path: string;
   readonly #started: Counter;
   readonly #ok: Counter;
+  readonly #received: Counter;
+  readonly #sent: Counter;
+  readonly #kind: string;
   readonly #seconds: Histogram | undefined;
 
   constructor(path: string, kind: string, dependencies: InterceptorDependencies) {
@@ -219,6 +236,14 @@ class MethodObserver implements Tap {
       },
       this.#labels,
     );
+    const messages = (verb: string): Counter =>
+      dependencies.metrics.counter(
+        { name: `grpc_server_msg_${verb}_total`, help: `Messages that the server has ${verb}.` },
+        this.#labels,
+      );
+    this.#kind = kind;
+    this.#received = messages("received");
+    this.#sent = messages("sent");
     this.#ok = this.#handled(StatusCode.ok);
     if (!dependencies.timesRequests) return;
     this.#seconds = dependencies.metrics.histogram(
@@ -233,10 +258,24 @@ class MethodObserver implements Tap {
 
   started(): void {
     this.#started.increment();
+    if (this.#kind !== "duplex") this.#received.increment();
+  }
+
+  /** Returns the input of a call. A stream of requests is counted as the handler reads it. */
+  counted(input: unknown): unknown {
+    // The input of a duplex method is its stream of requests.
+    return this.#kind === "duplex"
+      ? countEach(input as AsyncIterable<unknown>, this.#received)
+      : input;
+  }
+
+  sent(count: number): void {
+    this.#sent.increment(count);
   }
 
   resolved(startedMs: number): void {
     this.#ok.increment();
+    if (this.#kind === "unary") this.#sent.increment();
     this.#observe(startedMs);
   }
 

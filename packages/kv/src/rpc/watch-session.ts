@@ -13,7 +13,7 @@
  *     always accepted. They are limited at their source: no further request is read in the meantime
  *     (`room`).
  */
-import type { Clock, Random, Timer } from "@sagong/base";
+import type { Clock, Counter, Random, Timer } from "@sagong/base";
 import { compareBytes, randomBelow } from "@sagong/base";
 import { type EncodedMessage, Outbox } from "@sagong/rpc";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
@@ -52,6 +52,8 @@ export interface WatchSessionDependencies {
   readonly closed?: GuardedKeys | undefined;
   /** Returns the reason why the client may not watch these keys, or undefined if it may. */
   readonly refusalOf?: (range: Pick<WatchCreateRequest, "key" | "rangeEnd">) => string | undefined;
+  /** Counts the events that are sent. */
+  readonly events?: Counter;
   /** Called when the stream has ended for any reason. */
   readonly onClosed?: (session: WatchSession) => void;
 }
@@ -177,6 +179,7 @@ export class WatchSession implements WatchSink {
     if (this.isFull) return false;
     const watch = watcher as Watch; // A session creates only watchers of this type.
     watch.active = true;
+    this.#dependencies.events?.increment(block.changes.length);
     const { responses, fragmentBytes } = this.#dependencies;
     if (watch.fragment && block.bytes.length > fragmentBytes) {
       const parts = responses.fragmentsOf(block, { watch, bytesMax: fragmentBytes });

@@ -19,6 +19,8 @@ interface CompactionLoopOptions {
   readonly onError: (error: unknown) => void;
   /** Called after each compaction, with the time from its first removal to its last. */
   readonly onFinished: (tookMs: number) => void;
+  /** Called after each slice of a compaction, with its duration. */
+  readonly onSlice: (tookMs: number) => void;
 }
 
 /** Maximum duration of a slice. A pause for requests follows. */
@@ -70,6 +72,7 @@ class CompactionWorker {
     while (!done && clock.monotonicMs() - nowMs < SLICE_MS);
     medium.commit();
     this.#pausedMs = clock.monotonicMs();
+    if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);
     if (this.#startedMs !== undefined && !store.isCompacting) this.#finished(this.#startedMs);
     return done ? "idle" : "later";
   }

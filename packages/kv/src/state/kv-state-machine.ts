@@ -66,6 +66,8 @@ interface ApplyObserver {
    * contained the change.
    */
   onMembers(changes: readonly MemberChange[]): void;
+  /** Called after each request, with the time that it took. */
+  onRequest?(request: InternalRequest, result: ApplyResult, seconds: number): void;
   /** Called after each batch. `index` is that of the last entry. */
   onApplied(index: number): void;
 }
@@ -179,11 +181,13 @@ export class KvStateMachine implements StateMachine {
   }
 
   #applyRequest(internal: InternalRequest, context: ApplyContext): ApplyResult {
-    const { applier, watchable } = this.#parts;
+    const { applier, watchable, clock } = this.#parts;
+    const startedMs = clock.monotonicMs();
     const result = applier.apply(internal, context);
     if ("changes" in result && result.changes.length > 0) {
       watchable.notify(result.changes, result.revision);
     }
+    this.#observer?.onRequest?.(internal, result, (clock.monotonicMs() - startedMs) / 1_000);
     return result;
   }
 

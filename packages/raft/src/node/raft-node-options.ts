@@ -37,7 +37,16 @@ export interface RaftNodeOptions {
  */
 export const LOG_BYTES = 16_777_216;
 
+/** Receives events for metrics. Its methods must not throw. */
+export interface RaftObserver {
+  /** The leader sends `count` heartbeats more than two intervals after the previous ones. */
+  heartbeatsLate(count: number): void;
+  /** Returns the function to call when the transfer has ended. */
+  snapshotBegan(direction: "send" | "receive", peer: NodeId): (isSuccess: boolean) => void;
+}
+
 export interface RaftNodeDependencies {
+  readonly observer?: RaftObserver;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

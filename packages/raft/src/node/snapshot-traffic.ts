@@ -39,6 +39,7 @@ export class SnapshotTraffic {
     this.#outgoing++;
     const { tasks, dependencies, raw } = this.#host;
     tasks.run("send-snapshot", async () => {
+      const ended = dependencies.observer?.snapshotBegan("send", needed.to);
       let sent = false;
       try {
         await this.#send(needed);
@@ -49,6 +50,7 @@ export class SnapshotTraffic {
           error: errorText(error),
         });
       }
+      ended?.(sent);
       this.#outgoing--;
       raw.raft.replication.reportSnapshot(needed.to, sent);
       this.#sendNext();
@@ -98,9 +100,12 @@ export class SnapshotTraffic {
       return host.wake();
     }
     this.#isReceiving = true;
+    const ended = host.dependencies.observer?.snapshotBegan("receive", from);
     try {
       await this.#install(snapshot);
+      ended?.(true);
     } catch (error) {
+      ended?.(false);
       // The log and the state machine may belong to different histories now. Only a restart can
       // reconcile them.
       if (!(error instanceof ImageRefusedError)) host.fatal(error);

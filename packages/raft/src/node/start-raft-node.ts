@@ -444,6 +444,12 @@ class Node implements RaftNode, MemberHost {
       const due = Math.floor((nowMs - this.#lastTickMs) / heartbeatMs);
       const ticks = Math.max(1, Math.min(due, MAX_TICKS_AT_ONCE));
       this.#lastTickMs = nowMs;
+      if (due >= 2 && this.raw.raft.role === "leader") {
+        const peers = [...this.raw.raft.replication.progress.keys()];
+        this.dependencies.observer?.heartbeatsLate(
+          peers.filter((id) => id !== this.options.nodeId).length,
+        );
+      }
       this.guard(() => {
         for (let i = 0; i < ticks; i++) {
           this.#diskWatch.tick();

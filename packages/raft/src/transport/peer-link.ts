@@ -75,6 +75,7 @@ export class PeerLink {
   /** Total bytes sent by this link, for metrics. */
   #sentBytes = 0;
   #failures = 0;
+  #disconnects = 0;
   #untakenBytes = 0;
   #retryMs = RETRY_FIRST_MS;
   /** Ends the pause before the next attempt. */
@@ -116,6 +117,11 @@ export class PeerLink {
   /** Number of dropped messages. */
   get failures(): number {
     return this.#failures;
+  }
+
+  /** Number of streams that have ended. */
+  get disconnects(): number {
+    return this.#disconnects;
   }
 
   /**
@@ -188,6 +194,7 @@ export class PeerLink {
           logger.warn("cannot reach a peer", { peer, attempts: failures, error: errorText(error) });
         }
       }
+      if (this.#call) this.#disconnects++;
       this.#call = undefined;
       this.#queue.clear();
       this.#untakenBytes = 0;

@@ -79,6 +79,8 @@ export interface PeerTraffic {
   readonly bytes: number;
   /** Number of messages that were dropped because there was no stream. */
   readonly failures: number;
+  /** Number of streams that have ended. */
+  readonly disconnects: number;
   readonly isConnected: boolean;
 }
 
@@ -138,6 +140,7 @@ export class RpcTransport implements Transport {
       peer,
       bytes: link.sentBytes,
       failures: link.failures,
+      disconnects: link.disconnects,
       isConnected: link.isConnected,
     }));
   }
