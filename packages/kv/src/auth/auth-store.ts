@@ -4,7 +4,7 @@
  * decides who may change them. The edge has already hashed the passwords.
  *
  * A1 a refused change has no effect. Every other change makes a new auth revision, unless it
- *    changes nothing.
+ *    changes nothing or enables authentication (as in etcd).
  * A2 while authentication is enabled, there is a user `root` with the role `root`.
  */
 import { decodeUtf8, encodeUtf8, equalBytes, unreachable } from "@sagong/base";
@@ -265,7 +265,7 @@ export class AuthStore {
     if (!isRange(perm)) throw new StoreError("invalidAuthManagement");
     const role = this.#existingRole(name);
     const others = role.keyPermission.filter((other) => !isSameRange(other, perm));
-    const keyPermission = [...others, perm].toSorted((a, b) =>
+    const keyPermission = [...others, copyOf(perm)].toSorted((a, b) =>
       toBinaryString(a.key) < toBinaryString(b.key) ? -1 : 1,
     );
     this.#putRole({ ...role, keyPermission });
@@ -306,6 +306,11 @@ export class AuthStore {
 }
 
 type KeysOf = Pick<Permission, "key" | "rangeEnd">;
+
+/** The keys of a decoded permission are views, which would keep the whole log entry in memory. */
+function copyOf({ permType, key, rangeEnd }: Permission): Permission {
+  return { permType, key: Uint8Array.from(key), rangeEnd: Uint8Array.from(rangeEnd) };
+}
 
 function isSameRange(a: KeysOf, b: KeysOf): boolean {
   return equalBytes(a.key, b.key) && equalBytes(a.rangeEnd, b.rangeEnd);

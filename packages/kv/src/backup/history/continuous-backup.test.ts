@@ -9,6 +9,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createEtcdClient, type EtcdClient } from "../../client/index.js";
 import { memoryMemberDisk } from "../../disk/memory-member-disk.js";
 import { loadStoreConfig } from "../../config/load-store-config.js";
+import { AuthService, AuthUserAddRequest } from "../../gen/rpc.js";
 import { type RunningStore, startStore } from "../../member/daemon.js";
 import { fromBinaryString } from "../../mvcc/binary-string.js";
 import type { StoreContents } from "../snapshot-contents.js";
@@ -237,3 +238,26 @@ it("refuses the folder of another process, and one that holds no backup", async 
   await expect(readBackup(join(parent, "none"))).rejects.toThrow("this folder does not exist");
   expect(existsSync(join(parent, "none"))).toBe(false);
 });
+
+it("continuousBackup() takes a snapshot after authentication is enabled", async () => {
+  const { userAdd, userGrantRole, authEnable } = AuthService.methods;
+  const saved = (): Promise<void> =>
+    vi.waitFor(() => expect(running?.told.join()).toContain("saved the whole store"), {
+      timeout: 25_000,
+    });
+  await client.call(userAdd, AuthUserAddRequest.create({ name: "root", password: "secret" }));
+  await client.call(userGrantRole, { user: "root", role: "root" });
+  start();
+  await saved();
+  await running?.stop();
+  await client.call(authEnable, {});
+  await client.close();
+  client = createEtcdClient(
+    { endpoints: store.clientUrls, user: { name: "root", password: "secret" } },
+    { clock },
+  );
+  start();
+  await saved();
+  const isEnabled = await withBackup(dir, {}, async (contents) => contents.authState()?.enabled);
+  expect(isEnabled).toBe(true);
+}, 60_000);

@@ -27,8 +27,8 @@ export class SnapshotSeries {
   /** The backup has all changes after this revision. */
   #startRevision = 0;
   #lastMs: number | undefined;
-  /** The auth revision at the last snapshot. Undefined if the store does not report it. */
-  #authRevision: number | undefined;
+  /** The `authMark` at the last snapshot. Undefined if the store does not report it. */
+  #authMark: string | undefined;
   /** Time of the last check whether a snapshot is due. */
   #lookedMs: number | undefined;
   #running: Promise<void> | undefined;
@@ -45,7 +45,7 @@ export class SnapshotSeries {
     const last = files.snapshots.at(-1);
     if (!last || !isWholeBehindSnapshot(files, lastRevision)) return;
     this.#lastMs = last.timeMs;
-    this.#authRevision = await authRevisionOf(last.path);
+    this.#authMark = await authMarkOf(last.path);
   }
 
   /** Changes up to `revision` are missing, so a snapshot is due at once. */
@@ -78,7 +78,7 @@ export class SnapshotSeries {
     if (this.#lookedMs !== undefined && nowMs - this.#lookedMs < LOOK_MS) return false;
     this.#lookedMs = nowMs;
     if (this.#lastMs === undefined || nowMs - this.#lastMs >= snapshotMs) return true;
-    return (await this.#askAuthRevision()) !== this.#authRevision;
+    return (await this.#askAuthMark()) !== this.#authMark;
   }
 
   /** Resolves when no snapshot is being taken. */
@@ -89,7 +89,7 @@ export class SnapshotSeries {
   async #take(knownRevision: number): Promise<void> {
     const { client, clock, dir, signal, tell } = this.#options;
     const path = join(dir, NEW_NAME);
-    const authRevision = await this.#askAuthRevision();
+    const mark = await this.#askAuthMark();
     let timeMs = 0;
     const messages = async function* () {
       for await (const message of client.snapshot({ signal })) {
@@ -108,36 +108,42 @@ export class SnapshotSeries {
     await rename(path, join(dir, snapshotName(revision, timeMs)));
     await syncFolder(dir);
     this.#lastMs = timeMs;
-    this.#authRevision = authRevision;
+    this.#authMark = mark;
     this.#hasNew = true;
     tell(`saved the whole store as of revision ${revision}, ${sizeBytes} bytes`);
   }
 
-  async #askAuthRevision(): Promise<number | undefined> {
+  async #askAuthMark(): Promise<string | undefined> {
     const { client, signal } = this.#options;
     try {
       const request = AuthStatusRequest.create();
       const status = await client.call(AuthService.methods.authStatus, request, { signal });
-      return status.authRevision;
+      return authMark(status.authRevision, status.enabled);
     } catch (error) {
       // etcd 3.4 does not have this method.
-      if (error instanceof RpcError) return this.#authRevision;
+      if (error instanceof RpcError) return this.#authMark;
       throw error;
     }
   }
 }
 
 /**
- * Returns the auth revision of a snapshot, as `AuthStatus` reports it. Users may have changed while
+ * Returns the `authMark` of a snapshot. Users may have changed while
  * no backup was running.
  */
-async function authRevisionOf(path: string): Promise<number> {
+async function authMarkOf(path: string): Promise<string> {
   const file = await SnapshotFile.open(path);
   try {
-    return new SnapshotContents(file.database).authState()?.revision ?? 0;
+    const state = new SnapshotContents(file.database).authState();
+    return authMark(state?.revision ?? 0, state?.enabled ?? false);
   } finally {
     await file.close();
   }
+}
+
+/** A text that changes with the users and roles. Enabling authentication makes no new auth revision. */
+function authMark(revision: number, isEnabled: boolean): string {
+  return `${revision} ${isEnabled}`;
 }
 
 /** Checks a snapshot and returns its revision. Rejects if the file could not be restored. */
