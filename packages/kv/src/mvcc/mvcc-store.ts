@@ -18,10 +18,11 @@ import type { Backend } from "./backend.js";
 import { toBinaryString } from "./binary-string.js";
 import { BlockCleaner } from "./block-cleaner.js";
 import { type Change, changeType, StoredChange } from "./change.js";
+import { changesOfKeys } from "./changes-of-keys.js";
 import { IndexCompaction } from "./compact-index.js";
 import { type KeptRange, type KeptVersion, visitKept } from "./kept-versions.js";
 import type { KeyHistory } from "./key-history.js";
-import { contains, isSingleKey, KeyIndex, type KeyRange } from "./key-index.js";
+import { contains, isSingleKey, KeyIndex, type KeyRange, keyRange } from "./key-index.js";
 import { OperationCounts } from "./operation-counts.js";
 import type { Revision } from "./revision.js";
 import { type Version, VersionHead } from "./version-bytes.js";
@@ -213,15 +214,11 @@ export class MvccStore {
     { from, to }: { readonly from: number; readonly to: number },
   ): Change[] {
     const changes: Change[] = [];
-    const history = this.index.get(key);
-    if (history === undefined) return changes;
-    for (let at = history.positionAt(to); at >= 0 && history.mainAt(at) >= from; at--) {
-      const revision = history.mainAt(at);
-      const type = history.isDeleteAt(at) ? EventType.DELETE : EventType.PUT;
-      const place = this.#log.placeOf(revision, history.subAt(at));
-      changes.push(new StoredChange(key, { type, revision }, place));
+    for (const change of changesOfKeys(this, keyRange(key, ""), from)) {
+      if (change.revision > to) break;
+      changes.push(change);
     }
-    return changes.toReversed();
+    return changes;
   }
 
   /** Returns all changes of one revision, in order. It must not have been compacted. */

@@ -17,6 +17,8 @@ import { NO_DELETE, NO_PUT, PREV_KV, type Watcher } from "./watcher.js";
 import { WatchIndex } from "./watch-index.js";
 
 export interface CohortServices {
+  /** A random number that clients do not know (interval-tree.ts). */
+  readonly seed: number;
   readonly previous: PreviousBytes;
   /** Offers the block to the watcher's sink. */
   readonly offer: (watcher: Watcher, block: EventBlock) => boolean;
@@ -37,7 +39,7 @@ const WATCHERS_A_LOOK = 64;
 
 export class Cohort {
   readonly #services: CohortServices;
-  readonly #index = new WatchIndex();
+  readonly #index: WatchIndex;
   #position: number;
   #jobs: Job[] = [];
   /** The last revision of the current slice. */
@@ -47,6 +49,7 @@ export class Cohort {
   constructor(position: number, services: CohortServices) {
     this.#position = position;
     this.#services = services;
+    this.#index = new WatchIndex(services.seed);
   }
 
   /** The first revision that has not been offered to all affected watchers. */

@@ -26,7 +26,12 @@ export class IntervalTree<T> {
   #root: Node<T> | undefined;
   #size = 0;
   /** State of the random priorities (xorshift32). Never 0. */
-  #seed = 0x9e3779b9;
+  #seed: number;
+
+  /** Clients must not know `seed`. Otherwise they could choose ranges that make the tree a long chain. */
+  constructor(seed = 0) {
+    this.#seed = seed ^ 0x9e3779b9 || 1;
+  }
 
   get size(): number {
     return this.#size;

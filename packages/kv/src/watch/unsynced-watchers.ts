@@ -7,6 +7,7 @@
  */
 import { isSingleKey, type KeyRange } from "../mvcc/key-index.js";
 import type { Change } from "../mvcc/change.js";
+import { changesOfKeys } from "../mvcc/changes-of-keys.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import { changesFor, Cohort, type CohortServices } from "./cohort.js";
 import { EventBlock } from "./event-block.js";
@@ -28,13 +29,6 @@ interface UnsyncedWatchersDependencies {
 
 /** Number of revisions that are read from the store between two checks of the time. */
 const REVISIONS_A_LOOK = 8;
-/**
- * The window of a single watcher grows if it contained fewer bytes than the minimum, and shrinks if
- * it contained more than the maximum.
- */
-const WINDOW_BYTES_MIN = 16 * 1024;
-const WINDOW_BYTES_MAX = 128 * 1024;
-const WINDOW_FACTOR = 4;
 
 export class UnsyncedWatchers {
   readonly #dependencies: UnsyncedWatchersDependencies;
@@ -248,7 +242,7 @@ export class UnsyncedWatchers {
 
   // ── Alone ────────────────────────────────────────────────────────────────────────────────────
 
-  /** Reads one window of the history for the first waiting watcher. */
+  /** Reads one slice of the history for the first waiting watcher. */
   #stepAlone(): boolean {
     const [watcher] = this.#alone;
     if (!watcher) return false;
@@ -260,9 +254,8 @@ export class UnsyncedWatchers {
       this.place(watcher);
       return true;
     }
-    const to = Math.min(store.revision, from + watcher.window - 1);
-    const changes = changesFor(store.changesBetween(range, { from, to }), watcher);
-    resizeWindow(watcher, bytesOf(changes));
+    const { slice, to } = this.#sliceOf(range, from);
+    const changes = changesFor(slice, watcher);
     if (changes.length > 0) {
       const previous = (variant & PREV_KV) === 0 ? {} : { previous: cohorts.previous };
       if (!cohorts.offer(watcher, new EventBlock(changes, { revision: to, ...previous }))) {
@@ -273,6 +266,21 @@ export class UnsyncedWatchers {
     watcher.from = to + 1;
     this.place(watcher);
     return true;
+  }
+
+  /** Returns the next changes of a few keys. They are complete up to revision `to`. */
+  #sliceOf(range: KeyRange, from: number): { readonly slice: Change[]; readonly to: number } {
+    const { store, limits } = this.#dependencies;
+    const slice: Change[] = [];
+    let bytes = 0;
+    for (const change of changesOfKeys(store, range, from)) {
+      const { revision } = change;
+      if (bytes >= limits.sliceBytes && revision !== slice.at(-1)?.revision)
+        return { slice, to: revision - 1 };
+      slice.push(change);
+      bytes += bytesOf([change]);
+    }
+    return { slice, to: store.revision };
   }
 }
 
@@ -295,9 +303,4 @@ export function beginRecent(
     bytes += bytesOf(changes);
   }
   cohort.begin(transactions, to);
-}
-
-function resizeWindow(watcher: Watcher, bytes: number): void {
-  if (bytes < WINDOW_BYTES_MIN) watcher.window *= WINDOW_FACTOR;
-  else if (bytes > WINDOW_BYTES_MAX) watcher.window = Math.ceil(watcher.window / WINDOW_FACTOR);
 }

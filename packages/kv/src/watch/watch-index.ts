@@ -23,11 +23,15 @@ export class WatchGroup {
 
 export class WatchIndex {
   readonly #byKey = new Map<string, WatchGroup>();
-  readonly #ranges = new IntervalTree<WatchGroup>();
+  readonly #ranges: IntervalTree<WatchGroup>;
   #size = 0;
   #found: WatchGroup[] = [];
   #change: Change | undefined;
   readonly #visit = (group: WatchGroup): void => this.#add(group);
+
+  constructor(seed?: number) {
+    this.#ranges = new IntervalTree(seed);
+  }
 
   get size(): number {
     return this.#size;

@@ -1,6 +1,6 @@
 import { decodeUtf8, encodeUtf8, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { EventType } from "../gen/kv.js";
 import type { Event } from "../gen/kv.js";
 import { DeleteRangeRequest, PutRequest, TxnRequest, WatchResponse } from "../gen/rpc.js";
@@ -64,6 +64,40 @@ function catchUp({ watchable }: StateFixture): void {
 }
 
 describe("WatchableStore", () => {
+  it.each([
+    { start: "hot", end: "hot\0" },
+    { start: "h", end: "i" },
+  ])("catches up on %j in small slices after a quiet time, and reads no other keys", (range) => {
+    const fixture = new StateFixture();
+    for (let i = 0; i < 2_000; i++) fixture.put("other", "");
+    for (let i = 0; i < 100; i++) fixture.put("hot", "v".repeat(20_000));
+    const walks = vi.spyOn(fixture.store.log, "forEachBetween");
+    const seen = watch(fixture, { range, startRevision: 1 });
+    const offers = vi.spyOn(seen, "offer");
+    catchUp(fixture);
+    expect(seen.events).toHaveLength(100);
+    expect(Math.max(...offers.mock.calls.map(([, { bytes }]) => bytes.length))).toBeLessThan(
+      200_000,
+    );
+    expect(walks).not.toHaveBeenCalled();
+  });
+
+  it("serves ranges whose order follows the tree's priorities for another seed", () => {
+    const fixture = new StateFixture(undefined, 12_345);
+    // The priorities for the seed 0. With them, these ranges form a chain deeper than the stack.
+    let priority = 0x9e3779b9;
+    const sinks = Array.from({ length: 20_000 }, () => {
+      priority ^= priority << 13;
+      priority ^= priority >>> 17;
+      priority ^= priority << 5;
+      return watch(fixture, {
+        range: { start: String(priority >>> 0).padStart(10, "0"), end: "z" },
+      });
+    });
+    fixture.put("a", "1");
+    expect(sinks.filter(({ events }) => events.length === 1)).toHaveLength(sinks.length);
+  });
+
   it("gives history from the start revision, then what comes", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b"]) fixture.put(key, "1");

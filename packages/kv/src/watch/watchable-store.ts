@@ -59,6 +59,7 @@ export class WatchableStore {
     this.#limits = limits;
     this.#recent = new RecentChanges(limits.recentBytes);
     const cohorts: CohortServices = {
+      seed: store.index.hashSeed,
       previous: (change) => store.bytesBefore(change),
       offer: (watcher, block) => this.#offer(watcher, block),
       onRefused: (watcher) => this.#behind.stall(watcher),

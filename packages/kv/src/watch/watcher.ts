@@ -34,12 +34,6 @@ export const NO_PUT = 2;
 export const NO_DELETE = 4;
 const HIDES = 8;
 
-/**
- * Number of revisions in the first window of a watcher that reads the history of its own keys. It
- * is adapted to the size of the result.
- */
-const FIRST_WINDOW = 16;
-
 /** The watchable store manages the fields below the options. */
 export class Watcher {
   readonly range: KeyRange;
@@ -55,8 +49,6 @@ export class Watcher {
   /** The watcher's group in the index of its cohort, and its position in the group's list. */
   group: WatchGroup | undefined;
   slot: number = 0;
-  /** Number of revisions in the next step while the watcher reads alone. */
-  window: number = FIRST_WINDOW;
 
   constructor(options: WatcherOptions) {
     const { range, startRevision, prevKv, noPut, noDelete, hidden, sink } = options;
