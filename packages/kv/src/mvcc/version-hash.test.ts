@@ -8,8 +8,11 @@ const putOp = (key: string, value: string): RequestOp => ({
     value: PutRequest.create({ key: text(key), value: text(value) }),
   },
 });
-const deleteOp = (key: string): RequestOp => ({
-  request: { kind: "requestDeleteRange", value: DeleteRangeRequest.create({ key: text(key) }) },
+const deleteOp = (key: string, rangeEnd = ""): RequestOp => ({
+  request: {
+    kind: "requestDeleteRange",
+    value: DeleteRangeRequest.create({ key: text(key), rangeEnd: text(rangeEnd) }),
+  },
 });
 
 /** Steps one after the other, with the hash that etcd 3.4.23 and 3.5.30 have after each. */
@@ -71,6 +74,18 @@ describe("MvccStore.hashKv()", () => {
       cleanUp(fixture);
       expect([name, fixture.hashKv()]).toEqual([name, hash]);
     }
+  });
+
+  it("equals the hash of etcd 3.6 after transactions that change a key twice", () => {
+    const fixture = new StateFixture();
+    fixture.put("a", "1");
+    fixture.put("b", "1");
+    fixture.compact(3);
+    fixture.txn(TxnRequest.create({ success: [deleteOp("a", "\0"), putOp("b", "2")] }));
+    const afterRewrite = fixture.hashKv();
+    fixture.txn(TxnRequest.create({ success: [putOp("c", "1"), deleteOp("a", "\0")] }));
+    fixture.compact(5);
+    expect([afterRewrite, fixture.hashKv()]).toEqual([1931734449, 1084519789]);
   });
 
   it("is the hash of an earlier revision when asked for it", () => {

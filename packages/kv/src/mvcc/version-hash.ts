@@ -32,7 +32,8 @@ const SEED = crc32c(encodeUtf8("key"));
 
 /**
  * At or below the compacted revision, etcd hashes a version only if its key still has it at the hashed
- * revision. If no key exists there at all, it hashes every put that the compaction has kept.
+ * revision. If no key exists there at all, it hashes every put that the compaction has kept. A
+ * key that the hashed revision deletes and puts again does not count as existing.
  */
 export class EtcdHash implements VersionHash {
   readonly #index: KeyIndex;
@@ -51,7 +52,7 @@ export class EtcdHash implements VersionHash {
     const isCompacted = version.revision.main <= this.#range.compactRevision;
     if (isCompacted && version.head.version === 0) return;
     const isLive = (isCompacted || !this.#hasKeys) && this.#isLive(version);
-    this.#hasKeys ||= isLive;
+    this.#hasKeys ||= isLive && !this.#isPutAgain(version);
     const isHashed = !isCompacted || isLive;
     if (!isHashed && this.#hasKeys) return;
     const [key, value] = storedPair(version);
@@ -69,5 +70,13 @@ export class EtcdHash implements VersionHash {
     const history = this.#index.get(this.#index.textOf(head.key));
     const at = history?.positionAt(this.#range.revision) ?? -1;
     return history !== undefined && history.mainAt(at) === main && history.subAt(at) === sub;
+  }
+
+  /** Whether this put is in the hashed revision, which has deleted the key before. */
+  #isPutAgain({ head, revision }: KeptVersion): boolean {
+    if (revision.main !== this.#range.revision) return false;
+    const history = this.#index.get(this.#index.textOf(head.key));
+    const before = (history?.positionOf(revision) ?? 0) - 1;
+    return before >= 0 && history?.mainAt(before) === revision.main;
   }
 }
