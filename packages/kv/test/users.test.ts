@@ -9,6 +9,8 @@ import { testCertificate } from "@sagong/rpc/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { PermissionType } from "../src/gen/auth.js";
 import {
+  AlarmAction,
+  AlarmType,
   AuthRoleGrantPermissionRequest,
   AuthService,
   AuthUserAddRequest,
@@ -139,6 +141,24 @@ describe("users", () => {
       leases: forUsers,
       users: forRoot,
     });
+  });
+
+  it("get the same refusal as from etcd 3.6 if an alarm is on and they also lack a permission", async () => {
+    const channel = await start(1);
+    await addUsers(channel);
+    await channel.unary(MaintenanceService.methods.alarm, {
+      action: AlarmAction.ACTIVATE,
+      memberId: 0n,
+      alarm: AlarmType.CORRUPT,
+    });
+    await channel.unary(auth.authEnable, {});
+    const metadata = await logIn(channel, "alice");
+    const answers = await Promise.all([
+      put(channel, "closed", metadata),
+      outcome(channel.unary(kv.compact, { revision: 1, physical: false }, { metadata })),
+      outcome(channel.unary(LeaseService.methods.leaseRevoke, { id: 1n })),
+    ]);
+    expect(answers).toEqual(["corrupt cluster", "permission denied", "user name is empty"]);
   });
 
   it("watch what they may read; a watch that is refused leaves its stream alone", async () => {

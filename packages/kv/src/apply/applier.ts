@@ -70,8 +70,9 @@ export class Applier {
   ): Responses[Kind] {
     const type = REQUEST_TYPES[kind];
     const { auth, declarations } = this.#state;
-    if (auth.isEnabled) type.authorize(this.#rights, requester, value);
+    // An alarm is reported before a missing permission, as in etcd 3.6.
     if (declarations.alarms.length > 0) declarations.check(type, value);
+    if (auth.isEnabled) type.authorize(this.#rights, requester, value);
     return type.apply(this.#state, value, context);
   }
 }

@@ -167,7 +167,7 @@ export const REQUEST_TYPES: {
     // A compaction removes old revisions of all keys, but changes no current value. Programs compact
     // their own old revisions. A client that needs an old revision must read the current one, as
     // after each compaction.
-    method: OPEN,
+    method: { ...OPEN, needs: "root" },
     authorize: needsRoot,
     changesData: true,
     costBytes: needsNoSpace,
