@@ -1,11 +1,12 @@
 /**
  * Runs the same random programs on a Sagong member and on the original etcd, which must answer
- * alike. `npm run compare:etcd` runs more of them, and accepts the seed and path of a difference
- * that this test reports.
+ * alike, with each kind of rebuild in between. `npm run compare:etcd` runs more of them, and accepts
+ * the flags of a difference that this test reports.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { compareServers } from "./oracle/compare.js";
 import { type Pair, startPair } from "./oracle/pair.js";
+import { REBUILDS } from "./oracle/step.js";
 import { findTool } from "./support/tools.js";
 
 const etcd = findTool("etcd");
@@ -21,9 +22,13 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
     await pair?.stop();
   });
 
-  it("answers as we do, whatever it is asked", async () => {
+  // Programs 2n and 2n + 1, of which the second has the nth kind of rebuild.
+  it.each(REBUILDS)("answers as we do, also after our rebuild by %s", async (how) => {
     if (!pair) throw new Error("the servers have not started");
-    const { difference } = await compareServers(pair, { seed: 1, programs: 100 });
+    const first = 2 * REBUILDS.indexOf(how);
+    const choice = { seed: 1, first, programs: 2, rebuildEvery: 2, shorteningMs: 0 };
+    const { difference, totals } = await compareServers([pair], choice);
     expect(difference).toBeUndefined();
+    expect([...totals.rebuilds]).toEqual([[how, 1]]);
   });
 });

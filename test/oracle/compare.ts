@@ -1,118 +1,122 @@
 /**
- * Runs random programs on two servers in parallel. The first program with different answers is made
- * as short as possible. It is reported with the flags to run it again.
+ * Runs random programs on pairs of servers. The first program with a difference is made as short as
+ * possible. It is reported with the flags to run it again.
  */
-import fc, { type Arbitrary } from "fast-check";
-import { isDeepStrictEqual } from "node:util";
-import { aKvStep, aLeaseStep } from "./kv-steps.js";
-import { anAuthStep, guarded } from "./auth-steps.js";
-import { knownBugOf } from "./known-bugs.js";
-import { aMaintenanceStep, aRenewal } from "./maintenance-steps.js";
-import { aMemberStep } from "./member-steps.js";
-import { aQueueStep } from "./queue-steps.js";
-import type { OracleServer } from "./server.js";
-import { differingParts, type Step, stepText, valueText } from "./step.js";
-import { aWatchStep } from "./watch-steps.js";
+import { setTimeout as delay } from "node:timers/promises";
+import type { Pair } from "./pair.js";
+import { Programs } from "./programs.js";
+import { type Outcome, runProgram } from "./run-program.js";
+import { type Rebuild, type Step, stepText } from "./step.js";
 
-const STEPS_MAX = 25;
-/** Maximum number of reported differences in one answer. */
-const DIFFERENCES_MAX = 10;
 /** Much longer than the longest program needs on a busy machine. */
-const PROGRAM_LIMIT_MS = 120_000;
-const SHORTENING_LIMIT_MS = 120_000;
-
-export interface Servers {
-  readonly ours: OracleServer;
-  /** The original etcd. */
-  readonly theirs: OracleServer;
-}
+const PROGRAM_LIMIT_MS = 180_000;
+/** Interval at which an idle first pair looks for a program with a rebuild. */
+const LOOK_MS = 100;
 
 export interface Choice {
   readonly seed: number;
-  readonly programs: number;
-  /**
-   * Position among the seed's programs and the steps of shortening, as a difference reports them.
-   */
-  readonly path?: string | undefined;
+  /** One of this many programs has a rebuild. 0 for none. */
+  readonly rebuildEvery: number;
+  /** The number of the first program. Default: 0. */
+  readonly first?: number | undefined;
+  /** No further program begins when either limit is reached. Default: no limit. */
+  readonly programs?: number | undefined;
+  readonly calls?: number | undefined;
+  /** Time limit for shortening a program with a difference. */
+  readonly shorteningMs: number;
+  /** Called after each program. */
+  readonly onProgress?: (totals: Totals) => void;
 }
 
-const aStep: Arbitrary<Step> = fc.oneof(
-  { weight: 80, arbitrary: aKvStep },
-  { weight: 15, arbitrary: aLeaseStep },
-  { weight: 15, arbitrary: aWatchStep },
-  { weight: 5, arbitrary: anAuthStep },
-  { weight: 6, arbitrary: aQueueStep },
-  { weight: 3, arbitrary: aRenewal },
-  { weight: 3, arbitrary: aMemberStep },
-  { weight: 4, arbitrary: aMaintenanceStep },
-);
-const someSteps: Arbitrary<readonly Step[]> = fc.array(aStep, {
-  minLength: 1,
-  maxLength: STEPS_MAX,
-  size: "max",
-});
-/** Authentication is used only since etcd 3.5, because 3.4 lacks later security fixes. */
-function aProgram(minor: number): Arbitrary<readonly Step[]> {
-  if (minor < 5) return someSteps;
-  return fc.oneof(
-    { weight: 5, arbitrary: someSteps },
-    { weight: 1, arbitrary: guarded(someSteps) },
-  );
+export class Totals {
+  programs = 0;
+  /** Number of programs that a known bug has ended early. */
+  cut = 0;
+  calls = 0;
+  readonly rebuilds: Map<Rebuild, number> = new Map();
+  readonly knownBugs: Map<string, number> = new Map();
+
+  add({ calls, rebuilds, knownBugs, isCut }: Outcome): void {
+    this.programs++;
+    this.calls += calls;
+    if (isCut) this.cut++;
+    for (const how of rebuilds) this.rebuilds.set(how, (this.rebuilds.get(how) ?? 0) + 1);
+    for (const bug of knownBugs) this.knownBugs.set(bug, (this.knownBugs.get(bug) ?? 0) + 1);
+  }
 }
 
 export interface Comparison {
   /** Readable description; undefined if there is no difference. */
   readonly difference: string | undefined;
-  /** Number of programs with equal answers, up to their end or to a known bug. */
-  readonly ran: number;
-  /** Number of programs that ended early, by the known etcd bug that they met. */
-  readonly knownBugs: ReadonlyMap<string, number>;
+  readonly totals: Totals;
 }
 
-/** The error that fast-check shrinks. All other errors end the run. */
-class Difference extends Error {}
+type Found = NonNullable<Outcome["difference"]>;
 
-export async function compareServers(
-  servers: Servers,
-  { seed, programs, path }: Choice,
-): Promise<Comparison> {
-  const minor = await servers.theirs.minorRelease();
-  const knownBugs = new Map<string, number>();
-  let broken: Error | undefined;
-  let ran = 0;
-  let foundMs: number | undefined;
-  const property = fc.asyncProperty(aProgram(minor), async (program) => {
-    // Shrinking is impossible after a server has ended.
-    if (broken) throw broken;
-    // Stops shrinking after a time limit. If an answer never arrives, each attempt waits for its
-    // timeout.
-    if (foundMs !== undefined && performance.now() > foundMs + SHORTENING_LIMIT_MS) return;
-    try {
-      const bug = await withinLimit(runProgram(servers, program, minor));
-      if (foundMs !== undefined) return;
-      ran++;
-      if (bug !== undefined) knownBugs.set(bug, (knownBugs.get(bug) ?? 0) + 1);
-    } catch (cause) {
-      if (cause instanceof Difference) {
-        foundMs ??= performance.now();
-        throw cause;
-      }
-      const steps = program.map(stepText).join("\n");
-      const again = `Again: --seed ${seed} --path ${path ?? ran}`;
-      broken = new Error(`no answer to\n${steps}\n${again}`, { cause });
-      throw broken;
+/**
+ * Each pair runs one program at a time. The first pair runs all programs with a rebuild, because a
+ * new process is slow for thousands of calls. Rejects if a server ends or does not answer.
+ */
+export async function compareServers(pairs: readonly Pair[], choice: Choice): Promise<Comparison> {
+  const { seed, rebuildEvery, first = 0, programs = Infinity, calls = Infinity } = choice;
+  const source = new Programs({ seed, rebuildEvery, minor: pairs[0]?.minor ?? 0 });
+  const totals = new Totals();
+  /** Programs with a rebuild that wait for the first pair. */
+  const waiting: number[] = [];
+  let next = first;
+  let isOver = false;
+  const take = async (pair: Pair): Promise<number | undefined> => {
+    const isFirst = pair === pairs[0];
+    for (;;) {
+      if (isOver) return undefined;
+      if (isFirst && waiting.length > 0) return waiting.shift();
+      if (next >= first + programs || totals.calls >= calls) return undefined;
+      if (isFirst && pairs.length > 1) await delay(LOOK_MS);
+      else if (!isFirst && source.hasRebuild(next)) waiting.push(next++);
+      else return next++;
     }
-  });
-  const found = await fc.check(property, {
-    seed,
-    numRuns: path === undefined ? programs : 1,
-    ...(path === undefined ? {} : { path }),
-  });
-  if (!found.failed) return { difference: undefined, ran, knownBugs };
-  const error = found.errorInstance;
-  if (!(error instanceof Difference)) throw error;
-  const again = `Again: --seed ${found.seed} --path ${found.counterexamplePath}`;
-  return { difference: `${error.message}\n${again}`, ran, knownBugs };
+  };
+  const work = async (pair: Pair): Promise<string | undefined> => {
+    for (let number = await take(pair); number !== undefined; number = await take(pair)) {
+      const again = `Again: --seed ${seed} --rebuild-every ${rebuildEvery} --path ${number}`;
+      const outcome = await withinLimit(runProgram(pair, source.at(number))).catch(
+        (cause: unknown) => {
+          isOver = true;
+          throw new Error(`a program has no answer. ${again}\n${pair.store.output}`, { cause });
+        },
+      );
+      totals.add(outcome);
+      choice.onProgress?.(totals);
+      if (!outcome.difference || isOver) continue;
+      isOver = true;
+      const { steps, text } = await shorten(pair, outcome.difference, choice.shorteningMs);
+      return [...steps.map((step, i) => `${i + 1}. ${stepText(step)}`), text, again].join("\n");
+    }
+    return undefined;
+  };
+  const working = pairs.map(work);
+  // No pair may be in use when the caller stops it.
+  await Promise.allSettled(working);
+  return { difference: (await Promise.all(working)).find(Boolean), totals };
+}
+
+/** Leaves out ever smaller runs of steps as long as a difference remains. */
+async function shorten(pair: Pair, found: Found, limitMs: number): Promise<Found> {
+  const endMs = performance.now() + limitMs;
+  let shortest = found;
+  for (
+    let size = Math.ceil(found.steps.length / 2);
+    size > 0;
+    size = size === 1 ? 0 : Math.ceil(size / 2)
+  ) {
+    for (let at = 0; at < shortest.steps.length && performance.now() < endMs;) {
+      const rest: readonly Step[] = shortest.steps.toSpliced(at, size);
+      const { difference } = await withinLimit(runProgram(pair, rest));
+      if (difference) shortest = difference;
+      else at += size;
+    }
+  }
+  return shortest;
 }
 
 /** Rejects if a program does not end within the limit. */
@@ -128,33 +132,4 @@ async function withinLimit<T>(program: Promise<T>): Promise<T> {
   } finally {
     clearTimeout(timer);
   }
-}
-
-/**
- * Runs one program. Throws `Difference` at the first different answer. Resolves with the known bug
- * that ended the program, if there was one.
- */
-async function runProgram(
-  { ours, theirs }: Servers,
-  program: readonly Step[],
-  minor: number,
-): Promise<string | undefined> {
-  await Promise.all([ours.reset(), theirs.reset()]);
-  for (let i = 0; i <= program.length; i++) {
-    const step = program[i];
-    const answers = await Promise.all(
-      [ours, theirs].map((server) => (step ? server.run(step) : server.end())),
-    );
-    const [answer, wanted] = answers;
-    if (isDeepStrictEqual(answer, wanted)) continue;
-    const { alarms } = theirs;
-    const bug = knownBugOf(minor, { step, ours: answer, theirs: wanted, alarms });
-    if (bug !== undefined) return bug;
-    const steps = program.slice(0, i + 1).map((each, at) => `${at + 1}. ${stepText(each)}`);
-    const differences = differingParts(answer, wanted, step ? "answer" : "in the end").map(
-      (part) => `${part.path}: ours ${valueText(part.ours)}, etcd ${valueText(part.theirs)}`,
-    );
-    throw new Difference([...steps, ...differences.slice(0, DIFFERENCES_MAX)].join("\n"));
-  }
-  return undefined;
 }

@@ -161,6 +161,15 @@ describe("a watch from the compacted revision", () => {
     expect(bugOf([deletion, ...others.slice(0, 1)])).toBeUndefined();
     expect(bugOf([deletion, ...others.slice(1)])).toBeUndefined();
   });
+
+  it("may miss a put that the same revision deletes, in every release", () => {
+    const ours = { events: [event(EventType.PUT, "a", 3), deletion, ...others] };
+    const bugAt = (events: readonly unknown[]): string | undefined =>
+      knownBugOf(6, { step: undefined, ours, theirs: { events } });
+    expect(bugAt([deletion, ...others])).toMatch(/misses a put/);
+    expect(bugAt(others)).toBeUndefined();
+    expect(bugAt([deletion, ...others.slice(1)])).toBeUndefined();
+  });
 });
 
 describe("who may not call a method", () => {

@@ -1,7 +1,7 @@
 /**
- * Wrong answers of the original etcd that are known, by release. A program that meets one of them
- * ends there and is counted. Each name describes etcd's behaviour, and `goneIn` the release that
- * fixed it.
+ * Wrong answers of the original etcd that are known, by release. Each meeting is counted. If the
+ * servers may have different states afterwards, the program ends there. Each name describes etcd's
+ * behaviour, and `goneIn` the release that fixed it.
  */
 import { compareBytes } from "@sagong/base";
 import { EventType } from "@sagong/kv/client";
@@ -20,11 +20,11 @@ import {
 import { isDeepStrictEqual } from "node:util";
 import type { AlarmHistory } from "./alarm-history.js";
 import { type Contest, CONTEST_PATH } from "./contest.js";
-import { differingParts, isComposed, type Step, valueText } from "./step.js";
+import { differingParts, isComposed, type RequestStep, valueText } from "./step.js";
 
 export interface Answered {
-  /** The step that was answered; undefined for the events of the watches at the end. */
-  readonly step: Step | undefined;
+  /** The step that was answered; undefined for the events of watches and for whole states. */
+  readonly step: RequestStep | undefined;
   readonly ours: unknown;
   readonly theirs: unknown;
   /** Alarms that the program has raised so far. Default: none. */
@@ -35,6 +35,8 @@ interface KnownBug {
   readonly name: string;
   /** The first minor release of etcd 3 without the bug. */
   readonly goneIn: number;
+  /** Whether the servers may have different states afterwards. Default: only the answers differ. */
+  readonly endsProgram?: true;
   readonly isMet: (answered: Answered) => boolean;
 }
 
@@ -98,6 +100,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd takes a learner whose URLs are updated for a voter",
     goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
     isMet: ({ step, ours, theirs }) => {
       if (step?.kind !== "call" || step.path !== ClusterService.methods.memberUpdate.path) {
         return false;
@@ -125,6 +128,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd before 3.6 goes by the last of two alarms alone, and by neither when one has ended",
     goneIn: 6,
+    endsProgram: true,
     isMet: ({ ours, theirs, alarms }) => {
       // Later differences may be a consequence of the first one.
       const [first] = differingParts(ours, theirs);
@@ -140,6 +144,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd before 3.6 holds users to no rights while an alarm is on",
     goneIn: 6,
+    endsProgram: true,
     isMet: ({ step, ours, theirs, alarms }) =>
       step?.kind === "call" &&
       (ours === DENIED || ours === NO_USER) &&
@@ -148,8 +153,15 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       alarms?.isHeeded === true,
   },
   {
+    // Sagong refuses such a caller before the request enters the log.
+    name: "etcd reports its alarms to a writer without a login",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) => ours === NO_USER && alarmThatRefused(theirs) !== undefined,
+  },
+  {
     name: "etcd that has no space left takes puts in a transaction within a transaction",
     goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
     isMet: ({ step, ours, theirs }) => {
       if (step?.kind !== "call" || step.path !== KvService.methods.txn.path) return false;
       const { success, failure } = step.request as TxnRequest;
@@ -195,6 +207,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd gives who joins within a second of a removal, at the same URL, the id that is removed",
     goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
     isMet: ({ step, theirs }) =>
       step?.kind === "call" &&
       step.path === ClusterService.methods.memberAdd.path &&
@@ -212,6 +225,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd shows all that follow a key to whom only that key is open (GHSA-xg4h-6gfc-h4m8)",
     goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
     isMet: ({ step, ours }) =>
       step?.kind === "watch" &&
       String(step.request.rangeEnd) === "0" &&
@@ -222,6 +236,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     // for the start of the range.
     name: "etcd allows a range that ends before it begins by how its tree of rights has grown",
     goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
     isMet: ({ step, ours, theirs }) =>
       isDenied(ours) !== isDenied(theirs) && hasBackwardRange(step),
   },
@@ -300,23 +315,36 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd 3.4 takes a watch from a negative revision",
     goneIn: 5,
+    endsProgram: true,
     isMet: ({ step }) => step?.kind === "watch" && step.request.startRevision < 0,
   },
   {
     name: "etcd 3.4 takes what is refused since: compactions by users, permissions without a key",
     goneIn: 5,
+    endsProgram: true,
     isMet: ({ ours }) => STRICTER.has(ours),
+  },
+  {
+    name: "a watch from the compacted revision misses a put that the same transaction has deleted",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) => lacksOldest(ours, theirs, isUndonePut),
   },
   {
     name: "a watch from the compacted revision misses a deletion (its issues 18089, 19179)",
     goneIn: 5,
-    isMet: ({ ours, theirs }) => lacksOldestDeletions(ours, theirs),
+    isMet: ({ ours, theirs }) =>
+      lacksOldest(ours, theirs, (event, all) => isDeletion(event) || isUndonePut(event, all)),
   },
 ];
 
 /** `minor` is the original's minor release, for example 4 for 3.4.23. */
 export function knownBugOf(minor: number, answered: Answered): string | undefined {
   return KNOWN_BUGS.find((bug) => minor < bug.goneIn && bug.isMet(answered))?.name;
+}
+
+/** Whether a program must end after the known bug with this name. */
+export function endsProgram(name: string): boolean {
+  return KNOWN_BUGS.some((bug) => bug.name === name && bug.endsProgram);
 }
 
 /** The alarm that caused a refusal; undefined for other answers and refusals. */
@@ -350,16 +378,23 @@ function hasBackwardRange(value: unknown): boolean {
 }
 
 /**
- * Whether all watches sent the same events, except for deletions in the first revision that each of
- * them reported.
+ * Whether all watches sent the same events, except for some in the first revision that each of them
+ * reported. `mayBeLost` also gets all events of the watch.
  */
-function lacksOldestDeletions(ours: unknown, theirs: unknown): boolean {
+function lacksOldest(
+  ours: unknown,
+  theirs: unknown,
+  mayBeLost: (event: unknown, all: readonly unknown[]) => boolean,
+): boolean {
   if (isDeepStrictEqual(ours, theirs)) return true;
   if (typeof ours !== "object" || typeof theirs !== "object" || !ours || !theirs) return false;
   if (Array.isArray(ours) && Array.isArray(theirs) && ours.length > theirs.length) {
-    const revision = revisionOf(ours[0]);
+    const revision = pairOf(ours[0])?.["modRevision"];
     const isLost = (event: unknown): boolean =>
-      isComposed(event) && event["type"] === EventType.DELETE && revisionOf(event) === revision;
+      revision !== undefined &&
+      pairOf(event)?.["modRevision"] === revision &&
+      mayBeLost(event, ours) &&
+      !theirs.some((one) => isDeepStrictEqual(one, event));
     return isDeepStrictEqual(
       ours.filter((event) => !isLost(event)),
       theirs,
@@ -369,12 +404,25 @@ function lacksOldestDeletions(ours: unknown, theirs: unknown): boolean {
   const fields = Object.entries(ours);
   return (
     fields.length === wanted.size &&
-    fields.every(([name, field]) => lacksOldestDeletions(field, wanted.get(name)))
+    fields.every(([name, field]) => lacksOldest(field, wanted.get(name), mayBeLost))
   );
 }
 
-/** Revision of an event. */
-function revisionOf(event: unknown): unknown {
+function isDeletion(event: unknown): boolean {
+  return isComposed(event) && event["type"] === EventType.DELETE;
+}
+
+/** Whether a put's own revision deletes its key. A watch that filters deletions cannot tell. */
+function isUndonePut(event: unknown, all: readonly unknown[]): boolean {
+  const deletions = all.filter(isDeletion).map(pairOf);
+  const { key, modRevision } = pairOf(event) ?? {};
+  const isUndone = deletions.some(
+    (kv) => kv?.["key"] === key && kv?.["modRevision"] === modRevision,
+  );
+  return !isDeletion(event) && (isUndone || deletions.length === 0);
+}
+
+function pairOf(event: unknown): Readonly<Record<string, unknown>> | undefined {
   const kv = isComposed(event) ? event["kv"] : undefined;
-  return isComposed(kv) ? kv["modRevision"] : undefined;
+  return isComposed(kv) ? kv : undefined;
 }

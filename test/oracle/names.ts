@@ -39,19 +39,46 @@ export class Names {
   readonly #base: number;
   /** Real URLs of `PEERS`. */
   readonly #peerUrls: readonly string[];
-  readonly #leases: bigint[] = [];
-  readonly #members: bigint[] = [];
+  #leases: bigint[] = [];
+  #members: bigint[] = [];
+  #hasPutDrawnLease = false;
+  /** Added to the revisions of requests, so that they follow the store (see `PRESENT_REVISION`). */
+  shift = 0;
 
   constructor(base: number, peerUrls: readonly string[]) {
     this.#base = base;
     this.#peerUrls = peerUrls;
   }
 
+  /** The revision of the program for a revision of the server. */
+  revisionOf(revision: number): number {
+    return revision - this.#base;
+  }
+
+  serverRevisionOf(revision: number): number {
+    return revision + this.#base;
+  }
+
+  /** Whether a put has named a generated lease. The server's hashes may then depend on that id. */
+  get hasPutDrawnLease(): boolean {
+    return this.#hasPutDrawnLease;
+  }
+
+  /** Gives a new member the name of the member that it has replaced. */
+  replaceMember(old: bigint, id: bigint): void {
+    this.#members = this.#members.map((known) => (known === old ? id : known));
+  }
+
+  /** Takes over the generated lease ids of a server whose data this server has imported. */
+  adoptLeases(other: Names): void {
+    this.#leases = [...other.#leases];
+  }
+
   /** Translates a request of the program for this server. */
   toServer<Message>(message: Message): Message {
     // The type stays the same, because only values change.
     return this.#mapped(message, "", {
-      revision: (revision) => revision + this.#base,
+      revision: (revision) => revision + this.#base + this.shift,
       id: (name) =>
         this.#leases[Number(name - FIRST_DRAWN_LEASE)] ??
         this.#members[Number(name - FIRST_MEMBER)] ??
@@ -69,7 +96,8 @@ export class Names {
           ? nameOf(id, this.#members, FIRST_MEMBER)
           : nameOf(id, this.#leases, FIRST_DRAWN_LEASE),
       url: (url) => PEERS[this.#peerUrls.indexOf(url)] ?? OWN_URL,
-      bytes: (bytes) => Buffer.from(bytes).toString("latin1"),
+      bytes: (bytes) =>
+        Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1"),
     });
   }
 
@@ -84,20 +112,25 @@ export class Names {
     if (typeof value !== "object" || value === null) return value;
     // The kind of a union determines the meaning of its value.
     const kind = "kind" in value && typeof value.kind === "string" ? value.kind : "";
-    const isOwn = (field: string): boolean =>
-      OWN.has(field) || (name === "header" && field === "memberId");
-    const fields = Object.entries(value).filter(([field]) => !isOwn(field));
-    return Object.fromEntries(
-      fields.map(([field, item]) => [
-        field,
-        this.#mapped(
-          item,
-          field === "value" && kind !== "" ? kind : field,
-          by,
-          "peerUrls" in value,
-        ),
-      ]),
-    );
+    if (
+      "lease" in value &&
+      "ignoreLease" in value &&
+      this.#leases[Number(value.lease) - Number(FIRST_DRAWN_LEASE)]
+    ) {
+      this.#hasPutDrawnLease = true;
+    }
+    const isMembers = "peerUrls" in value;
+    const mapped: Record<string, unknown> = {};
+    for (const [field, item] of Object.entries(value)) {
+      if (OWN.has(field) || (name === "header" && field === "memberId")) continue;
+      mapped[field] = this.#mapped(
+        item,
+        field === "value" && kind !== "" ? kind : field,
+        by,
+        isMembers,
+      );
+    }
+    return mapped;
   }
 }
 

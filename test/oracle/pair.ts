@@ -9,12 +9,20 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { EtcdProcess } from "../support/etcd-process.js";
-import { storeCluster } from "../support/store-process.js";
-import type { Servers } from "./compare.js";
 import { PEERS } from "./names.js";
+import { OurStore } from "./our-store.js";
 import { OracleServer } from "./server.js";
 
-export interface Pair extends Servers {
+export interface Pair {
+  readonly ours: OracleServer;
+  /** The original etcd. */
+  readonly theirs: OracleServer;
+  /** The processes behind `ours`. */
+  readonly store: OurStore;
+  /** Minor release of the original, for example 4 for 3.4.23. */
+  readonly minor: number;
+  /** A folder for backups. */
+  readonly dir: string;
   readonly stop: () => Promise<void>;
 }
 
@@ -29,31 +37,39 @@ const PEERS_STARTED = 32 * PEERS.length;
 /** The lowest cost, because the passwords need no protection. */
 const FLAGS = { "bcrypt-cost": 4 };
 
-/** `etcd` is the path of the original. */
-export async function startPair(etcd: string): Promise<Pair> {
+/** `etcd` is the path of the original. `mutant` names a mistake to put into our store. */
+export async function startPair(etcd: string, mutant?: string): Promise<Pair> {
   // Both servers write to the disk before they answer. On a real disk this takes most of the time.
   const dir = mkdtempSync(join(existsSync(MEMORY) ? MEMORY : tmpdir(), "sagong-oracle-"));
   const original = new EtcdProcess();
-  const members = await storeCluster(dir, { count: 1, flags: FLAGS });
+  // etcd gets one request at a time. More threads would only spend time on waking each other.
+  original.env = { GOMAXPROCS: "1", GOGC: "400" };
+  const store = new OurStore({ dir, flags: FLAGS, mutant });
   const flags = Object.entries({ ...FLAGS, "data-dir": join(dir, "etcd") }).map(
     ([name, value]) => `--${name}=${value}`,
   );
-  await Promise.all([original.start(etcd, flags), ...members.map((member) => member.start())]);
   const peers = await Promise.all(Array.from({ length: PEERS_STARTED }, startSilentPeer));
+  const stopProcesses = async (): Promise<void> => {
+    await Promise.all([original.stop("SIGKILL"), store.stop()]);
+    for (const peer of peers) peer.stop();
+    rmSync(dir, { recursive: true, force: true });
+  };
+  const starts = [original.start(etcd, flags), store.start()];
+  if ((await Promise.allSettled(starts)).some(({ status }) => status === "rejected")) {
+    await stopProcesses();
+    await Promise.all(starts);
+  }
   const urls = peers.map(({ url }) => url);
-  const ours = createChannel({ endpoint: `http://${members[0]?.endpoint}` });
-  const theirs = createChannel({ endpoint: `http://${original.endpoint}` });
+  const theirs = new OracleServer(createChannel({ endpoint: `http://${original.endpoint}` }), urls);
   return {
-    ours: new OracleServer(ours, urls),
-    theirs: new OracleServer(theirs, urls),
+    ours: new OracleServer(store.channel, urls),
+    theirs,
+    store,
+    minor: await theirs.minorRelease(),
+    dir,
     async stop() {
-      await Promise.all([
-        original.stop("SIGKILL"),
-        ...members.map((member) => member.end("SIGKILL")),
-      ]);
-      await Promise.all([ours.close(), theirs.close()]);
-      for (const peer of peers) peer.stop();
-      rmSync(dir, { recursive: true, force: true });
+      await stopProcesses();
+      await theirs.channel.close();
     },
   };
 }

@@ -2,43 +2,52 @@
  * One of the compared servers from a program's point of view. It is reset and then receives step
  * after step. Its answers contain the program's common names.
  */
-import { encodeUtf8 } from "@sagong/base";
+import { encodeUtf8, equalBytes } from "@sagong/base";
 import {
   type AlarmRequest,
   AuthenticateRequest,
   AuthService,
   ClusterService,
-  CompactionRequest,
   DeleteRangeRequest,
   KvService,
-  LeaseLeasesRequest,
-  LeaseRevokeRequest,
   LeaseService,
   MaintenanceService,
   type Member,
   PutRequest,
   StatusRequest,
+  type WatchCreateRequest,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
 import { AlarmHistory } from "./alarm-history.js";
+import { deletionOp, type KeyRange, putOp } from "./kv-steps.js";
 import { Names, PEERS } from "./names.js";
 import { endAlarms, onlyMember, restoreMembers } from "./restore-cluster.js";
-import { answerOf, callStep, type CallStep, PASSWORD, type Step, type WatchStep } from "./step.js";
+import {
+  answerOf,
+  type CallStep,
+  isComposed,
+  PASSWORD,
+  type RequestStep,
+  type WatchStep,
+} from "./step.js";
 import { WatchStream, type Writes } from "./watch-stream.js";
 
 const TIMEOUT_MS = 20_000;
-const EVERYTHING = encodeUtf8("\u0000");
-/** Sorted after all other keys. It is written last before a program starts. */
-const LAST_KEY = encodeUtf8("\u{10ffff}");
-const HISTORY_REVISIONS = 20;
-const ROOT = "root";
+export const EVERYTHING: KeyRange = { key: encodeUtf8("\u0000"), rangeEnd: encodeUtf8("\u0000") };
+/** A key that no program uses. */
+const MARK = encodeUtf8("mark");
+/** A compaction closes the streams if they have more watches, so that long programs stay fast. */
+const WATCHES_MAX = 6;
+export const ROOT = "root";
 const OPTIONS: CallOptions = { timeoutMs: TIMEOUT_MS };
 
 export class OracleServer {
-  readonly channel: Channel;
+  #channel: Channel;
   readonly #streams = new Map<number, WatchStream>();
   /** Tokens of the users that have sent requests in this program. */
   readonly #tokens = new Map<string, string | undefined>();
+  /** The token of the run itself. A change of users may make it invalid. */
+  #rootToken: Promise<string | undefined> | undefined;
   /**
    * Whether the program has changed users. Authentication may be enabled and must be removed at the
    * end.
@@ -51,15 +60,29 @@ export class OracleServer {
   readonly #peerUrls: readonly string[];
   #programs = 0;
   #names: Names;
+  #revision = 1;
 
   /**
    * `peerUrls` are the URLs for members that never start, with one set of `PEERS` for each of
    * several programs.
    */
   constructor(channel: Channel, peerUrls: readonly string[]) {
-    this.channel = channel;
+    this.#channel = channel;
     this.#peerUrls = peerUrls;
     this.#names = new Names(0, peerUrls);
+  }
+
+  get channel(): Channel {
+    return this.#channel;
+  }
+
+  get names(): Names {
+    return this.#names;
+  }
+
+  /** The latest revision of the program that an answer has shown. */
+  get revision(): number {
+    return this.#revision;
   }
 
   get alarms(): AlarmHistory | undefined {
@@ -69,64 +92,79 @@ export class OracleServer {
   /** Minor release of etcd 3, for example 4 for 3.4.23. */
   async minorRelease(): Promise<number> {
     const { status } = MaintenanceService.methods;
-    const { version } = await this.channel.unary(status, StatusRequest.create(), OPTIONS);
+    const { version } = await this.#channel.unary(status, StatusRequest.create(), OPTIONS);
     return Number(version.split(".")[1]);
   }
 
-  /** Resets the server to an empty store, as at revision 1. */
-  async reset(): Promise<void> {
-    for (const stream of this.#streams.values()) stream.close();
-    this.#streams.clear();
-    this.#member ??= await onlyMember(this.channel, OPTIONS);
+  /** Removes everything that a program has left. Returns the revision. */
+  async empty(): Promise<number> {
+    this.#closeStreams();
+    this.#member ??= await onlyMember(this.#channel, OPTIONS);
     await this.#endAlarms();
     if (this.#hasUsers) await this.#removeUsers();
-    this.#tokens.clear();
-    if (this.#hasMembers) await restoreMembers(this.channel, this.#member, OPTIONS);
-    this.#hasMembers = false;
-    const { deleteRange, compact } = KvService.methods;
+    this.#forgetLogins();
+    await this.removeOtherMembers();
     const { leaseLeases, leaseRevoke } = LeaseService.methods;
-    const { leases } = await this.channel.unary(leaseLeases, LeaseLeasesRequest.create(), OPTIONS);
-    const everything = DeleteRangeRequest.create({ key: EVERYTHING, rangeEnd: EVERYTHING });
-    await Promise.all([
-      ...leases.map(({ id }) =>
-        this.channel.unary(leaseRevoke, LeaseRevokeRequest.create({ id }), OPTIONS),
-      ),
-      this.channel.unary(deleteRange, everything, OPTIONS),
-    ]);
-    // A deletion at revision 1, so that watches from revision 1 return the same on both servers,
-    // regardless of earlier programs.
-    const { deleted: revision } = await this.#write(LAST_KEY);
-    const compaction = CompactionRequest.create({ revision, physical: true });
-    await this.channel.unary(compact, compaction, OPTIONS);
+    const { leases } = await this.askAsRoot(leaseLeases, {});
+    await Promise.all(leases.map(({ id }) => this.askAsRoot(leaseRevoke, { id })));
+    const { header } = await this.askAsRoot(KvService.methods.deleteRange, EVERYTHING);
+    return header?.revision ?? 0;
+  }
+
+  /**
+   * Prepares an empty server for a program, as at revision 1. Both servers get the same `revision`,
+   * so that their hashes can be compared.
+   */
+  async begin(own: number, revision: number): Promise<void> {
+    for (let at = own; at < revision; at++)
+      await this.askAsRoot(KvService.methods.put, { key: MARK });
+    const first = await this.compactAll();
     this.#programs++;
     const firstPeer = (this.#programs * PEERS.length) % this.#peerUrls.length;
     const peerUrls = this.#peerUrls.slice(firstPeer, firstPeer + PEERS.length);
-    this.#names = new Names(revision - 1, peerUrls);
+    this.#names = new Names(first - 1, peerUrls);
+    this.#revision = 1;
+  }
+
+  /**
+   * Compacts at a new revision, and returns it. It holds one deletion, so that watches from there
+   * return the same on both servers, regardless of earlier revisions.
+   */
+  async compactAll(): Promise<number> {
+    const { deleted: revision } = await this.#write([MARK]);
+    await this.askAsRoot(KvService.methods.compact, { revision, physical: true });
+    return revision;
   }
 
   /** Runs a step. Returns the response, or the code and text of a refusal. */
-  async run(step: Step): Promise<unknown> {
+  async run(step: RequestStep): Promise<unknown> {
     return step.kind === "call" ? await this.#call(step) : await this.#watch(step);
   }
 
   async #call(step: CallStep): Promise<unknown> {
+    const isCompaction = step.path === KvService.methods.compact.path;
     // A compaction removes events that slow watches have not received yet, so they are read first.
-    const told = step.path === KvService.methods.compact.path ? await this.#settle() : [];
-    if (step.path.startsWith(`/${AuthService.name}/`)) this.#hasUsers = true;
+    const told = isCompaction ? await this.#settle() : [];
+    if (isCompaction && this.#requests.length > WATCHES_MAX) this.#closeStreams();
+    if (step.path.startsWith(`/${AuthService.name}/`)) {
+      this.#hasUsers = true;
+      this.#rootToken = undefined;
+    }
     if (step.path.startsWith(`/${ClusterService.name}/`)) this.#hasMembers = true;
     const options = await this.#optionsOf(step.user);
-    const response = await answerOf(step.send(this.channel, this.#names, options));
+    const response = await answerOf(step.send(this.#channel, this.#names, options));
     if (step.path === MaintenanceService.methods.alarm.path) {
       this.#alarms ??= new AlarmHistory();
       if (typeof response !== "string") this.#alarms.add(step.request as AlarmRequest);
     }
+    if (isComposed(response)) this.#noteRevision(response);
     const answer = withoutOrder(this.#names.fromServer(response));
     return told.length === 0 || typeof answer === "string" ? answer : { told, answer };
   }
 
   async #watch(step: WatchStep): Promise<unknown> {
     const known = this.#streams.get(step.stream);
-    const stream = known ?? new WatchStream(this.channel, await this.#streamOptionsOf(step.user));
+    const stream = known ?? (await this.openStream(step.user));
     this.#streams.set(step.stream, stream);
     const told = step.kind === "watch" ? [] : await this.#settle();
     const answer =
@@ -136,19 +174,78 @@ export class OracleServer {
     return { told, answer: this.#names.fromServer(answer) };
   }
 
-  /**
-   * Returns the remaining events of the watches and the content of each revision that is not
-   * compacted.
-   */
-  async end(): Promise<unknown> {
+  /** Ends watches, alarms and logins. Returns the remaining events of the watches. */
+  async pause(): Promise<unknown> {
     const told = await this.#settle();
-    const revisions = Array.from({ length: HISTORY_REVISIONS }, (_, i) => i + 1);
-    const everything = { key: EVERYTHING, rangeEnd: EVERYTHING };
-    const user = this.#hasUsers ? await this.#logInAgain() : undefined;
-    const ranges = [0, ...revisions].map((revision) =>
-      this.#call(callStep(KvService.methods.range, { ...everything, revision }, user)),
-    );
-    return { told, history: await Promise.all(ranges) };
+    this.#closeStreams();
+    await this.#endAlarms();
+    this.#forgetLogins();
+    return { told };
+  }
+
+  /** Removes the members that the program has added, and restores the URLs of the real one. */
+  async removeOtherMembers(): Promise<void> {
+    if (!this.#hasMembers || !this.#member) return;
+    await restoreMembers(this.#channel, this.#member, await this.rootOptions());
+    this.#hasMembers = false;
+  }
+
+  /** Continues with another process, which does not know the tokens of the old one. */
+  reconnect(channel: Channel): void {
+    this.#channel = channel;
+    this.#forgetLogins();
+  }
+
+  /** Called when a member with another id and other URLs has replaced the only one. */
+  async adoptMember(): Promise<void> {
+    const member = await onlyMember(this.#channel, await this.rootOptions());
+    this.#names.replaceMember(this.#member?.id ?? 0n, member.id);
+    this.#member = member;
+  }
+
+  /** Called when this server has imported the data of the other one. */
+  adoptStateOf(other: OracleServer): void {
+    this.#names.adoptLeases(other.#names);
+    this.#revision = other.#revision;
+  }
+
+  /** Sends a request of the run itself, with the server's own revisions and ids. */
+  async askAsRoot<Request, Response>(
+    method: MethodDescriptor<Request, Response, "unary">,
+    fields: Partial<Request>,
+  ): Promise<Response> {
+    const options = await this.rootOptions();
+    const response = await this.#channel.unary(method, method.request.create(fields), options);
+    if (isComposed(response)) this.#noteRevision(response);
+    return response;
+  }
+
+  /** Options for requests of the run itself. */
+  async rootOptions(): Promise<CallOptions> {
+    if (!this.#hasUsers) return OPTIONS;
+    this.#rootToken ??= this.#logIn(ROOT);
+    const token = await this.#rootToken;
+    return token === undefined ? OPTIONS : { ...OPTIONS, metadata: { token } };
+  }
+
+  /** Streams have no timeout, because they last as long as the program. */
+  async openStream(user: string | undefined): Promise<WatchStream> {
+    const { metadata } = await (user === ROOT ? this.rootOptions() : this.#optionsOf(user));
+    return new WatchStream(this.#channel, metadata === undefined ? {} : { metadata });
+  }
+
+  get #requests(): readonly WatchCreateRequest[] {
+    return [...this.#streams.values()].flatMap((stream) => stream.requests);
+  }
+
+  #closeStreams(): void {
+    for (const stream of this.#streams.values()) stream.close();
+    this.#streams.clear();
+  }
+
+  #noteRevision({ header }: Readonly<Record<string, unknown>>): void {
+    const revision = isComposed(header) ? Number(header["revision"]) : 0;
+    if (revision > 0) this.#revision = Math.max(this.#revision, this.#names.revisionOf(revision));
   }
 
   /**
@@ -157,47 +254,36 @@ export class OracleServer {
    */
   async #settle(): Promise<readonly unknown[]> {
     const streams = [...this.#streams.values()];
-    const requests = streams.flatMap((stream) => stream.requests);
-    const keys = new Map(requests.map(({ key }) => [String(key), key]));
-    const writes = new Map<string, Writes>();
-    // An alarm would refuse the writes.
-    if (requests.length > 0) await this.#endAlarms();
-    // Some watches start at a future revision, so the store must reach it.
-    const start = Math.max(0, ...requests.map(({ startRevision }) => startRevision));
-    for (let first = -1; requests.length > 0 && first < start;) {
-      first = Number.POSITIVE_INFINITY;
-      for (const [name, key] of keys) {
-        const written = await this.#write(key);
-        first = Math.min(first, written.put);
-        writes.set(name, written);
-      }
+    const requests = this.#requests;
+    if (requests.length > 0) {
+      // A watch of an empty key watches etcd's first key.
+      const named = requests.map(({ key }) => (key.length === 0 ? EVERYTHING.key : key));
+      const keys = named.filter((key, i) => named.findIndex((one) => equalBytes(one, key)) === i);
+      // An alarm would refuse the writes.
+      await this.#endAlarms();
+      // Some watches start at a future revision, so the store must reach it.
+      const start = Math.max(...requests.map(({ startRevision }) => startRevision));
+      let written = await this.#write(keys);
+      while (written.put < start) written = await this.#write(keys);
+      const writes = keys.map((key) => ({ key, ...written }));
+      await Promise.all(streams.map((stream) => stream.caughtUp(writes)));
     }
-    await Promise.all(streams.map((stream) => stream.caughtUp(writes)));
     return streams.map((stream) => this.#names.fromServer(stream.told()));
   }
 
-  async #write(key: Uint8Array): Promise<Writes> {
-    const { put, deleteRange } = KvService.methods;
-    const options = await this.#optionsOf(this.#hasUsers ? await this.#logInAgain() : undefined);
-    // A watch of an empty key watches etcd's first key.
-    const request = { key: key.length === 0 ? EVERYTHING : key };
-    const first = await this.channel.unary(put, PutRequest.create(request), options);
-    const second = await this.channel.unary(
-      deleteRange,
-      DeleteRangeRequest.create(request),
-      options,
-    );
-    return {
-      key: request.key,
-      put: first.header?.revision ?? 0,
-      deleted: second.header?.revision ?? 0,
-    };
+  /** Puts the keys in one revision, and deletes them in the next one. */
+  async #write(keys: readonly Uint8Array[]): Promise<Omit<Writes, "key">> {
+    const { txn } = KvService.methods;
+    const puts = keys.map((key) => putOp(PutRequest.create({ key })));
+    const deletions = keys.map((key) => deletionOp(DeleteRangeRequest.create({ key })));
+    const first = await this.askAsRoot(txn, { success: puts });
+    const second = await this.askAsRoot(txn, { success: deletions });
+    return { put: first.header?.revision ?? 0, deleted: second.header?.revision ?? 0 };
   }
 
   async #endAlarms(): Promise<void> {
     if (!this.#alarms) return;
-    const user = this.#hasUsers ? await this.#logInAgain() : undefined;
-    await endAlarms(this.channel, await this.#optionsOf(user));
+    await endAlarms(this.#channel, await this.rootOptions());
     this.#alarms = undefined;
   }
 
@@ -209,24 +295,16 @@ export class OracleServer {
     return token === undefined ? OPTIONS : { ...OPTIONS, metadata: { token } };
   }
 
-  /** Streams have no timeout, because they last as long as the program. */
-  async #streamOptionsOf(user: string | undefined): Promise<CallOptions> {
-    const { metadata } = await this.#optionsOf(user);
-    return metadata === undefined ? {} : { metadata };
-  }
-
-  /** Logs in as root for requests of the run itself. Earlier tokens may be invalid. */
-  async #logInAgain(): Promise<string> {
-    this.#tokens.delete(ROOT);
-    await this.#optionsOf(ROOT);
-    return ROOT;
+  #forgetLogins(): void {
+    this.#tokens.clear();
+    this.#rootToken = undefined;
   }
 
   async #logIn(name: string): Promise<string | undefined> {
     const request = AuthenticateRequest.create({ name, password: PASSWORD });
     try {
       const { authenticate } = AuthService.methods;
-      return (await this.channel.unary(authenticate, request, OPTIONS)).token;
+      return (await this.#channel.unary(authenticate, request, OPTIONS)).token;
     } catch (error) {
       // The user does not exist or authentication is disabled, so the request has no token.
       if (error instanceof RpcError) return undefined;
@@ -236,16 +314,15 @@ export class OracleServer {
 
   async #removeUsers(): Promise<void> {
     const { authDisable, userList, userDelete, roleList, roleDelete } = AuthService.methods;
-    const ask = async <Request, Response>(
-      method: MethodDescriptor<Request, Response, "unary">,
-      fields: Partial<Request>,
-      options = OPTIONS,
-    ): Promise<Response> =>
-      await this.channel.unary(method, method.request.create(fields), options);
-    await ask(authDisable, {}, await this.#optionsOf(await this.#logInAgain()));
-    for (const name of (await ask(userList, {})).users) await ask(userDelete, { name });
-    for (const role of (await ask(roleList, {})).roles) await ask(roleDelete, { role });
+    await this.askAsRoot(authDisable, {});
+    this.#forgetLogins();
     this.#hasUsers = false;
+    const [{ users }, { roles }] = await Promise.all([
+      this.askAsRoot(userList, {}),
+      this.askAsRoot(roleList, {}),
+    ]);
+    for (const name of users) await this.askAsRoot(userDelete, { name });
+    for (const role of roles) await this.askAsRoot(roleDelete, { role });
   }
 }
 

@@ -1,7 +1,8 @@
 /**
  * A program is a list of steps with requests. The steps are data, so that two servers get the same
  * ones, and they can be shortened and printed. Revisions are those of a store that was empty at
- * revision 1. `Names` translates them for each server.
+ * revision 1. `Names` translates them for each server. Besides requests, a program can have a step
+ * in which our store rebuilds its state.
  */
 import { type CallOptions, type Channel, type MethodDescriptor, RpcError } from "@sagong/rpc";
 import type { WatchCreateRequest } from "@sagong/kv/testing";
@@ -10,6 +11,26 @@ import type { Names } from "./names.js";
 
 /** Password of every user. */
 export const PASSWORD = "secret";
+/**
+ * Once the store has passed this revision, the revisions in steps move along with it: this number
+ * then means the latest revision. So the requests of a long program still name recent revisions.
+ */
+export const PRESENT_REVISION = 16;
+/** Long keys, which repeat one letter, are abbreviated in reports above this length. */
+const TEXT_LENGTH_MAX = 40;
+
+/** The ways in which our store rebuilds its state. */
+export const REBUILDS = [
+  "restart",
+  "kill -9",
+  "compaction and restart",
+  "Raft snapshot",
+  "refill",
+  "snapshot file",
+  "continuous backup",
+  "import from etcd",
+] as const;
+export type Rebuild = (typeof REBUILDS)[number];
 
 /** One request with one answer, or several that are compared together. */
 export interface CallStep {
@@ -32,7 +53,17 @@ export type WatchStep = { readonly user?: string } & (
   | { readonly kind: "watch-progress"; readonly stream: number }
 );
 
-export type Step = CallStep | WatchStep;
+export type RequestStep = CallStep | WatchStep;
+
+export interface RebuildStep {
+  readonly kind: "rebuild";
+  readonly how: Rebuild;
+  /** The revision of the compaction, if the rebuild has one. */
+  readonly revision: number;
+}
+
+/** `begin-backup` starts the continuous backup that a later rebuild restores. */
+export type Step = RequestStep | RebuildStep | { readonly kind: "begin-backup" };
 
 export function callStep<Request, Response>(
   method: MethodDescriptor<Request, Response, "unary">,
@@ -64,6 +95,11 @@ export async function answerOf<T>(call: Promise<T>): Promise<T | string> {
  * omitted.
  */
 export function stepText(step: Step): string {
+  if (step.kind === "begin-backup") return "begin a continuous backup";
+  if (step.kind === "rebuild") {
+    const at = step.how === "compaction and restart" ? ` at revision ${step.revision}` : "";
+    return `rebuild by ${step.how}${at}`;
+  }
   const caller = step.user === undefined ? "" : `${step.user}: `;
   switch (step.kind) {
     case "call": {
@@ -80,7 +116,10 @@ export function stepText(step: Step): string {
 }
 
 export function valueText(value: unknown): string {
-  if (value instanceof Uint8Array) return JSON.stringify(Buffer.from(value).toString("latin1"));
+  if (value instanceof Uint8Array) return valueText(Buffer.from(value).toString("latin1"));
+  if (typeof value === "string" && value.length > TEXT_LENGTH_MAX && /^(.)\1{8}/.test(value)) {
+    return JSON.stringify(`${value.slice(0, 3)}…${value.slice(-3)} (${value.length} bytes)`);
+  }
   if (typeof value === "bigint") return String(value);
   if (Array.isArray(value)) return `[${value.map(valueText).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "nothing";

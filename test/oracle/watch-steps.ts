@@ -4,6 +4,7 @@
  */
 import { FilterType, WatchCreateRequest } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
+import type { KeySet } from "./key-sets.js";
 import { aKeyRange, aRevision } from "./kv-steps.js";
 import type { WatchStep } from "./step.js";
 
@@ -12,42 +13,47 @@ const WATCH_IDS = [0, 1, 2, 3] as const;
 const FILTERS = [[], [], [FilterType.NOPUT], [FilterType.NODELETE]] as const;
 
 const aStream = fc.constantFrom(...STREAMS);
-const aWatch: Arbitrary<WatchCreateRequest> = fc
-  .tuple(
-    aKeyRange,
-    fc.record({
-      startRevision: fc.oneof(
-        fc.constant(0),
-        aRevision.filter((revision) => revision < 100),
-      ),
-      progressNotify: fc.boolean(),
-      filters: fc.constantFrom(...FILTERS),
-      prevKv: fc.boolean(),
-      watchId: fc.oneof({ weight: 3, arbitrary: fc.constant(0) }, fc.constantFrom(...WATCH_IDS)),
-      fragment: fc.boolean(),
-    }),
-  )
-  .map(([range, fields]) => WatchCreateRequest.create({ ...range, ...fields }));
 
-export const aWatchStep: Arbitrary<WatchStep> = fc.oneof(
-  {
-    weight: 6,
-    arbitrary: fc.record({
-      kind: fc.constant("watch" as const),
-      stream: aStream,
-      request: aWatch,
-    }),
-  },
-  {
-    weight: 2,
-    arbitrary: fc.record({
-      kind: fc.constant("cancel-watch" as const),
-      stream: aStream,
-      watchId: fc.constantFrom(...WATCH_IDS),
-    }),
-  },
-  {
-    weight: 1,
-    arbitrary: fc.record({ kind: fc.constant("watch-progress" as const), stream: aStream }),
-  },
-);
+export function aWatchStep(set: KeySet): Arbitrary<WatchStep> {
+  return fc.oneof(
+    {
+      weight: 6,
+      arbitrary: fc.record({
+        kind: fc.constant("watch" as const),
+        stream: aStream,
+        request: aWatch(set),
+      }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        kind: fc.constant("cancel-watch" as const),
+        stream: aStream,
+        watchId: fc.constantFrom(...WATCH_IDS),
+      }),
+    },
+    {
+      weight: 1,
+      arbitrary: fc.record({ kind: fc.constant("watch-progress" as const), stream: aStream }),
+    },
+  );
+}
+
+function aWatch(set: KeySet): Arbitrary<WatchCreateRequest> {
+  return fc
+    .tuple(
+      aKeyRange(set),
+      fc.record({
+        startRevision: fc.oneof(
+          fc.constant(0),
+          aRevision.filter((revision) => revision < 100),
+        ),
+        progressNotify: fc.boolean(),
+        filters: fc.constantFrom(...FILTERS),
+        prevKv: fc.boolean(),
+        watchId: fc.oneof({ weight: 3, arbitrary: fc.constant(0) }, fc.constantFrom(...WATCH_IDS)),
+        fragment: fc.boolean(),
+      }),
+    )
+    .map(([range, fields]) => WatchCreateRequest.create({ ...range, ...fields }));
+}

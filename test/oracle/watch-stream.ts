@@ -2,7 +2,7 @@
  * One watch stream of a program on one server. It sends one request after another and collects the
  * events of each watch.
  */
-import { compareBytes } from "@sagong/base";
+import { compareBytes, equalBytes } from "@sagong/base";
 import { type Event, EventType } from "@sagong/kv/client";
 import {
   FilterType,
@@ -14,6 +14,7 @@ import {
   WatchService,
 } from "@sagong/kv/testing";
 import { type CallOptions, type Channel, type DuplexCall, RpcError } from "@sagong/rpc";
+import type { KeyRange } from "./kv-steps.js";
 
 /**
  * Time after which an answer counts as missing. It is a difference if only one server is silent.
@@ -27,12 +28,21 @@ export interface Writes {
   readonly deleted: number;
 }
 
+export interface Told {
+  readonly watchId: number;
+  readonly events: readonly Event[];
+  /** The response that canceled the watch. */
+  readonly end: WatchResponse | undefined;
+}
+
 export class WatchStream {
   readonly #call: DuplexCall<WatchRequest, WatchResponse>;
   /** Watches by id, including canceled ones. */
   readonly #watches = new Map<number, Watch>();
   /** Responses that do not belong to an existing watch. */
   readonly #answers: WatchResponse[] = [];
+  /** Ids of watches that a compaction has ended and that the program has not canceled yet. */
+  readonly #compacted = new Set<number>();
   readonly #waiting = new Set<() => void>();
   #creating: WatchCreateRequest | undefined;
   #refusal: string | undefined;
@@ -58,33 +68,48 @@ export class WatchStream {
   /** Cancels a watch. Servers do not answer for an unknown id. */
   async cancel(watchId: number): Promise<unknown> {
     const watch = this.#watches.get(watchId);
+    this.#compacted.delete(watchId);
     await this.#send({ kind: "cancelRequest", value: WatchCancelRequest.create({ watchId }) });
     if (watch) await this.#until(() => watch.end !== undefined);
     return this.#refusal;
   }
 
-  /** Requests progress. Servers do not answer if the stream has no watch. */
+  /**
+   * Requests progress. Servers do not answer if the stream has no watch. etcd does not answer either
+   * while it still knows a compacted watch, which it takes for one that is behind.
+   */
   async progress(): Promise<unknown> {
-    if (this.#watches.size === 0) return undefined;
+    if (this.#watches.size === 0 || this.#compacted.size > 0) return undefined;
     return await this.#ask({ kind: "progressRequest", value: WatchProgressRequest.create() });
   }
 
   /** Resolves when each open watch has received the last of these writes or has ended. */
-  async caughtUp(writes: ReadonlyMap<string, Writes>): Promise<void> {
+  async caughtUp(writes: readonly Writes[]): Promise<void> {
     for (const watch of this.#watches.values()) {
       // The last write that this watch sees. Its range may contain keys of other watches.
-      const written = [...writes.values()].findLast(({ key }) => isWatched(key, watch.request));
+      const written = writes.findLast(({ key }) => isInRange(key, watch.request));
       const isPut = watch.request.filters.includes(FilterType.NODELETE);
       const type = isPut ? EventType.PUT : EventType.DELETE;
       const revision = isPut ? written?.put : written?.deleted;
       const isLast = (event: Event): boolean =>
-        event.type === type && event.kv?.modRevision === revision;
+        event.type === type &&
+        event.kv?.modRevision === revision &&
+        written !== undefined &&
+        equalBytes(event.kv?.key ?? new Uint8Array(), written.key);
       await this.#until(() => watch.end !== undefined || watch.events.some(isLast));
     }
   }
 
+  /** Resolves when each open watch has received an event of the revision or has ended. */
+  async reached(revision: number): Promise<void> {
+    for (const watch of this.#watches.values()) {
+      const isThere = (): boolean => watch.events.at(-1)?.kv?.modRevision === revision;
+      await this.#until(() => watch.end !== undefined || isThere());
+    }
+  }
+
   /** Events since the last call. Watches without events are included. */
-  told(): readonly unknown[] {
+  told(): readonly Told[] {
     return [...this.#watches].map(([watchId, watch]) => {
       const { end } = watch;
       const events = watch.events.splice(0);
@@ -122,6 +147,9 @@ export class WatchStream {
     if (response.created && !response.canceled && this.#creating) {
       this.#watches.set(response.watchId, { request: this.#creating, events: [] });
     }
+    if (response.compactRevision !== 0) this.#compacted.add(response.watchId);
+    // Only etcd ends a compacted watch a second time when it is canceled.
+    if (response.canceled && !response.created && !watch) return;
     if (response.created || !watch) this.#answers.push(response);
     else if (response.canceled) watch.end = response;
     else watch.events.push(...response.events);
@@ -150,7 +178,7 @@ export class WatchStream {
   }
 }
 
-function isWatched(key: Uint8Array, { key: asked, rangeEnd }: WatchCreateRequest): boolean {
+export function isInRange(key: Uint8Array, { key: asked, rangeEnd }: KeyRange): boolean {
   // An empty key watches etcd's first key.
   const fromFirst = compareBytes(key, asked.length === 0 ? Uint8Array.of(0) : asked);
   if (rangeEnd.length === 0) return fromFirst === 0;

@@ -17,6 +17,8 @@ export class EtcdProcess {
   readonly #dir = mkdtempSync(join(tmpdir(), "sagong-etcd-"));
   #child: ChildProcess | undefined;
   endpoint = "";
+  /** Variables of the process, in addition to those of this one. */
+  env: Readonly<Record<string, string>> = {};
 
   /** Starts etcd. `program` comes from `findTool`. Resolves when it answers. */
   async start(
@@ -37,7 +39,7 @@ export class EtcdProcess {
         `--initial-cluster=default=${peerUrl}`,
         ...(typeof flags === "function" ? flags(this.endpoint) : flags),
       ],
-      { stdio: "ignore" },
+      { stdio: "ignore", env: { ...process.env, ...this.env } },
     );
     await until("etcd answers", READY_LIMIT_MS, async () => {
       const response = await fetch(`http://${this.endpoint}/health`);

@@ -49,3 +49,5 @@ export {
 } from "../gen/election.js";
 export { LockRequest, LockService } from "../gen/lock.js";
 export { simulateRebuilds } from "./simulate-rebuilds.js";
+export { collidingKeys } from "./colliding-keys.js";
+export { KeyTable } from "../mvcc/key-table.js";

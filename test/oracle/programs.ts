@@ -1,0 +1,128 @@
+/**
+ * Generates the programs of a comparison. A program depends only on the settings and on its number,
+ * so it can run again alone.
+ *
+ * Every program has requests of KV and Lease. Each other group of steps is in some programs only.
+ * The others are then faster, and get further without an alarm or a known bug of etcd.
+ */
+import { type Random, randomBelow, seededRandom } from "@sagong/base";
+import { AuthService, LeaseService } from "@sagong/kv/testing";
+import fc, { type Arbitrary } from "fast-check";
+import { anAuthStep, aSwitchOfAuth, someAuthSetup, someCallers } from "./auth-steps.js";
+import { CONTEST_PATH } from "./contest.js";
+import { type KeySet, keySets } from "./key-sets.js";
+import { aKvStep, aLeaseStep } from "./kv-steps.js";
+import { aMaintenanceStep, aRenewal } from "./maintenance-steps.js";
+import { aMemberStep } from "./member-steps.js";
+import { aQueueStep } from "./queue-steps.js";
+import { PRESENT_REVISION, REBUILDS, type RequestStep, type Step } from "./step.js";
+import { aWatchStep } from "./watch-steps.js";
+
+export interface ProgramSettings {
+  readonly seed: number;
+  /** One of this many programs has a rebuild. The kinds of rebuilds take turns. 0 for none. */
+  readonly rebuildEvery: number;
+  /** Minor release of the original etcd. */
+  readonly minor: number;
+}
+
+const STEPS_MIN = 20;
+const STEPS_MAX = 400;
+/** One of this many programs runs with authentication. */
+const GUARDED_EVERY = 6;
+/** The largest number of programs in one run. Seeds of different runs then share no program. */
+const PROGRAMS_MAX = 2 ** 22;
+
+interface Group {
+  readonly weight: number;
+  readonly arbitrary: Arbitrary<RequestStep>;
+  /** One of this many programs has the group. */
+  readonly every: number;
+}
+
+export class Programs {
+  readonly #settings: ProgramSettings;
+  readonly #sets: readonly { readonly set: KeySet; readonly groups: readonly Group[] }[];
+
+  constructor(settings: ProgramSettings) {
+    this.#settings = settings;
+    this.#sets = keySets().map((set) => ({ set, groups: groupsOf(set, settings.minor) }));
+  }
+
+  /** `number` begins at 0. */
+  at(number: number): readonly Step[] {
+    const { seed, rebuildEvery, minor } = this.#settings;
+    const random = seededRandom(seed * PROGRAMS_MAX + number);
+    const chosen = this.#sets[randomBelow(random, this.#sets.length)];
+    if (!chosen) throw new Error("There is no set of keys");
+    const groups = chosen.groups.filter(({ every }) => randomBelow(random, every) === 0);
+    const length = STEPS_MIN + randomBelow(random, STEPS_MAX - STEPS_MIN);
+    const exactly = { minLength: length, maxLength: length };
+    let steps: readonly RequestStep[] = draw(random, fc.array(fc.oneof(...groups), exactly));
+    let setup: readonly Step[] = [];
+    // Authentication is used only since etcd 3.5, because 3.4 lacks later security fixes.
+    if (randomBelow(random, GUARDED_EVERY) === 0 && minor >= 5) {
+      setup = draw(random, someAuthSetup(chosen.set));
+      const users = draw(random, someCallers(length));
+      steps = steps.map((step, i) => (users[i] === undefined ? step : { ...step, user: users[i] }));
+    }
+    if (!this.hasRebuild(number)) return [...setup, ...steps];
+    return [...setup, ...withRebuild(steps, Math.floor(number / rebuildEvery), random)];
+  }
+
+  hasRebuild(number: number): boolean {
+    return (number + 1) % this.#settings.rebuildEvery === 0;
+  }
+}
+
+function groupsOf(set: KeySet, minor: number): readonly Group[] {
+  return [
+    { weight: 80, every: 1, arbitrary: aKvStep(set) },
+    { weight: 10, every: 1, arbitrary: aLeaseStep },
+    { weight: 2, every: 1, arbitrary: aRenewal },
+    { weight: 5, every: 2, arbitrary: aWatchStep(set) },
+    { weight: 10, every: 3, arbitrary: anAuthStep(set) },
+    ...(minor >= 5 ? [{ weight: 1, every: 3, arbitrary: aSwitchOfAuth }] : []),
+    { weight: 5, every: 5, arbitrary: aQueueStep },
+    { weight: 3, every: 8, arbitrary: aMemberStep },
+    { weight: 5, every: 4, arbitrary: aMaintenanceStep },
+  ];
+}
+
+/** Puts a rebuild into the second half of the steps. */
+function withRebuild(steps: readonly RequestStep[], turn: number, random: Random): readonly Step[] {
+  const half = Math.floor(steps.length / 2);
+  const at = half + randomBelow(random, half);
+  const how = REBUILDS[turn % REBUILDS.length] ?? "restart";
+  const rebuild: Step = {
+    kind: "rebuild",
+    how,
+    revision: 1 + randomBelow(random, PRESENT_REVISION),
+  };
+  if (how !== "continuous backup") return [...steps.slice(0, at), rebuild, ...steps.slice(at)];
+  const from = randomBelow(random, at);
+  const recorded = steps.slice(from, at).filter(isInChanges);
+  return [
+    ...steps.slice(0, from),
+    { kind: "begin-backup" },
+    ...recorded,
+    rebuild,
+    ...steps.slice(at),
+  ];
+}
+
+/**
+ * Whether a continuous backup records the step's effect among its changes. Changes of users and
+ * the ends of leases reach it only with its next snapshot.
+ */
+function isInChanges(step: RequestStep): boolean {
+  if (step.kind !== "call") return true;
+  const endsLease = [LeaseService.methods.leaseRevoke.path, CONTEST_PATH].includes(step.path);
+  return !endsLease && !step.path.startsWith(`/${AuthService.name}/`);
+}
+
+function draw<T>(random: Random, arbitrary: Arbitrary<T>): T {
+  const [value] = fc.sample(arbitrary, { seed: random.nextUint32(), numRuns: 1, unbiased: true });
+  if (value === undefined) throw new Error("fast-check has generated no value");
+  return value;
+}

@@ -1,0 +1,87 @@
+/**
+ * The property "what is rebuilt equals what was served". Everything readable is read from our store
+ * before and after it rebuilds its state, and must be equal. etcd keeps running meanwhile, so the
+ * later steps of the program compare the rebuilt store with one that was never rebuilt.
+ */
+import { KvService, LeaseService } from "@sagong/kv/testing";
+import { restoreSnapshot, RunningBackup } from "./backups.js";
+import { expectEqual } from "./difference.js";
+import { handOver } from "./hand-over.js";
+import type { Pair } from "./pair.js";
+import { afterCompaction, type Extent, type ReadableState, readState } from "./readable-state.js";
+import type { Rebuild } from "./step.js";
+
+const SIDES = ["rebuilt", "served"] as const;
+
+/** These rebuilds keep the members that a program has added. The others begin with one member. */
+export const RESTARTS: ReadonlySet<Rebuild> = new Set([
+  "restart",
+  "kill -9",
+  "compaction and restart",
+]);
+
+export interface RebuildOptions {
+  readonly how: Rebuild;
+  /** The part of the state that is comparable with etcd's. */
+  readonly shared: Extent;
+  /** The continuous backup that the program has begun. */
+  readonly backup: RunningBackup | undefined;
+}
+
+/** Throws `Difference`. Both servers must be paused. */
+export async function rebuild(pair: Pair, { how, shared, backup }: RebuildOptions): Promise<void> {
+  const { ours, theirs, store } = pair;
+  const isImport = how === "import from etcd";
+  const extent: Extent = isImport ? shared : { events: "all" };
+  const served = await readState(isImport ? theirs : ours, extent);
+  const rebuilds: Readonly<Record<Rebuild, () => Promise<void>>> = {
+    restart: () => store.restart("SIGTERM"),
+    "kill -9": () => store.restart("SIGKILL"),
+    "compaction and restart": () => store.restart("SIGTERM"),
+    "Raft snapshot": () => handOver(pair, { isDamaged: false }),
+    refill: () => handOver(pair, { isDamaged: true }),
+    "snapshot file": () => restoreSnapshot(pair, ours),
+    "continuous backup": async () => await (backup ?? (await RunningBackup.start(pair))).restore(),
+    "import from etcd": () => restoreSnapshot(pair, theirs),
+  };
+  await rebuilds[how]();
+  ours.reconnect(store.channel);
+  if (isImport) ours.adoptStateOf(theirs);
+  if (!RESTARTS.has(how)) await ours.adoptMember();
+  if (how === "continuous backup") await completeFromBackup(pair, served);
+  expectEqual(await readState(ours, extent), served, SIDES);
+}
+
+/**
+ * Compacts only our store, at a revision of the program. Throws `Difference` if that changes
+ * anything from this revision on. Both servers must be paused.
+ */
+export async function compactOurs({ ours }: Pair, revision: number): Promise<void> {
+  const served = await readState(ours, { events: "all" });
+  if (revision <= served.compactRevision) return;
+  await ours.askAsRoot(KvService.methods.compact, {
+    revision: ours.names.serverRevisionOf(revision),
+  });
+  const compacted = await readState(ours, { events: "all" });
+  expectEqual({ ...compacted, hashAt: {} }, afterCompaction(served, revision), [
+    "compacted",
+    "served",
+  ]);
+}
+
+/**
+ * Repeats what a watch does not report, so that a continuous backup has it only from its next
+ * snapshot on: compactions, and grants of leases that never had a key.
+ */
+async function completeFromBackup({ ours }: Pair, served: ReadableState): Promise<void> {
+  const restored = await readState(ours, { revisionsMax: 1, events: "none" });
+  if (restored.compactRevision < served.compactRevision) {
+    const revision = ours.names.serverRevisionOf(served.compactRevision);
+    await ours.askAsRoot(KvService.methods.compact, { revision });
+  }
+  for (const [name, { grantedTtl, keys }] of Object.entries(served.leases)) {
+    if (keys.length > 0 || name in restored.leases) continue;
+    const request = ours.names.toServer({ id: BigInt(name), ttl: grantedTtl });
+    await ours.askAsRoot(LeaseService.methods.leaseGrant, request);
+  }
+}
