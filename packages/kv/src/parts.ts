@@ -35,4 +35,5 @@ export { GRPC_OVERHEAD_BYTES } from "./member/open-services.js";
 export { MetricsRegistry } from "@sagong/base";
 export { createStoreMetrics, type StoreMetrics } from "./http/store-metrics.js";
 // Entries of the log
+export { lastEntryWithData } from "./consensus/startup-gate.js";
 export { type InternalRequest, RequestBatch } from "./gen/store.js";

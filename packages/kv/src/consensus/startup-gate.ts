@@ -134,9 +134,15 @@ export class StartupGate {
   }
 }
 
-/** Skips the empty entries with which leaders begin their terms, because they change nothing. */
-export function lastEntryWithData(log: Pick<RaftView["log"], "lastIndex" | "entryAt">): LogIndex {
-  let index = log.lastIndex;
+/**
+ * Returns the last entry up to `lastIndex` that can change the state. The entries with which
+ * leaders begin their terms are empty.
+ */
+export function lastEntryWithData(
+  log: RaftView["log"],
+  lastIndex: LogIndex = log.lastIndex,
+): LogIndex {
+  let index = lastIndex;
   while (log.entryAt(index)?.data.length === 0) index--;
   return index;
 }

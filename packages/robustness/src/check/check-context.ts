@@ -21,6 +21,8 @@ export interface CheckContext {
   readonly compactsItself?: boolean;
   /** Default: lease lifetimes are not checked, and neither are locks. */
   readonly leaseBounds?: LeaseBounds;
+  /** Members whose disks have lost or changed synced data. Their answers may go back in time. */
+  readonly damagedMembers?: readonly string[];
   /** The content of the members at the end of the run. */
   readonly finalStates?: readonly FinalState[];
 }

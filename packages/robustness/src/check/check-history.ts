@@ -5,6 +5,7 @@ import type { CheckContext } from "./check-context.js";
 import { checkLeases } from "./leases.js";
 import { checkLocks } from "./locks.js";
 import { checkLinearizable } from "./linearizability.js";
+import { checkMemberRevisions } from "./member-revisions.js";
 import { sequenceOf } from "./store-sequence.js";
 import { checkWatches } from "./watch/check-watches.js";
 
@@ -17,6 +18,7 @@ export function checkHistory(history: History, context: CheckContext = {}): read
   return [
     ...checkLinearizable(history, context, sequence),
     ...checkAcknowledgedWrites(history, sequence, context),
+    ...checkMemberRevisions(history, context),
     ...checkWatches(history, sequence, context),
     ...checkLeases(history, sequence, context.leaseBounds),
     ...(context.leaseBounds ? checkLocks(history, context.leaseBounds) : []),

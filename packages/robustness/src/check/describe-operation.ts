@@ -2,6 +2,9 @@
 import { unreachable } from "@sagong/base";
 import type { KvRequest, KvResponse, Operation, TxnCompare } from "../history/history.js";
 
+/** The filling of a long key. */
+const PADDING = /~{8,}/;
+
 /** `[12, 15] client-1 at m2: put a "v" → revision 7`. */
 export function describeOperation(operation: Operation): string {
   const { client, member, calledAt, returnedAt } = operation;
@@ -38,7 +41,8 @@ export function describeRequest(request: KvRequest): string {
     }
     case "put": {
       const lease = request.lease === undefined ? "" : ` lease ${request.lease}`;
-      return `put ${request.key} "${request.value}"${lease}`;
+      const kept = request.ignoreLease ? " with its lease" : "";
+      return `put ${keysText(request)} "${request.value}"${lease}${kept}`;
     }
     case "delete":
       return `delete ${keysText(request)}`;
@@ -60,7 +64,7 @@ function describeResponse(response: KvResponse): string {
   switch (response.kind) {
     case "range": {
       const pairs = response.kvs.map(
-        ({ key, value, modRevision }) => `${key}="${value}"@${modRevision}`,
+        ({ key, value, modRevision }) => `${keysText({ key })}="${value}"@${modRevision}`,
       );
       return `${at}, ${response.count} keys${pairs.length > 0 ? `: ${pairs.join(" ")}` : ""}`;
     }
@@ -75,11 +79,12 @@ function describeResponse(response: KvResponse): string {
   }
 }
 
-function describeCompare({ key, target, result, operand }: TxnCompare): string {
-  return `${target}(${key}) ${result} ${operand}`;
+function describeCompare(compare: TxnCompare): string {
+  const { target, result, operand } = compare;
+  return `${target}(${keysText(compare)}) ${result} ${operand}`;
 }
 
 function keysText({ key, rangeEnd }: { readonly key: string; readonly rangeEnd?: string }): string {
-  const text = (name: string): string => JSON.stringify(name).slice(1, -1);
+  const text = (name: string): string => JSON.stringify(name).slice(1, -1).replace(PADDING, "~…");
   return rangeEnd === undefined ? text(key) : `${text(key)}..${text(rangeEnd)}`;
 }

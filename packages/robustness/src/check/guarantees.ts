@@ -27,10 +27,13 @@ export const GUARANTEES = {
   "lease-not-early": "A lease lives for its TTL from its last renewal that was answered.",
   "lease-not-outlived": "No key outlives its lease by more than the bound.",
   "lease-stays-gone": "A lease that was said to be gone takes no key and no renewal.",
+  "lease-time-to-live": "TimeToLive reports at most the TTL and what a new leader adds.",
   "lock-exclusive": "A lock on a lease is never held twice within the life of that lease.",
   // Members
   "members-equal-hash": "Members that are at one revision have one HashKV.",
   "members-equal": "Members that have applied the same index hold the same bytes.",
+  "member-monotonic": "A member never answers with an older revision than before.",
+  "rebuilt-as-served": "A state that is rebuilt from a disk or a snapshot equals the served one.",
   "failed-write-is-last": "After a write to its log that failed a process writes there no more.",
   "rights-kept": "No request succeeds that the rights committed before it do not allow.",
   "quota-kept": "A member that is larger than its quota takes no writes.",

@@ -6,6 +6,8 @@
 export interface LeaseBounds {
   /** Maximum time between the end of the TTL and the deletion of the lease's keys. */
   readonly outliveMs: number;
+  /** Maximum time that a new leader adds to a lease. */
+  readonly extensionMs: number;
   /** Share by which a member's clock may run faster than the observer's: 0.01 means one percent. */
   readonly driftShare: number;
   /** Longest time after which a request without an answer may still be executed. */
@@ -31,6 +33,13 @@ export function leaseBounds({
 >): LeaseBounds {
   // A new leader extends leases by two election timeouts. The check and the revocation take time,
   // too.
-  const outliveMs = 2 * electionMs + EXPIRY_CHECK_MS + COMMIT_MS;
-  return { outliveMs, driftShare, delayMs: REQUEST_TIMEOUT_MS + 2 * electionMs, unsettled };
+  const extensionMs = 2 * electionMs;
+  const outliveMs = extensionMs + EXPIRY_CHECK_MS + COMMIT_MS;
+  return {
+    outliveMs,
+    extensionMs,
+    driftShare,
+    delayMs: REQUEST_TIMEOUT_MS + 2 * electionMs,
+    unsettled,
+  };
 }

@@ -15,7 +15,7 @@ import { sequenceOf } from "./store-sequence.js";
 
 // Moments and milliseconds are the same here; all leases have a TTL of 1,000 ms.
 const TTL_MS = 1_000;
-const BOUNDS: LeaseBounds = { outliveMs: 500, driftShare: 0, delayMs: 200 };
+const BOUNDS: LeaseBounds = { outliveMs: 500, extensionMs: 200, driftShare: 0, delayMs: 200 };
 
 const operation = (
   client: string,
@@ -223,6 +223,24 @@ describe("checkLeases() on leases that are gone", () => {
     expect(broken([said], [], { events: none })).toEqual(["lease-stays-gone"]);
     const during = lease("7", { revoke, renewals: [renewal(140, 170)] });
     expect(broken([during], [], { events: none })).toEqual([]);
+  });
+});
+
+describe("checkLeases() on answers of TimeToLive and of the list of leases", () => {
+  const answering = (...lookups: NonNullable<LeaseRecord["lookups"]>): readonly string[] =>
+    broken([lease("7", { lookups })], [], { events: new Map() });
+  const at = (calledMs: number) => ({ calledMs, answeredMs: calledMs + 10 });
+
+  it("finds a lease that is missing early, or that comes back", () => {
+    expect(answering({ ...at(500), exists: false })).toEqual(["lease-not-early"]);
+    const gone = { ...at(1_100), exists: false };
+    expect(answering(gone, { ...at(1_105), exists: true })).toEqual([]);
+    expect(answering(gone, { ...at(1_200), exists: true })).toEqual(["lease-stays-gone"]);
+  });
+
+  it("allows the TTL and the extension of a new leader, and no more", () => {
+    expect(answering({ ...at(20), exists: true, ttlMs: 1_200 })).toEqual([]);
+    expect(answering({ ...at(20), exists: true, ttlMs: 1_201 })).toEqual(["lease-time-to-live"]);
   });
 });
 

@@ -14,19 +14,27 @@
  *
  * Verified:
  * - `lease-not-early`: no lease is seen to end before its promise does, unless its owner requested
- *   it. The end may show in a deletion without another cause, in the answer to a renewal, or in a
- *   put that is refused because of the lease;
+ *   it. The end may show in a deletion without another cause, in an answer about the lease, or in
+ *   a put that is refused because of the lease;
  * - `lease-not-outlived`: no read that began after the end and its bound finds a key on the lease;
- * - `lease-stays-gone`: after a lease was reported as gone, it accepts no key and no renewal.
- * Not verified: leases whose grant was never answered; that leases end during `unsettled` periods;
- * the seconds in the answer of TimeToLive.
+ * - `lease-stays-gone`: after a lease was reported as gone, it accepts no key and no renewal, and
+ *   neither TimeToLive nor the list of leases shows it;
+ * - `lease-time-to-live`: TimeToLive reports at most the TTL and what a new leader adds.
+ * Not verified: leases whose grant was never answered; that leases end during `unsettled` periods.
  */
-import type { History, KvRequest, LeaseRecord, Operation, Violation } from "../history/history.js";
+import type {
+  History,
+  KvRequest,
+  LeaseLookup,
+  LeaseRecord,
+  Operation,
+  Violation,
+} from "../history/history.js";
 import { eventRevision } from "../history/recording.js";
 import { describeOperation } from "./describe-operation.js";
 import { FIRST_REVISION, keyOf, type VersionedStore } from "./model/versioned-store.js";
 import type { LeaseBounds } from "./lease-bounds.js";
-import { mayDelete, stepsOf } from "./request-effects.js";
+import { mayDelete, putsOf } from "./request-effects.js";
 import { hasWritten, type StoreSequence } from "./store-sequence.js";
 
 /** Without `bounds` only `lease-stays-gone` is checked, because it needs no clock. */
@@ -44,6 +52,7 @@ export function checkLeases(
     ...checkDeletions(history, { store, writers, known, bounds }),
     ...history.leases.flatMap((lease) => checkSaidEarly(lease, puts.get(lease.id) ?? [], bounds)),
     ...checkOutlived(history, { store, known, bounds }),
+    ...history.leases.flatMap((lease) => checkTimeToLive(lease, bounds)),
   ];
 }
 
@@ -113,9 +122,9 @@ function checkSaidEarly(
   bounds: LeaseBounds,
 ): readonly Violation[] {
   const said: { readonly calledMs: number; readonly ms: number; readonly what: string }[] = [];
-  for (const { calledMs, answeredMs, ttlMs } of lease.renewals) {
-    if (answeredMs === undefined || ttlMs === undefined || ttlMs > 0) continue;
-    said.push({ calledMs, ms: answeredMs, what: "a renewal was told that it is gone" });
+  for (const { calledMs, answeredMs, exists, question } of reportsOf(lease)) {
+    if (!exists)
+      said.push({ calledMs, ms: answeredMs, what: `${question} was told that it is gone` });
   }
   for (const put of puts) {
     const { outcome, calledMs, returnedMs } = put;
@@ -209,23 +218,44 @@ function attachmentsIn(store: VersionedStore): readonly Attachment[] {
 
 function checkStaysGone(lease: LeaseRecord, puts: readonly Operation[]): readonly Violation[] {
   let goneMs = lease.revoke?.answeredMs ?? Infinity;
-  for (const { answeredMs, ttlMs } of lease.renewals) {
-    if (answeredMs !== undefined && ttlMs !== undefined && ttlMs <= 0) {
-      goneMs = Math.min(goneMs, answeredMs);
-    }
-  }
+  const reports = reportsOf(lease);
+  for (const { answeredMs, exists } of reports) if (!exists) goneMs = Math.min(goneMs, answeredMs);
   const fault = (what: string, atMs: number): Violation => {
     const text = `it was said to be gone by ${goneMs} ms, and later ${what}`;
     return leaseFault("lease-stays-gone", lease, { text, atMs });
   };
   return [
-    ...lease.renewals
-      .filter(({ calledMs, ttlMs }) => calledMs > goneMs && ttlMs !== undefined && ttlMs > 0)
-      .map(({ calledMs }) => fault(`was renewed at ${calledMs} ms`, calledMs)),
+    ...reports
+      .filter(({ calledMs, exists }) => calledMs > goneMs && exists)
+      .map(({ calledMs, question }) => fault(`${question} found it at ${calledMs} ms`, calledMs)),
     ...puts
       .filter(({ calledMs, outcome }) => calledMs > goneMs && outcome.kind === "answered")
       .filter((put) => hasAttached(put, lease.id))
       .map((put) => fault(`took a key: ${describeOperation(put)}`, put.calledMs)),
+  ];
+}
+
+// ── Answers about a lease ──────────────────────────────────────────────────────────────────────
+
+function checkTimeToLive(lease: LeaseRecord, { extensionMs }: LeaseBounds): readonly Violation[] {
+  return (lease.lookups ?? []).flatMap(({ ttlMs = 0, answeredMs: atMs }) => {
+    if (ttlMs <= lease.ttlMs + extensionMs) return [];
+    return [leaseFault("lease-time-to-live", lease, { text: `${ttlMs} ms were left`, atMs })];
+  });
+}
+
+/** All answers that say whether the lease exists. */
+function reportsOf({
+  renewals,
+  lookups = [],
+}: LeaseRecord): readonly (LeaseLookup & { readonly question: string })[] {
+  return [
+    ...renewals.flatMap(({ calledMs, answeredMs, ttlMs }) =>
+      answeredMs === undefined || ttlMs === undefined
+        ? []
+        : [{ calledMs, answeredMs, exists: ttlMs > 0, question: "a renewal" }],
+    ),
+    ...lookups.map((lookup) => ({ ...lookup, question: "a lookup" })),
   ];
 }
 
@@ -289,19 +319,15 @@ function isSerializable(request: KvRequest): boolean {
 }
 
 /** Whether the operation was successful and attached a key to the lease. */
-function hasAttached(operation: Operation, id: string): boolean {
-  const { request, outcome } = operation;
-  if (request.kind === "put") return request.lease === id;
-  if (request.kind !== "txn" || outcome.kind !== "answered") return false;
-  const { response } = outcome;
-  const taken = response.kind === "txn" && response.succeeded ? request.success : request.failure;
-  return taken.some((step) => step.kind === "put" && step.lease === id);
+function hasAttached({ request, outcome }: Operation, id: string): boolean {
+  if (outcome.kind !== "answered") return false;
+  return putsOf(request, outcome.response).some(({ lease }) => lease === id);
 }
 
 function putsByLease(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
   const byLease = new Map<string, Operation[]>();
   for (const operation of operations) {
-    const ids = stepsOf(operation).map((step) => (step.kind === "put" ? step.lease : undefined));
+    const ids = putsOf(operation.request).map(({ lease }) => lease);
     for (const id of new Set(ids)) {
       if (id === undefined) continue;
       const known = byLease.get(id);

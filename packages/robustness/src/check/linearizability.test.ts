@@ -67,12 +67,12 @@ describe("checkLinearizable() on histories of a store that does everything right
       unknownPercent: 5,
       watchCount: 10,
     });
-    // The best of three: others may be at work on this machine.
+    // CPU time, and the best of three: others may be at work on this machine.
     let tookMs = Infinity;
     for (let i = 0; i < 3; i++) {
-      const startedMs = performance.now();
+      const started = process.cpuUsage();
       expect(violationsOf(right)).toEqual([]);
-      tookMs = Math.min(tookMs, performance.now() - startedMs);
+      tookMs = Math.min(tookMs, process.cpuUsage(started).user / 1_000);
     }
     console.log(`10,000 operations, ${right.events.size} revisions: ${Math.round(tookMs)} ms`);
     expect(tookMs).toBeLessThan(2_000);

@@ -51,6 +51,7 @@ import { describeEvents, differenceOf } from "./model/compare-answers.js";
 import { evaluate } from "./model/evaluate.js";
 import { FIRST_REVISION } from "./model/versioned-store.js";
 import { type Bound, RealTime } from "./real-time.js";
+import { stepsOf } from "./request-effects.js";
 import { hasWritten, linearizable, sequenceOf, type StoreSequence } from "./store-sequence.js";
 import { describeWatch } from "./watch/watch-batches.js";
 
@@ -339,20 +340,9 @@ function isSerializable(request: KvRequest): boolean {
  * both branches.
  */
 function pastRevisionsOf(request: KvRequest, response?: KvResponse): readonly number[] {
-  switch (request.kind) {
-    case "range":
-      return request.revision !== undefined && request.revision > 0 ? [request.revision] : [];
-    case "txn": {
-      const { success, failure } = request;
-      const taken =
-        response?.kind === "txn"
-          ? response.succeeded
-            ? success
-            : failure
-          : [...success, ...failure];
-      return taken.flatMap((step) => pastRevisionsOf(step));
-    }
-    default:
-      return [];
-  }
+  return stepsOf(request, response).flatMap((step) =>
+    step.kind === "range" && step.revision !== undefined && step.revision > 0
+      ? [step.revision]
+      : [],
+  );
 }

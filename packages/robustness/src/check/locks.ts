@@ -16,7 +16,7 @@ import type { History, KvPair, LeaseRecord, Operation, Violation } from "../hist
 import { describeOperation } from "./describe-operation.js";
 import type { LeaseBounds } from "./lease-bounds.js";
 import { promisedUntil } from "./leases.js";
-import { isDeleting, mayDelete } from "./request-effects.js";
+import { isDeleting, mayDelete, putsOf } from "./request-effects.js";
 
 export function checkLocks(
   { operations, leases }: History,
@@ -84,10 +84,10 @@ function holdingOf(
   }
   const { response } = outcome;
   if (response.kind !== "txn" || !response.succeeded) return undefined;
-  const put = request.success.find(
-    (step) => step.kind === "put" && step.lease !== undefined && isIfAbsent(request, step.key),
+  const put = putsOf(request, response).find(
+    (step) => step.lease !== undefined && isIfAbsent(request, step.key),
   );
-  const lease = put?.kind === "put" ? byId.get(put.lease ?? "") : undefined;
+  const lease = byId.get(put?.lease ?? "");
   if (!put || !lease) return undefined;
   let toMs = promisedUntil(lease, returnedMs, bounds);
   // Each renewal that is answered while the lock is held extends it.

@@ -115,9 +115,10 @@ class Run {
     if (isLost) this.#lost.push(call);
     const outcome = call.outcome ?? { kind: "unknown", error: "lost" };
     const returnedAt = isLost ? undefined : this.#now;
+    const isLagging = request.kind === "range" && request.serializable === true;
     this.#operations.push({
       client: `client-${client}`,
-      member: `m${(client % 3) + 1}`,
+      member: isLagging ? "lagging" : `m${(client % 3) + 1}`,
       calledAt,
       calledMs: calledAt * MS_PER_MOMENT,
       returnedAt,
@@ -214,10 +215,12 @@ function anyRequest(choice: RequestChoice): KvRequest {
     { key, target: "version", result: ">", operand: randomBelow(random, 3) },
     { key, target: "create", result: "!=", operand: 0 },
   ];
+  const open = { kind: "delete", key, rangeEnd: "\0" } as const;
+  const nested = { kind: "txn", compares, success: [open], failure: [] } as const;
   return {
     kind: "txn",
     compares: compares.slice(0, randomBelow(random, 3)),
-    success: [inTxn, put, { kind: "range", key }],
+    success: dice < 88 ? [open, put, nested] : [inTxn, put, { kind: "range", key }],
     failure: [
       { kind: "delete", key: "k", rangeEnd: "k2", prevKv },
       { kind: "range", ...all },

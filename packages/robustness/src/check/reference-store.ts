@@ -4,13 +4,11 @@
  */
 import { assert, type Random, randomBelow, unreachable } from "@sagong/base";
 import type {
-  DeleteAnswer,
   KvPair,
   KvRequest,
   KvResponse,
   Outcome,
-  PutAnswer,
-  RangeAnswer,
+  StepAnswer,
   TxnCompare,
   TxnStep,
   WatchEvent,
@@ -26,6 +24,8 @@ export class ReferenceStore {
   readonly endedLeases: string[] = [];
   /** The pairs by revision; 0 and 1 are empty. */
   readonly #states: Pairs[] = [new Map(), new Map()];
+  /** The revision of the member that answers serializable reads. */
+  #laggingRevision = 1;
 
   get revision(): number {
     return this.#states.length - 1;
@@ -39,7 +39,8 @@ export class ReferenceStore {
     if (request.kind === "compact") return this.#compact(request.revision);
     const isBehind = request.kind === "range" && request.serializable === true;
     const behind = isBehind ? randomBelow(random, 5) : 0;
-    const now = Math.max(1, this.revision - behind);
+    const now = Math.max(this.#laggingRevision, this.revision - behind);
+    if (isBehind) this.#laggingRevision = now;
     const compacted = isBehind ? Math.min(now, this.compacted) : this.compacted;
     const change = new Change(this.#states, now);
     const refusal = (revision: number | undefined): Outcome | undefined => {
@@ -116,7 +117,7 @@ class Change {
     return this.pairs.get(key);
   }
 
-  step(step: TxnStep): RangeAnswer | PutAnswer | DeleteAnswer {
+  step(step: TxnStep): StepAnswer {
     switch (step.kind) {
       case "range": {
         const past = step.revision !== undefined && step.revision > 0;
@@ -149,6 +150,12 @@ class Change {
         }
         const prevKvs = step.prevKv ? found : [];
         return { kind: "delete", revision: this.revision, deleted: found.length, prevKvs };
+      }
+      case "txn": {
+        const before = this.#states[this.#now];
+        const succeeded = step.compares.every((one) => holds(before?.get(one.key), one));
+        const answers = (succeeded ? step.success : step.failure).map((one) => this.step(one));
+        return { kind: "txn", revision: 0, succeeded, answers };
       }
       default:
         return unreachable(step, "step");

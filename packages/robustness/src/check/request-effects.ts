@@ -1,35 +1,48 @@
-/** The possible effects of requests, in both branches of a transaction. */
-import type { KvRequest, Operation, TxnStep } from "../history/history.js";
+/** The possible effects of requests, in both branches of a transaction and in nested ones. */
+import type {
+  DeleteOp,
+  KvRequest,
+  KvResponse,
+  Operation,
+  PlainStep,
+  PutOp,
+} from "../history/history.js";
 import { isInRange } from "./model/key-range.js";
 
-export function stepsOf({ request }: Operation): readonly TxnStep[] {
-  switch (request.kind) {
-    case "txn":
-      return [...request.success, ...request.failure];
-    case "compact":
-      return [];
-    default:
-      return [request];
-  }
+/** The ranges, puts and deletions of a request. With its response, only those that were executed. */
+export function stepsOf(request: KvRequest, response?: KvResponse): readonly PlainStep[] {
+  if (request.kind === "compact") return [];
+  if (request.kind !== "txn") return [request];
+  const { success, failure } = request;
+  if (response?.kind !== "txn") return [...success, ...failure].flatMap((step) => stepsOf(step));
+  const taken = response.succeeded ? success : failure;
+  return taken.flatMap((step, i) => stepsOf(step, response.answers[i]));
 }
 
 /** Whether this request, if it was executed, may have deleted `key`. */
-export function mayDelete(operation: Operation, key: string): boolean {
-  return stepsOf(operation).some((step) => step.kind === "delete" && isInRange(step, key));
+export function mayDelete({ request }: Operation, key: string): boolean {
+  return hasDeletion(request, (deletion) => isInRange(deletion, key));
 }
 
-export function isDeleting(operation: Operation): boolean {
-  return stepsOf(operation).some(({ kind }) => kind === "delete");
+export function isDeleting({ request }: Operation): boolean {
+  return hasDeletion(request, () => true);
+}
+
+export function putsOf(request: KvRequest, response?: KvResponse): readonly PutOp[] {
+  return stepsOf(request, response).filter((step) => step.kind === "put");
 }
 
 export function putKeysOf(request: KvRequest): readonly string[] {
-  if (request.kind === "put") return [request.key];
-  return request.kind === "txn" ? [...request.success, ...request.failure].flatMap(putKeysOf) : [];
+  return putsOf(request).map(({ key }) => key);
 }
 
 export function putValuesOf(request: KvRequest): readonly string[] {
-  if (request.kind === "put") return [request.value];
-  return request.kind === "txn"
-    ? [...request.success, ...request.failure].flatMap(putValuesOf)
-    : [];
+  return putsOf(request).map(({ value }) => value);
+}
+
+/** Makes no list of the steps, because it runs for each pair of a deletion and an open request. */
+function hasDeletion(request: KvRequest, fits: (deletion: DeleteOp) => boolean): boolean {
+  if (request.kind !== "txn") return request.kind === "delete" && fits(request);
+  const has = (step: KvRequest): boolean => hasDeletion(step, fits);
+  return request.success.some(has) || request.failure.some(has);
 }

@@ -32,6 +32,8 @@ import type {
   PutOp,
   RangeAnswer,
   RangeOp,
+  StepAnswer,
+  TxnAnswer,
   TxnCompare,
   TxnOp,
   TxnStep,
@@ -51,11 +53,12 @@ export function toRange(op: RangeOp): RangeRequest {
   });
 }
 
-export function toPut({ key, value, lease, prevKv }: PutOp): PutRequest {
+export function toPut({ key, value, lease, ignoreLease, prevKv }: PutOp): PutRequest {
   return PutRequest.create({
     key: encodeUtf8(key),
     value: encodeUtf8(value),
     lease: BigInt(lease ?? "0"),
+    ignoreLease: ignoreLease ?? false,
     prevKv: prevKv ?? false,
   });
 }
@@ -87,8 +90,8 @@ const RESULTS = {
   ">": CompareResult.GREATER,
 } as const;
 
-function toCompare({ key, target, result, operand }: TxnCompare): Compare {
-  const common = { key: encodeUtf8(key), result: RESULTS[result] };
+function toCompare({ key, rangeEnd = "", target, result, operand }: TxnCompare): Compare {
+  const common = { key: encodeUtf8(key), rangeEnd: encodeUtf8(rangeEnd), result: RESULTS[result] };
   if (target === "value") {
     const value = encodeUtf8(String(operand));
     const targetUnion = { kind: "value", value } as const;
@@ -127,6 +130,8 @@ function toRequestOp(step: TxnStep): RequestOp {
       return { request: { kind: "requestPut", value: toPut(step) } };
     case "delete":
       return { request: { kind: "requestDeleteRange", value: toDelete(step) } };
+    case "txn":
+      return { request: { kind: "requestTxn", value: toTxn(step) } };
     default:
       return unreachable(step, "step of a transaction");
   }
@@ -157,7 +162,7 @@ export function deleteAnswer({ header, deleted, prevKvs }: DeleteRangeResponse):
   };
 }
 
-export function txnAnswer({ header, succeeded, responses }: TxnResponse): KvResponse {
+export function txnAnswer({ header, succeeded, responses }: TxnResponse): TxnAnswer {
   const answers = responses.map(stepAnswer);
   return { kind: "txn", revision: revisionOf(header), succeeded, answers };
 }
@@ -174,7 +179,7 @@ export function pairOf(kv: KeyValue, value: string = decodeUtf8(kv.value)): KvPa
   return { key, value, createRevision, modRevision, version, lease: lease.toString() };
 }
 
-function stepAnswer({ response }: ResponseOp): RangeAnswer | PutAnswer | DeleteAnswer {
+function stepAnswer({ response }: ResponseOp): StepAnswer {
   switch (response?.kind) {
     case "responseRange":
       return rangeAnswer(response.value);
@@ -182,8 +187,10 @@ function stepAnswer({ response }: ResponseOp): RangeAnswer | PutAnswer | DeleteA
       return putAnswer(response.value);
     case "responseDeleteRange":
       return deleteAnswer(response.value);
-    default:
-      throw new Error("Cannot record the answer of a nested transaction: nobody asks for one");
+    case "responseTxn":
+      return txnAnswer(response.value);
+    case undefined:
+      throw new Error("Cannot record an empty answer to a step of a transaction");
   }
 }
 

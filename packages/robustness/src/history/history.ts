@@ -15,6 +15,9 @@ export interface History {
   readonly leases: readonly LeaseRecord[];
 }
 
+/** The member's name in an operation if only the client knows which one it was. */
+export const ANY_MEMBER = "any";
+
 /** One call of a client. */
 export interface Operation {
   readonly client: string;
@@ -37,7 +40,8 @@ export type Outcome =
   | { readonly kind: "unknown"; readonly error: string };
 
 export type KvRequest = RangeOp | PutOp | DeleteOp | TxnOp | CompactOp;
-export type TxnStep = RangeOp | PutOp | DeleteOp;
+export type PlainStep = RangeOp | PutOp | DeleteOp;
+export type TxnStep = PlainStep | TxnOp;
 
 export interface RangeOp {
   readonly kind: "range";
@@ -57,6 +61,8 @@ export interface PutOp {
   readonly key: string;
   readonly value: string;
   readonly lease?: string;
+  /** Whether the key keeps its lease. */
+  readonly ignoreLease?: boolean;
   readonly prevKv?: boolean;
 }
 
@@ -76,6 +82,8 @@ export interface TxnOp {
 
 export interface TxnCompare {
   readonly key: string;
+  /** With it, the comparison must hold for all keys of the range. */
+  readonly rangeEnd?: string;
   readonly target: "value" | "mod" | "create" | "version";
   readonly result: "=" | "!=" | "<" | ">";
   /** Text for `value`, a number for the other targets. */
@@ -97,18 +105,16 @@ export interface KvPair {
   readonly lease?: string;
 }
 
-export type KvResponse =
-  | RangeAnswer
-  | PutAnswer
-  | DeleteAnswer
-  | {
-      readonly kind: "txn";
-      /** The revision in the response header. */
-      readonly revision: number;
-      readonly succeeded: boolean;
-      readonly answers: readonly (RangeAnswer | PutAnswer | DeleteAnswer)[];
-    }
-  | { readonly kind: "compact"; readonly revision: number };
+export type KvResponse = StepAnswer | { readonly kind: "compact"; readonly revision: number };
+export type StepAnswer = RangeAnswer | PutAnswer | DeleteAnswer | TxnAnswer;
+
+export interface TxnAnswer {
+  readonly kind: "txn";
+  /** The revision in the response header. It is 0 for a nested transaction, as in etcd. */
+  readonly revision: number;
+  readonly succeeded: boolean;
+  readonly answers: readonly StepAnswer[];
+}
 
 export interface RangeAnswer {
   readonly kind: "range";
@@ -189,9 +195,19 @@ export interface LeaseRecord {
     readonly answeredMs: number | undefined;
     readonly ttlMs: number | undefined;
   }[];
+  /** Answers of TimeToLive and of the list of leases, to questions that came after the grant. */
+  readonly lookups?: readonly LeaseLookup[];
   readonly revoke?: { readonly calledMs: number; readonly answeredMs: number | undefined };
   /** Keys that acknowledged puts attached to the lease. */
   readonly keys: readonly string[];
+}
+
+export interface LeaseLookup {
+  readonly calledMs: number;
+  readonly answeredMs: number;
+  readonly exists: boolean;
+  /** The remaining time, if the answer contains it. */
+  readonly ttlMs?: number;
 }
 
 /** A violated guarantee, described for people in one sentence or a few lines. */

@@ -174,6 +174,7 @@ describe("HistoryRecorder", () => {
     lease.attached("a");
     const revoked = lease.revoke();
     revoked();
+    lease.lookUp()({ exists: false });
     expect(recording.history.leases).toEqual([
       {
         id: "7",
@@ -186,6 +187,7 @@ describe("HistoryRecorder", () => {
           { calledMs: 4, answeredMs: undefined, ttlMs: undefined },
         ],
         revoke: { calledMs: 6, answeredMs: 7 },
+        lookups: [{ calledMs: 8, answeredMs: 9, exists: false }],
         keys: ["a"],
       },
     ]);

@@ -15,6 +15,7 @@ import type {
   History,
   KvRequest,
   KvResponse,
+  LeaseLookup,
   LeaseRecord,
   Operation,
   Outcome,
@@ -278,6 +279,7 @@ export class RecordedLease {
   readonly #nowMs: () => number;
   readonly #keys: string[] = [];
   readonly #renewals: Renewal[] = [];
+  readonly #lookups: LeaseLookup[] = [];
   readonly #client: string;
   readonly #id: string;
   readonly #grantCalledMs: number;
@@ -304,6 +306,7 @@ export class RecordedLease {
       grantCalledMs: this.#grantCalledMs,
       grantedMs: this.#grantedMs,
       renewals: [...this.#renewals],
+      lookups: [...this.#lookups],
       ...(this.#revoke && { revoke: this.#revoke }),
       keys: [...this.#keys],
     };
@@ -326,6 +329,12 @@ export class RecordedLease {
     return ({ ttlMs }) => {
       this.#renewals[place] = { calledMs, answeredMs: this.#nowMs(), ttlMs };
     };
+  }
+
+  /** Must be called when a question about the lease is sent. Call the returned function with the answer. */
+  lookUp(): (answer: Pick<LeaseLookup, "exists" | "ttlMs">) => void {
+    const calledMs = this.#nowMs();
+    return (answer) => void this.#lookups.push({ ...answer, calledMs, answeredMs: this.#nowMs() });
   }
 
   /** Must be called when the revocation is sent. Call the returned function when it is acknowledged. */

@@ -6,10 +6,11 @@ import { errorText, type Random, randomBelow, type Timer } from "@sagong/base";
 import { identify } from "@sagong/kv/parts";
 import type { LogStorage, RaftStatus, RaftView, IdleFollowerLimits } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
+import type { ServedState } from "../check/rebuilt-states.js";
 import type { SimulatedDisk } from "../disk/simulated-disk.js";
 import type { Network } from "../network/network.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
-import { digestState } from "./digest-state.js";
+import { digestState, servedStateOf } from "./digest-state.js";
 import { MemberClock } from "./member-clock.js";
 import { memberConfig } from "./member-config.js";
 import { MemberProcess } from "./member-process.js";
@@ -63,6 +64,7 @@ export class Machine implements SimulatedMember {
   runningFlags: MemberFlags;
   initialClusterState: "new" | "existing" = "new";
   readonly #options: MachineOptions;
+  readonly #onEnding = new Set<() => void>();
   readonly #onEnded = new Set<() => void>();
   #process: MemberProcess | undefined;
   #started: Promise<void> | undefined;
@@ -108,6 +110,11 @@ export class Machine implements SimulatedMember {
 
   get failure(): unknown {
     return this.#failure;
+  }
+
+  /** Calls the listener just before the process ends, while its state can still be seen. */
+  onEnding(listener: () => void): void {
+    this.#onEnding.add(listener);
   }
 
   /** Calls the listener when the process has ended, for any reason. */
@@ -255,6 +262,13 @@ export class Machine implements SimulatedMember {
     return state && digestState(state);
   }
 
+  /** Undefined if the member is not running, has failed, or has no intact state. */
+  servedState(): ServedState | undefined {
+    const process = this.#process;
+    // A fatal error can interrupt the application of an entry.
+    return process?.composed && !process.fatal ? servedStateOf(process.composed) : undefined;
+  }
+
   /** Behaves like the daemon after a fatal error: closes everything that it can, and exits. */
   async #fail(process: MemberProcess): Promise<void> {
     if (this.#process !== process) return;
@@ -288,6 +302,7 @@ export class Machine implements SimulatedMember {
   }
 
   #end(power: { readonly hasPower: boolean }, why: unknown = new Error("it was killed")): void {
+    for (const listener of this.#onEnding) listener();
     this.#process?.gate.kill();
     this.#process = undefined;
     this.#resume?.timer.cancel();

@@ -238,4 +238,27 @@ export const KV_MUTANTS: readonly Mutant[] = [
     expects: ["quota-kept"],
     hints: { members: 1, schedule: SMALL_QUOTA },
   },
+  {
+    name: "restart-orders-by-main-revision",
+    class: "own: rebuild",
+    mistake: "a restart takes a transaction's first change of a key for its last one",
+    file: `${KV}/mvcc/key-history.ts`,
+    edits: [
+      {
+        find: "if (main < this.#main || (main === this.#main && sub < unsigned(this.#sub)))",
+        replace: "if (main <= this.#main)",
+      },
+    ],
+    expects: ["rebuilt-as-served", "linearizable"],
+    hints: { faults: ["process"] },
+  },
+  {
+    name: "answers-before-catching-up",
+    class: "own: rebuild",
+    mistake: "a member that has just started answers serializable reads and watches at once",
+    file: `${KV}/consensus/startup-gate.ts`,
+    edits: [{ find: `#phase = "behind";`, replace: `#phase = "open";` }],
+    expects: ["member-monotonic"],
+    hints: { faults: ["kill-all", "kill-majority"] },
+  },
 ];

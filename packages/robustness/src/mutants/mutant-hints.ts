@@ -64,7 +64,10 @@ export const CONTENDED: TrafficProfile = {
   watchClients: 0,
   slowWatchClients: 0,
   leaseClients: 0,
+  leaseSecondsMax: 6,
   lockClients: 0,
+  unusualClients: 0,
+  longKeyBytes: 300,
   compactionMs: undefined,
 };
 

@@ -1,10 +1,11 @@
 /**
- * Checks members after every event: raft's invariants, and changes of role and term for the trace.
- * Usually an event affects a single process. Members whose process has received nothing have not
+ * Checks members after every event: raft's invariants, rebuilt states, and changes of role and term
+ * for the trace. Usually an event affects a single process. Members whose process has received nothing have not
  * changed (member/process-gate.ts, G1), and are skipped.
  */
 import type { RaftView } from "@sagong/raft";
 import type { RaftInvariants } from "../check/raft-invariants.js";
+import { RebuiltStates } from "../check/rebuilt-states.js";
 import type { Violation } from "../history/history.js";
 import type { Machine } from "../member/machine.js";
 import type { Trace, TraceRole } from "../trace/trace.js";
@@ -21,12 +22,18 @@ export class MemberMonitor {
   readonly #invariants: RaftInvariants;
   readonly #trace: Trace;
   readonly #seen: readonly Seen[];
+  readonly #rebuilt: RebuiltStates;
+  /** A violation by a state that has not been reported yet. */
+  #stateViolation: Violation | undefined;
   #onLeader: () => void = () => {};
 
   constructor(members: readonly Machine[], invariants: RaftInvariants, trace: Trace) {
     this.#invariants = invariants;
     this.#trace = trace;
     this.#seen = members.map((member) => ({ member, role: undefined, term: 0, steps: undefined }));
+    const byName = new Map(members.map((member) => [member.name, member]));
+    this.#rebuilt = new RebuiltStates((name) => byName.get(name)?.servedState());
+    for (const member of members) member.onEnding(() => this.#note(this.#rebuilt.end(member.name)));
   }
 
   /** Calls `listener` each time a member becomes leader. */
@@ -47,6 +54,7 @@ export class MemberMonitor {
         continue;
       }
       views.push(view);
+      this.#note(this.#rebuilt.observe(seen.member.name));
       if (seen.role === view.role && seen.term === view.term) continue;
       seen.role = view.role;
       seen.term = view.term;
@@ -55,6 +63,12 @@ export class MemberMonitor {
       const who = seen.member.name;
       this.#trace.add({ kind: "raft", who, role, term, text: `${role} in term ${term}` });
     }
-    return views.length === 0 ? undefined : this.#invariants.observe(views);
+    const ofState = this.#stateViolation;
+    this.#stateViolation = undefined;
+    return (views.length === 0 ? undefined : this.#invariants.observe(views)) ?? ofState;
+  }
+
+  #note(violation: Violation | undefined): void {
+    this.#stateViolation ??= violation;
   }
 }

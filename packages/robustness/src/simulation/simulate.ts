@@ -208,7 +208,13 @@ class Run {
 
   #judge(traffic: Traffic, injector: FaultInjector): void {
     for (const violation of traffic.violations) this.#add(violation);
-    const context = { finalStates: this.#finalStates, leaseBounds: this.#unsettled.leaseBounds };
+    const context = {
+      finalStates: this.#finalStates,
+      leaseBounds: this.#unsettled.leaseBounds,
+      damagedMembers: this.#cluster.members
+        .filter((member) => injector.standingOf(member) === "damaged")
+        .map(({ name }) => name),
+    };
     for (const violation of checkHistory(traffic.history, context)) this.#add(violation);
     for (const violation of checkHashes(traffic.hashes)) this.#add(violation);
     for (const { name, disk } of this.#cluster.members) {

@@ -4,7 +4,7 @@
  * the history contains the same value twice.
  */
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import type { KvRequest, KvResponse, Outcome } from "../history/history.js";
+import { ANY_MEMBER, type KvRequest, type KvResponse, type Outcome } from "../history/history.js";
 import {
   compactAnswer,
   deleteAnswer,
@@ -18,9 +18,6 @@ import {
   txnAnswer,
 } from "../history/convert-operations.js";
 import type { TrafficClient } from "./traffic-client.js";
-
-/** The member's name in the history if only the client knows which one it was. */
-const ANY_MEMBER = "any";
 
 export class FailoverCaller {
   readonly #owner: TrafficClient;

@@ -10,6 +10,7 @@ import {
 import { RpcError } from "@sagong/rpc";
 import { randomId } from "@sagong/base";
 import type { RecordedLease } from "../history/recording.js";
+import { happens, weighted } from "./random-choices.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
@@ -20,6 +21,8 @@ const MS_PER_SECOND = 1_000;
 /** Shorter than the shortest lease, so that a renewal can be retried on another member. */
 const RENEWAL_TIMEOUT_MS = 1_000;
 const LEASES_LOOK_MS = 500;
+/** Shows the checkers that a call comes after an answer. They compare the times of leases. */
+const LATER_MS = 0.001;
 
 export class OwnedLease {
   readonly id: bigint;
@@ -55,11 +58,13 @@ export class OwnedLease {
     return true;
   }
 
-  /** Sends one renewal. Returns "gone" only if the store says so. */
-  async renew(): Promise<"renewed" | "gone" | "unknown"> {
+  /** Sends one renewal, by default to the client's current member. Returns "gone" only if the store says so. */
+  async renew(member?: string): Promise<"renewed" | "gone" | "unknown"> {
     const answered = this.record.renew();
     const answer = await asked(this.#client, async () => {
-      const call = this.#client.channel().duplex(leaseKeepAlive, { timeoutMs: RENEWAL_TIMEOUT_MS });
+      const call = this.#client
+        .channel(member)
+        .duplex(leaseKeepAlive, { timeoutMs: RENEWAL_TIMEOUT_MS });
       await call.send(LeaseKeepAliveRequest.create({ id: this.id }));
       call.end();
       for await (const response of call.responses) return response;
@@ -90,24 +95,58 @@ export class OwnedLease {
     const answer = await asked(client, () =>
       client.channel().unary(leaseRevoke, request, { timeoutMs: client.timeoutMs() }),
     );
-    if (answer) acknowledged();
+    if (!answer) return;
+    acknowledged();
+    await this.askEveryMember();
+  }
+
+  /**
+   * Asks all members about the lease at once, each in one of the three ways. This also reaches a
+   * former leader, which other clients have left.
+   */
+  async askEveryMember(): Promise<void> {
+    const { run, random } = this.#client;
+    const questions = {
+      renewal: (member: string) => this.renew(member),
+      timeToLive: (member: string) => this.askTimeToLive(member),
+      list: (member: string) => this.#askList(member),
+    };
+    await run.sleep(LATER_MS);
+    await Promise.all(
+      run.surroundings.members.map(async (member) => {
+        await questions[weighted(random, { renewal: 3, timeToLive: 1, list: 1 })](member);
+      }),
+    );
   }
 
   /** Reads the remaining TTL. After a change of leader it may be longer than the granted one, as in etcd. */
-  async askTimeToLive(): Promise<void> {
+  async askTimeToLive(member?: string): Promise<void> {
     const client = this.#client;
-    const request = LeaseTimeToLiveRequest.create({ id: this.id, keys: true });
-    await asked(client, () =>
-      client.channel().unary(leaseTimeToLive, request, { timeoutMs: client.timeoutMs() }),
+    const answered = this.record.lookUp();
+    const request = LeaseTimeToLiveRequest.create({
+      id: this.id,
+      keys: happens(client.random, 0.5),
+    });
+    const answer = await asked(client, () =>
+      client.channel(member).unary(leaseTimeToLive, request, { timeoutMs: RENEWAL_TIMEOUT_MS }),
     );
+    if (answer) answered({ exists: answer.ttl >= 0, ttlMs: answer.ttl * MS_PER_SECOND });
+  }
+
+  async #askList(member: string): Promise<void> {
+    const client = this.#client;
+    const answered = this.record.lookUp();
+    const answer = await asked(client, () =>
+      client.channel(member).unary(leaseLeases, {}, { timeoutMs: RENEWAL_TIMEOUT_MS }),
+    );
+    if (answer) answered({ exists: answer.leases.some(({ id }) => id === this.id) });
   }
 }
 
 /**
  * Waits until all leases have ended. Must be called when nobody renews them any more. Returns false
- * after `withinMs`. Each member answers from its own state (etcd's LeaseLeases), and a damaged one
- * may never know the end. So the members are asked one after the other, and the first one without
- * leases is trusted.
+ * after `withinMs`. A damaged member may never answer, so the members are asked one after the
+ * other.
  */
 export async function awaitNoLeases(run: TrafficRun, withinMs: number): Promise<boolean> {
   const client = new TrafficClient("bailiff", run);

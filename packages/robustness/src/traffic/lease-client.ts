@@ -1,51 +1,68 @@
 /**
  * Owners of leases. They attach keys, renew their lease for a while, and then let it expire, revoke
- * it, or disappear. Watches and reads show what happens to the keys.
+ * it, renew it too late, or disappear. Watches and reads show what happens to the keys.
  */
 import { between, happens, weighted } from "./random-choices.js";
 import { OwnedLease } from "./lease-calls.js";
+import type { TrafficProfile } from "./traffic-profile.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
 
 /** The prefix of the keys with leases. Nobody else uses it. */
 const LEASE_PREFIX = "lease/";
 /** The store grants at least 2 s with etcd's default election timeout. */
-const TTL_SECONDS: readonly [number, number] = [2, 6];
+const TTL_SECONDS_MIN = 2;
 const KEYS: readonly [number, number] = [1, 4];
 const KEPT_MS: readonly [number, number] = [0, 15_000];
+/** Time after the end of the TTL at which a late renewal is sent. */
+const LATE_MS: readonly [number, number] = [-100, 600];
 const PAUSE_MS = 1_000;
 const LOOK_MS = 500;
 
 export async function runLeaseClient(
   run: TrafficRun,
-  { name }: { readonly name: string },
+  { name, profile }: { readonly name: string; readonly profile: TrafficProfile },
 ): Promise<void> {
   const client = new TrafficClient(name, run);
   for (let round = 0; !run.isStopping; round++) {
-    await ownLease(client, `${LEASE_PREFIX}${name}/${round}`);
+    const ttlSeconds = between(client.random, [TTL_SECONDS_MIN, profile.leaseSecondsMax]);
+    await ownLease(client, `${LEASE_PREFIX}${name}/${round}`, ttlSeconds);
     await client.rest(PAUSE_MS);
   }
   await client.close();
 }
 
-async function ownLease(client: TrafficClient, prefix: string): Promise<void> {
+async function ownLease(client: TrafficClient, prefix: string, ttlSeconds: number): Promise<void> {
   const { random, run } = client;
-  const lease = new OwnedLease(client, { ttlSeconds: between(random, TTL_SECONDS) });
+  const lease = new OwnedLease(client, { ttlSeconds });
   if (!(await lease.grant())) return;
   await attachKeys(client, lease, prefix);
   // Some leases are never renewed and end after their first TTL.
   const keptMs = happens(random, 0.25) ? 0 : between(random, KEPT_MS);
   const kept = await lease.keepAlive(run.nowMs + keptMs);
   if (happens(random, 0.3)) await lease.askTimeToLive();
-  if (kept === "gone") return;
-  switch (weighted(random, { expire: 4, revoke: 3, leave: 2 })) {
+  if (kept === "gone") return await lease.askEveryMember();
+  switch (weighted(random, { expire: 3, revoke: 4, late: 2, leave: 2 })) {
+    case "late":
+      return await renewLate(client, lease);
     case "revoke":
+      // The owner may be in the middle of its renewals.
+      if (happens(random, 0.5)) await lease.renew();
       return await lease.revoke();
     case "expire":
       return await lookUntilExpired(client, prefix, run.nowMs + 2 * lease.ttlMs);
     case "leave":
-      return;
+      // The last renewals may be answered by a member that no longer leads.
+      return await lease.askEveryMember();
   }
+}
+
+/** Renews the lease around the moment of its expiry. If it is gone then, it must stay gone. */
+async function renewLate(client: TrafficClient, lease: OwnedLease): Promise<void> {
+  const { random, run } = client;
+  if ((await lease.renew()) !== "renewed") return;
+  if (await run.until(() => run.isStopping, lease.ttlMs + between(random, LATE_MS))) return;
+  if ((await lease.renew()) === "gone") await lease.askEveryMember();
 }
 
 async function attachKeys(

@@ -35,7 +35,13 @@ export interface TrafficProfile {
   /** Number of these clients that read slowly. */
   readonly slowWatchClients: number;
   readonly leaseClients: number;
+  /** The longest TTL of their leases. */
+  readonly leaseSecondsMax: number;
   readonly lockClients: number;
+  /** Number of clients that send open ranges, nested transactions and the like. */
+  readonly unusualClients: number;
+  /** Length of their longest keys. */
+  readonly longKeyBytes: number;
   /** Mean pause between two compactions; undefined means no compactions. */
   readonly compactionMs: number | undefined;
 }
@@ -64,7 +70,10 @@ const STEADY: TrafficProfile = {
   watchClients: 3,
   slowWatchClients: 1,
   leaseClients: 2,
+  leaseSecondsMax: 6,
   lockClients: 2,
+  unusualClients: 1,
+  longKeyBytes: 300,
   compactionMs: 8_000,
 };
 
@@ -107,7 +116,13 @@ export const TRAFFIC_PROFILES: readonly TrafficProfile[] = [
   },
   { ...STEADY, name: "read-mostly", weights: { ...EVEN, put: 10, get: 50, serializable: 20 } },
   { ...STEADY, name: "plain", leaseClients: 0, lockClients: 0, compactionMs: undefined },
+  { ...STEADY, name: "unusual", kvClients: 2, unusualClients: 4, lockClients: 0 },
 ];
+
+/** V8 hashes a string of more than 16,383 characters only by its length. */
+const LONG_KEY_BYTES = [130, 300, 300, 2_000, 17_000] as const;
+/** A long lease survives a long pause of its leader. */
+const LEASE_SECONDS_MAX = [6, 16] as const;
 
 export function chooseProfile(random: Random): TrafficProfile {
   const profile = oneOf(random, TRAFFIC_PROFILES);
@@ -116,5 +131,7 @@ export function chooseProfile(random: Random): TrafficProfile {
     keys: Math.max(1, Math.round((profile.keys * between(random, [50, 150])) / 100)),
     thinkMs: Math.round((profile.thinkMs * between(random, [80, 130])) / 100),
     failoverClients: happens(random, 0.7) ? profile.failoverClients : 0,
+    leaseSecondsMax: oneOf(random, LEASE_SECONDS_MAX),
+    longKeyBytes: oneOf(random, LONG_KEY_BYTES),
   };
 }

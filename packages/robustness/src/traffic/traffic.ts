@@ -24,6 +24,7 @@ import { changePermissions } from "./change-permissions.js";
 import { burst, largeRequests, manyWatchers, writesAt } from "./overload-requests.js";
 import { TrafficClient } from "./traffic-client.js";
 import { TrafficRun, type TrafficSurroundings } from "./traffic-run.js";
+import { runUnusualClient } from "./unusual-client.js";
 import { runWatchClient } from "./watch-client.js";
 
 export interface TrafficOptions {
@@ -122,11 +123,15 @@ export class Traffic implements TrafficSurges {
     });
     each(profile.leaseClients, (i) => {
       const name = `tenant${i}`;
-      this.#writers.run(name, () => runLeaseClient(run, { name }));
+      this.#writers.run(name, () => runLeaseClient(run, { name, profile }));
     });
     each(profile.lockClients, (i) => {
       const name = `locker${i}`;
       this.#writers.run(name, () => runLockClient(run, { name }));
+    });
+    each(profile.unusualClients, (i) => {
+      const name = `unusual${i}`;
+      this.#writers.run(name, () => runUnusualClient(run, { name, profile }));
     });
     const meanMs = profile.compactionMs;
     if (meanMs !== undefined) {

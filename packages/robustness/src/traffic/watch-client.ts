@@ -9,6 +9,7 @@ import { between, happens, oneOf, weighted } from "./random-choices.js";
 import { KV_PREFIX, KV_PREFIX_END, kvKey } from "./kv-request.js";
 import { TrafficClient } from "./traffic-client.js";
 import type { TrafficRun } from "./traffic-run.js";
+import { TO_THE_END, UNUSUAL_PREFIX } from "./unusual-request.js";
 import { type OpenWatch, WatchStream } from "./watch-stream.js";
 
 export interface WatchClientOptions {
@@ -104,11 +105,12 @@ function newRequest(
   const { random } = client;
   const [key, rangeEnd] = oneOf(random, [
     [KV_PREFIX, KV_PREFIX_END],
-    [KV_PREFIX, KV_PREFIX_END],
     [kvKey(between(random, [0, keys - 1])), ""],
     [kvKey(0), kvKey(Math.ceil(keys / 2))],
     [ALL_KEYS, ALL_KEYS],
     ["l", "m"], // The keys of leases and locks.
+    [UNUSUAL_PREFIX, TO_THE_END],
+    happens(random, 0.3) ? [KV_PREFIX_END, KV_PREFIX] : [KV_PREFIX, KV_PREFIX_END], // Empty, or not.
   ] as const);
   return WatchCreateRequest.create({
     key: encodeUtf8(key),

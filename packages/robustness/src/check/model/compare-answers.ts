@@ -1,14 +1,6 @@
 /** Compares answers, pairs and events, and describes the first difference. */
-import type {
-  DeleteAnswer,
-  KvPair,
-  KvResponse,
-  PutAnswer,
-  RangeAnswer,
-} from "../../history/history.js";
+import type { KvPair, KvResponse, StepAnswer } from "../../history/history.js";
 import type { StoreEvent } from "./versioned-store.js";
-
-type StepAnswer = RangeAnswer | PutAnswer | DeleteAnswer;
 
 /** The first difference as "what: got, expected"; undefined if there is none. */
 export function differenceOf(got: KvResponse, expected: KvResponse): string | undefined {
@@ -21,7 +13,7 @@ export function differenceOf(got: KvResponse, expected: KvResponse): string | un
       differ("number of answers", got.answers.length, expected.answers.length) ??
       firstOf(got.answers, (answer, i) => {
         const wanted = expected.answers[i];
-        const difference = wanted && stepDifference(answer, wanted);
+        const difference = wanted && differenceOf(answer, wanted);
         return difference === undefined ? undefined : `answer ${i + 1}: ${difference}`;
       })
     );

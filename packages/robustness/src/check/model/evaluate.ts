@@ -4,8 +4,8 @@
  * documentation, and shares no code with the store.
  *
  * E1 a request that changes anything makes exactly one revision, the next one.
- * E2 comparisons see the state before the transaction, and each step sees the effect of the earlier
- * ones.
+ * E2 comparisons see the state before the transaction, also those of nested transactions. Each step
+ * sees the effect of the earlier ones.
  * E3 deleting nothing changes nothing.
  */
 import { unreachable } from "@sagong/base";
@@ -20,6 +20,8 @@ import type {
   PutOp,
   RangeAnswer,
   RangeOp,
+  StepAnswer,
+  TxnAnswer,
   TxnCompare,
   TxnOp,
   TxnStep,
@@ -42,7 +44,7 @@ export function evaluate(
   request: Exclude<KvRequest, CompactOp>,
 ): Evaluation {
   const draft = new Draft(store, revision);
-  const answer = request.kind === "txn" ? runTxn(draft, request) : runStep(draft, request);
+  const answer = runStep(draft, request);
   const { events, isCertain } = draft;
   return { answer: { ...answer, revision: draft.revision }, events, isCertain };
 }
@@ -92,6 +94,11 @@ class Draft {
     return found;
   }
 
+  /** The pairs in a range before the request. */
+  rangeBefore(keys: KeyRange): readonly KvPair[] {
+    return this.range(keys, this.#base);
+  }
+
   change(key: string, pair: KvPair | undefined): void {
     this.#changed.set(key, pair);
     const modRevision = this.nextRevision;
@@ -99,13 +106,20 @@ class Draft {
   }
 }
 
-function runTxn(draft: Draft, { compares, success, failure }: TxnOp): KvResponse {
-  const succeeded = compares.every((compare) => holds(draft.get(compare.key), compare));
+function runTxn(draft: Draft, { compares, success, failure }: TxnOp): TxnAnswer {
+  const succeeded = compares.every((compare) => {
+    const pairs = draft.rangeBefore(compare);
+    // A range without keys is compared like a missing key.
+    return pairs.length === 0
+      ? holds(undefined, compare)
+      : pairs.every((one) => holds(one, compare));
+  });
   const answers = (succeeded ? success : failure).map((step) => runStep(draft, step));
-  return { kind: "txn", revision: draft.revision, succeeded, answers };
+  // `evaluate` sets the revision of the outermost transaction.
+  return { kind: "txn", revision: 0, succeeded, answers };
 }
 
-function runStep(draft: Draft, step: TxnStep): RangeAnswer | PutAnswer | DeleteAnswer {
+function runStep(draft: Draft, step: TxnStep): StepAnswer {
   switch (step.kind) {
     case "range":
       return runRange(draft, step);
@@ -113,6 +127,8 @@ function runStep(draft: Draft, step: TxnStep): RangeAnswer | PutAnswer | DeleteA
       return runPut(draft, step);
     case "delete":
       return runDelete(draft, step);
+    case "txn":
+      return runTxn(draft, step);
     default:
       return unreachable(step, "step");
   }
@@ -132,8 +148,10 @@ function runRange(draft: Draft, op: RangeOp): RangeAnswer {
 }
 
 /** A put without a lease detaches the key from its old lease. A deleted key starts at version 1 again. */
-function runPut(draft: Draft, { key, value, lease, prevKv }: PutOp): PutAnswer {
+function runPut(draft: Draft, op: PutOp): PutAnswer {
+  const { key, value, prevKv } = op;
   const previous = draft.get(key);
+  const lease = op.ignoreLease ? previous?.lease : op.lease;
   const revision = draft.nextRevision;
   draft.change(key, {
     key,

@@ -11,7 +11,7 @@ import type { KvSpan } from "./kv-history.js";
 /** Converts an operation. Only for requests of single keys. */
 function spanOf({ client, calledAt, returnedAt, request, outcome }: Operation): KvSpan {
   const response = outcome.kind === "answered" ? outcome.response : undefined;
-  const key = request.kind === "txn" ? (request.success[0]?.key ?? "") : keyOf(request);
+  const key = request.kind === "txn" ? (request.compares[0]?.key ?? "") : keyOf(request);
   return { key, client, calledAt, returnedAt, operation: keyOperation(request, response) };
 }
 

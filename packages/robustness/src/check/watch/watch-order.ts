@@ -6,7 +6,8 @@
  * Verified:
  * - `watch-ordered`: revisions never decrease, and the events of one revision have the order of its
  *   changes;
- * - `watch-unique`: no event arrives twice;
+ * - `watch-unique`: no event arrives more often than it happened. A transaction can delete a key
+ *   twice, with a put in between;
  * - `watch-atomic`: the events of a revision arrive together or not at all;
  * - `watch-fragments`: only clients that requested them get fragments. Each fragment contains
  *   events, and nothing else arrives before the last one.
@@ -16,7 +17,7 @@ import type { Violation } from "../../history/history.js";
 import { describeEvent, isSameEvent } from "../model/compare-answers.js";
 import { keyOf } from "../model/versioned-store.js";
 import type { WatchBatch } from "./watch-batches.js";
-import { type Delivered, watchFault, type WatchReading } from "./watch-reading.js";
+import { watchFault, type WatchReading } from "./watch-reading.js";
 
 export function checkWatchOrdered(reading: WatchReading): readonly Violation[] {
   const violations: Violation[] = [];
@@ -26,7 +27,7 @@ export function checkWatchOrdered(reading: WatchReading): readonly Violation[] {
     if (!before) continue;
     const isBehind =
       revision < before.revision ||
-      (revision === before.revision && places(before) > places({ event, revision, batch }));
+      (revision === before.revision && (places[i - 1]?.place ?? 0) > (places[i]?.place ?? 0));
     if (!isBehind) continue;
     const text = `${describeEvent(event)} came after ${describeEvent(before.event)}`;
     violations.push(watchFault("watch-ordered", reading, { text, batch }));
@@ -36,14 +37,11 @@ export function checkWatchOrdered(reading: WatchReading): readonly Violation[] {
 
 export function checkWatchUnique(reading: WatchReading): readonly Violation[] {
   const violations: Violation[] = [];
-  const seen = new Set<string>();
-  for (const { event, revision, batch } of reading.delivered) {
-    const name = JSON.stringify([revision, event.kind, keyOf(event)]);
-    if (seen.has(name)) {
-      const text = `${describeEvent(event)} came again`;
-      violations.push(watchFault("watch-unique", reading, { text, batch }));
-    }
-    seen.add(name);
+  const places = placesOf(reading);
+  for (const [i, { event, batch }] of reading.delivered.entries()) {
+    if (!places[i]?.isRepeated) continue;
+    const text = `${describeEvent(event)} came again`;
+    violations.push(watchFault("watch-unique", reading, { text, batch }));
   }
   return violations;
 }
@@ -94,10 +92,23 @@ export function checkWatchFragments(reading: WatchReading): readonly Violation[]
   return violations;
 }
 
-/** The position of an event among those of its revision. An unknown event comes first. */
-function placesOf({ store }: WatchReading): (delivered: Delivered) => number {
-  return ({ event, revision }) => {
+interface Place {
+  /** The position of the event among those of its revision. An unknown event comes first. */
+  readonly place: number;
+  /** Whether the event has arrived more often than the store made it. */
+  readonly isRepeated: boolean;
+}
+
+/** The places of all delivered events. Equal events of a revision get their places in order. */
+function placesOf({ store, delivered }: WatchReading): readonly Place[] {
+  const counts = new Map<string, number>();
+  return delivered.map(({ event, revision }) => {
+    const name = `${revision} ${event.kind} ${keyOf(event)}`;
+    const earlier = counts.get(name) ?? 0;
+    counts.set(name, earlier + 1);
     const events = store.eventsOf(revision) ?? [];
-    return events.findIndex((known) => isSameEvent(known, event));
-  };
+    const places = events.flatMap((known, place) => (isSameEvent(known, event) ? [place] : []));
+    const place = places[earlier] ?? places.at(-1) ?? -1;
+    return { place, isRepeated: earlier >= Math.max(1, places.length) };
+  });
 }

@@ -1,0 +1,53 @@
+import { describe, expect, it } from "vitest";
+import type { History, WatchRecord } from "../history/history.js";
+import { checkMemberRevisions } from "./member-revisions.js";
+import { done, found, get, history, put } from "./written-history.js";
+
+const STALE = { ...get("b"), serializable: true };
+const WRITE = [1, 4, put("a", "1"), done(2)] as const;
+
+function watchCreated(createdAt: number, headerRevision: number): WatchRecord {
+  const at = createdAt + 1;
+  return {
+    client: "c",
+    member: "m1",
+    key: "a",
+    startRevision: 0,
+    prevKv: false,
+    progressNotify: false,
+    fragment: false,
+    filters: [],
+    createdMs: createdAt,
+    createdAt,
+    responses: [{ at, atMs: at, headerRevision, created: true, events: [] }],
+    reachedEnd: false,
+  };
+}
+
+function textsOf(of: History): string[] {
+  return checkMemberRevisions(of).map(({ text }) => text.split(":")[0] ?? "");
+}
+
+describe("checkMemberRevisions()", () => {
+  const back = history(WRITE, [5, 6, STALE, found(1)]);
+
+  it("finds a read that is older than an earlier answer of its member", () => {
+    expect(textsOf(back)).toEqual(["m1 went back from revision 2 to 1"]);
+  });
+
+  it("accepts an old read that was called before the newer answer", () => {
+    expect(textsOf(history(WRITE, [3, 6, STALE, found(1)]))).toEqual([]);
+  });
+
+  it("accepts an old read on another member, and on a damaged one", () => {
+    const operations = back.operations.map((one, i) => ({ ...one, member: `m${i}` }));
+    expect(textsOf({ ...back, operations })).toEqual([]);
+    expect(checkMemberRevisions(back, { damagedMembers: ["m1"] })).toEqual([]);
+  });
+
+  it("compares watches with reads in both directions", () => {
+    expect(textsOf({ ...history(WRITE), watches: [watchCreated(5, 1)] })).toHaveLength(1);
+    const read = history([5, 6, STALE, found(1)]);
+    expect(textsOf({ ...read, watches: [watchCreated(1, 2)] })).toHaveLength(1);
+  });
+});

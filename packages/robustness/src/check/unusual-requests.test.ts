@@ -1,0 +1,74 @@
+import { describe, expect, it } from "vitest";
+import type { History, KvRequest, KvResponse, TxnOp, WatchEvent } from "../history/history.js";
+import { checkHistory } from "./check-history.js";
+import { done, history, pair, put } from "./written-history.js";
+
+const OPEN = { kind: "delete", key: "a", rangeEnd: "\0" } as const;
+const DELETED = { kind: "delete", revision: 3, deleted: 1, prevKvs: [] } as const;
+
+/** The guarantees that are violated if `request` follows a put of b. */
+function brokenBy(request: KvRequest, response: KvResponse, more?: Partial<History>): string[] {
+  const written = history([1, 2, put("b", "old"), done(2)], [3, 4, request, response]);
+  return checkHistory({ ...written, ...more }).map(({ guarantee }) => guarantee);
+}
+
+describe("checkHistory() on a key that one transaction deletes, puts and deletes", () => {
+  const gone: WatchEvent = { kind: "delete", key: "b", modRevision: 3 };
+  const made: WatchEvent = { kind: "put", kv: pair("b", "new", [3, 3, 1]) };
+  const watching = (...events: readonly WatchEvent[]): string[] =>
+    brokenBy(
+      { kind: "txn", compares: [], success: [OPEN, put("b", "new"), OPEN], failure: [] },
+      {
+        kind: "txn",
+        revision: 3,
+        succeeded: true,
+        answers: [DELETED, { kind: "put", revision: 3 }, DELETED],
+      },
+      {
+        watches: [
+          {
+            client: "watcher",
+            member: "m1",
+            key: "b",
+            startRevision: 3,
+            prevKv: false,
+            progressNotify: false,
+            fragment: false,
+            filters: [],
+            createdMs: 5,
+            responses: [
+              { at: 6, atMs: 6, headerRevision: 3, created: true, events: [] },
+              { at: 7, atMs: 7, headerRevision: 3, events },
+            ],
+            reachedEnd: true,
+          },
+        ],
+      },
+    );
+
+  it("expects each of the three events once and in order", () => {
+    expect(watching(gone, made, gone)).toEqual([]);
+    expect(watching(gone, made)).toEqual(["watch-atomic"]);
+    expect(watching(gone, gone, made)).toEqual(["watch-ordered"]);
+    expect(watching(gone, made, gone, gone)).toEqual(["watch-unique"]);
+  });
+});
+
+describe("checkHistory() on a nested transaction", () => {
+  it("compares a range in the state before the outer transaction", () => {
+    const compare = { ...OPEN, target: "version", result: ">", operand: 0 } as const;
+    const nested: TxnOp = { kind: "txn", compares: [compare], success: [], failure: [] };
+    const answered = (succeeded: boolean): string[] =>
+      brokenBy(
+        { kind: "txn", compares: [], success: [OPEN, nested], failure: [] },
+        {
+          kind: "txn",
+          revision: 3,
+          succeeded: true,
+          answers: [DELETED, { kind: "txn", revision: 0, succeeded, answers: [] }],
+        },
+      );
+    expect(answered(true)).toEqual([]);
+    expect(answered(false)).toEqual(["linearizable"]);
+  });
+});

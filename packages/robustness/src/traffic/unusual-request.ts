@@ -1,0 +1,110 @@
+/**
+ * Generates the requests that validation accepts and that programs rarely send: open and empty
+ * ranges, nested transactions, comparisons of ranges, and unusual keys. An open deletion conflicts
+ * with no put, and a nested deletion with no earlier nested put. So a transaction may change a key
+ * up to three times. The generator does not know the rules of validation: the store refuses some of
+ * its transactions, and these must have no effect.
+ */
+import type { Random } from "@sagong/base";
+import type { PutOp, TxnCompare, TxnOp, TxnStep } from "../history/history.js";
+import { between, happens, oneOf, shuffled, weighted } from "./random-choices.js";
+
+/** The prefix of these requests' keys. It is the last one, so open ranges meet no other keys. */
+export const UNUSUAL_PREFIX = "z";
+/** The `range_end` that means "to the end of all keys". */
+export const TO_THE_END = "\0";
+const DEPTH_MAX = 2;
+const STEPS: readonly [number, number] = [1, 4];
+
+export interface RequestMaterial {
+  readonly random: Random;
+  readonly keys: readonly string[];
+  readonly newValue: () => string;
+  /** The lease for some of the puts. */
+  readonly lease: string | undefined;
+}
+
+/** Keys that begin with each other, and two long ones that differ only in their last byte. */
+export function unusualKeys(longKeyBytes: number): readonly string[] {
+  const long = "b".padEnd(longKeyBytes - 2, "~");
+  return ["", "\0", "a", "a\0", "é", `${long}1`, `${long}2`].map((end) => UNUSUAL_PREFIX + end);
+}
+
+export function nextUnusualRequest(material: RequestMaterial): TxnStep {
+  const generator = new Generator(material);
+  return happens(material.random, 0.7) ? generator.txn(0) : generator.step(DEPTH_MAX);
+}
+
+class Generator {
+  readonly #material: RequestMaterial;
+  /** Keys that the request has not put yet. Validation refuses most second puts. */
+  readonly #unused: string[];
+
+  constructor(material: RequestMaterial) {
+    this.#material = material;
+    this.#unused = shuffled(material.random, material.keys);
+  }
+
+  txn(depth: number): TxnOp {
+    const { random } = this.#material;
+    const compares = Array.from({ length: between(random, [0, 1]) }, () => this.#compare());
+    const success = this.#branch(depth);
+    return {
+      kind: "txn",
+      compares,
+      success,
+      failure: compares.length > 0 ? this.#branch(depth) : [],
+    };
+  }
+
+  step(depth: number): TxnStep {
+    const { random } = this.#material;
+    const txn = depth < DEPTH_MAX ? 2 : 0;
+    switch (weighted(random, { put: 5, delete: 3, range: 2, txn })) {
+      case "put":
+        return this.#put();
+      case "delete":
+        return { kind: "delete", ...this.#range(), prevKv: happens(random, 0.3) };
+      case "range":
+        return { kind: "range", ...this.#range(), limit: oneOf(random, [0, 0, 2]) };
+      case "txn":
+        return this.txn(depth + 1);
+    }
+  }
+
+  /** Some branches have the same open deletion at both ends. Chance alone rarely makes that. */
+  #branch(depth: number): TxnStep[] {
+    const { random, keys } = this.#material;
+    const steps = Array.from({ length: between(random, STEPS) - depth }, () => this.step(depth));
+    if (!happens(random, 0.1)) return steps;
+    const deletion = { kind: "delete", key: oneOf(random, keys), rangeEnd: TO_THE_END } as const;
+    return [deletion, ...steps, deletion];
+  }
+
+  #put(): PutOp {
+    const { random, keys, newValue, lease } = this.#material;
+    const key = this.#unused.pop() ?? oneOf(random, keys);
+    const put = { kind: "put", key, value: newValue(), prevKv: happens(random, 0.3) } as const;
+    if (happens(random, 0.05)) return { ...put, ignoreLease: true };
+    return lease !== undefined && happens(random, 0.4) ? { ...put, lease } : put;
+  }
+
+  /** A bounded range is empty if its end is not above its key. */
+  #range(): { readonly key: string; readonly rangeEnd?: string } {
+    const { random, keys } = this.#material;
+    const key = oneOf(random, keys);
+    const rangeEnd = {
+      open: TO_THE_END,
+      bounded: oneOf(random, keys),
+      single: undefined,
+    }[weighted(random, { open: 4, bounded: 2, single: 1 })];
+    return rangeEnd === undefined ? { key } : { key, rangeEnd };
+  }
+
+  /** Never asks for equality, because check/locks.ts takes such a transaction for a lock. */
+  #compare(): TxnCompare {
+    const { random } = this.#material;
+    const result = oneOf(random, ["!=", "<", ">"] as const);
+    return { ...this.#range(), target: "version", result, operand: between(random, [0, 2]) };
+  }
+}
