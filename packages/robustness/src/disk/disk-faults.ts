@@ -17,6 +17,8 @@ export type DiskDevice = "log" | "database";
 export class DiskFaults {
   /** Capacity of the whole disk in bytes; undefined means unlimited. Beyond it, writes fail with ENOSPC. */
   quotaBytes: number | undefined;
+  /** Data of other programs, in addition to the capacity above. The store's reserve grows with the disk's size. */
+  foreignBytes = 0;
   /** Areas in which every write that needs more space fails with ENOSPC, regardless of the quota. */
   readonly full: Set<DiskArea> = new Set();
   /** Areas in which writes fail with EIO. A part of the data is then in the cache, and not on the disk. */
@@ -64,6 +66,7 @@ export class DiskFaults {
   /** Ends all faults. Data that was damaged, lost or not synced stays as it is. */
   clear(): void {
     this.quotaBytes = undefined;
+    this.foreignBytes = 0;
     for (const areas of [
       this.full,
       this.writeErrors,

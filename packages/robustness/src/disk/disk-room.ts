@@ -12,12 +12,12 @@ export class DiskReserve {
   }
 
   get totalBytes(): number {
-    return this.#faults.quotaBytes ?? Infinity;
+    return (this.#faults.quotaBytes ?? Infinity) + this.#faults.foreignBytes;
   }
 
   /** The free space that the disk reports. The fault `full` is not visible here. */
   get freeBytes(): number {
-    return Math.max(0, this.totalBytes - this.#usedBytes());
+    return Math.max(0, this.totalBytes - this.#faults.foreignBytes - this.#usedBytes());
   }
 
   /** The part of `wantedBytes` for which there is space. */

@@ -7,6 +7,8 @@ import { anyMember, type Fault, isSet, leaderOrMember, numberOf, textOf } from "
 const STOPS =
   "the member stops itself rather than go on; it starts again when the disk is in order";
 const ERROR_MS: readonly [number, number] = [200, 8_000];
+/** On a disk of this size, all free space of the fault `disk-fills` is within the store's reserve. */
+const FOREIGN_BYTES = 16 * 1024 * 1024;
 
 export const DISK_ERROR_FAULTS: readonly Fault[] = [
   refusing("disk-full-log", "ENOSPC in log", ["log"], (faults) => faults.full),
@@ -24,16 +26,21 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     items: ["ENOSPC in log", "ENOSPC in LevelDB"],
     isCovered: true,
     promise:
-      "writes are refused while there is a reserve, and taken again when there is room; beyond it the member stops itself",
+      "the member refuses writes within its reserve, and stops itself beyond it; a majority with room goes on",
     plan: (random, setting) => ({
       durationMs: between(random, [3_000, 20_000]),
-      parameters: { ...anyMember(random, setting), freeBytes: between(random, [1, 512]) * 1024 },
+      parameters: {
+        ...anyMember(random, setting),
+        freeBytes: between(random, [1, 512]) * 1024,
+        isShared: happens(random, 0.6),
+      },
     }),
     apply: (context, planned) => {
       const member = context.member(numberOf(planned, "member"));
       const { disk } = member;
       context.disturb(member);
       disk.faults.quotaBytes = disk.usedBytes + numberOf(planned, "freeBytes");
+      disk.faults.foreignBytes = isSet(planned, "isShared") ? FOREIGN_BYTES : 0;
       return () => {
         disk.faults.quotaBytes = undefined;
         if (!member.isRunning) context.start(member);

@@ -9,7 +9,7 @@ export const PROGRESS_MUTANTS: readonly Mutant[] = [
     file: "packages/raft/src/node/disk-watch.ts",
     edits: [{ find: "return this.#host.disk.busyTicks;", replace: "return 0;" }],
     expects: ["progress-during-faults"],
-    hints: { members: 3, safetyMs: 60_000, faults: ["disk-errors"] },
+    hints: { members: 3, safetyMs: 24_000, faults: ["disk-hang"] },
   },
   {
     name: "one-full-disk-stops-all",
@@ -18,6 +18,6 @@ export const PROGRESS_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/upkeep/publish-space-alarm.ts",
     edits: [{ find: "quota.isAlarmed && !this.isFullAlone", replace: "quota.isAlarmed" }],
     expects: ["progress-during-faults"],
-    hints: { members: 3, safetyMs: 60_000, faults: ["disk-errors"] },
+    hints: { members: 3, safetyMs: 60_000, faults: ["disk-fills"] },
   },
 ];

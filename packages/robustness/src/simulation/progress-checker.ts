@@ -12,6 +12,7 @@
  * E2 a leader whose links are slow or lossy, but not cut. It keeps its office as long as it is heard.
  * E3 the answer "database space exceeded", after a member has run with a small quota, or was short
  *    of disk space while it reached no healthy majority. That alarm is for the whole cluster.
+ *    The excuse ends when no member has had trouble for a while.
  * E4 a member that needs a snapshot from a leader whose disk is slow or hangs.
  */
 import type { Outcome, Violation } from "../history/history.js";
@@ -27,6 +28,8 @@ const LOOK_MS = 50;
 const RETRY_MS = 200;
 /** Minimum pause after an answer: if the machines have changed, and if they have not. */
 const PAUSE_MS = { changed: 400, same: 2_000 } as const;
+/** Members measure their space every second, and then clear their alarms. */
+const ALARM_MS = 5_000;
 const CALL_TIMEOUT_MS = 3_000;
 /** The client's name in the history. */
 const CLIENT = "progress";
@@ -59,7 +62,7 @@ export class ProgressChecker {
   #leaderStruckMs = 0;
   #troubles = "";
   #changedMs = 0;
-  #mayBeFull = false;
+  #mayBeFullUntilMs = 0;
   #writes = 0;
   #isStopped = false;
 
@@ -122,7 +125,9 @@ export class ProgressChecker {
       this.#leaderTroubles.add(key);
     }
     this.#leader = leader && { member: leader, term: leader.raftStatus()?.term ?? 0 };
-    this.#mayBeFull ||= members.some((member) => this.#mayAlarmAll(member));
+    const mayAlarm = members.some((member) => this.#mayAlarmAll(member));
+    const isExcused = world.nowMs < this.#mayBeFullUntilMs;
+    if (mayAlarm || (isExcused && troubles !== "")) this.#mayBeFullUntilMs = world.nowMs + ALARM_MS;
   }
 
   /** E3. */
@@ -196,7 +201,8 @@ export class ProgressChecker {
 
   /** E3. */
   #isFull({ error }: Exclude<Outcome, { readonly kind: "answered" }>): boolean {
-    return this.#mayBeFull && error.includes("database space exceeded");
+    const isExcused = this.#options.cluster.world.nowMs < this.#mayBeFullUntilMs;
+    return isExcused && error.includes("database space exceeded");
   }
 
   #violate(
