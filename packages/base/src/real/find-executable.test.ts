@@ -2,7 +2,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { findExecutable } from "./find-executable.js";
+import { findExecutable, toolFolders } from "./find-executable.js";
 
 it("finds the first file that can be run, and neither folders nor other files", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-executable-"));
@@ -18,4 +18,16 @@ it("finds the first file that can be run, and neither folders nor other files", 
   expect(findExecutable("tool", [join(root, "none"), text, folder])).toBeUndefined();
   expect(findExecutable("tool", [text, folder, program])).toBe(join(program, "tool"));
   rmSync(root, { recursive: true });
+});
+
+it("toolFolders() has the absolute folders of the PATH first, and always those of the system", () => {
+  const folders = toolFolders("/opt/conda/bin::.:bin:/usr/bin");
+  expect(folders.slice(0, 2)).toEqual(["/opt/conda/bin", "/usr/bin"]);
+  expect(folders.slice(2)).toEqual([
+    "/usr/sbin",
+    "/usr/local/bin",
+    "/usr/local/sbin",
+    "/bin",
+    "/sbin",
+  ]);
 });

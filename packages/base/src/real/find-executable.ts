@@ -1,5 +1,26 @@
 import { accessSync, constants, statSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, isAbsolute, join } from "node:path";
+
+/** The PATH of cron, `su` and ordinary users of Debian lacks some of these. */
+const SYSTEM_FOLDERS: readonly string[] = [
+  "/usr/bin",
+  "/usr/sbin",
+  "/usr/local/bin",
+  "/usr/local/sbin",
+  "/bin",
+  "/sbin",
+];
+
+/** Folders of the machine's tools, such as runc and nft: those of the PATH, then those of the system. */
+export function toolFolders(path: string = process.env["PATH"] ?? ""): readonly string[] {
+  const chosen = path.split(delimiter).filter((folder) => isAbsolute(folder));
+  return [...new Set([...chosen, ...SYSTEM_FOLDERS])];
+}
+
+/** The environment of this process, with `toolFolders()` as its PATH. */
+export function withToolPath(): NodeJS.ProcessEnv {
+  return { ...process.env, PATH: toolFolders().join(delimiter) };
+}
 
 /** Returns the path of a program in the first folder that has it. Undefined if none has. */
 export function findExecutable(name: string, folders: readonly string[]): string | undefined {

@@ -8,7 +8,7 @@ export { RotatingLogFile, type LogFileOptions, type LogFileRotation } from "./ro
 export { heapLimitBytes } from "./heap-limit.js";
 export { limitHeapGrowth } from "./limit-heap-growth.js";
 export { installCommand } from "./install-command.js";
-export { findExecutable, isExecutable } from "./find-executable.js";
+export { findExecutable, isExecutable, toolFolders, withToolPath } from "./find-executable.js";
 export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";

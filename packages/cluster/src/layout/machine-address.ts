@@ -1,6 +1,7 @@
 /** The address at which other machines, and pods with networks of their own, reach this machine. */
 import { execFileSync, spawnSync } from "node:child_process";
 import { networkInterfaces } from "node:os";
+import { withToolPath } from "@sagong/base/real";
 import { ClusterError } from "./options.js";
 
 /**
@@ -62,7 +63,7 @@ export function unroutedRanges(
   return ranges.filter((range) => {
     const [address = ""] = range.split("/");
     const [program, ...words] = [...entrance, "ip", "route", "get", address];
-    const { status, stderr } = spawnSync(program, words, { encoding: "utf8" });
+    const { status, stderr } = spawnSync(program, words, { encoding: "utf8", env: withToolPath() });
     return status !== 0 && stderr.includes("unreachable");
   });
 }
@@ -83,8 +84,9 @@ function outerAddresses(): readonly {
 /** Network device of the default route; undefined if there is no default route. */
 function defaultDevice(family: "IPv4" | "IPv6"): string | undefined {
   const words = [family === "IPv4" ? "-4" : "-6", "-json", "route", "show", "default"];
+  const said = execFileSync("ip", words, { encoding: "utf8", env: withToolPath() });
   // The JSON format is defined by iproute2.
-  const routes = JSON.parse(execFileSync("ip", words, { encoding: "utf8" }) || "[]") as readonly {
+  const routes = JSON.parse(said || "[]") as readonly {
     readonly dev?: string;
   }[];
   return routes[0]?.dev;

@@ -4,6 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { hasCode, Mutex } from "@sagong/base";
+import { withToolPath } from "@sagong/base/real";
 import { NftSession } from "./nft-session.js";
 
 /** Timeout of a transaction. One with 10,000 endpoints takes 5 s on a busy machine. */
@@ -105,6 +106,7 @@ export class Nftables {
       const [program = "", ...args] = this.#command;
       const child = spawn(program, [...args, "-f", "-"], {
         stdio: ["pipe", "pipe", "pipe"],
+        env: withToolPath(),
         timeout: TIMEOUT_MS,
         killSignal: "SIGKILL",
       });

@@ -1,6 +1,6 @@
 /** Calls a CNI plug-in with its configuration and returns the result (CNI specification 1.0, section 2). */
 import { spawn } from "node:child_process";
-import { findExecutable } from "@sagong/base/real";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import type { Clock } from "@sagong/base";
 import type { PluginConfig } from "./cni-config.js";
 
@@ -81,7 +81,7 @@ function run(
       stdio: ["pipe", "pipe", "pipe"],
       env: {
         // The plug-ins for bridges and host ports call iptables.
-        PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        PATH: toolFolders().join(":"),
         CNI_COMMAND: call.command,
         CNI_CONTAINERID: call.containerId,
         CNI_NETNS: call.namespace,

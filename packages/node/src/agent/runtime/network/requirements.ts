@@ -1,7 +1,6 @@
 /** Checks whether a machine can give pods their own networks. */
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { errorText } from "@sagong/base";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import { findPlugin } from "./cni-plugin.js";
 import { readNetworkList } from "./cni-config.js";
 
@@ -17,7 +16,6 @@ const TOOLS: readonly (readonly [program: string, from: string])[] = [
   ["unshare", "util-linux"],
   ["nsenter", "util-linux"],
 ];
-const SYSTEM_DIRS: readonly string[] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /** Throws an error that names the missing requirement and how to install it. */
 export function requirePodNetworks({ confDir, binDirs }: PodNetworkNeeds): void {
@@ -26,7 +24,7 @@ export function requirePodNetworks({ confDir, binDirs }: PodNetworkNeeds): void 
   if (process.platform !== "linux") throw lacks("expected Linux");
   if (process.getuid?.() !== 0) throw lacks("expected root");
   for (const [program, from] of TOOLS) {
-    if (SYSTEM_DIRS.some((folder) => existsSync(join(folder, program)))) continue;
+    if (findExecutable(program, toolFolders()) !== undefined) continue;
     throw lacks(`there is no ${program} on this machine; install ${from}`);
   }
   if (confDir !== undefined && readNetworkList(confDir)) return;

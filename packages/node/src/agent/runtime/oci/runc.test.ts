@@ -1,5 +1,19 @@
-import { describe, expect, it } from "vitest";
-import { plainText, readsIdMappings, versionIn } from "./runc.js";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { findRunc, plainText, readsIdMappings, versionIn } from "./runc.js";
+
+it("findRunc() finds a runc on the PATH, outside the system's folders", () => {
+  const folder = mkdtempSync(join(tmpdir(), "sagong-path-"));
+  writeFileSync(join(folder, "runc"), "", { mode: 0o755 });
+  vi.stubEnv("PATH", folder);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  expect(findRunc()).toBe(join(folder, "runc"));
+});
 
 it.each([
   ["runc version 1.1.5+ds1\ncommit: 1.1.5+ds1-1+deb12u1\nspec: 1.0.2-dev\n", "1.1.5+ds1"],

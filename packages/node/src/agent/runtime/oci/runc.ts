@@ -4,20 +4,18 @@
  */
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { basename, join } from "node:path";
-import { findExecutable } from "@sagong/base/real";
+import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables/run-tool";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { RuntimeError } from "../runtime.js";
 import type { RuntimeSpec } from "./spec/runtime-spec.js";
 
-const FOLDERS: readonly string[] = ["/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
-
 /** Environment of the tools themselves. The environment of a container's processes is in its configuration. */
-export const TOOL_ENVIRONMENT: Readonly<Record<string, string>> = { PATH: FOLDERS.join(":") };
+export const TOOL_ENVIRONMENT: Readonly<Record<string, string>> = { PATH: toolFolders().join(":") };
 
 /** Returns the absolute path of a program. Undefined if it is not installed. */
 export function findTool(name: string): string | undefined {
-  return findExecutable(name, FOLDERS);
+  return findExecutable(name, toolFolders());
 }
 
 /**
