@@ -6,7 +6,7 @@ import { readIdMaps } from "@sagong/base/real";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { canOwnFiles } from "../process/view/own-files.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
-import { findRunc, findTool } from "./runc.js";
+import { findRunc, findTool, TOOL_ENVIRONMENT } from "./runc.js";
 
 /** Returns the missing requirement and how to meet it. Undefined if nothing is missing. */
 export function ociObstacle(): string | undefined {
@@ -14,14 +14,31 @@ export function ociObstacle(): string | undefined {
   if (process.getuid?.() !== 0 || !canOwnFiles()) {
     return "it needs root, with the right to mount; other users need `sagong start` without --single";
   }
-  return machineObstacle();
+  return hasOverlay() ? machineObstacle() : NO_OVERLAY;
 }
 
-/** Like `ociObstacle`, but without checking the user's permissions. */
+const NO_OVERLAY = "it needs overlayfs, which this kernel does not have (modprobe overlay)";
+
+/** Mounts an overlay. Run it in a mount namespace of its own, with which the mount disappears. */
+export function overlayTrial(...options: readonly string[]): readonly string[] {
+  const all = [...options, "lowerdir=/usr:/etc"].join(",");
+  return ["mount", "-t", "overlay", "overlay", "-o", all, "/tmp"];
+}
+
+/**
+ * Whether root can mount overlays. The kernel loads the module at the first mount, so `fileSystems`,
+ * its list of types, lacks it on a machine that has just booted.
+ */
+export function hasOverlay(
+  fileSystems: string = readFileSync("/proc/filesystems", "utf8"),
+): boolean {
+  if (/\boverlay$/m.test(fileSystems)) return true;
+  const options = { env: TOOL_ENVIRONMENT, stdio: "ignore" } as const;
+  return spawnSync("unshare", ["--mount", ...overlayTrial()], options).status === 0;
+}
+
+/** Like `ociObstacle`, but without the checks that depend on the user's permissions. */
 export function machineObstacle(): string | undefined {
-  if (!/\boverlay$/m.test(readFileSync("/proc/filesystems", "utf8"))) {
-    return "it needs overlayfs, which this kernel does not have (modprobe overlay)";
-  }
   if (!/ - cgroup2? /.test(readFileSync("/proc/self/mountinfo", "utf8"))) {
     return "it needs control groups, which are not mounted here (/sys/fs/cgroup)";
   }

@@ -11,30 +11,31 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { hasId, parseIdMap } from "@sagong/base/real";
 import { canMakeGroups, hasUnifiedGroups } from "../cgroups/find-cgroups.js";
-import { machineObstacle } from "../oci/requirements.js";
+import { machineObstacle, overlayTrial } from "../oci/requirements.js";
 import { HOST_USER } from "./host-user.js";
 
 const UNSHARE = "/usr/bin/unshare";
 const NSENTER = "/usr/bin/nsenter";
 /** Creates the namespaces. Their mounts are separate and disappear with them. */
 const NEW = [UNSHARE, "--mount", "--user", "--map-root-user"] as const;
-/**
- * Tests whether the user may mount an overlay, which containers need. The mount disappears with the
- * command.
- */
-const TRIAL = ["mount", "-t", "overlay", "overlay", "-o", "userxattr,lowerdir=/usr:/etc", "/tmp"];
+/** Tests whether the user may mount an overlay, which containers need. */
+const TRIAL = overlayTrial("userxattr");
 /** Maps all ids that /etc/subuid and /etc/subgid assign to the user, with newuidmap(1) and newgidmap(1). */
 const ALL_IDS = "--map-auto";
 
 const NO_NAMESPACES =
   "it needs root, or Linux 5.11 with user namespaces in which users may mount (Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0)";
 
+const NO_USER_OVERLAY = `${NO_NAMESPACES}, and overlayfs (modprobe overlay)`;
+
 /** Returns the reason why this user cannot run images in a user namespace. Undefined if it can. */
 export function userNamespaceObstacle(): string | undefined {
   if (process.platform !== "linux") return "it needs Linux";
   const missing = [UNSHARE, NSENTER].find((path) => !existsSync(path));
   if (missing !== undefined) return `it needs root, or ${missing} (Debian: util-linux)`;
-  return machineObstacle() ?? (works([...NEW, ...TRIAL]) ? undefined : NO_NAMESPACES);
+  const obstacle = machineObstacle();
+  if (obstacle !== undefined || works([...NEW, ...TRIAL])) return obstacle;
+  return works([...NEW, "true"]) ? NO_USER_OVERLAY : NO_NAMESPACES;
 }
 
 /** Whether containers in the user namespace can have other users than root. */
