@@ -2,6 +2,7 @@
  * The `sagong` program, and the only file that gives `process` to others. It starts one command.
  */
 import { writeSync } from "node:fs";
+import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import {
   ETCD_API_VERSION,
@@ -9,7 +10,7 @@ import {
   SAGONG_VERSION,
   splitComponents,
 } from "@sagong/base";
-import { backgroundClock, exitWithNpm, limitHeapGrowth } from "@sagong/base/real";
+import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, limitHeapGrowth } from "@sagong/base/real";
 import type { ParentChannel } from "@sagong/orchestrator/ingress";
 import { commandFirst } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
@@ -20,6 +21,8 @@ import { EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 // See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
 // compiled keep their behaviour.
 setFlagsFromString("--no-allocation-site-pretenuring");
+// Stores, API servers and webhooks may be far away, too.
+setDefaultAutoSelectFamilyAttemptTimeout(CONNECT_OPTIONS.autoSelectFamilyAttemptTimeout);
 
 /** Time that a stopped daemon has to end by itself. */
 const LINGER_MS = 3_000;

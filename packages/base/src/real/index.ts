@@ -28,5 +28,6 @@ export {
 } from "./process-identity.js";
 export { openFilesMax, registerFileMetrics, registerProcessMetrics } from "./process-metrics.js";
 // Requests to other machines
+export { CONNECT_OPTIONS } from "./outgoing/connect-options.js";
 export { OutgoingAgent } from "./outgoing/outgoing-agent.js";
 export { OutgoingSettings, outgoingSettings } from "./outgoing/outgoing-settings.js";

@@ -4,6 +4,7 @@ import { Agent, type AgentOptions, request as httpsRequest, type RequestOptions 
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect as connectTls, type ConnectionOptions } from "node:tls";
+import { CONNECT_OPTIONS } from "./connect-options.js";
 import { type OutgoingSettings, outgoingSettings, proxyCredentials } from "./outgoing-settings.js";
 
 const PROXY_MS_MAX = 30_000;
@@ -23,7 +24,7 @@ export class OutgoingAgent extends Agent {
     { proxyMsMax = PROXY_MS_MAX, ...options }: OutgoingAgentOptions = {},
     settings: OutgoingSettings = outgoingSettings(),
   ) {
-    super(options);
+    super({ ...CONNECT_OPTIONS, ...options });
     this.#settings = settings;
     this.#proxyMsMax = proxyMsMax;
   }
@@ -71,6 +72,7 @@ function openTunnel(
 ): Promise<Socket> {
   const isSecure = proxy.protocol === "https:";
   const options = {
+    ...CONNECT_OPTIONS,
     method: "CONNECT",
     host: proxy.hostname.replace(/^\[|\]$/g, ""),
     port: proxy.port || (isSecure ? 443 : 80),

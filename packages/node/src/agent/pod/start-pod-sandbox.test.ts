@@ -147,13 +147,13 @@ describe("startPodSandbox() where images come first", () => {
     expect((await start({ hasOwnNames: true }, mixed)).made[0]?.runtimeHandler).toBe("process");
   });
 
-  it("uses an image that is on the machine, unless it must be pulled", async () => {
+  it("uses an image that is on the machine, also if it must be pulled again", async () => {
     const { made } = await start({ hasOwnNames: true }, more(["node:1"]));
     expect(made[0]?.runtimeHandler).toBeUndefined();
     const [container] = pod.spec?.containers ?? [];
     const containers = [{ ...container, name: "c", imagePullPolicy: "Always" }];
     const always = { ...more(["node:1"]), pod: { ...pod, spec: { containers } } };
-    expect((await start({ hasOwnNames: true }, always)).made[0]?.runtimeHandler).toBe("process");
+    expect((await start({ hasOwnNames: true }, always)).made[0]?.runtimeHandler).toBeUndefined();
   });
 
   it("keeps the runtime of a pod that needs its sandbox again", async () => {

@@ -115,11 +115,11 @@ it("requireImage() gives up early, and does not ask the same registry again at o
   const lookup = new RegistryLookup(clock);
   const { host } = await registry();
   const ask = (name: string): Promise<void> => lookup.requireImage(`${host}/${name}`, {});
-  await expect(ask("web:1")).rejects.toThrow("no connection within 0.9 s");
+  await expect(ask("web:1")).rejects.toThrow("no connection within 3 s");
   const before = waits;
-  await expect(ask("other:1")).rejects.toThrow("no connection within 0.9 s");
+  await expect(ask("other:1")).rejects.toThrow("no connection within 3 s");
   expect(waits).toBe(before);
   virtual.advance(10_000);
-  await expect(ask("web:1")).rejects.toThrow("no connection within 0.9 s");
+  await expect(ask("web:1")).rejects.toThrow("no connection within 3 s");
   expect(waits).toBeGreaterThan(before);
 });

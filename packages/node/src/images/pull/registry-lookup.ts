@@ -1,6 +1,6 @@
 /**
  * Finds out whether an image can be pulled, without pulling it. Asks the same endpoints as a pull,
- * but gives up after a second if none can be reached: a pod waits for the answer.
+ * but gives up after some seconds if none can be reached: a pod waits for the answer.
  */
 import type { Clock } from "@sagong/base";
 import { DOCKER_HUB, type ImageReference, parseImageReference } from "../format/image-reference.js";
@@ -10,8 +10,11 @@ import { HttpClient } from "../registry-client/http-client.js";
 import { RegistryClient } from "../registry-client/registry-client.js";
 import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
 
-/** Time in which the registry or one of its mirrors must accept a connection. */
-const CONNECT_MS_MAX = 900;
+/**
+ * Time in which a registry or mirror must accept a connection. It covers the name lookup, one address
+ * that does not answer, and a distant server. A machine without a network fails at once.
+ */
+const CONNECT_MS_MAX = 3_000;
 /** For this time, a registry that did not respond is not asked again. */
 const UNREACHABLE_MS = 10_000;
 /** Faster failures are not remembered, because asking again costs nothing. */
@@ -70,9 +73,7 @@ async function ask(
   const reference = parseImageReference(name);
   const { repository, tag, digest } = reference;
   const endpoints = endpointsOf(reference.registry, settings);
-  const http = new HttpClient({
-    connectLimit: { clock, msMax: CONNECT_MS_MAX / endpoints.length },
-  });
+  const http = new HttpClient({ connectLimit: { clock, msMax: CONNECT_MS_MAX } });
   try {
     for (const [at, endpoint] of endpoints.entries()) {
       const registry = endpoint.mirrorOf === undefined ? reference.registry : endpoint.host;

@@ -1,4 +1,5 @@
 /** Requests through a proxy on loopback to servers with a certificate of a company's own authority. */
+import dns, { type LookupAddress } from "node:dns";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import http from "node:http";
@@ -8,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OutgoingSettings, realClock } from "@sagong/base/real";
 import { openPki } from "@sagong/client/pki/pki";
-import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { HttpClient, readAnswer } from "./http-client.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-http-client-"));
@@ -64,6 +65,27 @@ it("trusts the authorities of the system", async () => {
   const url = `https://127.0.0.1:${portOf(registry)}/`;
   expect(await get(url, { SSL_CERT_FILE })).toBe("secure");
   await expect(get(url, {})).rejects.toThrow(/certificate/);
+});
+
+it("waits for a distant server whose name has a second address that does not work", async () => {
+  const addresses = ["127.0.0.1", "127.0.0.2"].map((address) => ({ address, family: 4 }));
+  const lookUpAndStall = (
+    _name: string,
+    _options: object,
+    done: (error: null, found: readonly LookupAddress[]) => void,
+  ): void =>
+    void setImmediate(() => {
+      done(null, addresses);
+      // Node sees the first connection only after this time, as with a server that is 300 ms away.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    });
+  const lookup = vi.spyOn(dns, "lookup").mockImplementation(lookUpAndStall as typeof dns.lookup);
+  onTestFinished(() => lookup.mockRestore());
+  const secure = `https://registry.test:${portOf(registry)}/`;
+  expect(await get(secure, { SSL_CERT_FILE })).toBe("secure");
+  expect(await get(`http://registry.test:${portOf(proxy)}/`, {})).toContain("plain for");
+  const HTTPS_PROXY = `http://proxy.test:${portOf(proxy)}`;
+  expect(await get(secure, { SSL_CERT_FILE, HTTPS_PROXY })).toBe("secure");
 });
 
 it("uses the proxies of the environment", async () => {

@@ -7,7 +7,12 @@ import https from "node:https";
 import type { Socket } from "node:net";
 import { pipeline, type Readable } from "node:stream";
 import { type Clock, errorText } from "@sagong/base";
-import { OutgoingAgent, type OutgoingSettings, outgoingSettings } from "@sagong/base/real";
+import {
+  CONNECT_OPTIONS,
+  OutgoingAgent,
+  type OutgoingSettings,
+  outgoingSettings,
+} from "@sagong/base/real";
 import { ImageError, NoConnectionError } from "../image-error.js";
 
 export interface HttpRequest {
@@ -54,7 +59,7 @@ export class HttpClient {
     this.#settings = settings;
     const limits = { proxyMsMax: connectLimit?.msMax };
     this.#agents = {
-      "http:": new http.Agent({ keepAlive: true }),
+      "http:": new http.Agent({ keepAlive: true, ...CONNECT_OPTIONS }),
       "https:": new OutgoingAgent({ keepAlive: true, ...limits }, settings),
       insecure: new OutgoingAgent(
         { keepAlive: true, rejectUnauthorized: false, ...limits },

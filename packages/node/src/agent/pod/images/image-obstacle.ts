@@ -43,9 +43,9 @@ async function obstacleOf(
   });
   try {
     const isPresent = (await images.imageStatus(image)) !== undefined;
-    const decision = pullDecision(pullPolicy(container), isPresent);
-    if (decision === "use") return undefined;
-    if (decision === "refuse") {
+    // With the policy Always, the pod then waits for the registry, as in Kubernetes.
+    if (isPresent) return undefined;
+    if (pullDecision(pullPolicy(container), false) === "refuse") {
       return because("it is not on this machine, and its pull policy is Never");
     }
     // No registry is asked for a name that stands for programs of the machine.
