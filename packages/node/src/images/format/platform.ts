@@ -44,6 +44,11 @@ export function platformText({ os, architecture, variant }: Platform): string {
   return [os, architecture, ...(variant ? [variant] : [])].join("/");
 }
 
+/** Whether both name the same platform, such as `linux/arm64` and `linux/arm64/v8`. */
+export function isSamePlatform(one: Platform, other: Platform): boolean {
+  return rankOf(one, other) >= 0 && variantOf(one) === variantOf(other);
+}
+
 /**
  * Returns the best matching entry, or throws an error that lists the available platforms. Newer ARM
  * variants can run images for older ones.

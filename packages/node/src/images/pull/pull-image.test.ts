@@ -75,6 +75,7 @@ async function registry(
     const start = Number(/bytes=(\d+)-/.exec(request.headers.range ?? "")?.[1] ?? 0);
     response.writeHead(start > 0 ? 206 : 200, {
       "content-length": bytes.length - start,
+      "docker-content-digest": sha(bytes),
       ...(start > 0
         ? { "content-range": `bytes ${start}-${bytes.length - 1}/${bytes.length}` }
         : {}),
@@ -119,6 +120,65 @@ describe("pullImage()", () => {
     asked = [];
     await pull(`${host}/web@${index.digest}`);
     expect(asked.filter((line) => line.includes("/blobs/"))).toEqual([]);
+  });
+
+  describe("of an image that is in the store", () => {
+    const indexOf = (...architectures: readonly string[]) => {
+      const manifests = architectures.map((architecture) => ({
+        ...image(architecture),
+        platform: { os: "linux", architecture },
+      }));
+      return put(json({ schemaVersion: 2, mediaType: OCI_INDEX, manifests }));
+    };
+
+    it.each([
+      ["a manifest", () => image()],
+      ["an index", () => indexOf("arm64", "amd64")],
+    ])("only asks for the digest of %s, which registries do not count", async (_what, make) => {
+      const host = await registry(make());
+      const first = await pull(`${host}/web:1`);
+      asked = [];
+      expect(await pull(`${host}/web:1`)).toEqual(first);
+      expect(asked).toEqual(["HEAD /v2/web/manifests/1"]);
+    });
+
+    it("follows a tag that has moved", async () => {
+      const tagged = image();
+      const host = await registry(tagged);
+      await pull(`${host}/web:1`);
+      tagged.digest = image("amd64", put(Buffer.from("newer"))).digest;
+      expect((await pull(`${host}/web:1`)).target.digest).toBe(tagged.digest);
+    });
+
+    it("fetches the manifest for another platform", async () => {
+      const host = await registry(indexOf("arm64", "amd64"));
+      await pull(`${host}/web:1`);
+      const platform = { os: "linux", architecture: "arm64" };
+      expect((await pull(`${host}/web:1`, { platform })).target).toMatchObject({ platform });
+    });
+
+    it("fetches a manifest and a layer again that the store has lost", async () => {
+      const target = image();
+      const host = await registry(target);
+      await pull(`${host}/web:1`);
+      for (const digest of [target.digest, sha(layerBytes)]) {
+        await store.blobs.remove(digest);
+        await pull(`${host}/web:1`);
+        expect(await store.blobs.find(digest)).toBeDefined();
+      }
+    });
+
+    it("works with a registry that refuses HEAD, and fails if it refuses access", async () => {
+      let refuses: readonly string[] = ["HEAD"];
+      const host = await registry(image(), ({ method = "" }, response) => {
+        if (refuses.includes(method)) response.writeHead(403).end();
+        return refuses.includes(method);
+      });
+      const first = await pull(`${host}/web:1`);
+      expect(await pull(`${host}/web:1`)).toEqual(first);
+      refuses = ["HEAD", "GET"];
+      await expect(pull(`${host}/web:1`)).rejects.toThrow("refuses access");
+    });
   });
 
   it("goes on where a download broke off, also after a failed pull", async () => {

@@ -18,7 +18,7 @@ import {
   MANIFEST_BYTES_MAX,
   parseManifest,
 } from "../format/manifest.js";
-import { choosePlatform, hostPlatform, type Platform } from "../format/platform.js";
+import { choosePlatform, hostPlatform, isSamePlatform, type Platform } from "../format/platform.js";
 import { ImageError } from "../image-error.js";
 import { type DockerConfig, findCredentials } from "../registry-client/credentials.js";
 import { HttpClient } from "../registry-client/http-client.js";
@@ -112,6 +112,15 @@ interface PullParts {
   readonly retrying: RetryOptions;
 }
 
+interface ResolvedImage {
+  /** Digest of the name in the registry. It may belong to an index. */
+  readonly digest: Digest;
+  /** The manifest for the platform, and its bytes. */
+  readonly manifest: ImageManifest;
+  readonly bytes: Uint8Array;
+  readonly platform?: Platform | undefined;
+}
+
 /** One pull from one registry. */
 class Pull {
   readonly #store: ImageStore;
@@ -133,12 +142,11 @@ class Pull {
   }
 
   async run(): Promise<PulledImage> {
-    const { tag, digest: wanted } = this.#reference;
+    const { tag } = this.#reference;
     const name = referenceText(this.#reference);
     this.#onEvent({ kind: "resolving", name, host: this.#client.host });
-    const first = await this.#manifest(wanted ?? tag ?? "");
-    const digest = digestOf(first, wanted);
-    const { manifest, bytes, platform } = await this.#forPlatform(first, name);
+    const { digest, manifest, bytes, platform } =
+      (await this.#resolveInStore(name)) ?? (await this.#resolveInRegistry(name));
     if (manifest.config.size > MANIFEST_BYTES_MAX) {
       throw new ImageError(
         "refused",
@@ -167,6 +175,43 @@ class Pull {
     return { name: byTag[0] ?? byDigest, digest, target };
   }
 
+  /**
+   * Returns the stored manifest if the registry confirms its digest. Docker Hub limits the downloads
+   * of manifests, and a pod with the pull policy Always pulls at each start.
+   */
+  async #resolveInStore(name: string): Promise<ResolvedImage | undefined> {
+    const { registry, repository, tag, digest: wanted } = this.#reference;
+    const isKnown = await this.#store.find(
+      referenceText({ registry, repository, ...(wanted ? { digest: wanted } : { tag }) }),
+    );
+    if (!isKnown) return undefined;
+    const digest = await retry(this.#retrying, () =>
+      this.#client.manifestDigest(repository, wanted ?? tag ?? ""),
+    );
+    if (digest === undefined || (wanted !== undefined && digest !== wanted)) return undefined;
+    const { target } =
+      (await this.#store.find(referenceText({ registry, repository, digest }))) ?? {};
+    // The store has no indexes, so only the registry knows the best manifest for another platform.
+    if (!target || (target.platform && !isSamePlatform(target.platform, this.#platform)))
+      return undefined;
+    if (!(await this.#hold.claim([target.digest])).has(target.digest)) return undefined;
+    try {
+      const bytes = await this.#store.blobs.read(target.digest);
+      const manifest = parseManifest(bytes, name);
+      if (manifest.kind !== "manifest") return undefined;
+      return { digest, manifest, bytes, platform: target.platform };
+    } catch (error) {
+      if (error instanceof ImageError) return undefined; // The download replaces a damaged file.
+      throw error;
+    }
+  }
+
+  async #resolveInRegistry(name: string): Promise<ResolvedImage> {
+    const { tag, digest: wanted } = this.#reference;
+    const first = await this.#manifest(wanted ?? tag ?? "");
+    return { digest: digestOf(first, wanted), ...(await this.#forPlatform(first, name)) };
+  }
+
   async #manifest(reference: string): Promise<Buffer> {
     const bytes = await retry(this.#retrying, () =>
       this.#client.manifest(this.#reference.repository, reference),
@@ -180,10 +225,7 @@ class Pull {
     return bytes;
   }
 
-  async #forPlatform(
-    first: Buffer,
-    name: string,
-  ): Promise<{ manifest: ImageManifest; bytes: Buffer; platform?: Platform | undefined }> {
+  async #forPlatform(first: Buffer, name: string): Promise<Omit<ResolvedImage, "digest">> {
     const document = parseManifest(first, name);
     if (document.kind === "manifest") return { manifest: document, bytes: first };
     const { digest, platform } = choosePlatform(document.manifests, this.#platform, name);

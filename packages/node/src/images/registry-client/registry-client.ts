@@ -55,11 +55,21 @@ export class RegistryClient {
 
   /** Checks that a pull would find the manifest. Registries do not count this as a pull. */
   async requireManifest(repository: string, reference: string): Promise<void> {
-    const url = await this.#urlOf(repository, `manifests/${reference}`);
-    const headers = { accept: MANIFEST_TYPES.join(", ") };
-    const answer = await this.#ask(repository, url, { method: "HEAD", headers });
+    const answer = await this.#headManifest(repository, reference);
     if (answer.statusCode !== 200) throw await this.#refusal(answer, `${repository}:${reference}`);
     answer.resume();
+  }
+
+  /**
+   * Asks for the digest of a manifest, which registries do not count as a pull. Undefined if the
+   * registry does not tell it: `manifest()` then gets the content or the reason.
+   */
+  async manifestDigest(repository: string, reference: string): Promise<string | undefined> {
+    const answer = await this.#headManifest(repository, reference);
+    answer.resume();
+    return answer.statusCode === 200
+      ? answer.headers["docker-content-digest"]?.toString()
+      : undefined;
   }
 
   /**
@@ -138,6 +148,12 @@ export class RegistryClient {
     const answer = await this.#ask(repository, url, { method: "PUT", headers, body: bytes });
     if (answer.statusCode !== 201) throw await this.#refusal(answer, `${repository}:${reference}`);
     answer.resume();
+  }
+
+  async #headManifest(repository: string, reference: string): Promise<IncomingMessage> {
+    const url = await this.#urlOf(repository, `manifests/${reference}`);
+    const headers = { accept: MANIFEST_TYPES.join(", ") };
+    return this.#ask(repository, url, { method: "HEAD", headers });
   }
 
   async #get(
