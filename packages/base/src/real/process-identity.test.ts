@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, it, vi } from "vitest";
-import { signalProcess } from "./process-identity.js";
+import { execFileSync } from "node:child_process";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { identifyProcess, isSameProcess, signalProcess } from "./process-identity.js";
 
 describe("signalProcess()", () => {
   afterEach(() => vi.restoreAllMocks());
@@ -19,5 +20,29 @@ describe("signalProcess()", () => {
   it("tells that a process is gone", () => {
     refuse("ESRCH");
     expect([signalProcess(1, 0), signalProcess(1, "SIGTERM")]).toEqual([false, false]);
+  });
+});
+
+describe("isSameProcess() on a system without /proc", () => {
+  const { platform, pid } = process;
+  beforeEach(() => {
+    Object.defineProperty(process, "platform", { value: "darwin" });
+    vi.stubEnv("TZ", "KST-9");
+  });
+  afterEach(() => {
+    Object.defineProperty(process, "platform", { value: platform });
+    vi.unstubAllEnvs();
+  });
+
+  it("recognizes a process after the time zone has changed", () => {
+    const { startTime = "" } = identifyProcess(pid) ?? {};
+    vi.stubEnv("TZ", "EST5");
+    expect(isSameProcess({ pid, startTime })).toBe(true);
+    expect(isSameProcess({ pid, startTime: "Thu Jan  1 00:00:00 1970" })).toBe(false);
+  });
+
+  it("recognizes a process that an older version has recorded in local time", () => {
+    const said = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], { encoding: "utf8" });
+    expect(isSameProcess({ pid, startTime: said.trim() })).toBe(true);
   });
 });

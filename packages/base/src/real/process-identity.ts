@@ -14,11 +14,14 @@ export interface ProcessIdentity {
 
 /** The identity of a running process; undefined if it does not exist or is a zombie. */
 export function identifyProcess(pid: number): ProcessIdentity | undefined {
-  return process.platform === "linux" ? identifyByProc(pid) : identifyByPs(pid);
+  return process.platform === "linux" ? identifyByProc(pid) : identifyByPs(pid, FIXED_FORMAT);
 }
 
-export function isSameProcess(identity: ProcessIdentity): boolean {
-  return identifyProcess(identity.pid)?.startTime === identity.startTime;
+export function isSameProcess({ pid, startTime }: ProcessIdentity): boolean {
+  const found = identifyProcess(pid);
+  if (!found || found.startTime === startTime) return found !== undefined;
+  // Older versions have stored the text of ps in the user's time zone and language.
+  return process.platform !== "linux" && identifyByPs(pid, {})?.startTime === startTime;
 }
 
 /**
@@ -57,10 +60,17 @@ function bootId(): string {
   return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 }
 
-function identifyByPs(pid: number): ProcessIdentity | undefined {
+/** Makes the text of ps independent of the time zone and language, which change while a process runs. */
+const FIXED_FORMAT = { TZ: "UTC", LC_ALL: "C" } as const;
+
+function identifyByPs(
+  pid: number,
+  format: Readonly<Record<string, string>>,
+): ProcessIdentity | undefined {
   try {
     const startTime = execFileSync("ps", ["-o", "lstart=", "-p", String(pid)], {
       encoding: "utf8",
+      env: { ...process.env, ...format },
     }).trim();
     return startTime === "" ? undefined : { pid, startTime };
   } catch {
