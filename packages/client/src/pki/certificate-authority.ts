@@ -17,6 +17,7 @@ import {
 import {
   generateKeys,
   keyText,
+  PkiError,
   readCertificate,
   readKey,
   readPair,
@@ -106,11 +107,17 @@ function readAuthority(dir: string): Authority | undefined {
   const known = readPair(dir, "ca");
   if (!known) return undefined;
   const certificate = readCertificate(dir, "ca", known);
+  const privateKey = readKey(dir, "ca", known);
+  if (!certificate.checkPrivateKey(privateKey)) {
+    throw new PkiError(
+      `Cannot use ${join(dir, "ca.key")}: it does not belong to ca.crt. Restore both files from the same copy`,
+    );
+  }
   return {
     pem: known.cert,
     certificate,
     name: subjectName(certificate),
     keyId: subjectKeyId(certificate),
-    privateKey: readKey(dir, "ca", known),
+    privateKey,
   };
 }

@@ -50,6 +50,15 @@ export function readCertificate(dir: string, name: string, pair: KeyPair): X509C
   }
 }
 
+/** Whether both texts are valid PEM, and the key belongs to the certificate. */
+export function isMatchingPair({ cert, key }: KeyPair): boolean {
+  try {
+    return new X509Certificate(cert).checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false; // One of the texts is not PEM.
+  }
+}
+
 function unreadable(path: string, error: unknown): PkiError {
   return new PkiError(
     `Cannot read ${path}: ${errorText(error)}, expected PEM. Restore the file from a copy, or delete it and its counterpart to create a new pair (clients treat a new CA as another cluster)`,

@@ -41,3 +41,10 @@ it("openServiceAccountKey() takes the RSA key that kubeadm made", async () => {
     readToken(token, keysOf(generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey)),
   ).toBeUndefined();
 });
+
+it("openServiceAccountKey() names an empty key file", async () => {
+  await writeFile(join(dir, "sa.key"), "");
+  expect(() => openServiceAccountKey(dir)).toThrow(
+    `Cannot read ${join(dir, "sa.key")}: expected a private key in PEM`,
+  );
+});

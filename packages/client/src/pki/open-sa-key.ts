@@ -1,19 +1,21 @@
 /** The key for signing service account tokens: `sa.key`, created at its first use. */
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:crypto";
-import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { keyText, PkiError, writeFile } from "./key-pair-files.js";
 
 /**
  * Opens or creates the key. The API servers that use the same folder share it, so each accepts the
- * tokens of the others.
+ * tokens of the others. Throws `PkiError` if the file is damaged.
  */
 export function openServiceAccountKey(dir: string): KeyObject {
   const path = join(dir, "sa.key");
   const known = read(path);
-  if (known !== undefined) return createPrivateKey(known);
+  if (known !== undefined) return parseKey(known, path);
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const own = `${path}.${process.pid}`;
-  writeFileSync(own, privateKey.export({ type: "pkcs8", format: "pem" }), { mode: 0o600 });
+  // Synced to disk first: otherwise a power failure could leave an empty key.
+  writeFile(own, keyText(privateKey), 0o600);
   try {
     // A link appears with its complete content, and never replaces the key of another server.
     linkSync(own, path);
@@ -22,7 +24,19 @@ export function openServiceAccountKey(dir: string): KeyObject {
   } finally {
     rmSync(own);
   }
-  return createPrivateKey(read(path) ?? "");
+  return parseKey(read(path) ?? "", path);
+}
+
+/** A damaged key is not replaced, because other machines of the cluster must have the same one. */
+function parseKey(pem: string, path: string): KeyObject {
+  try {
+    return createPrivateKey(pem);
+  } catch (cause) {
+    throw new PkiError(
+      `Cannot read ${path}: expected a private key in PEM. Copy the file from another machine of the control plane or from a backup, or delete it to create a new key (existing tokens of service accounts then stop working)`,
+      { cause },
+    );
+  }
 }
 
 function read(path: string): string | undefined {

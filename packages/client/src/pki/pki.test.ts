@@ -1,4 +1,4 @@
-import { generateKeyPairSync, X509Certificate } from "node:crypto";
+import { createPrivateKey, generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -142,6 +142,23 @@ describe("openPki()", () => {
     await expect(open()).rejects.toThrow(
       `Cannot read ${path}: it is of type ed25519, not ECDSA P-256`,
     );
+  });
+
+  it.each([
+    ["is empty", () => ""],
+    ["belongs to another certificate", (pki: ClusterPki) => pki.apiServer.key],
+  ])("makes a new pair if a client's key %s", async (_title, damaged) => {
+    const pki = await open();
+    await pki.clientCertificate("admin", ADMIN);
+    writeFileSync(join(dir, "pki", "admin.key"), damaged(pki));
+    const { cert, key } = await pki.clientCertificate("admin", ADMIN);
+    expect(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))).toBe(true);
+  });
+
+  it("names a CA's key that belongs to another certificate", async () => {
+    const path = join(dir, "pki", "ca.key");
+    writeFileSync(path, (await open()).apiServer.key);
+    await expect(open()).rejects.toThrow(`Cannot use ${path}: it does not belong to ca.crt`);
   });
 
   it.each(["ca.crt", "ca.key", "apiserver.crt"])("a damaged %s is named", async (file) => {

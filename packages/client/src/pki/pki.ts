@@ -17,6 +17,7 @@ import {
 } from "./certificate-authority.js";
 import {
   generateKeys,
+  isMatchingPair,
   type KeyPair,
   keyText,
   readCertificate,
@@ -166,9 +167,9 @@ interface LeafRequest {
 
 function openLeaf(dir: string, { name, spec, authority, clock, days }: LeafRequest): KeyPair {
   const known = readPair(dir, name);
-  if (known && isCurrent(readCertificate(dir, name, known), { spec, authority, clock })) {
+  const before = known && readCertificate(dir, name, known);
+  if (before && isCurrent(before, { spec, authority, clock }) && isMatchingPair(known))
     return known;
-  }
   const { publicKey, privateKey } = generateKeys();
   const cert = writeCertificate(
     {

@@ -8,6 +8,7 @@ import { NODES } from "@sagong/api/resources";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
 import { currentCertificate, type ShownPair } from "@sagong/client/current-certificate";
 import type { ObjectClient } from "@sagong/client/object-client";
+import { isMatchingPair } from "@sagong/client/pki/key-pair-files";
 import type { KeyPair } from "@sagong/client/pki/pki";
 import type { NodeAgent } from "@sagong/node/agent/agent";
 import { findRenewedCa, type JoinedNode, readConfig, writeAccess } from "./join-cluster.js";
@@ -26,13 +27,13 @@ export interface CertificateDependencies {
 
 const POLL_MS = 100;
 
-/** The serving certificate of an earlier start. Undefined if it is for another address or has expired. */
+/** The serving certificate of an earlier start. Undefined if it is damaged, expired or for another address. */
 export function servingCertificate(
   dataDir: string,
   { address, clock }: { readonly address: string; readonly clock: Clock },
 ): KeyPair | undefined {
   const pair = readServingPair(dataDir);
-  if (!pair) return undefined;
+  if (!pair || !isMatchingPair(pair)) return undefined;
   const certificate = new X509Certificate(pair.cert);
   const isOurs = certificate.checkIP(address) !== undefined;
   return isOurs && Date.parse(certificate.validTo) > clock.wallMs() ? pair : undefined;
@@ -46,7 +47,9 @@ export function nodeAccess(dataDir: string, { config }: JoinedNode): () => Shown
 
 /** Serial numbers of the node's current certificates. */
 export function nodeCertificateSerials(dataDir: string): readonly string[] {
-  return [readConfig(dataDir).certData, readServingPair(dataDir)?.cert].flatMap((cert) =>
+  const pair = readServingPair(dataDir);
+  const serving = pair && isMatchingPair(pair) ? pair.cert : undefined;
+  return [readConfig(dataDir).certData, serving].flatMap((cert) =>
     cert === undefined ? [] : [new X509Certificate(cert).serialNumber],
   );
 }

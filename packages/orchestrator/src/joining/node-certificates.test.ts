@@ -1,0 +1,21 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { VirtualClock } from "@sagong/base";
+import { openPki } from "@sagong/client/pki/pki";
+import { expect, it, onTestFinished } from "vitest";
+import { writeServingPair } from "./joined-cluster.js";
+import { servingCertificate } from "./node-certificates.js";
+
+it("servingCertificate() returns no pair with an empty file, so that the node requests a new one", async () => {
+  const dir = mkdtempSync(join(tmpdir(), "sagong-serving-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const place = { address: "127.0.0.1", clock: new VirtualClock() };
+  const { apiServer: pair } = await openPki(dir, place);
+  writeServingPair(dir, pair);
+  expect(servingCertificate(dir, place)).toEqual(pair);
+  for (const damage of [{ key: "" }, { cert: "" }]) {
+    writeServingPair(dir, { ...pair, ...damage });
+    expect(servingCertificate(dir, place)).toBeUndefined();
+  }
+});
