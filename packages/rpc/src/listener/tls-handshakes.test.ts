@@ -1,6 +1,11 @@
 import { once } from "node:events";
 import { connect as connectTcp, createServer, type Server } from "node:net";
-import { connect as connectTls, type ConnectionOptions, type TLSSocket } from "node:tls";
+import {
+  connect as connectTls,
+  type ConnectionOptions,
+  createSecureContext,
+  type TLSSocket,
+} from "node:tls";
 import { realClock } from "@sagong/base/real";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import type { RefusedClient, ServerTls, TlsMaterial } from "../server.js";
@@ -122,6 +127,26 @@ describe("createHandshake()", () => {
     expect(await greet()).toBe("");
     expect(await greet(MALLORY)).toBe("in");
   });
+
+  // A server that cannot use the client's first key share asks for a second ClientHello.
+  it.each(["P-384:X25519:P-256", "ffdhe8192:P-256"])(
+    "agrees on HTTP/2 with a client that names a server and offers %s",
+    async (ecdhCurve) => {
+      const named = createSecureContext(SERVER);
+      const { port } = await serve({
+        clientCertificate: "optional",
+        contextOf: (name) => (name === "known.test" ? named : undefined),
+      });
+      for (const servername of ["known.test", "other.test"]) {
+        const offers = { ecdhCurve, ALPNProtocols: ["h2", "http/1.1"] };
+        const socket = connect(port, { ...offers, servername, rejectUnauthorized: false });
+        await once(socket, "secureConnect");
+        const { alpnProtocol } = socket;
+        socket.destroy();
+        expect(alpnProtocol).toBe("h2");
+      }
+    },
+  );
 
   it("speaks the versions and ciphers that it is told", async () => {
     const ciphers = "ECDHE-ECDSA-AES256-GCM-SHA384";

@@ -3,14 +3,14 @@
  * the rules that are current when it begins. Owns the connections until they are secure and their
  * clients are accepted, and limits this time.
  */
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
 import {
   createSecureContext,
   createServer as createTlsServer,
   type SecureContext,
   type Server as TlsServer,
   type TlsOptions,
-  type TLSSocket,
+  TLSSocket,
 } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
 import type { CertificateHolder, Refusal, ServerTls } from "../server.js";
@@ -19,6 +19,7 @@ import { readUntil } from "./read-until.js";
 
 /** Default time for the handshake and for the decision about the client. After it the connection is closed. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+const PROTOCOLS: readonly string[] = ["h2", "http/1.1"];
 
 /** Starts the handshake of a connection. No bytes may have been read from it, or all must have been put back. */
 export type Handshake = (socket: Socket) => void;
@@ -60,7 +61,8 @@ export function createHandshake(options: HandshakeOptions): Handshake {
   // its preferred type of key. So clients that name a server get a TLS server that has no other
   // certificate.
   const named =
-    contextOf && createOne(withoutPair(tls), (name, done) => done(null, contextOf(name) ?? own()));
+    contextOf &&
+    createOne(withoutPair(tls), (name, done) => done(null, withAlpn(contextOf(name) ?? own())));
   return (socket) => {
     const latest = current?.();
     if (latest !== shown) {
@@ -80,6 +82,21 @@ export function createHandshake(options: HandshakeOptions): Handshake {
       clock,
     });
   };
+}
+
+const contextsWithAlpn = new WeakSet<SecureContext>();
+
+/**
+ * Lets a context select the protocol. A second ClientHello (RFC 8446, HelloRetryRequest) is handled
+ * by the context for the server name. Node enables ALPN only in contexts with which a server socket
+ * was created, so without this the client would lose HTTP/2.
+ */
+function withAlpn(secureContext: SecureContext): SecureContext {
+  if (contextsWithAlpn.has(secureContext)) return secureContext;
+  contextsWithAlpn.add(secureContext);
+  const options = { isServer: true, secureContext, ALPNProtocols: [...PROTOCOLS] };
+  new TLSSocket(new Socket(), options).destroy();
+  return secureContext;
 }
 
 function letIn(
@@ -129,7 +146,7 @@ function withoutPair({ key: _key, cert: _cert, ...tls }: ServerTls): ShownTls {
 function tlsOptions(tls: ShownTls): TlsOptions {
   return {
     ...contextOptions(tls),
-    ALPNProtocols: ["h2", "http/1.1"],
+    ALPNProtocols: [...PROTOCOLS],
     ...(tls.clientCa === undefined
       ? {}
       : { requestCert: true, rejectUnauthorized: tls.clientCertificate !== "optional" }),
