@@ -1,19 +1,17 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
-import { existsSync, readFileSync } from "node:fs";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { qosClass } from "@sagong/api/pod-qos";
 import { isProgram } from "../runtime/process/find-program.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,
-  type DnsConfig,
   type PodSandboxConfig,
   RuntimeError,
   type RuntimeFeatures,
 } from "../runtime/runtime.js";
 import { hostPortsOf } from "./host-ports.js";
 import { podDns } from "./names/pod-dns.js";
-import { parseResolvConf } from "./names/resolv-conf.js";
+import { machineDns } from "./names/machine-dns.js";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import { findImageObstacle } from "./images/image-obstacle.js";
 import type { NodeContext, PodSources } from "./node-context.js";
@@ -159,12 +157,6 @@ function wantsOwnUsers(
 function hostVariables({ hostEnv }: NodeContext): ContainerConfig["env"] {
   return Object.entries(hostEnv).map(([name, value]) => ({ name, value }));
 }
-
-function machineDns(): DnsConfig {
-  return parseResolvConf(existsSync(RESOLV_CONF) ? readFileSync(RESOLV_CONF, "utf8") : "");
-}
-
-const RESOLV_CONF = "/etc/resolv.conf";
 
 /** Messages about name settings that are not applied because the pods use the machine's files. */
 function namesNotApplied({ spec }: Pod): readonly string[] {

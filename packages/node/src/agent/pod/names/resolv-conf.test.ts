@@ -19,3 +19,8 @@ it("writes what it reads again, and no empty lines", () => {
   expect(parseResolvConf(resolvConfText(config))).toEqual(config);
   expect(resolvConfText({ servers: [], searches: [], options: [] })).toBe("");
 });
+
+it("omits the root domain from the search list, and the final dot of other domains", () => {
+  expect(parseResolvConf("search .").searches).toEqual([]);
+  expect(parseResolvConf("search a.example. .").searches).toEqual(["a.example"]);
+});

@@ -11,7 +11,10 @@ export function parseResolvConf(text: string): DnsConfig {
       .trim()
       .split(/\s+/);
     if (word === "nameserver" && values[0]) servers.push(values[0]);
-    if (word === "search" || word === "domain") searches = values;
+    if (word === "search" || word === "domain") {
+      // systemd-resolved writes "search ." for no domains. The kubelet omits it, too.
+      searches = values.map((domain) => domain.replace(/\.$/, "")).filter((one) => one !== "");
+    }
     if (word === "options") options = values;
   }
   return { servers, searches: searches ?? [], options: options ?? [] };
