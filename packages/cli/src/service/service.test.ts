@@ -57,6 +57,25 @@ it("installService() writes a unit that runs the same command, and starts it", a
   await expect(again).rejects.toThrow("it exists already");
 });
 
+it("writeUnit() keeps the variables for logins and authorities, and waits for the folders", () => {
+  const env = {
+    HOME: "/root",
+    DOCKER_CONFIG: "/srv/docker",
+    SSL_CERT_FILE: "/srv/ca.pem",
+    SSL_CERT_DIR: "/srv/authorities",
+  };
+  const folders = { workingDir: "/mnt/work", dataDir: "/mnt/big disk/data" };
+  const lines = writeUnit({ command: PROGRAM, ...folders, env: { ...env, TERM: "xterm" } }).split(
+    "\n",
+  );
+  expect(lines.filter((line) => line.startsWith("Environment="))).toEqual(
+    Object.entries(env).map(([name, value]) => `Environment="${name}=${value}"`),
+  );
+  expect(lines).toContain(
+    'RequiresMountsFor="/mnt/big disk/data" "/mnt/work" "/usr/bin/node" "/opt/sagong.mjs"',
+  );
+});
+
 it("installService() leaves no unit behind if systemd does not start it", async () => {
   const run = async (_: string, [command]: readonly string[]): Promise<string> => {
     if (command === "enable") throw new Error("systemctl enable: no");

@@ -18,6 +18,12 @@ export interface UnitOptions {
 /** Variables of the shell that the service needs, too. */
 const KEPT_VARIABLES = [
   "PATH",
+  // Logins at registries
+  "HOME",
+  "DOCKER_CONFIG",
+  // Certificate authorities
+  "SSL_CERT_FILE",
+  "SSL_CERT_DIR",
   "NODE_EXTRA_CA_CERTS",
   ...["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].flatMap((name) => [name, name.toLowerCase()]),
 ];
@@ -38,10 +44,17 @@ export function writeUnit({ command, workingDir, dataDir, env }: UnitOptions): s
     const value = env[name];
     return value === undefined ? [] : [`Environment=${quoted(`${name}=${value}`)}\n`];
   });
+  // Without its disk, the machine would start with an empty folder.
+  const paths = [
+    dataDir,
+    workingDir,
+    ...command.slice(0, 2).filter((word) => word.startsWith("/")),
+  ];
   return `[Unit]
 Description=Sagong, a machine of a Kubernetes cluster
 Wants=network-online.target
 After=network-online.target
+RequiresMountsFor=${[...new Set(paths)].map(quoted).join(" ")}
 ${DATA_FIELD}=${escaped(dataDir)}
 
 [Service]
