@@ -4,7 +4,8 @@
  * need less memory than those of `npm run build`. `packages/cli/bin/sagong.mjs` runs the newer one
  * of both.
  */
-import { readFileSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { isCurrent } from "./last-change.mjs";
 import { root } from "./prepare.mjs";
 
@@ -15,14 +16,11 @@ export async function bundleProgram() {
   if (isCurrent(`${FOLDER}/program.js`)) return;
   const startedMs = performance.now();
   process.stderr.write("Building … ");
-  // Loaded on demand: all need an installed bundler.
-  const { bundlePrograms } = await import("../bundle/bundle-programs.mjs");
-  const { buildPage } = await import("./build-page.mjs");
-  const { dependencies, peerDependencies } = JSON.parse(
-    readFileSync(`${root}package.json`, "utf8"),
-  );
-  const external = Object.keys({ ...dependencies, ...peerDependencies });
-  await buildPage();
-  await bundlePrograms({ root, folder: FOLDER, external });
+  // The bundler keeps hundreds of MB until its process ends, and the caller may run for days.
+  const bundler = spawn(process.execPath, [`${root}scripts/lib/write-program.mjs`, FOLDER], {
+    stdio: ["ignore", "inherit", "inherit"],
+  });
+  const [code, signal] = await once(bundler, "exit");
+  if (code !== 0) throw new Error(`The bundler ended with ${signal ?? `exit code ${code}`}`);
   process.stderr.write(`${((performance.now() - startedMs) / 1000).toFixed(1)} s\n`);
 }
