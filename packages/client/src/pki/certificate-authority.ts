@@ -44,6 +44,11 @@ export interface RenewalOptions {
   readonly say?: ((sentence: string) => void) | undefined;
 }
 
+export interface Validity {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
 interface AuthorityOptions extends RenewalOptions {
   readonly subject: Subject;
 }
@@ -51,13 +56,13 @@ interface AuthorityOptions extends RenewalOptions {
 export function openAuthority(dir: string, { clock, subject, say }: AuthorityOptions): Authority {
   const known = readAuthority(dir);
   if (known) {
-    const endMs = Date.parse(known.certificate.validTo);
-    if (endMs - clock.wallMs() > RENEW_CA_DAYS * DAY_MS) return known;
+    const lasts = Date.parse(known.certificate.validTo) - clock.wallMs() > RENEW_CA_DAYS * DAY_MS;
+    if (lasts && !isFromFuture(known.certificate, clock)) return known;
     return renewAuthority(dir, { clock, say }) ?? known;
   }
   const { publicKey, privateKey } = generateKeys();
   const issuer = { name: encodeName(subject), keyId: keyIdentifier(publicKey), privateKey };
-  const authority = signAuthority(issuer, publicKey, clock);
+  const authority = signAuthority(issuer, publicKey, validityOf(CA_DAYS, clock));
   writePair(dir, "ca", { cert: authority.pem, key: keyText(privateKey) });
   return authority;
 }
@@ -73,26 +78,44 @@ export function renewAuthority(dir: string, { clock, say }: RenewalOptions): Aut
   if (!known) return undefined;
   const { certificate: before, ...issuer } = known;
   const path = join(dir, "ca.crt");
+  const isEarly = isFromFuture(before, clock);
   if (!before.checkIssued(before)) {
-    say?.(`${path} ends on ${before.validTo}. Replace it: another authority has signed it`);
+    const limit = isEarly ? `begins on ${before.validFrom}` : `ends on ${before.validTo}`;
+    say?.(`${path} ${limit}. Replace it: another authority has signed it`);
     return undefined;
   }
-  const renewed = signAuthority(issuer, before.publicKey, clock);
+  const renewed = signAuthority(issuer, before.publicKey, validityOf(CA_DAYS, clock, before));
   writeFile(path, renewed.pem, 0o644);
   say?.(
-    `${path} is renewed until ${renewed.certificate.validTo}. Copies of it and of kubeconfigs work until ${before.validTo}: replace them before`,
+    isEarly
+      ? `${path} is renewed, because it was not valid before ${before.validFrom}. Check this machine's clock, and replace copies of kubeconfigs`
+      : `${path} is renewed until ${renewed.certificate.validTo}. Copies of it and of kubeconfigs work until ${before.validTo}: replace them before`,
   );
   return renewed;
 }
 
-function signAuthority(issuer: Issuer, publicKey: KeyObject, clock: Clock): Authority {
+/** Whether the certificate was made while the clock was ahead. No client accepts it yet. */
+export function isFromFuture({ validFrom }: X509Certificate, clock: Clock): boolean {
+  return Date.parse(validFrom) > clock.wallMs();
+}
+
+/**
+ * The validity of a new certificate. If it replaces one from the future, it also ends after that
+ * one: the clock may be behind now, and nodes take a published CA only if it ends later.
+ */
+export function validityOf(days: number, clock: Clock, before?: X509Certificate): Validity {
+  const nowMs = clock.wallMs();
+  const leastMs = before && isFromFuture(before, clock) ? Date.parse(before.validTo) + DAY_MS : 0;
+  return { notBeforeMs: nowMs - DAY_MS, notAfterMs: Math.max(nowMs + days * DAY_MS, leastMs) };
+}
+
+function signAuthority(issuer: Issuer, publicKey: KeyObject, validity: Validity): Authority {
   const pem = writeCertificate(
     {
       subject: issuer.name,
       publicKey,
       keyId: issuer.keyId,
-      notBeforeMs: clock.wallMs() - DAY_MS,
-      notAfterMs: clock.wallMs() + CA_DAYS * DAY_MS,
+      ...validity,
       isAuthority: true,
       names: [],
       addresses: [],

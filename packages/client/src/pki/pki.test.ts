@@ -105,6 +105,24 @@ describe("openPki()", () => {
     expect(sentences).toEqual([expect.stringMatching(/ca\.crt is renewed until .*work until /)]);
   });
 
+  it("renews certificates that were made while the clock was ahead, and keeps the CA's key", async () => {
+    const ahead = new VirtualClock(clock.wallMs() + 14 * DAY_MS);
+    const first = await openPki(join(dir, "pki"), { clock: ahead });
+    const sentences: string[] = [];
+    const now = await openPki(join(dir, "pki"), { clock, say: (one) => sentences.push(one) });
+    for (const pemOf of [(pki: ClusterPki) => pki.ca, (pki: ClusterPki) => pki.apiServer.cert]) {
+      const [before, renewed] = [
+        new X509Certificate(pemOf(first)),
+        new X509Certificate(pemOf(now)),
+      ];
+      expect(Date.parse(renewed.validFrom)).toBeLessThan(clock.wallMs());
+      expect(Date.parse(renewed.validTo)).toBeGreaterThan(Date.parse(before.validTo));
+    }
+    expect(now.authority.key).toBe(first.authority.key);
+    expect(sentences).toEqual([expect.stringContaining("Check this machine's clock")]);
+    expect((await open()).apiServer).toEqual(now.apiServer);
+  });
+
   it("renews a CA that has ended", async () => {
     await open();
     clock.advance(4_000 * DAY_MS);

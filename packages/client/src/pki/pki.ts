@@ -12,8 +12,10 @@ import {
   type Authority,
   CA_DAYS,
   DAY_MS,
+  isFromFuture,
   openAuthority,
   type RenewalOptions,
+  validityOf,
 } from "./certificate-authority.js";
 import {
   generateKeys,
@@ -175,8 +177,7 @@ function openLeaf(dir: string, { name, spec, authority, clock, days }: LeafReque
     {
       ...spec,
       publicKey,
-      notBeforeMs: clock.wallMs() - DAY_MS,
-      notAfterMs: clock.wallMs() + days * DAY_MS,
+      ...validityOf(days, clock, before),
       isAuthority: false,
     },
     authority,
@@ -193,6 +194,7 @@ function isCurrent(
 ): boolean {
   if (Date.parse(certificate.validTo) - clock.wallMs() <= RENEW_DAYS * DAY_MS) return false;
   return (
+    !isFromFuture(certificate, clock) &&
     certificate.verify(authority.certificate.publicKey) &&
     spec.names.every(
       // A name of its own stands for all that `*.` covers.

@@ -39,8 +39,12 @@ export function currentCertificates(
   known: WebhookCertificates | undefined,
   { clock, names = [], addresses = [] }: CertificateFor,
 ): WebhookCertificates {
-  const daysLeft = (pem: string): number =>
-    (Date.parse(new X509Certificate(pem).validTo) - clock.wallMs()) / DAY_MS;
+  const daysLeft = (pem: string): number => {
+    const { validFrom, validTo } = new X509Certificate(pem);
+    // A certificate that was made while the clock was ahead is not valid yet.
+    if (Date.parse(validFrom) > clock.wallMs()) return 0;
+    return (Date.parse(validTo) - clock.wallMs()) / DAY_MS;
+  };
   const isTrusted = known && daysLeft(known["ca.crt"]) > RENEW_AUTHORITY_DAYS;
   if (isTrusted && daysLeft(known["tls.crt"]) > RENEW_SERVER_DAYS) return known;
   const authorityKey = known?.["ca.key"] ?? newKey();

@@ -117,4 +117,13 @@ it("currentCertificates() renews certificates before they expire, and keeps the 
   ).toEqual([true, true, true]);
 });
 
+it("currentCertificates() replaces certificates that were made while the clock was ahead", () => {
+  const nowMs = Date.UTC(2026, 0);
+  const early = currentCertificates(undefined, { clock: new VirtualClock(nowMs + 14 * DAY_MS) });
+  const renewed = currentCertificates(early, { clock: new VirtualClock(nowMs) });
+  for (const name of ["ca.crt", "tls.crt"] as const) {
+    expect(Date.parse(new X509Certificate(renewed[name]).validFrom)).toBeLessThan(nowMs);
+  }
+});
+
 const DAY_MS = 86_400_000;
