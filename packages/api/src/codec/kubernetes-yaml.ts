@@ -4,9 +4,9 @@
  * strings.
  */
 import { decodeUtf8 } from "@sagong/base";
+import { parseYamlFile } from "@sagong/base/yaml";
 import {
   type DocumentOptions,
-  parse,
   type ParseOptions,
   type ScalarTag,
   type SchemaOptions,
@@ -20,9 +20,9 @@ export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 /** Options for all functions of the `yaml` library that read or write. */
 export const KUBERNETES_YAML: YamlOptions = { version: "1.1", customTags: kubernetesTags };
 
-/** Parses the first document of a configuration file. Throws `YAMLParseError` with the position. */
+/** Parses a configuration file. Throws a `SyntaxError` with the position. */
 export function parseKubernetesYaml(text: string): unknown {
-  return parse(text, { ...KUBERNETES_YAML, logLevel: "error" });
+  return parseYamlFile(text, KUBERNETES_YAML).toJS();
 }
 
 const TAG = "tag:yaml.org,2002:";

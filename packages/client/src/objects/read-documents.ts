@@ -4,12 +4,8 @@
  */
 import type { YamlOptions } from "@sagong/api/codec/kubernetes-yaml";
 import { exceededYamlLimit } from "@sagong/api/codec/yaml-limits";
+import { unifyYamlText, yamlFaultOf } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
-import {
-  type ForeignCharacter,
-  foreignCharacterAtKey,
-  foreignCharacterNear,
-} from "./foreign-characters.js";
 import { splitJsonStream, type TextPart } from "./json-stream.js";
 import { ObjectError } from "./object-error.js";
 
@@ -30,10 +26,12 @@ export function readDocuments(
 ): readonly (ReadDocument | ObjectError)[] {
   if (exceededYamlLimit(text))
     return [new ObjectError(`cannot parse ${source}: it is nested too deep`)];
-  const documents = splitJsonStream(unified(text)).flatMap((part) => documentsOf(part, options));
+  const documents = splitJsonStream(unifyYamlText(text)).flatMap((part) =>
+    documentsOf(part, options),
+  );
   return documents.map(({ document, lineOf, text: part }, at) => {
     const place = documents.length > 1 ? `document ${at + 1}, ` : "";
-    const fault = faultOf(document, part);
+    const fault = yamlFaultOf(document, part);
     if (fault) {
       const { line, col } = lineOf(fault.at);
       return new ObjectError(
@@ -43,15 +41,6 @@ export function readDocuments(
     const { line } = lineOf(document.contents?.range?.[0] ?? 0);
     return { document, source, place: `${place}line ${line}` };
   });
-}
-
-function faultOf(document: Document, text: string): ForeignCharacter | undefined {
-  const [error] = document.errors;
-  if (!error) return foreignCharacterAtKey(document, text);
-  const [at] = error.pos;
-  const help = error.code === "TAB_AS_INDENT" ? ": write spaces" : "";
-  const why = `${error.message.replaceAll(/\s+/g, " ")}${help}`;
-  return foreignCharacterNear(text, at) ?? { at, why };
 }
 
 /** The document's value with resolved aliases. */
@@ -66,14 +55,6 @@ export function documentValue(document: Document, { source, place }: Place): unk
 
 /** Limits aliases, because nested ones could expand to gigabytes ("billion laughs"). */
 const MAX_ALIASES = 1_000;
-
-/**
- * Normalizes details that YAML allows but the library does not support: a single carriage return as
- * newline, and a byte-order mark at the beginning of each document, as in concatenated files.
- */
-function unified(text: string): string {
-  return text.replaceAll(/\r(?!\n)/g, "\n").replaceAll(/^\uFEFF/gm, "");
-}
 
 interface PlacedDocument {
   /** The complete text that was parsed together. */

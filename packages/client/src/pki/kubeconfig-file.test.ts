@@ -71,6 +71,13 @@ users:
     expect(readFileSync(path, "utf8")).toBe(text);
   });
 
+  it("keeps a file whose lines end with CR", () => {
+    writeFileSync(path, "clusters: []\rpreferences: {colors: true}\r");
+    renew(1);
+    expect(said).toEqual([]);
+    expect(parse(readFileSync(path, "utf8")).preferences).toEqual({ colors: true });
+  });
+
   it("fills what kubectl leaves when everything is deleted", () => {
     writeFileSync(path, 'clusters: []\ncontexts: null\ncurrent-context: ""\nusers: []\n');
     renew(1);

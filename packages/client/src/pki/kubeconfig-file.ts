@@ -5,7 +5,8 @@
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";
 import { errorText } from "@sagong/base";
-import { type Document, isMap, isSeq, parseDocument, stringify, type YAMLMap } from "yaml";
+import { parseYamlFile } from "@sagong/base/yaml";
+import { type Document, isMap, isSeq, stringify, type YAMLMap } from "yaml";
 import { OBJECTS_EXTENSION } from "../rest/kubeconfig.js";
 import type { KeyPair } from "./pki.js";
 
@@ -64,9 +65,7 @@ export function renewKubeconfig(
 /** Throws if `text` is not a kubeconfig. */
 function renewed(text: string, file: KubeconfigFile): string {
   // Treats all scalars as text, so that values such as `0123` and `true` are written back unchanged.
-  const document = parseDocument(text, { schema: "failsafe" });
-  const [error] = document.errors;
-  if (error) throw error;
+  const document = parseYamlFile(text, { schema: "failsafe" });
   if (!isMap(document.contents)) throw new Error("expected a YAML mapping");
   const { clusters, users, contexts } = entriesOf(file);
   entry(document, "clusters", clusters.name).set("cluster", document.createNode(clusters.cluster));

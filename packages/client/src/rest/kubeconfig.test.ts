@@ -27,3 +27,23 @@ it.each([
 ])("refuses %s", (user, sentence) => {
   expect(() => loadKubeconfig({ path: "k", readFile: read(user) })).toThrow(sentence);
 });
+
+const LINES = [
+  "current-context: a",
+  "contexts: [{name: a, context: {cluster: c, user: u}}]",
+  "clusters: [{name: c, cluster: {server: 'https://127.0.0.1:1'}}]",
+  "users: [{name: u, user: {token: t}}]",
+];
+
+it("reads a file whose lines end with CR", () => {
+  const { server } = loadKubeconfig({ path: "k", readFile: () => LINES.join("\r") });
+  expect(server).toBe("https://127.0.0.1:1");
+});
+
+it.each([
+  [["```yaml", ...LINES, "```"], "line 1, column 1: there is Markdown's mark of a code block"],
+  [[...LINES, "kind:\u00A0Config"], "line 5, column 6: there is a no-break space"],
+  [[...LINES, "---", "kind: Config"], "line 5, column 1: a second document begins, expected one"],
+])("names the fault of a pasted file: %#", (lines, sentence) => {
+  expect(() => loadKubeconfig({ path: "k", readFile: () => lines.join("\n") })).toThrow(sentence);
+});

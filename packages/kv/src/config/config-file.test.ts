@@ -49,6 +49,18 @@ log-outputs: [stdout, /tmp/etcd.log]
 `;
 
 describe("loadStoreSettings() with a configuration file", () => {
+  it("reads a file whose lines end with CR", async () => {
+    expect(await load(SAMPLE.replaceAll("\n", "\r"))).toMatchObject({ config: { name: "m1" } });
+  });
+
+  it.each([
+    ["```yaml\nname: a\n```\n", "line 1, column 1: there is Markdown's mark of a code block"],
+    ["name: a\ndata-dir:\u00A0/data\n", "line 2, column 10: there is a no-break space"],
+  ])("names the fault of the pasted text %j", async (text, sentence) => {
+    const outcome = await load(text).then((loaded) => JSON.stringify(loaded), String);
+    expect(outcome).toContain(sentence);
+  });
+
   it("reads etcd's keys and sections, and ignores flags and variables beside it", async () => {
     const loaded = await load(SAMPLE, ["--name=flag"]);
     expect(loaded).toMatchObject({

@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { decodeText, errorText, hasCode } from "@sagong/base";
-import { parse } from "yaml";
+import { parseYamlFile } from "@sagong/base/yaml";
 import { ConfigError } from "./flag-group.js";
 import { DURATION } from "./flag-kinds.js";
 import { FLAG_KINDS } from "./flag-table.js";
@@ -76,7 +76,7 @@ function readYaml(path: string): Readonly<Record<string, unknown>> {
   let content: unknown;
   try {
     // etcd's library reads YAML 1.1, in which `on` and `off` are booleans.
-    content = parse(decoded.text, { version: "1.1" });
+    content = parseYamlFile(decoded.text, { version: "1.1" }).toJS();
   } catch (error) {
     throw new ConfigError(`error converting ${path} from YAML: ${errorText(error)}`);
   }

@@ -1,0 +1,1 @@
+export { parseYamlFile, unifyYamlText, type YamlFault, yamlFaultOf } from "./yaml-file.js";
