@@ -67,7 +67,7 @@ while :; do sleep 0.1; done
     const words = ["--entrypoint", "echo entrypoint", "--cmd", "cmd"];
     await sagong("image", "build-from-folder", join(dir, "root"), echo, ...words, ...store);
     await sagong("image", "push", echo, ...store);
-    await cluster.start();
+    await cluster.start([`--registry-mirror=mirrored.invalid=http://localhost:${port}`]);
   }, LIMIT_MS);
 
   afterAll(async () => {
@@ -237,5 +237,25 @@ while :; do sleep 0.1; done
     const { stdout } = await run("ps", ["-eo", "stat=,args="]);
     const running = stdout.split("\n").filter((line) => line.includes(id) && !line.startsWith("Z"));
     expect(running).toEqual([]);
+  });
+
+  it("a container and a volume get their image from the registry's mirror", async () => {
+    const mirrored = "mirrored.invalid/shell:1";
+    const volumeMounts = [{ name: "files", mountPath: "/files" }];
+    const container = { name: "c", image: mirrored, command: ["ls", "/files/home"], volumeMounts };
+    const spec = {
+      containers: [container],
+      volumes: [{ name: "files", image: { reference: mirrored } }],
+    };
+    await kubectl(
+      "run",
+      "far",
+      "--restart=Never",
+      `--image=${mirrored}`,
+      `--overrides=${JSON.stringify({ spec })}`,
+    );
+    await kubectl("wait", "--for=jsonpath={.status.phase}=Succeeded", "pod/far", "--timeout=100s");
+    await sagong("image", "rm", mirrored);
+    expect(await kubectl("logs", "far")).toBe("web\n");
   });
 });

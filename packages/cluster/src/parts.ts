@@ -32,7 +32,7 @@ export { hasRun } from "./layout/lost-members.js";
 export { defaultAddress, machineAddress, unroutedRanges } from "./layout/machine-address.js";
 export type { MachineSettings } from "./layout/machine-record.js";
 export { privilegedPortCommand } from "./layout/privileged-ports.js";
-export { POD_SHUTDOWN_MS } from "./layout/component-commands.js";
+export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";
 export { NETWORK_KINDS, type NetworkKind } from "./layout/network.js";

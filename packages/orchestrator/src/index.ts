@@ -52,6 +52,7 @@ export {
   parseGracePeriods,
   parseMinimumReclaim,
   parseThresholds,
+  readDockerConfig,
   readNetworkList,
   requirePodNetworks,
   startNodeAgent,

@@ -37,6 +37,7 @@ export {
 } from "@sagong/node/agent/runtime/rootless/entrance";
 export { hostSecrets } from "@sagong/node/agent/runtime/process/view/host-secrets";
 export { readHostUser } from "@sagong/node/agent/runtime/rootless/host-user";
+export { readDockerConfig } from "@sagong/node/images/registry-client/credentials";
 export { defaultStoreFolder } from "@sagong/node/images/store/default-folder";
 export { CNI_BIN_DIRS } from "@sagong/node/agent/runtime/network/cni-network";
 export { requirePodNetworks } from "@sagong/node/agent/runtime/network/requirements";

@@ -212,6 +212,7 @@ async function startAgent(
       agentVersion: SAGONG_VERSION,
       shutdownGraceMs: POD_SHUTDOWN_MS,
       hostEnv: hostEnvironment(io.env),
+      registries: containerRuntime.registries,
       readDockerConfig: () => readDockerConfig(io.env),
     },
     { ...around, client, runtime },

@@ -269,6 +269,7 @@ async function start(
       eviction,
       imageVerification,
       hostEnv: hostEnvironment(io.env),
+      registries: runtimeChoice(flags).registries,
       readDockerConfig: () => readDockerConfig(io.env),
     },
     { ...surroundings, client, runtime, metrics },

@@ -5,14 +5,22 @@ import {
   type WantedRuntime,
 } from "@sagong/orchestrator/node-agent";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import {
+  addInsecureFlag,
+  addMirrorFlag,
+  type RegistryFlags,
+  registrySettings,
+} from "../images/registry-flags.js";
 
 export interface RuntimeFlags {
   readonly containerRuntime?: RuntimeKind;
   readonly containerRuntimeEndpoint?: string;
+  readonly registryMirror?: RegistryFlags["mirror"];
+  readonly insecureRegistry?: RegistryFlags["insecureRegistry"];
 }
 
 export function addRuntimeFlags(program: Command): Command {
-  return program
+  program
     .addOption(
       new Option(
         "--container-runtime <kind>",
@@ -26,14 +34,19 @@ export function addRuntimeFlags(program: Command): Command {
       "socket of containerd or CRI-O, such as unix:///run/containerd/containerd.sock; implies --container-runtime cri",
       socket,
     );
+  return addInsecureFlag(addMirrorFlag(program, "--registry-mirror"));
 }
 
 /** Converts the flags. An endpoint alone implies the kind `cri`. */
 export function runtimeChoice({
   containerRuntime: kind = "auto",
   containerRuntimeEndpoint: endpoint,
+  registryMirror: mirror = [],
+  insecureRegistry = [],
 }: RuntimeFlags): WantedRuntime {
-  return endpoint === undefined ? { kind } : { kind: "cri", endpoint };
+  const runtime: WantedRuntime = endpoint === undefined ? { kind } : { kind: "cri", endpoint };
+  if (mirror.length + insecureRegistry.length === 0) return runtime;
+  return { ...runtime, registries: registrySettings({ mirror, insecureRegistry }) };
 }
 
 function socket(text: string): string {

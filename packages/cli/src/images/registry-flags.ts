@@ -19,43 +19,52 @@ export interface RegistryFlags {
   readonly authFile: readonly string[];
 }
 
-export function addMirrorFlag(program: Program): Program {
+export function addMirrorFlag(program: Program, flag: string = "--mirror"): Program {
   return program.option(
-    "--mirror <registry=url>",
+    `${flag} <registry=url>`,
     "URL to try first for the images of a registry; *: for all registries; may be repeated, and is tried in this order",
     mirrors,
     [],
   );
 }
 
+export function addInsecureFlag(program: Program): Program {
+  return program.option(
+    "--insecure-registry <hosts>",
+    "registries, comma-separated, for which plain HTTP and unknown certificates are allowed, as they are for registries on this machine",
+    (text: string, all: readonly string[]) => [...all, ...wordList(text)],
+    [],
+  );
+}
+
 export function addAccessFlags(program: Program): Program {
-  return program
-    .option(
-      "--insecure-registry <hosts>",
-      "registries, comma-separated, for which plain HTTP and unknown certificates are allowed, as they are for registries on this machine",
-      wordList,
-      [],
-    )
-    .option(
-      "--auth-file <file>",
-      "file with credentials in the format of ~/.docker/config.json, which is read afterwards; may be repeated",
-      (file: string, all: readonly string[]) => [...all, file],
-      [],
-    );
+  return addInsecureFlag(program).option(
+    "--auth-file <file>",
+    "file with credentials in the format of ~/.docker/config.json, which is read afterwards; may be repeated",
+    (file: string, all: readonly string[]) => [...all, file],
+    [],
+  );
 }
 
 export async function registryAccess(
-  { mirror, insecureRegistry: insecure, authFile }: RegistryFlags,
+  { authFile, ...flags }: RegistryFlags,
   io: Io,
 ): Promise<{ readonly settings: RegistrySettings; readonly credentials: readonly DockerConfig[] }> {
-  const mirrored: Record<string, string[]> = {};
-  for (const [registry, url] of mirror) (mirrored[registry] ??= []).push(url);
   const given: DockerConfig[] = [];
   for (const file of authFile) given.push(parseDockerConfig(await readFile(file, "utf8"), file));
   return {
-    settings: { mirrors: mirrored, insecure },
+    settings: registrySettings(flags),
     credentials: [...given, await readDockerConfig(io.env)],
   };
+}
+
+export function registrySettings({
+  mirror,
+  insecureRegistry: insecure,
+}: Omit<RegistryFlags, "authFile">): RegistrySettings {
+  const mirrored: Record<string, string[]> = {};
+  for (const [registry, url] of mirror) (mirrored[registry] ??= []).push(url);
+  return { mirrors: mirrored, insecure };
 }
 
 function mirrors(text: string, all: RegistryFlags["mirror"]): RegistryFlags["mirror"] {

@@ -333,7 +333,11 @@ function hostText(address: string): string {
 }
 
 function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
-  const { kind, endpoint } = layout.containerRuntime;
+  const {
+    kind,
+    endpoint,
+    registries: { mirrors = {}, insecure = [] } = {},
+  } = layout.containerRuntime;
   return [
     `--node-name=${node.name}`,
     `--kubeconfig=${componentKubeconfig(layout, node.name)}`,
@@ -347,6 +351,10 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
     `--shutdown-grace-period=${POD_SHUTDOWN_MS}ms`,
     `--container-runtime=${kind}`,
     ...(endpoint === undefined ? [] : [`--container-runtime-endpoint=${endpoint}`]),
+    ...Object.entries(mirrors).flatMap(([registry, urls]) =>
+      urls.map((url) => `--registry-mirror=${registry}=${url}`),
+    ),
+    ...insecure.map((host) => `--insecure-registry=${host}`),
   ];
 }
 

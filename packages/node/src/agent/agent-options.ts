@@ -3,6 +3,7 @@ import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { FlagTexts } from "@sagong/client/controller/zpages";
 import type { ObjectClient } from "@sagong/client/object-client";
 import type { DockerConfig } from "../images/registry-client/credentials.js";
+import type { RegistrySettings } from "../images/registry-client/registry-settings.js";
 import type { NodeNetworkOptions } from "./network/node-network.js";
 import type { ImageVerification } from "./pod/images/verification-policy.js";
 import type { EvictionOptions } from "./pressure/eviction-manager.js";
@@ -55,6 +56,8 @@ export interface NodeAgentOptions {
   readonly cdiFolders?: readonly string[] | undefined;
   /** Reads the Docker configuration of the machine's user, for images that pods pull. Default: none. */
   readonly readDockerConfig?: () => Promise<DockerConfig>;
+  /** Mirrors and insecure registries, for images that are used as volumes. */
+  readonly registries?: RegistrySettings | undefined;
   /** Variables such as PATH, which would come from the image under a container runtime. */
   readonly hostEnv: Readonly<Record<string, string>>;
 }

@@ -4,7 +4,6 @@
  */
 import { join, resolve } from "node:path";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 import { nodeNetworkList } from "./network/cni-network.js";
 import type { NetworkList } from "./network/cni-config.js";
 import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.js";
@@ -28,7 +27,6 @@ export interface NodeRuntimeOptions extends WantedRuntime {
   readonly isNew?: boolean | undefined;
   /** The machine's image store, which `sagong image` also uses. */
   readonly imageDir: string;
-  readonly registries?: RegistrySettings | undefined;
   /** The user for host processes if the agent is in a user namespace. Default: the agent's user. */
   readonly hostUser?: ProcessUser | undefined;
   /** Files that host processes must not use. Default: they have the agent's user and files. */
@@ -77,6 +75,11 @@ export async function openNodeRuntime(
     choices.push({ handler: "oci", runtime: await openOciRuntime(place, dependencies) });
   }
   if (kind === "cri") {
+    if (options.registries) {
+      dependencies.logger.warn(
+        "--registry-mirror and --insecure-registry do not apply to containerd or CRI-O: configure the registries there",
+      );
+    }
     const { openCriRuntime } = await import("./cri/cri-runtime.js");
     const networkDir = join(rootDir, "network");
     const nodeNetwork = (podCidrs: readonly string[]): NetworkList =>

@@ -1,4 +1,5 @@
 /** The kinds of container runtimes that a node can use. */
+import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 
 /** Values of `--container-runtime`. */
 export const RUNTIME_KINDS = ["auto", "process", "oci", "cri"] as const;
@@ -8,6 +9,8 @@ export interface WantedRuntime {
   readonly kind: RuntimeKind;
   /** Only for `cri`: the socket of containerd or CRI-O. */
   readonly endpoint?: string | undefined;
+  /** Mirrors and insecure registries. containerd and CRI-O use their own configuration instead. */
+  readonly registries?: RegistrySettings | undefined;
   /**
    * Only for `auto`: pods run as host processes if each container names a program of the machine,
    * even if their images are available.

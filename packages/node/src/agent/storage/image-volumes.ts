@@ -10,6 +10,7 @@ import type { Clock, Random } from "@sagong/base";
 import { ImageError } from "../../images/image-error.js";
 import { parseImageReference, referenceText } from "../../images/format/image-reference.js";
 import { hostPlatform } from "../../images/format/platform.js";
+import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 import { ImageStore } from "../../images/store/image-store.js";
 import type { NamedImage } from "../../images/store/name-index.js";
 import { unpackImage } from "../../images/unpack/unpack-image.js";
@@ -26,6 +27,7 @@ export interface ImageVolumesDependencies {
   readonly random: Random;
   readonly signal: AbortSignal;
   readonly imageAccess: ImageAccess;
+  readonly registries?: RegistrySettings | undefined;
 }
 
 export interface UnpackRequest {
@@ -137,10 +139,10 @@ export class ImageVolumes implements CollectedImages {
     { source, credentials: readCredentials }: UnpackRequest,
   ): Promise<NamedImage> {
     const { reference = "" } = source;
-    const { signal, imageAccess } = this.#dependencies;
+    const { signal, imageAccess, registries: settings = {} } = this.#dependencies;
     const credentials = await readCredentials();
     const { pulled } = await imageAccess.note(this, reference, async () => {
-      const options = { credentials, signal };
+      const options = { credentials, signal, settings };
       const brought = await pullWithCredentials(store, reference, options, this.#dependencies);
       const { pulled: image, acceptedAt } = brought;
       const accepted = acceptedAt === undefined ? undefined : credentials[acceptedAt];

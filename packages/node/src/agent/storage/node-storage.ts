@@ -18,6 +18,7 @@ import type { EventRecorder } from "@sagong/client/controller/event-recorder";
 import { referenceTo } from "@sagong/client/controller/owner-reference";
 import { writeStatus } from "@sagong/client/controller/write-status";
 import type { ObjectClient } from "@sagong/client/object-client";
+import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 import { CsiDrivers } from "./csi/csi-drivers.js";
 import { CsiVolumes, type PublishRequest } from "./csi/csi-volumes.js";
 import { ImageVolumes, type UnpackRequest } from "./image-volumes.js";
@@ -47,17 +48,25 @@ export class NodeStorage implements PodDevices {
   readonly #closing = new AbortController();
 
   constructor(
-    options: { readonly nodeName: string; readonly dataDir: string },
+    options: {
+      readonly nodeName: string;
+      readonly dataDir: string;
+      readonly registries?: RegistrySettings | undefined;
+    },
     dependencies: NodeStorageDependencies,
   ) {
-    const { nodeName, dataDir } = options;
+    const { nodeName, dataDir, registries } = options;
     const { signal } = this.#closing;
     this.#dependencies = dependencies;
     this.#made = new LocalProvisioner(options, dependencies);
     this.drivers = new CsiDrivers({ ...dependencies, nodeName, signal });
     const { drivers } = this;
     this.#driven = new CsiVolumes(dataDir, { ...dependencies, nodeName, drivers, signal });
-    this.images = new ImageVolumes(join(dataDir, "images"), { ...dependencies, signal });
+    this.images = new ImageVolumes(join(dataDir, "images"), {
+      ...dependencies,
+      signal,
+      registries,
+    });
   }
 
   /** Starts to remove released volumes. */
