@@ -92,6 +92,7 @@ export function openParts(options: NodeAgentOptions, dependencies: PartsDependen
           ...dependencies,
           onReady: onNodeChange,
           onUnenforced: (why) => nodeEvents.policiesNotEnforced(why),
+          onBlocked: (sentence) => nodeEvents.podTrafficBlocked(sentence),
         },
       ),
     stats: new NodeStats({

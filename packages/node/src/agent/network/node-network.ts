@@ -14,9 +14,11 @@ import type { ObjectClient } from "@sagong/client/object-client";
 import { runTool } from "@sagong/network/nftables/run-tool";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { showBridgedPackets } from "./bridged-packets.js";
+import { findDroppingChains, openFirewall } from "./machine-firewall.js";
 import { findReach, MachineRoutes } from "./machine-routes.js";
 import { masqueradeRules } from "./masquerade.js";
 import { NodePolicies } from "./node-policies.js";
+import type { PodTraffic } from "./plan-firewall.js";
 import { addressesOf, planRoutes, rangesOf } from "./plan-routes.js";
 import { removeRules } from "./remove-rules.js";
 
@@ -43,6 +45,8 @@ export interface NodeNetworkDependencies {
    * Called once per reason.
    */
   readonly onUnenforced: (why: string) => void;
+  /** Called once for each firewall that may drop the traffic of pods. */
+  readonly onBlocked: (sentence: string) => void;
 }
 
 const LOOK_MS = 30_000;
@@ -63,6 +67,8 @@ export class NodeNetwork {
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
   #blindness: string | undefined;
+  /** Sentences about firewalls that were reported already. */
+  #blocks: readonly string[] = [];
 
   constructor(options: NodeNetworkOptions, dependencies: NodeNetworkDependencies) {
     this.#options = options;
@@ -97,6 +103,7 @@ export class NodeNetwork {
     if (isLeft || !this.#options.hasRoutes || this.#ranges === "") return;
     await this.#routes.set([], this.#options.address);
     await removeRules({ table: this.#table }, this.#dependencies.logger);
+    await closeFirewall(this.#table, this.#dependencies.logger);
   }
 
   async #sync(): Promise<void> {
@@ -121,7 +128,16 @@ export class NodeNetwork {
     await this.#routes.set(plan.routes, address);
     const rules = masqueradeRules({ table: this.#table, own, inside: plan.inside });
     await runTool("nft", ["-f", "-"], rules);
+    await this.#openFirewall(plan.routes.length > 0 ? "cluster" : "node");
     this.#queue.addAfter(KEY, LOOK_MS);
+  }
+
+  async #openFirewall(traffic: PodTraffic): Promise<void> {
+    const blocks = await openFirewall({ owner: this.#table, traffic })
+      .then(() => findDroppingChains())
+      .catch((error: unknown) => [`The firewall cannot be opened for pods: ${errorText(error)}`]);
+    for (const one of blocks) if (!this.#blocks.includes(one)) this.#dependencies.onBlocked(one);
+    this.#blocks = blocks;
   }
 
   async #showPackets(): Promise<void> {
@@ -142,6 +158,14 @@ function tablesOf(dataDir: string): { readonly pods: string; readonly policies: 
 export async function removeNodeNetwork(dataDir: string, logger: Logger): Promise<void> {
   await new MachineRoutes(`${dataDir}/routes.json`).set([], "");
   for (const table of Object.values(tablesOf(dataDir))) await removeRules({ table }, logger);
+  await closeFirewall(tablesOf(dataDir).pods, logger);
+}
+
+/** Never rejects, because the other parts must still close. */
+async function closeFirewall(owner: string, logger: Logger): Promise<void> {
+  await openFirewall({ owner, traffic: "none" }).catch((error: unknown) =>
+    logger.warn("firewall rules of pods were not removed", { error: errorText(error) }),
+  );
 }
 
 /** The part of a Node that affects the network of other nodes. */

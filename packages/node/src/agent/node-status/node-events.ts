@@ -37,6 +37,11 @@ export class NodeEvents {
     this.record("LimitsNotEnforced", message);
   }
 
+  podTrafficBlocked(message: string): void {
+    this.#dependencies.logger.warn(message);
+    this.record("PodTrafficBlocked", message, "Warning");
+  }
+
   policiesNotEnforced(why: string): void {
     const message = `Network policies are not enforced ${why}`;
     this.#dependencies.logger.warn(message);

@@ -15,6 +15,7 @@ import { join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables/run-tool";
+import { BRIDGE_PREFIX } from "../../network/plan-firewall.js";
 import { RuntimeError } from "../runtime.js";
 import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
 import { connectInNamespace } from "./connect-in-namespace.js";
@@ -83,7 +84,7 @@ function markOf(dataDir: string): string {
 }
 
 function bridgeOf(mark: string): string {
-  return `sg-${mark}`;
+  return `${BRIDGE_PREFIX}${mark}`;
 }
 
 export class CniNetwork implements PodNetwork {

@@ -1,0 +1,45 @@
+import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { findDroppingChains, openFirewall } from "./machine-firewall.js";
+import type { PodTraffic } from "./plan-firewall.js";
+
+describe.skipIf(!canMakeNetworks())("the firewall of a network namespace", () => {
+  let network: NetworkNamespace;
+  beforeEach(async () => {
+    network = await NetworkNamespace.open();
+  });
+  afterEach(() => network.close());
+
+  /** Opens the firewall, and returns the names of our rules in it. */
+  async function open(traffic: PodTraffic): Promise<readonly string[]> {
+    await openFirewall({ owner: "ours", traffic }, network.entrance);
+    return (await network.run("iptables", "-S")).match(/(?<=ours:)[\w-]+/g) ?? [];
+  }
+
+  it("openFirewall() changes nothing if no policy drops packets", async () => {
+    expect(await open("cluster")).toEqual([]);
+    expect(await network.run("nft", "list", "ruleset")).toBe("");
+  });
+
+  it("openFirewall() adds its rules once, after those of the administrator, and removes them", async () => {
+    await network.run("iptables", "-P", "FORWARD", "DROP");
+    await network.run("iptables", "-A", "FORWARD", "-d", "203.0.113.1", "-j", "DROP");
+    const before = await network.run("iptables", "-S");
+    await open("node");
+    expect(await open("node")).toEqual(["from-pods", "to-pods"]);
+    expect(await open("cluster")).toEqual(["from-pods", "to-pods", "from-nodes", "to-nodes"]);
+    expect((await network.run("iptables", "-S")).startsWith(before)).toBe(true);
+    expect(await findDroppingChains(network.entrance)).toEqual([]);
+    await open("none");
+    expect(await network.run("iptables", "-S")).toBe(before);
+  });
+
+  it("findDroppingChains() names a chain of nftables until its command has run", async () => {
+    const chain = "chain forward { type filter hook forward priority 0; policy drop; }";
+    await network.run("nft", `table inet filter { ${chain}; }`);
+    const [sentence = "", ...others] = await findDroppingChains(network.entrance);
+    expect([sentence, others]).toEqual([expect.stringContaining('"inet filter forward"'), []]);
+    await network.run("sh", "-c", sentence.slice(sentence.indexOf("nft '")));
+    expect(await findDroppingChains(network.entrance)).toEqual([]);
+  });
+});

@@ -1,0 +1,55 @@
+/**
+ * Plans the rules that let pods through a firewall whose policy is DROP, such as Docker's or ufw's.
+ * They must be in the firewall's own chains: a packet that one chain drops cannot be accepted by
+ * another table. They are appended, so the administrator's rules come first. Pure.
+ */
+export const CHAINS = ["FORWARD", "INPUT"] as const;
+export type Chain = (typeof CHAINS)[number];
+
+/** `node`: no pods run on other machines. `cluster`: some do. `none`: removes all rules. */
+export type PodTraffic = "cluster" | "node" | "none";
+
+export interface FirewallNeeds {
+  /** Marks the rules of one agent. */
+  readonly owner: string;
+  readonly traffic: PodTraffic;
+}
+
+interface Rule {
+  readonly chain: Chain;
+  readonly name: string;
+  readonly match: string;
+  readonly isForCluster?: boolean;
+}
+
+/** Names of the pods' bridges begin with this text. */
+export const BRIDGE_PREFIX = "sg-";
+const BRIDGES = `${BRIDGE_PREFIX}+`;
+/** Replies, and connections to a service or host port. */
+const EXPECTED = "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT";
+
+const RULES: readonly Rule[] = [
+  { chain: "FORWARD", name: "from-pods", match: `-i ${BRIDGES}` },
+  { chain: "FORWARD", name: "to-pods", match: `-o ${BRIDGES} ${EXPECTED}` },
+  { chain: "FORWARD", name: "from-nodes", match: `-o ${BRIDGES}`, isForCluster: true },
+  // A node port may lead to a pod of another machine.
+  { chain: "FORWARD", name: "to-nodes", match: "-m conntrack --ctstate DNAT", isForCluster: true },
+  // DNS and the API server are services. The machine's other ports stay closed to pods.
+  { chain: "INPUT", name: "to-services", match: `-i ${BRIDGES} ${EXPECTED}` },
+];
+
+/** Returns the arguments of each iptables command. `listing` is the output of `iptables -S CHAIN`. */
+export function planFirewall(
+  chain: Chain,
+  listing: string,
+  { owner, traffic }: FirewallNeeds,
+): readonly (readonly string[])[] {
+  const drops = listing.split("\n").includes(`-P ${chain} DROP`);
+  return RULES.filter((rule) => rule.chain === chain).flatMap(({ name, match, isForCluster }) => {
+    const comment = `${owner}:${name}`;
+    const isWanted = drops && (traffic === "cluster" || (traffic === "node" && !isForCluster));
+    if (isWanted === listing.includes(comment)) return [];
+    const rule = [...match.split(" "), "-m", "comment", "--comment", comment, "-j", "ACCEPT"];
+    return [[isWanted ? "-A" : "-D", chain, ...rule]];
+  });
+}
