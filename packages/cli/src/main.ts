@@ -14,9 +14,10 @@ import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, limitHeapGrowth } from "
 import type { ParentChannel } from "@sagong/orchestrator/ingress";
 import { commandFirst } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
+import { platformObstacle } from "./commands/platform-obstacle.js";
 import { COMMANDS, DAEMONS } from "./commands.js";
 import type { Runnable } from "./daemon/run-together.js";
-import { EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 // See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
 // compiled keep their behaviour.
@@ -67,7 +68,11 @@ if (isSupervised || DAEMONS.has(name)) {
   limitHeapGrowth(backgroundClock());
 }
 const load = COMMANDS.get(name);
-if (beside.length > 0) {
+const obstacle = platformObstacle(name, process.platform);
+if (obstacle !== undefined) {
+  io.err(`sagong ${name}: ${obstacle}\n`);
+  process.exitCode = EXIT_FAILURE;
+} else if (beside.length > 0) {
   const { runTogether } = await import("./daemon/run-together.js");
   const exitCode = await runTogether([own, ...beside].map(component), stop.signal);
   process.exit(exitCode); // A component that does not stop must not keep the process alive.

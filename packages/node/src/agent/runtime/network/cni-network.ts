@@ -60,8 +60,8 @@ interface Attachment {
   readonly result?: CniResult | undefined;
 }
 
-/** Installation folders of the plug-ins' releases and of Debian. */
-export const CNI_BIN_DIRS: readonly string[] = ["/opt/cni/bin", "/usr/lib/cni"];
+/** Installation folders of the plug-ins' releases, of Debian, and of Fedora and Alpine. */
+export const CNI_BIN_DIRS: readonly string[] = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"];
 
 const RECORD = "network.json";
 const OWN_LIST = "10-sagong.conflist";

@@ -1,0 +1,8 @@
+import { expect, it } from "vitest";
+import { platformObstacle } from "./platform-obstacle.js";
+
+it("platformObstacle() sends users of Windows to WSL, only for commands that run pods", () => {
+  expect(platformObstacle("start", "win32")).toContain("wsl --install");
+  expect(platformObstacle("get", "win32")).toBeUndefined();
+  expect(platformObstacle("start", "darwin")).toBeUndefined();
+});

@@ -1,0 +1,8 @@
+/** Commands that run pods, which need a shell, signals and process groups. */
+const WITH_PODS: ReadonlySet<string> = new Set(["dev", "init", "join", "node", "start"]);
+
+/** Returns a sentence if the command cannot work on this operating system. */
+export function platformObstacle(command: string, platform: NodeJS.Platform): string | undefined {
+  if (platform !== "win32" || !WITH_PODS.has(command)) return undefined;
+  return "pods cannot run on Windows; install Linux with `wsl --install`, and run this command there";
+}
