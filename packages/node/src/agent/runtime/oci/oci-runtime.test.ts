@@ -98,6 +98,31 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(await ended(await start("two", script))).toMatchObject({ exitCode: 0 });
     });
 
+    it("ends the first process of a pod that shares its process ids with the node and with the pod", async () => {
+      const config = { ...POD, uid: "shared", logDirectory: join(dir, "logs"), sharedPid: true };
+      const pod = await runtime.runPodSandbox(config);
+      onTestFinished(() => runtime.removePodSandbox(pod));
+      const processes = (): string => execFileSync("ps", ["-ewwo", "args"], { encoding: "utf8" });
+      const runOnce = async (name: string): Promise<void> => {
+        const id = await create(
+          name,
+          "grep -q sagong-pause /proc/1/cmdline && [ $$ != 1 ]",
+          {},
+          pod,
+        );
+        await runtime.startContainer(id);
+        expect(await ended(id)).toMatchObject({ exitCode: 0 });
+        expect(processes()).toContain(`sandboxes/${pod}`);
+      };
+      await runOnce("before");
+      await runtime.close();
+      runtime = await open();
+      await expect.poll(processes).not.toContain(`sandboxes/${pod}`);
+      await runOnce("after");
+      await runtime.stopPodSandbox(pod);
+      await expect.poll(processes).not.toContain(`sandboxes/${pod}`);
+    });
+
     it("keeps a container to what its security says", async () => {
       const security = {
         readOnlyRootFilesystem: true,

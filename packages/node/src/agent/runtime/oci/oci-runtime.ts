@@ -15,7 +15,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, type FSWatcher, mkdirSync, watch } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { errorText } from "@sagong/base";
+import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
 import type { RegistrySettings } from "../../../images/registry-client/registry-settings.js";
 import { podInterfaces } from "../../stats/pod-interfaces.js";
@@ -117,6 +117,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly #runc: Runc;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
+  /** Orders the starts and ends of the first processes of pods that share their process ids. */
+  readonly #sharing = new Mutex();
   #exits: FSWatcher | undefined;
 
   constructor(
@@ -223,13 +225,12 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     await this.#open();
     const id = await this.sandboxes.run(config);
     this.podGroups?.addPod(this.sandboxes.folder(id), config);
-    if (config.sharedPid) {
-      await shareProcesses(this.sandboxes.folder(id), {
-        clock: this.#dependencies.clock,
-        userNamespace: await this.sandboxes.userNamespace({ id, config }),
-      });
-    }
     return id;
+  }
+
+  override async stopPodSandbox(sandboxId: string): Promise<void> {
+    await super.stopPodSandbox(sandboxId);
+    await this.#sharing.run(async () => endSharedProcesses(this.sandboxes.folder(sandboxId)));
   }
 
   async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
@@ -238,6 +239,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     const folder = join(this.containersDir, id);
     const podFolder = this.sandboxes.folder(sandboxId);
     const image = await this.images.prepare(config.imageId ?? config.image);
+    const userNamespace = await this.sandboxes.userNamespace(sandbox);
+    if (sandbox.config.sharedPid) await this.#shareProcesses(podFolder, userNamespace);
     const bundle = makeBundle(config, {
       id,
       sandbox,
@@ -245,7 +248,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       image,
       folder,
       networkNamespace: this.sandboxes.networkNamespace(sandboxId),
-      userNamespace: await this.sandboxes.userNamespace(sandbox),
+      userNamespace,
       createdAtMs: this.#dependencies.clock.wallMs(),
     });
     const spec = await this.#runc.fitSpec(fitToOwnNamespace(bundle.spec));
@@ -299,11 +302,24 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     this.#exits?.close();
     await Promise.all(this.containers.all.map((container) => container.detach().catch(this.#warn)));
     const { running } = this.containers;
-    await this.sandboxes.close(new Set(running.map(({ state }) => state.sandboxId)));
+    const inUse = new Set(running.map(({ state }) => state.sandboxId));
+    await this.#sharing.idle();
+    for (const { id } of this.sandboxes.list()) {
+      if (!inUse.has(id)) endSharedProcesses(this.sandboxes.folder(id));
+    }
+    await this.sandboxes.close(inUse);
     this.podGroups?.close();
     removeOtherGroups(this.#options.rootDir, readCgroupFacts());
     await this.#monitor.close();
     this.#runc.close();
+  }
+
+  /** Runs for each container, because the pod's first process ends when the node or machine stops. */
+  #shareProcesses(podFolder: string, userNamespace: string | undefined): Promise<void> {
+    return this.#sharing.run(async () => {
+      this.closing.signal.throwIfAborted(); // After the close, nothing would end the process.
+      await shareProcesses(podFolder, { clock: this.#dependencies.clock, userNamespace });
+    });
   }
 
   #execPlace(containerId: string): Parameters<typeof execInOci>[0] {
