@@ -1,4 +1,4 @@
-/** Pods with their own networks on a laptop, which is a network namespace with a strict firewall. */
+/** Pods with their own networks on a laptop, which is a network namespace with a strict firewall and a changing address. */
 import { fileURLToPath } from "node:url";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -54,6 +54,17 @@ describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)("a laptop", () 
 
   it("lets pods reach DNS and each other, although its firewall drops packets", async () => {
     expect(await askService()).toBe("hello");
+  });
+
+  it("has DNS, exec and logs again after its address has changed", async () => {
+    await type(`
+      ip address flush dev wifi
+      ip address add 203.0.113.9/24 dev wifi
+      ip route add default via 203.0.113.1`);
+    await expect.poll(() => cluster.said, { timeout: WAIT_MS }).toContain("203.0.113.9:10053");
+    expect(cluster.said).toContain("This machine no longer has the address 198.51.100.7");
+    expect(await askService()).toBe("hello");
+    expect(await kubectl("logs", "web")).toBe("up\n");
   });
 
   it("has its firewall as before when the cluster has stopped", async () => {

@@ -29,7 +29,12 @@ export {
 } from "./layout/environment-file.js";
 export { type ClusterLayout, clusterLayout, HOST } from "./layout/layout.js";
 export { hasRun } from "./layout/lost-members.js";
-export { defaultAddress, machineAddress, unroutedRanges } from "./layout/machine-address.js";
+export {
+  defaultAddress,
+  isAssigned,
+  machineAddress,
+  unroutedRanges,
+} from "./layout/machine-address.js";
 export type { MachineSettings } from "./layout/machine-record.js";
 export { privilegedPortCommand } from "./layout/privileged-ports.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";

@@ -12,7 +12,6 @@ import {
   type ClusterOptions,
   lastPortOffset,
   leavingProcess,
-  defaultAddress,
   machineAddress,
   NETWORK_KINDS,
   type NetworkKind,
@@ -40,7 +39,8 @@ import {
   wholeNumber,
 } from "../command-line.js";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
-import { addOwnAddress, removeOwnAddress } from "../daemon/own-address.js";
+import { type AddressRun, followAddress } from "../daemon/follow-address.js";
+import { removeOwnAddress } from "../daemon/own-address.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
@@ -152,34 +152,37 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     let releaseAddresses: (() => void) | undefined;
     try {
       releaseAddresses = await claimAddresses(dataDir, portOffset);
-      const advertiseAddress =
-        kind === "pods" ? (outerAddress ?? (await addOwnAddress(dataDir))) : undefined;
       const remembered = rest.nodes === undefined ? recordedNodes(options.dataDir) : undefined;
-      const layout = clusterLayout({
-        ...options,
-        nodes: remembered ?? nodes,
-        network: recordedNetwork(options.dataDir),
-        advertiseAddress,
-        haproxy,
-        hasRun: hasRun(options.dataDir),
-      });
       const start = options.single
         ? (await import("@sagong/cluster/single")).runSingle
         : runProcesses;
-      await runCluster(
-        {
-          layout,
-          apiServer,
-          start,
-          flags: clusterFlags(program),
-          summary: async (seconds) => {
-            console = await openConsoleLater(layout, { io, progress, portOffset });
-            const address = console?.address;
-            return startSummary(layout, { seconds, isSingle: options.single, address });
-          },
-        },
-        { io, clock, startedMs, progress },
-      );
+      const runAt = (
+        advertiseAddress: string | undefined,
+        { awaitRestart, sinceMs }: AddressRun,
+      ): Promise<boolean> => {
+        const layout = clusterLayout({
+          ...options,
+          nodes: remembered ?? nodes,
+          network: recordedNetwork(options.dataDir),
+          advertiseAddress,
+          haproxy,
+          hasRun: hasRun(options.dataDir),
+        });
+        const summary = async (seconds: number): Promise<string> => {
+          console ??= await openConsoleLater(layout, { io, progress, portOffset });
+          const address = console?.address;
+          return startSummary(layout, { seconds, isSingle: options.single, address });
+        };
+        return runCluster(
+          { layout, apiServer, start, flags: clusterFlags(program), summary, awaitRestart },
+          { io, clock, startedMs: sinceMs, progress },
+        );
+      };
+      if (kind === "pods" && options.advertiseAddress === undefined) {
+        await followAddress({ dataDir, clock, startedMs }, runAt);
+      } else {
+        await runAt(outerAddress, { sinceMs: startedMs });
+      }
     } finally {
       await console?.close();
       releaseAddresses?.();
@@ -270,10 +273,10 @@ async function openConsoleLater(
 }
 
 /**
- * Address at which pods reach this machine. Undefined if it has no default route. Checks the machine
+ * Address at which pods reach this machine. Undefined if the user has chosen none. Checks the machine
  * before anything is created, so that a refused start leaves nothing behind.
  */
 function podsAddress({ advertiseAddress }: ClusterOptions): string | undefined {
   requirePodNetworks({ binDirs: CNI_BIN_DIRS });
-  return advertiseAddress === undefined ? defaultAddress() : machineAddress(advertiseAddress);
+  return advertiseAddress === undefined ? undefined : machineAddress(advertiseAddress);
 }

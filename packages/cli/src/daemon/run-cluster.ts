@@ -31,6 +31,8 @@ export interface ForegroundCluster {
   readonly flags?: ClusterFlags;
   /** Text that is printed when the cluster is ready. */
   readonly summary: (seconds: number) => string | Promise<string>;
+  /** Resolves with a reason if the ready cluster must start again. Rejects when `signal` is aborted. */
+  readonly awaitRestart?: ((signal: AbortSignal) => Promise<string>) | undefined;
 }
 
 export interface RunContext {
@@ -40,11 +42,13 @@ export interface RunContext {
   readonly startedMs: number;
 }
 
+/** Resolves when the cluster has stopped, with whether the caller must start it again. */
 export async function runCluster(
-  { layout, apiServer, start, flags, summary }: ForegroundCluster,
+  { layout, apiServer, start, flags, summary, awaitRestart }: ForegroundCluster,
   { io, clock, progress, startedMs }: RunContext,
-): Promise<void> {
+): Promise<boolean> {
   let isReady = false;
+  const ended = new AbortController();
   const disk = new DiskWatch({
     dataDir: layout.dataDir,
     members: layout.members.length,
@@ -68,6 +72,7 @@ export async function runCluster(
       noteStop(layout.dataDir);
       await progress.step("\nStopping", () => cluster.close());
     };
+    let restartReason: string | void;
     try {
       // Written only after a successful start. Otherwise clients could connect to the program that
       // already uses the ports.
@@ -75,7 +80,8 @@ export async function runCluster(
       noteReady(layout.dataDir, flags);
       io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
       const lost = cluster.lost ? [disk.lost, cluster.lost] : [disk.lost];
-      await Promise.race([aborted(io.signal), ...lost]);
+      const restart = awaitRestart ? [awaitRestart(ended.signal)] : [];
+      restartReason = await Promise.race([aborted(io.signal), ...lost, ...restart]);
     } catch (reason) {
       // Errors during this stop are only consequences of `reason`.
       await stop().catch((error: unknown) =>
@@ -83,8 +89,11 @@ export async function runCluster(
       );
       throw reason;
     }
-    await stop();
+    if (restartReason === undefined) await stop();
+    else await progress.step(`\n${restartReason}. Restarting`, () => cluster.close());
+    return !io.signal.aborted;
   } finally {
+    ended.abort(new Error("the cluster has stopped"));
     disk.close();
   }
 }

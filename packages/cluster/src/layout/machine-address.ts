@@ -31,6 +31,14 @@ export function hasAddress(wanted: string): boolean {
   return outerAddresses().some(({ address }) => address === wanted);
 }
 
+/** Like `hasAddress`, but also true while the address' interface has no link. Local programs still reach it then. */
+export function isAssigned(address: string): boolean {
+  if (hasAddress(address)) return true;
+  const words = ["-oneline", "address", "show", "to", address];
+  const { status, stdout } = spawnSync("ip", words, { encoding: "utf8", env: withToolPath() });
+  return status !== 0 || stdout !== ""; // Only a clear answer counts as a loss.
+}
+
 /** This machine's addresses, for a message. */
 export function availableAddresses(): string {
   return (

@@ -1,0 +1,35 @@
+import type { Clock } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { expect, it } from "vitest";
+import { awaitAddressChange, type WatchedAddresses } from "./address-watch.js";
+import { OWN_ADDRESS } from "./own-address.js";
+
+const HOME = "198.51.100.7";
+
+/** Watches a machine that has `HOME` in the seconds that are marked with `+`. */
+function watch(addresses: WatchedAddresses, seconds: string): Promise<string> {
+  const real = realClock();
+  const end = new AbortController();
+  let second = -1;
+  const clock: Clock = {
+    wallMs: () => real.wallMs(),
+    monotonicMs: () => real.monotonicMs(),
+    schedule: (_delayMs, callback) =>
+      real.schedule(0, () => (++second < seconds.length ? callback() : end.abort("no change"))),
+  };
+  const isAssigned = (address: string): boolean => address !== HOME || seconds[second] === "+";
+  return awaitAddressChange(addresses, { clock, signal: end.signal, isAssigned }).catch(String);
+}
+
+it.each([
+  [HOME, undefined, "++-----", `This machine no longer has the address ${HOME}`],
+  [HOME, undefined, "+----+----+", "no change"],
+  [OWN_ADDRESS, HOME, "--+++++", `This machine has the address ${HOME} again`],
+  [OWN_ADDRESS, undefined, "+++++++", "no change"],
+  ["203.0.113.9", HOME, "+++++++", "no change"],
+])(
+  "awaitAddressChange() at %s after %s sees %s: %s",
+  async (current, previous, seconds, reason) => {
+    expect(await watch({ current, previous }, seconds)).toBe(reason);
+  },
+);

@@ -1,0 +1,41 @@
+/**
+ * Notices when a cluster needs another address of its machine, such as on a laptop that changes its
+ * network. Pods with networks of their own reach DNS and the API server at that address.
+ */
+import { type Clock, delay } from "@sagong/base";
+import { OWN_ADDRESS } from "./own-address.js";
+
+export interface WatchedAddresses {
+  /** The address that the cluster uses. */
+  readonly current: string;
+  /** The address that it has used before this one. Other machines may have joined there. */
+  readonly previous: string | undefined;
+}
+
+export interface AddressWatchDependencies {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly isAssigned: (address: string) => boolean;
+}
+
+const LOOK_MS = 1_000;
+/** A change must last for this many looks. An address is briefly gone while a laptop wakes up. */
+const LOOKS = 5;
+
+/** Resolves with the reason for a restart. Rejects with the reason of `signal`. */
+export async function awaitAddressChange(
+  { current, previous }: WatchedAddresses,
+  { clock, signal, isAssigned }: AddressWatchDependencies,
+): Promise<string> {
+  const findReason = (): string | undefined => {
+    if (!isAssigned(current)) return `This machine no longer has the address ${current}`;
+    const isBack = current === OWN_ADDRESS && previous !== undefined && isAssigned(previous);
+    return isBack ? `This machine has the address ${previous} again` : undefined;
+  };
+  for (let looks = 0; ;) {
+    await delay(clock, LOOK_MS, signal);
+    const reason = findReason();
+    looks = reason === undefined ? 0 : looks + 1;
+    if (reason !== undefined && looks === LOOKS) return reason;
+  }
+}
