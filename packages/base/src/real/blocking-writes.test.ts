@@ -17,6 +17,10 @@ describe("BlockingWrites", () => {
     expect(blocked(new BlockingWrites(), 0.2, 10_000)).toBe(10_000);
   });
 
+  it("lets no write block while its owner forbids it", () => {
+    expect(blocked(new BlockingWrites(() => false), 0.2, 100)).toBe(0);
+  });
+
   it("lets few writes to a slow disk block", () => {
     expect(blocked(new BlockingWrites(), 5, 10_160)).toBe(160);
   });

@@ -20,6 +20,7 @@ import { createRaftMetrics } from "../http/raft-metrics.js";
 import { createStoreMetrics, type StoreMetrics } from "../http/store-metrics.js";
 import { ClientActivity } from "../rpc/client-activity.js";
 import { gateCalls } from "../rpc/gate-calls.js";
+import { BACKLOG_BYTES_MAX } from "../state/kv-state-machine.js";
 import { isNew, type OpenState, openState } from "../state/open-state.js";
 import { type MemberParts, openParts } from "./open-parts.js";
 import type { MemberSurroundings } from "./surroundings.js";
@@ -229,6 +230,7 @@ async function startRaft(
       stateMachine: state.refillable,
       imageBytes: () => state.store.log.directory.bytes,
       stateWriteMs: () => state.medium.writingMs,
+      isStateBackedUp: () => state.medium.backlogBytes > BACKLOG_BYTES_MAX,
       isRemoved: (id) => state.membership.isRemoved(id),
       mayLeave: (id) => state.membership.mayLeave(id),
       isIdle: around.isIdle,

@@ -7,7 +7,7 @@ import type { Entry, LogIndex, NodeId, Term } from "../core/types.js";
 import { MemoryLogStorage } from "../storage/memory-log-storage.js";
 import type { Transport, TransportReceiver } from "../transport/transport.js";
 import type { RaftNode } from "./raft-node.js";
-import type { RaftNodeOptions } from "./raft-node-options.js";
+import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.js";
 import { startRaftNode } from "./start-raft-node.js";
 import type { StateMachine, StateMachineImage } from "./state-machine.js";
 
@@ -88,6 +88,7 @@ async function start(
     readonly logger?: Logger;
     readonly imageBytes?: () => number;
     readonly isIdle?: () => boolean;
+    readonly state?: Pick<RaftNodeDependencies, "stateWriteMs" | "isStateBackedUp">;
   } = {},
 ): Promise<Fixture> {
   const storage = MemoryLogStorage.create({ index: 0, term: 0, confState: { voters } });
@@ -110,6 +111,7 @@ async function start(
       stateMachine: machine,
       ...(more.imageBytes ? { imageBytes: more.imageBytes } : {}),
       ...(more.isIdle ? { isIdle: more.isIdle } : {}),
+      ...more.state,
       defer: setImmediate,
     },
   );
@@ -312,6 +314,36 @@ describe("a follower", () => {
     await vi.waitFor(() =>
       expect(peers.sent).toContainEqual(expect.objectContaining({ kind: "propose", to: 3n })),
     );
+    await node.close();
+  });
+});
+
+describe("a follower whose state machine has stalled", () => {
+  it("takes no entries while the unwritten data is at its limit", async () => {
+    const disk = { isBackedUp: true };
+    const state = { stateWriteMs: () => 60_000, isStateBackedUp: () => disk.isBackedUp };
+    const { node, clock, receive } = await start([1n, 2n, 3n], { state });
+    for (let tick = 0; tick < 50; tick++) {
+      receive(heartbeat);
+      clock.advance(10);
+      await new Promise(setImmediate); // Lets the log finish its write.
+    }
+    expect(node.diskStalledMs()).toBe(500);
+    const entry: Entry = { index: 1, term: 1, kind: "normal", data: new Uint8Array(0) };
+    const position = { prevIndex: 0, prevTerm: 0, commit: 0 };
+    const append: Message = {
+      kind: "append",
+      from: 2n,
+      to: 1n,
+      term: 1,
+      ...position,
+      entries: [entry],
+    };
+    receive(append);
+    expect(node.status().lastIndex).toBe(0);
+    disk.isBackedUp = false;
+    receive(append);
+    expect(node.status().lastIndex).toBe(1);
     await node.close();
   });
 });

@@ -23,6 +23,13 @@ export class DiskWatch implements DiskWaits {
     return isStateStalled(this, electionTicks) ? this.stateTicks * options.heartbeatMs : 0;
   }
 
+  /** Whether further entries would only collect in memory, behind a stalled write of the state machine. */
+  get isStateFull(): boolean {
+    const { raw, dependencies } = this.#host;
+    const isStalled = isStateStalled(this, raw.raft.config.electionTicks);
+    return isStalled && dependencies.isStateBackedUp?.() === true;
+  }
+
   /** Must be called before each tick of the core. */
   tick(): void {
     const { disk, dependencies, options } = this.#host;

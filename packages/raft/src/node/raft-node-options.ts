@@ -60,6 +60,8 @@ export interface RaftNodeDependencies {
   readonly imageBytes?: () => number;
   /** Milliseconds since the state machine began its current write to the disk. Default: 0, as without one. */
   readonly stateWriteMs?: () => number;
+  /** Whether the state machine's unwritten data has reached its limit in memory. Default: false. */
+  readonly isStateBackedUp?: () => boolean;
   /**
    * Whether no client uses this member. If so, a busy leader may delay its appends, and the member
    * applies entries a little later. Default: false.

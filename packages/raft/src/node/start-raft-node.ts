@@ -394,6 +394,8 @@ class Node implements RaftNode, MemberHost {
     if (this.#isStopped || this.#images.isInstalling) return;
     this.guard(() => {
       if (message.kind === "propose") return this.#takeIn(message);
+      // The leader sends these entries again, like lost ones.
+      if (message.kind === "append" && this.#diskWatch.isStateFull) return;
       if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle();
       this.raw.step(message);
     });

@@ -1,6 +1,6 @@
 /**
  * The segment that is being written. Each record is appended with a write that returns when it is
- * on disk, off the main thread. Zeros are written ahead in the background: a write that changes
+ * on disk. Zeros are written ahead in the background: a write that changes
  * neither the file's size nor its blocks needs no commit of the file system's journal (measured on
  * ext4: 0.28 → 0.13 ms for 30 KB). etcd prepares its segments for the same reason.
  *

@@ -1,7 +1,7 @@
 /**
  * The log in segment files in one folder, named by sequence: `0000000000000001.wal`, … Batches are
- * appended to the last segment, with one write per batch that returns when it is on disk, off the
- * main thread. Compaction removes a segment when the state machine has all of its entries.
+ * appended to the last segment, with one write per batch that returns when it is on disk.
+ * Compaction removes a segment when the state machine has all of its entries.
  *
  * F1 a segment begins with its identity, the hard state and the snapshot mark, so that earlier
  * segments can be removed without losing them.

@@ -40,6 +40,20 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   }),
   fc.record({
     ...envelope,
+    kind: fc.constant("heartbeat" as const),
+    commit: counter,
+    round: counter,
+    resigns: fc.constant(true),
+  }),
+  fc.record({
+    ...envelope,
+    kind: fc.constant("heartbeat-response" as const),
+    round: counter,
+    idle: fc.boolean(),
+    stalled: fc.constant(true),
+  }),
+  fc.record({
+    ...envelope,
     kind: fc.constantFrom("vote" as const, "pre-vote" as const),
     lastIndex: counter,
     lastTerm: counter,
