@@ -10,6 +10,7 @@ import { realClock } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";
 import fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { followChanges } from "../../src/history/follow-changes.js";
 import { History } from "../../src/history/history.js";
 import { secondText } from "../../src/history/moment.js";
 import { KvStorage } from "../../src/storage/kv-storage.js";
@@ -165,6 +166,17 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
         await expect(next.past.moment("30s")).rejects.toThrow(begins);
       },
     );
+
+    it("reports no change whose previous value a compaction has removed", async () => {
+      const after = await world.write("a", "1");
+      const compacted = await world.write("a", "2");
+      const to = await world.write("a", "3");
+      await fixture.client.compact({ revision: compacted });
+      const tellsTrueProgress = (): Promise<boolean> => world.storage.tellsTrueProgress();
+      const dependencies = { store: fixture.client, clock: realClock(), tellsTrueProgress };
+      const changes = await followChanges({ key: "/pods/default/a" }, { after, to }, dependencies);
+      expect(changes).toMatchObject([{ version: to, before: { version: compacted } }]);
+    });
 
     it("several servers record one history", async () => {
       const other = new World(fixture.client, 24 * HOUR_MS, world.clock);
