@@ -29,7 +29,7 @@ const SECONDS = new Map([
   ["test/helm-workloads.test.ts", 60],
   ["test/dev.test.ts", 55],
   ["test/restore.test.ts", 50],
-  ["test/patroni.test.ts", 45],
+  ["test/patroni.test.ts", 50],
   ["test/pod-network.test.ts", 45],
   ["test/docs.test.ts", 45],
   ["test/detached-start.test.ts", 40],

@@ -15,6 +15,11 @@ describe("NoteTable", () => {
     for (const version of [0, 6, 8, 10]) expect(notes.find(version)).toBeUndefined();
   });
 
+  it("prefers a note with a user to an earlier one without", () => {
+    const own = { version: 7, ms: 700, user: "ann" };
+    expect(new NoteTable([{ version: 7, ms: 700 }, own]).find(7)).toEqual(own);
+  });
+
   it("finds the last revision until a time, and the time of a revision", () => {
     expect([499, 500, 705, 1_000].map((ms) => notes.versionAt(ms))).toEqual([0, 5, 7, 9]);
     expect([4, 5, 8, 9].map((version) => notes.timeOf(version))).toEqual([0, 500, 710, 900]);

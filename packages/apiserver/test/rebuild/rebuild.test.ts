@@ -39,7 +39,7 @@ const WEIGHTS: readonly (readonly [Step, number])[] = [
 ];
 const STEPS = WEIGHTS.flatMap(([step, weight]) => Array.from({ length: weight }, () => step));
 
-it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-3"))(
+it.each(parseSeeds(process.env["REBUILD_SEEDS"] ?? "1-4"))(
   "API servers serve the same objects, events and history after each rebuild (seed %i)",
   async (seed) => {
     const plane = await ControlPlane.open();
