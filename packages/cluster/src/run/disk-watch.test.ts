@@ -69,14 +69,12 @@ describe("DiskWatch", () => {
     state.hasSpaceAlarm = true;
     await look();
     expect(said).toEqual([
-      `The store in ${dataDir} has reached its quota: it refuses writes, but reads still work. ` +
+      `The store in ${dataDir} has reached its quota or the limit of its heap: it refuses writes, but reads still work. ` +
         "It accepts writes again when enough keys are deleted and compacted.",
     ]);
     state.hasSpaceAlarm = false;
     await look();
-    expect(said.slice(1)).toEqual([
-      "The store is smaller than its quota again: it accepts writes.",
-    ]);
+    expect(said.slice(1)).toEqual(["The store is below its limits again: it accepts writes."]);
   });
 
   it("ends the cluster where its folder was removed", async () => {

@@ -135,12 +135,12 @@ export class DiskWatch {
         );
       case "quota reached":
         return (
-          `The store in ${dataDir} has reached its quota: it refuses writes, but reads still work. ` +
+          `The store in ${dataDir} has reached its quota or the limit of its heap: it refuses writes, but reads still work. ` +
           `It accepts writes again when enough keys are deleted and compacted.`
         );
       case "in order":
         if (before === "quota reached")
-          return "The store is smaller than its quota again: it accepts writes.";
+          return "The store is below its limits again: it accepts writes.";
         return `There is enough disk space again (${free}): the store accepts writes.`;
     }
   }
