@@ -12,6 +12,7 @@ import {
   readFileSync,
   rmSync,
   statfsSync,
+  statSync,
   truncateSync,
   writeFileSync,
 } from "node:fs";
@@ -30,6 +31,7 @@ import {
 } from "@sagong/kv/testing";
 import { type Channel, createChannel, StatusCode } from "@sagong/rpc";
 import { afterAll, describe, expect, it } from "vitest";
+import { fillDisk } from "./support/small-disk.js";
 import { storeCluster, StoreProcess } from "./support/store-process.js";
 import { until } from "./support/until.js";
 
@@ -306,6 +308,13 @@ describe("a full disk", () => {
           });
           const { bavail, blocks } = statfsSync(disk);
           expect(bavail / blocks).toBeLessThan(CLEAR_SHARE);
+          // Otherwise the member would free enough of its log to accept writes again.
+          expect(logBytesOf(member)).toBeLessThan(2 * MEBIBYTE);
+        });
+        fillDisk(disk, 2 * MEBIBYTE);
+        await until("the alarm is raised", LIMIT_MS, async () => {
+          const raised = await channel.unary(maintenance.alarm, AlarmRequest.create(), OPTIONS);
+          expect(raised.alarms).toHaveLength(1);
         });
         expect(acknowledged).toBeGreaterThan(50);
         await quiet(disk);
@@ -422,6 +431,11 @@ async function quiet(disk: string): Promise<void> {
     const last = looks.slice(-QUIET_LOOKS);
     expect(last).toEqual(Array.from({ length: QUIET_LOOKS }, () => looks.at(-1)));
   });
+}
+
+function logBytesOf({ dataDir }: StoreProcess): number {
+  const log = join(dataDir, "member", "log");
+  return readdirSync(log).reduce((sum, name) => sum + statSync(join(log, name)).size, 0);
 }
 
 /** Uses all remaining space. */
