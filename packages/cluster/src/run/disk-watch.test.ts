@@ -57,6 +57,8 @@ describe("DiskWatch", () => {
         "It accepts writes again when 96 MiB are free.",
     ]);
     expect(watch.obstacle("store-1")).toBe(`the disk of ${dataDir} is full (12 MiB free)`);
+    state = { freeBytes: 500 * MEBIBYTE, hasSpaceAlarm: true };
+    await look();
     state = { freeBytes: 500 * MEBIBYTE, hasSpaceAlarm: false };
     await look();
     expect(said.slice(1)).toEqual([

@@ -121,6 +121,8 @@ export class DiskWatch {
     const isQuiet = this.#seen === "in order" && this.#told === "in order";
     if (isQuiet && ++this.#looks % LOOKS_A_QUESTION !== 0) return "in order";
     if (!(await this.#options.hasSpaceAlarm())) return "in order";
+    // The alarm of a full disk lasts until the members that have stopped run again.
+    if (this.#told === "disk full") return "disk full";
     return freeBytes < neededBytesOf(this.#room) ? "disk full" : "quota reached";
   }
 
