@@ -161,6 +161,15 @@ describe("users", () => {
     expect(answers).toEqual(["corrupt cluster", "permission denied", "user name is empty"]);
   });
 
+  it("with an invalid token hear of that before they hear of a full store", async () => {
+    const channel = await start(1);
+    await addUsers(channel);
+    const alarm = { action: AlarmAction.ACTIVATE, memberId: 0n, alarm: AlarmType.NOSPACE };
+    await channel.unary(MaintenanceService.methods.alarm, alarm);
+    await channel.unary(auth.authEnable, {});
+    expect(await put(channel, "open", { token: "abcdefghijklmnop.1" })).toBe("invalid auth token");
+  });
+
   it("watch what they may read; a watch that is refused leaves its stream alone", async () => {
     const channel = await start(1);
     await addUsers(channel);

@@ -102,8 +102,8 @@ export class ClientProposer {
     caller: Caller | undefined,
     encoded?: Uint8Array,
   ): PromiseLike<Responses[Kind]> {
-    this.#quota.admit(REQUEST_TYPES[kind].costBytes(request));
     const requester = this.#authenticator.requesterIfEnabled(caller);
+    this.#quota.admit(REQUEST_TYPES[kind].costBytes(request));
     return this.#log.propose(kind, request, requester, encoded);
   }
 }
