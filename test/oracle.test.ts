@@ -3,7 +3,7 @@
  * alike, with each kind of rebuild in between. `npm run compare:etcd` runs more of them, and accepts
  * the flags of a difference that this test reports.
  */
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { compareServers } from "./oracle/compare.js";
 import { type Pair, startPair } from "./oracle/pair.js";
 import { REBUILDS } from "./oracle/step.js";
@@ -30,5 +30,14 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
     const { difference, totals } = await compareServers([pair], choice);
     expect(difference).toBeUndefined();
     expect([...totals.rebuilds]).toEqual([[how, 1]]);
+  });
+
+  it("shows a mistake in the loader that only a rebuild reveals", async () => {
+    const mutated = await startPair(etcd ?? "", "restart-orders-by-main-revision");
+    onTestFinished(() => mutated.stop());
+    // Program 1 has found the mutant before.
+    const choice = { seed: 1, first: 1, programs: 10, rebuildEvery: 1, shorteningMs: 0 };
+    const { difference } = await compareServers([mutated], choice);
+    expect(difference).toMatch(/rebuilt .*, served /);
   });
 });

@@ -235,3 +235,17 @@ describe("the hash at a compacted revision", () => {
     expect(bugOf(hashAt(5), { ...hashAt(2), header: { revision: 8 } })).toBeUndefined();
   });
 });
+
+describe("a permission that is granted again", () => {
+  const stateWith = (...perm: string[]) => ({ revision: 1, roles: { reader: { perm } } });
+  const ours = stateWith('["a", ""]: 0');
+  const bugOf = (theirs: unknown): string | undefined =>
+    knownBugOf(MINOR, { step: undefined, ours, theirs });
+
+  it("may stay beside the old one in etcd, if nothing else differs", () => {
+    const twice = stateWith('["a", ""]: 0', '["a", ""]: 1');
+    expect(bugOf(twice)).toMatch(/old permission/);
+    expect(bugOf({ ...twice, revision: 2 })).toBeUndefined();
+    expect(bugOf(stateWith('["a", ""]: 0', '["b", ""]: 1'))).toBeUndefined();
+  });
+});

@@ -27,6 +27,8 @@ export interface Answered {
   readonly step: RequestStep | undefined;
   readonly ours: unknown;
   readonly theirs: unknown;
+  /** Added to the revisions of the step (see `PRESENT_REVISION`). Default: 0. */
+  readonly shift?: number;
   /** Alarms that the program has raised so far. Default: none. */
   readonly alarms?: AlarmHistory | undefined;
 }
@@ -87,11 +89,11 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   {
     name: "etcd tells of a compacted revision the hash from before its compaction",
     goneIn: Number.POSITIVE_INFINITY,
-    isMet: ({ step, ours, theirs }) => {
+    isMet: ({ step, ours, theirs, shift = 0 }) => {
       if (step?.kind !== "call" || step.path !== MaintenanceService.methods.hashKv.path) {
         return false;
       }
-      const { revision } = step.request as HashKVRequest;
+      const revision = (step.request as HashKVRequest).revision + shift;
       if (!isComposed(theirs) || Number(theirs["compactRevision"]) >= revision) return false;
       if (ours === COMPACTED) return true;
       return isDeepStrictEqual(ours, { ...theirs, compactRevision: revision });
@@ -241,6 +243,16 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       isDenied(ours) !== isDenied(theirs) && hasBackwardRange(step),
   },
   {
+    // etcd looks only at the first permission with the same key.
+    name: "etcd keeps the old permission for a range beside the new one",
+    goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
+    isMet: ({ ours, theirs }) =>
+      hasRangeTwice(theirs) &&
+      !hasRangeTwice(ours) &&
+      differingParts(ours, theirs).every(({ path }) => path.startsWith("answer.roles.")),
+  },
+  {
     name: "etcd before 3.6 tells no rights of the role root, which has all",
     goneIn: 6,
     isMet: ({ step }) =>
@@ -359,6 +371,15 @@ function alarmThatRefused(
 function membersOf(answer: unknown): readonly Member[] {
   if (typeof answer !== "object" || answer === null || !("members" in answer)) return [];
   return answer.members as readonly Member[];
+}
+
+/** Whether a role in a readable state has two permissions for one range. */
+function hasRangeTwice(state: unknown): boolean {
+  if (!isComposed(state) || !isComposed(state["roles"])) return false;
+  return Object.values(state["roles"]).some((role) => {
+    const { perm } = role as { readonly perm: readonly string[] };
+    return new Set(perm.map((text) => text.slice(0, text.lastIndexOf(":")))).size < perm.length;
+  });
 }
 
 function isDenied(answer: unknown): boolean {

@@ -10,7 +10,7 @@ import {
   MaintenanceService,
   WatchCreateRequest,
 } from "@sagong/kv/testing";
-import { EVERYTHING, type OracleServer, ROOT } from "./server.js";
+import { EVERYTHING, type OracleServer, ROOT, withoutOrder } from "./server.js";
 
 export interface ReadableState {
   readonly revision: number;
@@ -148,7 +148,10 @@ async function readAuth(
   // The role root has all permissions, and releases of etcd differ in what they list for it.
   const permissions = roles.map(async (role) => {
     const { perm } = await server.askAsRoot(roleGet, { role });
-    return [role, role === ROOT ? [] : server.names.fromServer(perm)] as const;
+    return [
+      role,
+      role === ROOT ? { perm: [] } : withoutOrder(server.names.fromServer({ perm })),
+    ] as const;
   });
   return {
     users: Object.fromEntries(await Promise.all(rolesOfUsers)),

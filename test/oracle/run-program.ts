@@ -3,7 +3,12 @@
  * the servers with different states, only the program's rebuild still runs: its check does not
  * depend on equal states.
  */
-import { type CompactionRequest, KvService, type TxnRequest } from "@sagong/kv/testing";
+import {
+  AuthService,
+  type CompactionRequest,
+  KvService,
+  type TxnRequest,
+} from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
 import { RunningBackup } from "./backups.js";
 import { Difference, expectEqual } from "./difference.js";
@@ -127,6 +132,10 @@ class ProgramRun {
     const [answer, wanted] = await this.#onBoth((server) => server.run(step));
     this.#calls++;
     this.#compare(step, answer, wanted);
+    // A known bug of etcd shows in the roles at once, and only much later in a refusal.
+    if (step.kind === "call" && step.path === AuthService.methods.roleGrantPermission.path) {
+      await this.#compareStates({ revisionsMax: 0, events: "none" });
+    }
     if (
       step.kind === "call" &&
       step.path === KvService.methods.txn.path &&
@@ -180,7 +189,8 @@ class ProgramRun {
   #compare(step: RequestStep | undefined, ours: unknown, theirs: unknown): void {
     if (this.#isCut || isDeepStrictEqual(ours, theirs)) return;
     const { minor, theirs: original } = this.#pair;
-    const bug = knownBugOf(minor, { step, ours, theirs, alarms: original.alarms });
+    const { alarms, names } = original;
+    const bug = knownBugOf(minor, { step, ours, theirs, alarms, shift: names.shift });
     if (bug === undefined) return expectEqual(ours, theirs, ["ours", "etcd"]);
     this.#knownBugs.push(bug);
     this.#isCut = endsProgram(bug);

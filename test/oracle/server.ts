@@ -28,6 +28,7 @@ import {
   isComposed,
   PASSWORD,
   type RequestStep,
+  valueText,
   type WatchStep,
 } from "./step.js";
 import { WatchStream, type Writes } from "./watch-stream.js";
@@ -330,17 +331,24 @@ export class OracleServer {
  * Sorts lists without a defined order. The remaining time of a lease is reduced to whether it is
  * above zero.
  */
-function withoutOrder(response: unknown): unknown {
+export function withoutOrder(response: unknown): unknown {
   if (typeof response !== "object" || response === null) return response;
-  const { leases, keys, ttl, grantedTtl } = response as Readonly<Record<string, unknown>>;
+  const { leases, keys, ttl, grantedTtl, perm } = response as Readonly<Record<string, unknown>>;
   if (Array.isArray(leases)) {
     return {
       ...response,
       leases: leases.map((lease: { id: bigint }) => String(lease.id)).toSorted(),
     };
   }
+  if (Array.isArray(perm)) {
+    return { ...response, perm: perm.map(permissionText).toSorted() };
+  }
   if (grantedTtl !== undefined && Array.isArray(keys)) {
     return { ...response, ttl: Number(ttl) > 0, keys: keys.map(String).toSorted() };
   }
   return response;
+}
+
+function permissionText({ key, rangeEnd, permType }: Readonly<Record<string, unknown>>): string {
+  return `${valueText([key, rangeEnd])}: ${String(permType)}`;
 }

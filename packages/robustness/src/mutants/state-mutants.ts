@@ -6,20 +6,6 @@ const IN_ONE_STATE = { simulation: "state", expects: ["rebuilt-as-served"] } as 
 
 export const STATE_MUTANTS: readonly Mutant[] = [
   {
-    name: "loader-ignores-order-in-transaction",
-    class: "own: rebuild",
-    mistake: "a loaded key is as its first change in a transaction left it, not as its last one",
-    file: `${MVCC}/key-history.ts`,
-    edits: [
-      {
-        find: "main < this.#main || (main === this.#main && sub < unsigned(this.#sub))",
-        replace: "main <= this.#main",
-      },
-    ],
-    ...IN_ONE_STATE,
-    hints: {},
-  },
-  {
     name: "growing-table-drops-keys",
     class: "own: rebuild",
     mistake: "a key is forgotten if it finds no slot when its hash table grows",
