@@ -17,6 +17,8 @@ tests:
           values: 0x90,
         }
       - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 10x90 }
+      - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 0x90 }
+      - { series: 'sagong_store_disk_full{instance="a"}', values: 0x90 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
       - {
           series: 'etcd_disk_wal_fsync_duration_seconds_bucket{instance="a", le="0.1"}',
@@ -62,11 +64,9 @@ tests:
           series: 'etcd_network_active_peers{job="kube-etcd", instance="a", Remote="b"}',
           values: 0x90,
         }
+      - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 90x90 }
       - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 1+60x90 }
       - { series: 'sagong_store_disk_full{instance="a"}', values: 1x90 }
-      - { series: 'etcd_mvcc_db_total_size_in_bytes{instance="a"}', values: 90x90 }
-      - { series: 'sagong_store_disk_stalled_seconds{instance="a"}', values: 0x90 }
-      - { series: 'sagong_store_disk_full{instance="a"}', values: 0x90 }
       - { series: 'sagong_store_heap_bytes{instance="a"}', values: 90x90 }
       - { series: 'sagong_store_heap_limit_bytes{instance="a"}', values: 100x90 }
       - { series: 'etcd_server_quota_backend_bytes{instance="a"}', values: 100x90 }
