@@ -19,6 +19,11 @@ export const GOOD_LINK: LinkState = {
 const RESEND_MS = 200;
 /** A message that is overtaken is delayed by this many times its normal delay. */
 const OVERTAKEN_DELAYS = 4;
+/**
+ * Maximum wait behind earlier data. A message's delay is fixed when it is sent, but a link is slow for
+ * no longer than this, and then carries the rest at once.
+ */
+const BACKLOG_MS_MAX = 12_000;
 
 export class Link {
   readonly from: string;
@@ -68,7 +73,8 @@ export class Link {
     let delay = min + (max - min) * randomFraction(this.#random);
     if (bytesPerSecond !== undefined) {
       const { nowMs } = this.#world;
-      this.#freeAtMs = Math.max(this.#freeAtMs, nowMs) + (bytes * 1_000) / bytesPerSecond;
+      const sentMs = Math.max(this.#freeAtMs, nowMs) + (bytes * 1_000) / bytesPerSecond;
+      this.#freeAtMs = Math.min(sentMs, nowMs + BACKLOG_MS_MAX);
       delay += this.#freeAtMs - nowMs;
     }
     if (dropShare > 0 && dropShare < 1) while (this.#strikes(dropShare)) delay += RESEND_MS;
