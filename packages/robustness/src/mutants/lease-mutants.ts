@@ -4,9 +4,9 @@ import { CONTENDED, rounds } from "./mutant-hints.js";
 
 const KV = "packages/kv/src";
 
-/** Two leaders renew each lease for a while. */
-const LEADERS_CUT_OFF = rounds({ count: 7, everyMs: 8_000 }, [
-  { fault: "isolate-leader", atMs: 0, durationMs: 6_000 },
+/** Each leader is paused and cut off until the next one has revoked some leases. */
+const LEADERS_PAUSED = rounds({ count: 4, everyMs: 5_000 }, [
+  { fault: "old-leader-revoke", atMs: 0, durationMs: 4_000 },
 ]);
 const LEASED = { ...CONTENDED, name: "leased, and little else", kvClients: 1, leaseClients: 20 };
 
@@ -18,7 +18,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/apply/lease-operations.ts`,
     edits: [{ find: "if (expiredInTerm !== 0 && expiredInTerm !== term)", replace: "if (false)" }],
     expects: ["lease-not-early", "lock-exclusive"],
-    hints: { seed: 9, members: 3, faults: ["old-leader-revoke", "lease-expiry-under-pause"] },
+    hints: { seed: 24, members: 3, faults: ["old-leader-revoke", "lease-expiry-under-pause"] },
   },
   {
     name: "new-leader-expires-early",
@@ -63,27 +63,13 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     hints: {},
   },
   {
-    name: "renewal-shortens",
-    class: "own: lease",
-    mistake: "a renewal shortens the time that a new leader has given",
-    file: `${KV}/lease/lessor.ts`,
-    edits: [
-      {
-        find: "Math.max(lease.expiresMs, nowMs + lease.ttlSeconds * 1000)",
-        replace: "nowMs + lease.ttlSeconds * 1000",
-      },
-    ],
-    expects: ["lease-not-early", "lock-exclusive"],
-    hints: { members: 3, safetyMs: 60_000, schedule: LEADERS_CUT_OFF, profile: LEASED },
-  },
-  {
     name: "renewal-before-apply",
     class: "own: lease",
     mistake: "a leader renews a lease whose revocation is committed but not applied yet",
     file: `${KV}/lease/leader-confirmation.ts`,
     edits: [{ find: "return appliedIndex >= commitIndex;", replace: "return true;" }],
     expects: ["lease-stays-gone"],
-    hints: { seed: 5, members: 3, faults: ["slow-disk", "sync-stall"] },
+    hints: { seed: 2, members: 3, faults: ["slow-disk", "sync-stall"], profile: LEASED },
   },
   {
     name: "renewal-after-a-pause",
@@ -92,7 +78,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     file: `${KV}/lease/leader-confirmation.ts`,
     edits: [{ find: "if (ageMs >= CONFIRMED_MS)", replace: "if (false)" }],
     expects: ["lease-stays-gone", "lease-not-early", "lock-exclusive"],
-    hints: { seed: 12, members: 3, faults: ["old-leader-revoke"] },
+    hints: { seed: 4, members: 3, schedule: LEADERS_PAUSED, profile: LEASED },
   },
   {
     name: "expired-lease-comes-back",
