@@ -46,6 +46,7 @@ const DENIED = "7 etcdserver: permission denied";
 const COMPACTED = "11 etcdserver: mvcc: required revision has been compacted";
 const FUTURE = "11 etcdserver: mvcc: required revision is a future revision";
 const NO_USER = "3 etcdserver: user name is empty";
+const BAD_TOKEN = "16 etcdserver: invalid auth token";
 
 /** Errors of ranges and of puts. */
 const UNREADABLE: ReadonlySet<unknown> = new Set([COMPACTED, FUTURE]);
@@ -298,7 +299,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       step?.kind === "call" &&
       step.path === ClusterService.methods.memberList.path &&
       typeof ours !== "string" &&
-      (theirs === NO_USER || theirs === "16 etcdserver: invalid auth token"),
+      (theirs === NO_USER || theirs === BAD_TOKEN),
   },
   {
     name: "etcd looks at the URLs of a member before it asks who brings it",
@@ -306,7 +307,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     isMet: ({ step, ours, theirs }) =>
       step?.kind === "call" &&
       step.path === ClusterService.methods.memberAdd.path &&
-      (ours === DENIED || ours === NO_USER) &&
+      (ours === DENIED || ours === NO_USER || ours === BAD_TOKEN) &&
       theirs === "3 etcdserver: given member URLs are invalid",
   },
   {

@@ -19,6 +19,7 @@ import { compactOurs, rebuild, RESTARTS } from "./rebuild.js";
 import { putsDeletedKey } from "./rewrites.js";
 import type { OracleServer } from "./server.js";
 import {
+  answerOf,
   PRESENT_REVISION,
   type Rebuild,
   type RebuildStep,
@@ -175,6 +176,10 @@ class ProgramRun {
   async #pause(): Promise<void> {
     const [told, wanted] = await this.#onBoth((server) => server.pause());
     this.#compare(undefined, told, wanted);
+    // etcd's hashes can change while it cleans up after a compaction. It refuses this request, but
+    // only when that work is done.
+    const again = { revision: 1, physical: true };
+    await answerOf(this.#pair.theirs.askAsRoot(KvService.methods.compact, again));
   }
 
   async #compareStates(extent: Extent): Promise<void> {
