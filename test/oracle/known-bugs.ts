@@ -48,6 +48,9 @@ const FUTURE = "11 etcdserver: mvcc: required revision is a future revision";
 const NO_USER = "3 etcdserver: user name is empty";
 const BAD_TOKEN = "16 etcdserver: invalid auth token";
 
+/** Refusals because of the caller. */
+const NOT_ADMITTED: ReadonlySet<unknown> = new Set([DENIED, NO_USER, BAD_TOKEN]);
+
 /** Errors of ranges and of puts. */
 const UNREADABLE: ReadonlySet<unknown> = new Set([COMPACTED, FUTURE]);
 const UNWRITABLE: ReadonlySet<unknown> = new Set([
@@ -307,7 +310,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     isMet: ({ step, ours, theirs }) =>
       step?.kind === "call" &&
       step.path === ClusterService.methods.memberAdd.path &&
-      (ours === DENIED || ours === NO_USER || ours === BAD_TOKEN) &&
+      NOT_ADMITTED.has(ours) &&
       theirs === "3 etcdserver: given member URLs are invalid",
   },
   {
@@ -321,7 +324,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
         parts.length === 1 &&
         part?.path === "answer.refusal" &&
         part.theirs === undefined &&
-        (part.ours === NO_USER || part.ours === DENIED)
+        NOT_ADMITTED.has(part.ours)
       );
     },
   },
