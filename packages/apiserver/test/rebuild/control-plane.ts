@@ -67,6 +67,7 @@ export class ControlPlane {
   readonly #dir: string;
   #member: RunningStore | undefined;
   #started = 0;
+  #storeStarts = 0;
 
   private constructor(dir: string) {
     this.#dir = dir;
@@ -81,7 +82,9 @@ export class ControlPlane {
   }
 
   async startStore(): Promise<void> {
-    const dependencies = { clock: realClock(), logger: silentLogger, randomSeed: 1 };
+    // Lease ids follow from the seed, so each start needs its own, as in production.
+    const randomSeed = ++this.#storeStarts;
+    const dependencies = { clock: realClock(), logger: silentLogger, randomSeed };
     this.#member = await startStore(oneMemberConfig(join(this.#dir, "data")), dependencies);
     for (const link of this.#links) this.connect(link);
   }
