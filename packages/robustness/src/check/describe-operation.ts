@@ -1,9 +1,7 @@
 /** Describes the operations of a history in one line each, for people who look for the cause of a violation. */
 import { unreachable } from "@sagong/base";
 import type { KvRequest, KvResponse, Operation, TxnCompare } from "../history/history.js";
-
-/** The filling of a long key. */
-const PADDING = /~{8,}/;
+import { describeKey } from "./model/key-range.js";
 
 /** `[12, 15] client-1 at m2: put a "v" → revision 7`. */
 export function describeOperation(operation: Operation): string {
@@ -64,7 +62,7 @@ function describeResponse(response: KvResponse): string {
   switch (response.kind) {
     case "range": {
       const pairs = response.kvs.map(
-        ({ key, value, modRevision }) => `${keysText({ key })}="${value}"@${modRevision}`,
+        ({ key, value, modRevision }) => `${describeKey(key)}="${value}"@${modRevision}`,
       );
       return `${at}, ${response.count} keys${pairs.length > 0 ? `: ${pairs.join(" ")}` : ""}`;
     }
@@ -85,6 +83,7 @@ function describeCompare(compare: TxnCompare): string {
 }
 
 function keysText({ key, rangeEnd }: { readonly key: string; readonly rangeEnd?: string }): string {
-  const text = (name: string): string => JSON.stringify(name).slice(1, -1).replace(PADDING, "~…");
-  return rangeEnd === undefined ? text(key) : `${text(key)}..${text(rangeEnd)}`;
+  return rangeEnd === undefined
+    ? describeKey(key)
+    : `${describeKey(key)}..${describeKey(rangeEnd)}`;
 }

@@ -1,5 +1,6 @@
 /** Compares answers, pairs and events, and describes the first difference. */
 import type { KvPair, KvResponse, StepAnswer } from "../../history/history.js";
+import { describeKey } from "./key-range.js";
 import type { StoreEvent } from "./versioned-store.js";
 
 /** The first difference as "what: got, expected"; undefined if there is none. */
@@ -50,12 +51,12 @@ export function describePair(pair: KvPair | undefined): string {
   if (!pair) return "nothing";
   const { key, value, modRevision, createRevision, version, lease } = pair;
   const leased = lease === undefined || lease === "0" ? "" : ` lease ${lease}`;
-  return `${key}="${value}" (mod ${modRevision} create ${createRevision} version ${version}${leased})`;
+  return `${describeKey(key)}="${value}" (mod ${modRevision} create ${createRevision} version ${version}${leased})`;
 }
 
 export function describeEvent(event: StoreEvent): string {
   if (event.kind === "put") return `put ${describePair(event.kv)}`;
-  return `delete ${event.key} (mod ${event.modRevision})`;
+  return `delete ${describeKey(event.key)} (mod ${event.modRevision})`;
 }
 
 export function describeEvents(events: readonly StoreEvent[] | undefined): string {

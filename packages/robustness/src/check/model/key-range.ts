@@ -13,3 +13,11 @@ export function isInRange({ key, rangeEnd }: KeyRange, candidate: string): boole
   if (rangeEnd === undefined || rangeEnd === "") return candidate === key;
   return candidate >= key && (rangeEnd === TO_THE_END || candidate < rangeEnd);
 }
+
+/** The filling of a long key. */
+const PADDING = /~{8,}/;
+
+/** Returns a key as printable text of a readable length. */
+export function describeKey(key: string): string {
+  return JSON.stringify(key).slice(1, -1).replace(PADDING, "~…");
+}
