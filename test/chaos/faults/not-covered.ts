@@ -45,5 +45,9 @@ export const NOT_COVERED: readonly NotCovered[] = [
     what: "lease expiry under pause, old leader's revocations",
     reason: "not chosen, but met: leases run out during pauses and cuts, and are judged",
   },
-  { group: "versions", what: "mixed versions, upgrade, downgrade", reason: "there is one version" },
+  {
+    group: "versions",
+    what: "mixed versions, upgrade, downgrade",
+    reason: "test/mixed-versions.test.ts has them, without faults",
+  },
 ];

@@ -37,6 +37,7 @@ export const GUARANTEES = {
   "failed-write-is-last": "After a write to its log that failed a process writes there no more.",
   "rights-kept": "No request succeeds that the rights committed before it do not allow.",
   "quota-kept": "A member that is larger than its quota takes no writes.",
+  "progress-during-faults": "A healthy majority answers within three election timeouts.",
   "progress-after-heal": "Once faults are over, the store works again within a bounded time.",
   "no-crash": "No member stops itself but for what was done to its disk.",
   // Raft (figure 3 of the paper)

@@ -17,7 +17,6 @@ export type Promised =
   | "no-crash"
   | "liveness"
   | "progress-after-heal"
-  | "progress-during-faults"
   | "members-equal"
   /** Violations in a simulation of raft's cores: see packages/raft/src/testing/simulation.ts. */
   | "raft-group"

@@ -1,0 +1,32 @@
+/** Each promise in docs/guarantees.md names a check that exists. */
+import { existsSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { repositoryRoot } from "./support/repository-root.js";
+
+const read = (path: string): string => readFileSync(`${repositoryRoot()}/${path}`, "utf8");
+const page = read("docs/guarantees.md");
+const promises = page.slice(page.indexOf("In short:"), page.indexOf("## Not promised"));
+const CHECKERS = "packages/robustness/src";
+const guarantees = ["check/guarantees.ts", "rollout/rollout-guarantees.ts"]
+  .map((file) => read(`${CHECKERS}/${file}`))
+  .join("");
+
+const namesIn = (text: string): string[] => text.match(/(?<=`)[\w./-]+(?=`)/g) ?? [];
+const isFile = (name: string): boolean => name.endsWith(".ts");
+const isGuarantee = (name: string): boolean => new RegExp(`^  "?${name}"?:`, "m").test(guarantees);
+
+describe("docs/guarantees.md", () => {
+  it("names a check in each promise", () => {
+    const listed = promises.match(/^- .*(?:\n {2}.*)*/gm) ?? [];
+    expect(listed.length).toBeGreaterThan(50);
+    const hasCheck = (text: string) => namesIn(text).some((one) => isFile(one) || isGuarantee(one));
+    expect(listed.filter((text) => !hasCheck(text))).toEqual([]);
+  });
+
+  it("names only files that exist", () => {
+    const paths = namesIn(promises)
+      .filter(isFile)
+      .map((name) => (/^(packages|test)\//.test(name) ? name : `${CHECKERS}/${name}`));
+    expect(paths.filter((path) => !existsSync(`${repositoryRoot()}/${path}`))).toEqual([]);
+  });
+});
