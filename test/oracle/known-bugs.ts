@@ -257,6 +257,13 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       differingParts(ours, theirs).every(({ path }) => path.startsWith("answer.roles.")),
   },
   {
+    name: "etcd reveals to a failed login that the user exists without a password",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) =>
+      ours === "3 etcdserver: authentication failed, invalid user ID or password" &&
+      theirs === "2 auth: authentication failed, password was given for no password user",
+  },
+  {
     name: "etcd before 3.6 tells no rights of the role root, which has all",
     goneIn: 6,
     isMet: ({ step }) =>
