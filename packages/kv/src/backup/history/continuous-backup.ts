@@ -134,7 +134,7 @@ class Backup {
       if (!(error instanceof CompactedError)) throw error;
       const { revision } = await this.#askHeader();
       tell(
-        `changes from revision ${startRevision + 1} to ${revision} are missing, because the store has compacted them: continuing with a new snapshot`,
+        `changes from revision ${(changes.lastRevision ?? startRevision) + 1} to ${revision} are missing, because the store has compacted them: continuing with a new snapshot`,
       );
       await changes.begin(revision);
       this.#snapshots.beginAnew(revision);
