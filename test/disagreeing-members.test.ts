@@ -2,7 +2,7 @@
  * The release ade8ad53 loads a key wrongly if one transaction has changed it twice. These tests let
  * it write such folders, and check what this version makes of them.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -55,6 +55,20 @@ async function startAndChangeKeysTwice(count: number): Promise<StoreProcess> {
   return first;
 }
 
+/** Restores a snapshot as a store of its own. */
+async function keysIn(snapshot: string): Promise<string> {
+  const [member] = await storeCluster(join(root, "restored"), { count: 1 });
+  if (!member) throw new Error("no member");
+  members = [...members, member];
+  const flags = ["name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"].map(
+    (flag) => `--${flag}=${member.flags[flag]}`,
+  );
+  const words = [current, "kv", "snapshot", "restore", snapshot, ...flags];
+  expect(await run(process.execPath, words)).toMatchObject({ code: 0 });
+  await restart(member, current);
+  return await keysOf(member);
+}
+
 describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded wrongly", () => {
   it("are right again after the upgrade, also in a snapshot of that release", async () => {
     const member = await startAndChangeKeysTwice(1);
@@ -66,15 +80,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded
     await restart(member, current);
     expect(await keysOf(member)).toBe("b new");
 
-    await member.end("SIGTERM");
-    rmSync(member.dataDir, { recursive: true });
-    const flags = ["name", "data-dir", "initial-cluster", "initial-advertise-peer-urls"].map(
-      (flag) => `--${flag}=${member.flags[flag]}`,
-    );
-    const words = [current, "kv", "snapshot", "restore", snapshot, ...flags];
-    expect(await run(process.execPath, words)).toMatchObject({ code: 0 });
-    await restart(member, current);
-    expect(await keysOf(member)).toBe("b new");
+    expect(await keysIn(snapshot)).toBe("b new");
   });
 
   it("are found and repaired without any flag, if one member has written on top of them", async () => {
@@ -93,5 +99,23 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded
 
     await expect.poll(versions, PATIENTLY).toEqual(["2", "2", "2"]);
     expect(await Promise.all(members.map(keysOf))).toEqual(["b newer", "b newer", "b newer"]);
+  });
+
+  it("stay in a snapshot of the one right member, if a wrong majority replaces its data", async () => {
+    const right = await startAndChangeKeysTwice(3);
+    for (const member of members.slice(1)) await restart(member, RELEASE);
+    await etcdctl(right, ["put", "d", "later"]);
+    await etcdctl(right, ["put", "d", "later"]);
+    // Only the member that is asked waits for its clean-up, which removes the right version of `b`.
+    for (const [i, member] of members.slice(1).entries()) {
+      await etcdctl(member, ["compact", String(4 + i), "--physical"]);
+    }
+
+    for (const member of members.toReversed()) await restart(member, current);
+
+    await expect.poll(() => keysOf(right), PATIENTLY).toBe("c deleted d later");
+    const folder = join(right.dataDir, "member");
+    const [kept = ""] = readdirSync(folder).filter((name) => name.startsWith("replaced-"));
+    expect(await keysIn(join(folder, kept))).toBe("b new d later");
   });
 });

@@ -18,7 +18,7 @@ const SECONDS = new Map([
   ["test/upgrade-machines.test.ts", 95],
   ["test/upgrade.test.ts", 45],
   ["test/mixed-versions.test.ts", 30],
-  ["test/disagreeing-members.test.ts", 20],
+  ["test/disagreeing-members.test.ts", 35],
   ["test/cluster-disk.test.ts", 85],
   ["test/chaos-network.test.ts", 80],
   ["test/single.test.ts", 75],

@@ -36,6 +36,18 @@ export interface MemberDisk {
   removeLog(): Promise<void>;
   /** Rejects with `DataDirError` if the directory has been removed or emptied since it was opened. */
   room(): Promise<DiskReserve>;
+  /**
+   * Saves a snapshot of a state that is about to be replaced, and returns the file's path. Rejects if
+   * there is no room for it. Undefined for disks from which nobody could restore a file.
+   */
+  readonly saveReplaced?: (state: ReplacedState) => Promise<string>;
+}
+
+export interface ReplacedState {
+  readonly revision: number;
+  /** The approximate size of the snapshot. */
+  readonly sizeBytes: number;
+  readonly messages: AsyncIterable<{ readonly blob: Uint8Array }>;
 }
 
 export interface MediumOptions {

@@ -5,6 +5,7 @@
  *     <data-dir>/member/store/          the backend (LevelDB, files of blocks); its LOCK is the
  *                                       directory's lock
  *     <data-dir>/member/log/            raft's log
+ *     <data-dir>/member/replaced-N.db   a state that differed from the majority's
  *
  * Two processes would destroy the directory. Therefore the backend is opened first, because LevelDB
  * locks its folder. This is an advisory lock on the open file. The kernel releases it when the
@@ -21,6 +22,7 @@ import { LevelBackend } from "../backend/level-backend.js";
 import { levelDatabases } from "../backend/level-databases.js";
 import type { StateMedium } from "../backend/state-medium.js";
 import { DataDirError } from "./data-dir-error.js";
+import { saveReplacedState } from "./save-replaced-state.js";
 import { useWalDir } from "./wal-dir.js";
 import { logIn, type MediumOptions, type MemberDisk } from "./member-disk.js";
 
@@ -50,6 +52,7 @@ export function nodeMemberDisk(
     writeIdentity: (text) => writeDurably(identityFile, text),
     ...logIn(nodeLogFiles(logDir, { mayBlock })),
     room: () => roomFor(root, [identityFile, storeDir, logDir]),
+    saveReplaced: (state) => saveReplacedState(member, state),
   };
 }
 

@@ -10,8 +10,15 @@ import type { StoreConfig } from "../config/store-config.js";
 import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
+import type { MemberDisk } from "../disk/member-disk.js";
 import { StoreError } from "../errors/store-error.js";
-import { AlarmAction, AlarmType, type HashKVRequest, type HashKVResponse } from "../gen/rpc.js";
+import {
+  AlarmAction,
+  AlarmType,
+  type HashKVRequest,
+  type HashKVResponse,
+  type SnapshotResponse,
+} from "../gen/rpc.js";
 import { DamageReport, type ServedChecksums } from "../gen/store.js";
 import type { Gate } from "../rpc/gate-calls.js";
 import type { OpenState } from "../state/open-state.js";
@@ -30,6 +37,8 @@ interface IntegritySurroundings {
   readonly reads: LinearizableReads;
   readonly applied: AppliedWaiters;
   readonly hashState: (request: HashKVRequest) => Promise<HashKVResponse>;
+  readonly snapshot: (signal: AbortSignal) => AsyncIterable<SnapshotResponse>;
+  readonly disk: Pick<MemberDisk, "saveReplaced">;
   readonly log: RequestProposer;
   readonly clock: Clock;
   readonly random: Random;
@@ -58,7 +67,15 @@ export function openIntegrity(around: IntegritySurroundings): Integrity {
   const isDamaged = (): boolean => refillable.isHeld;
   const report = (found: Partial<DamageReport>): Promise<unknown> =>
     log.proposeOwn("damage", DamageReport.create(found));
-  const repair = new Repair({ ...around, ...state, report, declarations: applier.declarations });
+  const saveState = async (signal: AbortSignal): Promise<string | undefined> => {
+    const { revision } = store;
+    if (revision <= 1) return undefined;
+    const sizeBytes = store.log.directory.bytes;
+    const messages = around.snapshot(signal);
+    return await around.disk.saveReplaced?.({ revision, sizeBytes, messages });
+  };
+  const { declarations } = applier;
+  const repair = new Repair({ ...around, ...state, report, saveState, declarations });
   const policy = config.corruptCheck ?? NO_CHECKS;
   const upToDate = (): Promise<void> => reads.wait();
   const servedAt = (comparisonId: number): Promise<ServedChecksums> =>

@@ -23,6 +23,8 @@ interface RepairOptions {
   readonly raft: Pick<RaftNode, "status" | "transferLeadership">;
   /** Goes through the log. */
   readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
+  /** Saves the current state, and returns the file's path. Returns undefined if there is nothing to save. */
+  readonly saveState: (signal: AbortSignal) => Promise<string | undefined>;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly onFatal: (error: unknown) => void;
@@ -88,6 +90,8 @@ export class Repair {
     const startedMs = clock.monotonicMs();
     const isKnown = declarations.damaged.includes(memberId);
     const told = isKnown ? undefined : this.#report({ damaged: [memberId], repaired: [] });
+    await this.#handOver();
+    await this.#saveState();
     for (let attempt = 0; refillable.isHeld && !signal.aborted; attempt++) {
       await this.#handOver();
       if (await this.#refill(attempt % TELL_EVERY === 0)) break;
@@ -104,6 +108,23 @@ export class Repair {
     while (declarations.damaged.includes(memberId) && !signal.aborted) {
       await this.#report({ damaged: [], repaired: [memberId] });
       if (declarations.damaged.includes(memberId)) await this.#pause();
+    }
+  }
+
+  /**
+   * The majority can be wrong, so this member may have the last copy of a write. A failure does not
+   * stop the repair, because the state may be unreadable.
+   */
+  async #saveState(): Promise<void> {
+    const { saveState, logger } = this.#options;
+    try {
+      const file = await saveState(this.#over.signal);
+      if (file !== undefined) logger.warn("this member's own data is kept as a snapshot", { file });
+    } catch (error) {
+      if (this.#over.signal.aborted) return;
+      logger.error("this member's own data is replaced without a copy", {
+        error: errorText(error),
+      });
     }
   }
 

@@ -68,6 +68,7 @@ export function openParts(context: MemberContext): MemberParts {
     ...consensus,
     channels,
     hashState: (request) => admin.hashState(request),
+    snapshot: (signal) => admin.snapshot(signal),
   });
 
   observeApply(context, { ...common, integrity });

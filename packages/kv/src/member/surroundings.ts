@@ -54,6 +54,7 @@ export interface MemberSurroundings {
 export interface MemberContext extends Pick<
   MemberSurroundings,
   | "identity"
+  | "disk"
   | "connectPeer"
   | "clock"
   | "logger"

@@ -1,0 +1,33 @@
+/** Keeps a member's state as a snapshot file, before the majority's state replaces it. */
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { diskSpace } from "@sagong/base/real";
+import { saveSnapshot } from "../backup/save-snapshot.js";
+import type { ReplacedState } from "./member-disk.js";
+
+const NAME = /^replaced-\d+\.db$/;
+/** Earlier copies are never removed, because the first one may be the one that matters. */
+const COPIES_MAX = 3;
+/** The disk must have room for the copy, for the new state, and for the writes in the meantime. */
+const ROOM_FACTOR = 3;
+
+/** Returns the file's path. A copy of the same revision is kept as it is. */
+export async function saveReplacedState(
+  folder: string,
+  { revision, sizeBytes, messages }: ReplacedState,
+): Promise<string> {
+  const name = `replaced-${revision}.db`;
+  const path = join(folder, name);
+  const copies = (await readdir(folder)).filter((one) => NAME.test(one));
+  if (copies.includes(name)) return path;
+  if (copies.length >= COPIES_MAX) {
+    throw new Error(`${folder} has ${copies.join(", ")}, expected fewer than ${COPIES_MAX} copies`);
+  }
+  const { freeBytes } = await diskSpace(folder);
+  const neededBytes = ROOM_FACTOR * sizeBytes;
+  if (freeBytes < neededBytes) {
+    throw new Error(`${folder} has ${freeBytes} free bytes, expected at least ${neededBytes}`);
+  }
+  await saveSnapshot(messages, path);
+  return path;
+}
