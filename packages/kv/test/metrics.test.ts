@@ -41,7 +41,12 @@ beforeAll(async () => {
     "a leader",
   );
   const behind = members.find((member) => member !== leader) as TestMember;
-  await eventually(() => behind.store.status().appliedIndex >= 4, "all members have taken part");
+  await eventually(async () => {
+    const list = await behind.channel.unary(ClusterService.methods.memberList, {
+      linearizable: false,
+    });
+    return list.members.every(({ clientUrls }) => clientUrls.length > 0);
+  }, "all members have taken part");
   members = members.filter((member) => member !== behind);
   await stopMember(behind);
   await sendRequests(leader);
