@@ -114,9 +114,11 @@ export const DISK_ERROR_FAULTS: readonly Fault[] = [
     }),
     apply: (context, planned) => {
       const { faults } = context.member(numberOf(planned, "member")).disk;
-      faults.stalledUntilMs = context.world.nowMs + planned.durationMs;
+      const untilMs = context.world.nowMs + planned.durationMs;
+      faults.stalledUntilMs = Math.max(faults.stalledUntilMs, untilMs);
       return () => {
-        faults.stalledUntilMs = 0;
+        // A longer stall of the same disk goes on.
+        if (faults.stalledUntilMs <= untilMs) faults.stalledUntilMs = 0;
       };
     },
   },
