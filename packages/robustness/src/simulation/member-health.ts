@@ -1,5 +1,5 @@
 /**
- * Which members are healthy, judged from the simulated machines and never from what the store
+ * Judges the health of members from the simulated machines, and never from what the store
  * answers. A healthy majority consists of voters without troubles, with good links in both
  * directions between each two of them.
  */
