@@ -26,7 +26,7 @@ interface UpkeepSurroundings extends StateOnHeap {
   readonly membership: Pick<Membership, "isRemoved" | "confState">;
   readonly channels: Pick<PeerChannels, "to">;
   readonly refillable: Pick<ResettableStateMachine, "isHeld">;
-  readonly raft: Pick<RaftNode, "status" | "shrinkLog">;
+  readonly raft: Pick<RaftNode, "status" | "shrinkLog" | "connectedMs">;
   readonly room: () => Promise<DiskReserve>;
   readonly log: RequestProposer;
   readonly clock: Clock;
@@ -73,6 +73,11 @@ export function openUpkeep(around: UpkeepSurroundings): Upkeep {
     othersHaveSpace: () => othersHaveSpace(around),
     declarations: applier.declarations,
     isLeader: () => raft.status().role === "leader",
+    isDown: (id) => {
+      const { voters, learners = [] } = around.membership.confState;
+      const isPeer = id !== around.memberId && [...voters, ...learners].includes(id);
+      return isPeer && raft.connectedMs(id) === undefined;
+    },
     change: (request) => log.proposeOwn("alarm", request),
   });
   alarm.applied(); // Handles the alarms from before this start.

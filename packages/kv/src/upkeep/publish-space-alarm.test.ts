@@ -1,4 +1,4 @@
-import { silentLogger } from "@sagong/base";
+import { silentLogger, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
@@ -21,6 +21,8 @@ it("SpaceAlarmPublisher leaves the refusal to the log while another alarm report
     membership: { isRemoved: () => false },
     isLeader: () => false,
     change: () => Promise.resolve(),
+    isDown: () => false,
+    clock: new VirtualClock(),
     logger: silentLogger,
   });
   alarm.applied();
@@ -49,6 +51,8 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
       declarations.alarms = declarations.alarms.filter((one) => one.memberId !== request.memberId);
       return Promise.resolve();
     },
+    isDown: () => false,
+    clock: new VirtualClock(),
     logger: silentLogger,
   });
   alarm.look();
@@ -60,6 +64,38 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
   }
   expect(requests).toEqual([
     { action: AlarmAction.DEACTIVATE, memberId: 2n, alarm: AlarmType.NOSPACE },
+  ]);
+});
+
+it("the leader disarms the alarm of a member that is down for 20 s without a break", () => {
+  const requests: AlarmRequest[] = [];
+  const clock = new VirtualClock();
+  const peer = { isDown: true };
+  const alarm = new SpaceAlarmPublisher({
+    memberId: 3n,
+    othersHaveSpace: () => Promise.resolve(true),
+    quota: { isAlarmed: false, isAlarmedByDisk: false, disarm: () => {}, setAlarmOfAll: () => {} },
+    declarations: { alarms: [{ memberId: 1n, alarm: AlarmType.NOSPACE }] },
+    membership: { isRemoved: () => false },
+    isLeader: () => true,
+    isDown: () => peer.isDown,
+    change: (request) => Promise.resolve(requests.push(request)),
+    clock,
+    logger: silentLogger,
+  });
+  const lookAfter = (ms: number, isDown: boolean): void => {
+    clock.advance(ms);
+    peer.isDown = isDown;
+    alarm.look();
+  };
+  lookAfter(0, true);
+  lookAfter(19_000, false);
+  lookAfter(1_000, true);
+  lookAfter(19_000, true);
+  expect(requests).toEqual([]);
+  lookAfter(1_000, true);
+  expect(requests).toEqual([
+    { action: AlarmAction.DEACTIVATE, memberId: 1n, alarm: AlarmType.NOSPACE },
   ]);
 });
 
@@ -80,6 +116,8 @@ it.each([
       membership: { isRemoved: () => false },
       isLeader: () => false,
       change: (request) => Promise.resolve(requests.push(request)),
+      isDown: () => false,
+      clock: new VirtualClock(),
       logger: silentLogger,
     });
     alarm.look();

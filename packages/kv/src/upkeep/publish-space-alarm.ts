@@ -2,12 +2,12 @@
  * Publishes this member's NOSPACE alarm to all members through the log, according to its quota. So
  * `etcdctl alarm list` shows the alarm on every member, and no member accepts writes that a full
  * member would have to store. Alarms of other members remain until those members or an operator
- * disarm them. A member that was removed from the cluster cannot do that, so the leader does it.
+ * disarm them. A member that was removed or stays down cannot do that, so the leader does it.
  *
  * A full disk is the trouble of one machine. Its alarm is not published while the other members
  * have a majority with space, so that they go on accepting writes.
  */
-import { errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
 import type { Membership } from "../cluster/membership.js";
 import { AlarmAction, type AlarmRequest, AlarmType } from "../gen/rpc.js";
@@ -20,15 +20,23 @@ interface SpaceAlarmOptions {
   readonly othersHaveSpace: () => Promise<boolean>;
   readonly declarations: Pick<AlarmsAndDowngrade, "alarms">;
   readonly membership: Pick<Membership, "isRemoved">;
+  /** Whether this is the id of another member, and messages to it do not go through. */
+  readonly isDown: (id: bigint) => boolean;
   readonly isLeader: () => boolean;
   /** Goes through the log. */
   readonly change: (request: AlarmRequest) => Promise<unknown>;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
+
+/** The alarm of a member that is down ends after this time. An ordinary restart is shorter. */
+const DOWN_MS = 20_000;
 
 export class SpaceAlarmPublisher {
   readonly #options: SpaceAlarmOptions;
   #seen: AlarmsAndDowngrade["alarms"] = [];
+  /** On the leader: since when each member with the alarm is down. */
+  #downSinceMs = new Map<bigint, number>();
   #isDeclared = false;
   #isTelling = false;
   #isAsking = false;
@@ -62,7 +70,7 @@ export class SpaceAlarmPublisher {
 
   /**
    * Called after each measurement. Updates the published alarm to the state of the quota. The leader
-   * also disarms the alarm of a removed member.
+   * also disarms the alarm of a member that is gone.
    */
   look(): void {
     if (this.#isClosed || this.#isAsking) return;
@@ -84,21 +92,27 @@ export class SpaceAlarmPublisher {
     if (isOn !== this.#isDeclared) {
       return this.#publish(isOn ? AlarmAction.ACTIVATE : AlarmAction.DEACTIVATE, memberId);
     }
-    const removed = this.#findRemoved();
-    if (removed !== undefined) this.#publish(AlarmAction.DEACTIVATE, removed);
+    const gone = this.#findGone();
+    if (gone !== undefined) this.#publish(AlarmAction.DEACTIVATE, gone);
   }
 
   /**
-   * A member with the alarm that was removed from the cluster. An id that never belonged to a member
-   * comes from an operator, so its alarm remains until it is disarmed, as in etcd.
+   * A member with the alarm that was removed or stays down. If it returns full, it raises the alarm
+   * again. An id that never belonged to a member comes from an operator, so its alarm remains until
+   * it is disarmed, as in etcd.
    */
-  #findRemoved(): bigint | undefined {
-    const { declarations, membership, isLeader } = this.#options;
-    const { alarms } = declarations;
-    if (alarms.length === 0 || !isLeader()) return undefined;
-    return alarms.find(
-      (one) => one.alarm === AlarmType.NOSPACE && membership.isRemoved(one.memberId),
-    )?.memberId;
+  #findGone(): bigint | undefined {
+    const { declarations, membership, isLeader, isDown, clock } = this.#options;
+    const full = declarations.alarms
+      .filter(({ alarm }) => alarm === AlarmType.NOSPACE && isLeader())
+      .map(({ memberId }) => memberId);
+    const nowMs = clock.monotonicMs();
+    this.#downSinceMs = new Map(
+      full.filter(isDown).map((id) => [id, this.#downSinceMs.get(id) ?? nowMs]),
+    );
+    return full.find(
+      (id) => membership.isRemoved(id) || nowMs - (this.#downSinceMs.get(id) ?? nowMs) >= DOWN_MS,
+    );
   }
 
   #publish(action: number, memberId: bigint): void {
