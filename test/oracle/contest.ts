@@ -22,6 +22,8 @@ import { answerOf, type CallStep } from "./step.js";
 const LIMIT_MS = 10_000;
 
 export const CONTEST_PATH = "/v3lockpb.Lock/Contest";
+/** The outcome of a second lease that gives up, but keeps its key. */
+export const STAYS_QUEUED = "stays in the queue";
 export const SERVICES = ["lock", "election"] as const;
 /**
  * Events that end the wait: the first lease leaves or is revoked, or the second one is revoked or
@@ -98,10 +100,13 @@ async function hold(
     "second gives up": async () => {
       giving.abort();
       await waiting;
-      await until("the second has left", LIMIT_MS, async () => {
+      const hasLeft = until("the second has left", LIMIT_MS, async () => {
         if (first !== second && (await isThere(second))) throw new Error("it is there");
       });
-      return undefined;
+      return await hasLeft.then(
+        () => undefined,
+        () => STAYS_QUEUED,
+      );
     },
   };
   const ended = await endings[ending]();

@@ -19,7 +19,7 @@ import {
 } from "@sagong/kv/testing";
 import { isDeepStrictEqual } from "node:util";
 import type { AlarmHistory } from "./alarm-history.js";
-import { type Contest, CONTEST_PATH } from "./contest.js";
+import { type Contest, CONTEST_PATH, STAYS_QUEUED } from "./contest.js";
 import { differingParts, isComposed, type RequestStep, valueText } from "./step.js";
 
 export interface Answered {
@@ -162,7 +162,31 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     // Sagong refuses such a caller before the request enters the log.
     name: "etcd reports its alarms to a writer without a login",
     goneIn: Number.POSITIVE_INFINITY,
-    isMet: ({ ours, theirs }) => ours === NO_USER && alarmThatRefused(theirs) !== undefined,
+    isMet: ({ ours, theirs }) => {
+      // The end of a stream that observes a leader is a known bug of its own.
+      const parts = differingParts(ours, theirs).filter(
+        (part) => !(part.path === "answer.refusal" && part.ours === NO_USER && !part.theirs),
+      );
+      // Locks and elections pass the text on with another code.
+      const isNoUser = (answer: unknown): boolean => String(answer).endsWith(NO_USER.slice(1));
+      return (
+        parts.length > 0 &&
+        parts.every((part) => isNoUser(part.ours) && alarmThatRefused(part.theirs) !== undefined)
+      );
+    },
+  },
+  {
+    // etcd deletes the key without the caller's login, and is refused.
+    name: "etcd keeps a user in the queue who has given up waiting",
+    goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
+    isMet: ({ step, ours, theirs }) =>
+      step?.kind === "call" &&
+      step.path === CONTEST_PATH &&
+      isComposed(ours) &&
+      isComposed(theirs) &&
+      ours["ended"] === undefined &&
+      theirs["ended"] === STAYS_QUEUED,
   },
   {
     name: "etcd that has no space left takes puts in a transaction within a transaction",
