@@ -4,7 +4,7 @@
  *
  * - etcd and etcdctl, curl, nghttp and h2load, Chromium, skopeo;
  * - ip, nft, conntrack and a C compiler for chaos and network tests;
- * - CNI plug-ins for pod networks;
+ * - CNI plug-ins for pod networks, and pasta, slirp4netns and newuidmap for those without root;
  * - runc for containers, conmon for those that Sagong 0.1 has started, and busybox, nginx and
  *   PostgreSQL for images;
  * - Patroni, which fails over PostgreSQL with the store;
@@ -65,15 +65,18 @@ const DEBIAN = {
   haproxy: "haproxy",
   ip: "iproute2",
   iptables: "iptables",
+  newuidmap: "uidmap",
   nft: "nftables",
   nginx: "nginx",
   openssl: "openssl",
+  pasta: "passt",
   patroni: "patroni python3-etcd",
   podman: "podman",
   prometheus: "prometheus",
   runc: "runc",
   setfattr: "attr",
   skopeo: "skopeo",
+  slirp4netns: "slirp4netns",
   "systemd-analyze": "systemd",
   unzip: "unzip",
   "/usr/lib/cni/bridge": "containernetworking-plugins",

@@ -41,6 +41,11 @@ export {
   userNamespaceEntrance,
   userNamespaceObstacle,
 } from "@sagong/node/agent/runtime/rootless/entrance";
+export {
+  obstaclesText,
+  type RootlessObstacle,
+  rootlessObstacles,
+} from "@sagong/node/agent/runtime/rootless/rootless-obstacles";
 export { CNI_BIN_DIRS } from "@sagong/node/agent/runtime/network/cni-network";
 export { requirePodNetworks } from "@sagong/node/agent/runtime/network/requirements";
 export { ociObstacle } from "@sagong/node/agent/runtime/oci/requirements";

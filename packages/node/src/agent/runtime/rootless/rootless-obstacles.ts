@@ -1,0 +1,158 @@
+/**
+ * Finds what keeps a user without root from giving pods networks of their own. Only
+ * `examineMachine()` looks at the machine.
+ */
+import { spawnSync } from "node:child_process";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
+import { findExecutable, installCommand, toolFolders, withToolPath } from "@sagong/base/real";
+import { CNI_BIN_DIRS } from "../network/cni-network.js";
+import { hasManyIds } from "./entrance.js";
+
+export interface RootlessObstacle {
+  /**
+   * The feature that is missing. `networks`: pods cannot have networks of their own. `outside`: they
+   * have, but reach no other machine. `users`: containers can only run as their root.
+   */
+  readonly blocks: "networks" | "outside" | "users";
+  /** A clause, such as "neither pasta nor slirp4netns is installed". */
+  readonly cause: string;
+  /** A shell command. */
+  readonly fix: string;
+}
+
+export interface RootlessMachine {
+  /** Whether a program or a CNI plug-in is installed. */
+  readonly has: (program: string) => boolean;
+  /** Value of a kernel setting, such as `user.max_user_namespaces`. Undefined if it does not exist. */
+  readonly setting: (name: string) => string | undefined;
+  /** The first kind of object that the user cannot create. Undefined if all work. */
+  readonly refuses: "namespace" | "bridge" | undefined;
+  readonly tun: "usable" | "forbidden" | "missing";
+  readonly hasManyIds: boolean;
+  /** Returns the command that installs packages. */
+  readonly install: (packages: string) => string;
+}
+
+/** Program or CNI plug-in → Debian package. */
+const PACKAGES: Readonly<Record<string, string>> = {
+  unshare: "util-linux",
+  nsenter: "util-linux",
+  ip: "iproute2",
+  nft: "nftables",
+  bridge: "containernetworking-plugins",
+  "host-local": "containernetworking-plugins",
+  portmap: "containernetworking-plugins",
+};
+const PLUGINS = ["bridge", "host-local", "portmap"];
+
+/** Settings that forbid user namespaces: the name, the forbidding value, a permitting one, and the cause. */
+const SETTINGS = [
+  ["kernel.apparmor_restrict_unprivileged_userns", "1", "0", "AppArmor forbids user namespaces"],
+  ["kernel.unprivileged_userns_clone", "0", "1", "the kernel forbids user namespaces"],
+  ["user.max_user_namespaces", "0", "15000", "the kernel forbids user namespaces"],
+  ["user.max_net_namespaces", "0", "15000", "the kernel forbids network namespaces"],
+] as const;
+
+const TUN = "/dev/net/tun";
+
+/** Returns all obstacles for the user of this process, the worst first. Only for Linux. */
+export function rootlessObstacles(
+  machine: RootlessMachine = examineMachine(),
+): readonly RootlessObstacle[] {
+  const found = [
+    ["networks", missingPrograms(machine)],
+    ["networks", refusal(machine)],
+    ["outside", missingUplink(machine)],
+    ["outside", missingTun(machine)],
+    ["users", missingIds(machine)],
+  ] as const;
+  return found.flatMap(([blocks, obstacle]) => (obstacle ? [{ blocks, ...obstacle }] : []));
+}
+
+/** Joins obstacles to one line, with one command for all of them. */
+export function obstaclesText(obstacles: readonly RootlessObstacle[]): string {
+  const causes = obstacles.map(({ cause }) => cause).join(", and ");
+  return `${causes}. To fix it: ${obstacles.map(({ fix }) => fix).join(" && ")}`;
+}
+
+type Finding = Omit<RootlessObstacle, "blocks"> | undefined;
+
+function missingPrograms({ has, install }: RootlessMachine): Finding {
+  const missing = Object.entries(PACKAGES).filter(([program]) => !has(program));
+  if (missing.length === 0) return undefined;
+  const names = new Set(missing.map(([one]) => (PLUGINS.includes(one) ? "CNI plug-ins" : one)));
+  const packages = new Set(missing.map(([, name]) => name));
+  return {
+    cause: `this machine has no ${[...names].join(", no ")}`,
+    fix: install([...packages].join(" ")),
+  };
+}
+
+function refusal({ refuses, setting, has }: RootlessMachine): Finding {
+  if (refuses === undefined || !has("unshare") || !has("ip")) return undefined;
+  if (refuses === "bridge") {
+    const fix = "sudo modprobe -a bridge veth br_netfilter nf_tables";
+    return { cause: "the kernel creates no bridge in a user namespace", fix };
+  }
+  for (const [name, forbidding, permitting, cause] of SETTINGS)
+    if (setting(name) === forbidding) return { cause, fix: `sudo sysctl -w ${name}=${permitting}` };
+  return {
+    cause: "this process may not create user namespaces, as in a container without privileges",
+    fix: "sudo sagong start --network=pods",
+  };
+}
+
+function missingUplink({ has, install }: RootlessMachine): Finding {
+  if (has("pasta") || has("slirp4netns")) return undefined;
+  return { cause: "neither pasta nor slirp4netns is installed", fix: install("passt") };
+}
+
+function missingTun({ tun }: RootlessMachine): Finding {
+  if (tun === "usable") return undefined;
+  return tun === "missing"
+    ? { cause: `this machine has no ${TUN}`, fix: "sudo modprobe tun" }
+    : { cause: `this user may not open ${TUN}`, fix: `sudo chmod 666 ${TUN}` };
+}
+
+function missingIds(machine: RootlessMachine): Finding {
+  // Without namespaces, nobody knows whether the ids would work.
+  if (machine.hasManyIds || machine.refuses === "namespace") return undefined;
+  if (!machine.has("newuidmap"))
+    return { cause: "newuidmap is not installed", fix: machine.install("uidmap") };
+  return {
+    cause: "/etc/subuid and /etc/subgid have no ids for this user",
+    fix: 'sudo usermod --add-subuids 1000000-1065535 --add-subgids 1000000-1065535 "$USER"',
+  };
+}
+
+function examineMachine(): RootlessMachine {
+  const works = (...command: string[]): boolean => {
+    const words = ["--user", "--map-root-user", "--mount", "--net", "ip", "link", ...command];
+    return spawnSync("unshare", words, { env: withToolPath(), stdio: "ignore" }).status === 0;
+  };
+  const findRefusal = (): RootlessMachine["refuses"] => {
+    if (works("add", "trial", "type", "bridge")) return undefined;
+    return works("set", "lo", "up") ? "bridge" : "namespace";
+  };
+  return {
+    has: (name) =>
+      findExecutable(name, PLUGINS.includes(name) ? CNI_BIN_DIRS : toolFolders()) !== undefined,
+    setting: (name) => {
+      const path = `/proc/sys/${name.replaceAll(".", "/")}`;
+      return existsSync(path) ? readFileSync(path, "utf8").trim() : undefined;
+    },
+    refuses: findRefusal(),
+    tun: examineTun(),
+    hasManyIds: hasManyIds(),
+    install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
+  };
+}
+
+function examineTun(): RootlessMachine["tun"] {
+  try {
+    accessSync(TUN, constants.R_OK | constants.W_OK);
+    return "usable";
+  } catch {
+    return existsSync(TUN) ? "forbidden" : "missing";
+  }
+}
