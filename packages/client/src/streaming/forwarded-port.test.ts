@@ -25,3 +25,22 @@ it.each([
   near.destroy();
   expect(await failure).toBe("connection refused");
 });
+
+it.each(["connection refused", ""])(
+  "waits for the error %j if the pod's side first ends the data",
+  async (text) => {
+    const [near, far] = duplexPair();
+    const streams: SpdyStream[] = [];
+    const onStream = (stream: SpdyStream): void => {
+      if (streams.push(stream) < 2) return;
+      stream.end(() => setImmediate(() => streams[0]?.end(text)));
+    };
+    expect(new SpdyConnection(far, { role: "server", onStream })).toBeDefined();
+    const connection = new SpdyConnection(near, { role: "client" });
+    const { data } = openForwardedPort(connection, { port: 81, id: 0 });
+    const outcome = await data.toArray().catch((error: unknown) => error);
+    expect(outcome).toEqual(text === "" ? [] : new Error(text));
+    connection.close();
+    near.destroy();
+  },
+);

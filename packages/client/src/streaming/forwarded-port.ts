@@ -4,6 +4,7 @@
  * pod's side.
  */
 import type { Duplex } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
 import type { SpdyConnection } from "./spdy/spdy-connection.js";
 
 export interface ForwardedPort {
@@ -18,6 +19,9 @@ export const PORT_FORWARD_HEADERS: Readonly<Record<string, string>> = {
   upgrade: "SPDY/3.1",
   "x-stream-protocol-version": "portforward.k8s.io",
 };
+
+/** Maximum wait for the error of a connection that has ended without data. */
+const LATE_ERROR_MS = 2_000;
 
 export interface ForwardedPortOptions {
   readonly port: number;
@@ -50,6 +54,9 @@ export function openForwardedPort(
   const failure = new Promise<string | undefined>((resolve) => {
     errors.once("close", () => resolve(text === "" ? undefined : text));
   });
+  // containerd ends the data of a refused connection before it reports the error.
+  data.beforeEmptyEnd = () =>
+    Promise.race([failure, delay(LATE_ERROR_MS, undefined, { ref: false })]);
   return { data, failure };
 }
 

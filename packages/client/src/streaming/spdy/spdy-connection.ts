@@ -140,6 +140,7 @@ export class SpdyConnection {
     if (!stream) return; // The stream was closed by this side, so its remaining data is not needed.
     if (bytes.length > 0) {
       this.#options.onActivity?.();
+      stream.beforeEmptyEnd = undefined;
       if (!stream.push(bytes) && !isLast) {
         this.#full.add(stream);
         this.#carrier.pause();
@@ -204,6 +205,8 @@ export class SpdyStream extends Duplex {
    * instead of the end.
    */
   failureAtEnd: () => Error | undefined = () => undefined;
+  /** If the other side ends its direction without any data, the reader's end waits for this. */
+  beforeEmptyEnd: (() => Promise<unknown>) | undefined;
 
   constructor(id: number, headers: Headers, owner: StreamOwner) {
     super({ readableHighWaterMark: STREAM_BYTES, allowHalfOpen: true });
@@ -215,6 +218,12 @@ export class SpdyStream extends Duplex {
 
   /** Called when the other side has ended its direction. */
   finishReading(): void {
+    const { beforeEmptyEnd } = this;
+    if (beforeEmptyEnd) {
+      this.beforeEmptyEnd = undefined;
+      void beforeEmptyEnd().then(() => this.#isCut || this.destroyed || this.finishReading());
+      return;
+    }
     const failure = this.failureAtEnd();
     if (failure) this.destroy(failure);
     else this.push(null);
