@@ -27,7 +27,7 @@ export {
   SCHEDULER_CONFIG,
   writeEnvironmentFile,
 } from "./layout/environment-file.js";
-export { type ClusterLayout, clusterLayout, HOST } from "./layout/layout.js";
+export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout/layout.js";
 export { hasRun } from "./layout/lost-members.js";
 export {
   defaultAddress,
@@ -36,7 +36,7 @@ export {
   unroutedRanges,
 } from "./layout/machine-address.js";
 export type { MachineSettings } from "./layout/machine-record.js";
-export { privilegedPortCommand } from "./layout/privileged-ports.js";
+export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";

@@ -12,6 +12,7 @@ export {
   type ConnectedClient,
   connectWithKubeconfig,
 } from "@sagong/client/connect-with-kubeconfig";
+export { Informer } from "@sagong/client/informer/informer";
 export type { ObjectClient } from "@sagong/client/object-client";
 export {
   KUBECONFIG_CONTEXT,
@@ -35,9 +36,14 @@ export {
 export { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
 export { findHaproxy } from "@sagong/network/ingress/haproxy/find-haproxy";
 export type { HaproxyProgram } from "@sagong/network/ingress/haproxy/haproxy-process";
+export { runTool } from "@sagong/network/nftables/run-tool";
+export { readSockets } from "@sagong/network/proxy/sockets/read-sockets";
 export {
+  clusterNamespaceEntrance,
+  entranceOfProcess,
   hasGroupsWithoutRoot,
   hasManyIds,
+  newUserNamespace,
   userNamespaceEntrance,
   userNamespaceObstacle,
 } from "@sagong/node/agent/runtime/rootless/entrance";

@@ -1,6 +1,7 @@
 /** The text that `sagong start` prints when the cluster is ready: its addresses, and hints for this machine. */
 import { basename } from "node:path";
 import {
+  addressOnMachine,
   type ClusterLayout,
   HOST,
   imageObstacle,
@@ -12,7 +13,6 @@ import {
   hasGroupsWithoutRoot,
   hasManyIds,
   ociObstacle,
-  type WantedRuntime,
 } from "@sagong/orchestrator/launcher";
 import { sourceCommand } from "../cluster-folder.js";
 import { OWN_ADDRESS } from "../daemon/own-address.js";
@@ -34,10 +34,10 @@ The cluster is ready after ${seconds.toFixed(1)} s.
 
   store        ${endpoints}
   API server   ${layout.apiUrl}
-  DNS          ${layout.address}:${layout.dnsPort}
+  DNS          ${addressOnMachine(layout)}:${layout.dnsPort}
   ingress      http://${HOST}:${layout.ingressPorts.http}, https://${HOST}:${layout.ingressPorts.https}
   services     ${servicesText(layout)}
-  containers   ${containersText(layout.containerRuntime, isSingle)}${joiningText(layout)}
+  containers   ${containersText(layout, isSingle)}${joiningText(layout)}
   KUBECONFIG   ${layout.kubeconfig}
   logs         ${layout.logDir}${address === undefined ? "" : `\n  web console  ${address}`}
 
@@ -56,6 +56,8 @@ Ctrl-C stops everything; the same command starts it again with all its data.
 function servicesText(layout: ClusterLayout): string {
   const { proxyMode, serviceIps } = layout;
   if (proxyMode === "none") return "do not answer (--proxy-mode none)";
+  if (layout.isInNamespace)
+    return `${serviceIps} for pods; node ports and host ports on localhost (${proxyMode} proxy)`;
   return `${serviceIps}, node ports on localhost (${proxyMode} proxy)${routesText(layout)}${privilegedText(layout)}`;
 }
 
@@ -76,26 +78,30 @@ function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterL
 }
 
 /** Names the container runtime, and how to get the other one. */
-function containersText({ kind, endpoint }: WantedRuntime, isSingle: boolean): string {
+function containersText(layout: ClusterLayout, isSingle: boolean): string {
+  const { kind, endpoint } = layout.containerRuntime;
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;
   const obstacle = kind === "process" ? undefined : imageObstacle({ isSingle });
   if (obstacle !== undefined) return `processes of this machine; to run images: ${obstacle}`;
   return kind === "process"
     ? "processes of this machine (from their images: --container-runtime=oci)"
-    : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${withoutRoot()}`;
+    : `from their images, by ${basename(findRunc() ?? "runc")} (as processes: --container-runtime=process)${withoutRoot(layout)}`;
 }
 
 /** Lists what images cannot do without root, in a user namespace. */
-function withoutRoot(): string {
+function withoutRoot({ isInNamespace }: ClusterLayout): string {
   if (ociObstacle() === undefined) return "";
-  const users = hasManyIds() ? "" : ", no users but root (install uidmap)";
-  const limits = hasGroupsWithoutRoot() ? "" : "no limits of CPU and memory, ";
-  return `\n               Without root: ${limits}no ports below 1024${users}`;
+  const limits = [
+    ...(hasGroupsWithoutRoot() ? [] : ["no limits of CPU and memory"]),
+    ...(isInNamespace ? [] : ["no ports below 1024"]),
+    ...(hasManyIds() ? [] : ["no users but root (install uidmap)"]),
+  ];
+  return limits.length === 0 ? "" : `\n               Without root: ${limits.join(", ")}`;
 }
 
 /** Describes how other machines can become nodes. */
-function joiningText({ podIps, address }: ClusterLayout): string {
-  if (podIps === undefined) return "";
+function joiningText({ podIps, address, isInNamespace }: ClusterLayout): string {
+  if (podIps === undefined || isInNamespace) return "";
   if (address === OWN_ADDRESS)
     return "\n  more nodes   none, because this machine has no default route; to let others join, set --advertise-address";
   return `\n  more nodes   from machines that reach ${address}: sagong token create --print-join-command`;

@@ -25,7 +25,7 @@ import {
   requireImages,
   runProcesses,
 } from "@sagong/cluster/parts";
-import { CNI_BIN_DIRS, findHaproxy, requirePodNetworks } from "@sagong/orchestrator/launcher";
+import { findHaproxy } from "@sagong/orchestrator/launcher";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
@@ -40,7 +40,8 @@ import {
 } from "../command-line.js";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { type AddressRun, followAddress } from "../daemon/follow-address.js";
-import { removeOwnAddress } from "../daemon/own-address.js";
+import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
+import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
@@ -131,8 +132,10 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       throw new ClusterError(NOT_REACHED);
     requireImages(runtimeChoice(rest), { isSingle: options.single });
     const haproxy = rest.ingressEngine === "haproxy" ? await findHaproxy(io.env) : undefined;
-    const outerAddress = kind === "pods" ? podsAddress(options) : undefined;
     const progress = new Progress(io, clock);
+    const isInNamespace = kind === "pods" && needsNamespace();
+    if (isInNamespace) checkNamespaceFlags(options);
+    const outerAddress = kind === "pods" ? podsAddress(options, progress) : undefined;
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
       return joinRunning({ dataDir, given }, { io, clock, progress });
@@ -165,6 +168,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           nodes: remembered ?? nodes,
           network: recordedNetwork(options.dataDir),
           advertiseAddress,
+          isInNamespace,
           haproxy,
           hasRun: hasRun(options.dataDir),
         });
@@ -178,7 +182,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           { io, clock, startedMs: sinceMs, progress },
         );
       };
-      if (kind === "pods" && options.advertiseAddress === undefined) {
+      if (kind === "pods" && outerAddress === undefined) {
         await followAddress({ dataDir, clock, startedMs }, runAt);
       } else {
         await runAt(outerAddress, { sinceMs: startedMs });
@@ -214,7 +218,7 @@ function declareFlags(io: Io): Program {
     .addOption(
       new Option(
         "--network <kind>",
-        "host: pods share this machine's network; pods: each pod has its own network and address (Linux, root); you choose it at the first start (default: host)",
+        "host: pods share this machine's network; pods: each pod has its own network and address (Linux); you choose it at the first start (default: host)",
       ).choices(NETWORK_KINDS),
     )
     .option(
@@ -273,10 +277,11 @@ async function openConsoleLater(
 }
 
 /**
- * Address at which pods reach this machine. Undefined if the user has chosen none. Checks the machine
+ * Address at which pods reach this machine. Undefined: that of its default route. Checks the machine
  * before anything is created, so that a refused start leaves nothing behind.
  */
-function podsAddress({ advertiseAddress }: ClusterOptions): string | undefined {
-  requirePodNetworks({ binDirs: CNI_BIN_DIRS });
+function podsAddress({ advertiseAddress }: ClusterOptions, progress: Progress): string | undefined {
+  for (const limit of checkPodNetworks()) progress.say(limit);
+  if (needsNamespace()) return OWN_ADDRESS;
   return advertiseAddress === undefined ? undefined : machineAddress(advertiseAddress);
 }

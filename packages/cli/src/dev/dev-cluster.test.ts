@@ -32,20 +32,22 @@ describe("chooseNetwork()", () => {
     said = [];
   });
 
-  it("takes the wanted kind for a new cluster", () => {
-    expect([choose("pods"), choose("host")]).toEqual(["pods", "host"]);
+  it("takes the machine's network for a new cluster that wants it", () => {
+    expect(choose("host")).toBe("host");
     expect(said).toEqual([]);
   });
 
   it("shares the machine's network only after it has said why", () => {
-    expect(choose()).toBe(said.length === 0 ? "pods" : "host");
-    for (const sentence of said)
-      expect(sentence).toMatch(/^The containers share .* Cannot give pods networks of their own/);
+    const kind = choose();
+    const why = /^The containers share .* Cannot give pods networks of their own/;
+    expect(kind).toBe(said.some((sentence) => why.test(sentence)) ? "host" : "pods");
   });
 
   it("keeps the kind of a cluster, and refuses another one", async () => {
-    (await claimDataDir({ dataDir, members: 1, networkKind: "pods" }))();
+    const release = await claimDataDir({ dataDir, members: 1, networkKind: "pods" });
+    noteReady(dataDir);
     expect([choose(), choose("pods")]).toEqual(["pods", "pods"]);
+    release();
     expect(() => choose("host")).toThrow(
       `Cannot use --network host: the cluster in ${dataDir} was created with --network pods; to create a new one, add --reset`,
     );

@@ -14,8 +14,8 @@ import {
   recordedNetwork,
   stopCluster,
 } from "@sagong/cluster/parts";
-import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/orchestrator";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
+import { checkPodNetworks } from "../daemon/pod-networks.js";
 import { runInBackground } from "../commands/start-detached.js";
 import type { Io } from "../terminal.js";
 
@@ -36,7 +36,8 @@ interface ClusterChoice {
 
 /**
  * Kind of network for the cluster in `dataDir`. Default for a new cluster: pods with networks of
- * their own, if this machine can. Throws `ClusterError` if the cluster has another kind than `wanted`.
+ * their own, if this machine can. Says what the machine lacks. Throws if the cluster has another kind
+ * than `wanted`, or needs pod networks that the machine cannot give.
  */
 export function chooseNetwork(
   {
@@ -52,7 +53,19 @@ export function chooseNetwork(
         "to create a new one, add --reset, which deletes all data of the cluster, or choose another --data-dir",
     );
   }
-  return recorded ?? wanted ?? possibleKind(progress);
+  const kind = recorded ?? wanted;
+  // A running cluster has passed the check, and may belong to another user.
+  if (kind === "host" || (kind === "pods" && clusterProcess(dataDir)?.isReady)) return kind;
+  try {
+    for (const limit of checkPodNetworks()) progress.say(limit);
+    return "pods";
+  } catch (error) {
+    if (kind === "pods") throw error;
+    progress.say(
+      `The containers share this machine's network, so two services cannot listen on the same port. ${errorText(error)}`,
+    );
+    return "host";
+  }
 }
 
 /** A sentence for the user if the cluster already runs with another port offset. */
@@ -84,8 +97,6 @@ async function startCluster(
   { dataDir, network, ...choice }: ClusterChoice,
   { io, clock }: { readonly io: Io; readonly clock: Clock },
 ): Promise<void> {
-  // Checked before the folder is claimed, so that a refused start leaves nothing behind.
-  if (network === "pods") requirePodNetworks({ binDirs: CNI_BIN_DIRS });
   const known = recordedMembers(dataDir);
   const members = known ?? 1;
   const portOffset =
@@ -108,17 +119,4 @@ async function startCluster(
 function recordedKind(dataDir: string): NetworkKind | undefined {
   if (recordedMembers(dataDir) === undefined) return undefined;
   return recordedNetwork(dataDir)?.kind ?? "host"; // Records of version 0.1.0 do not name it.
-}
-
-/** Networks of their own for all containers, like in Compose. Says why if this machine cannot. */
-function possibleKind(progress: Pick<Progress, "say">): NetworkKind {
-  try {
-    requirePodNetworks({ binDirs: CNI_BIN_DIRS });
-    return "pods";
-  } catch (error) {
-    progress.say(
-      `The containers share this machine's network, so two services cannot listen on the same port. ${errorText(error)}`,
-    );
-    return "host";
-  }
 }

@@ -45,7 +45,7 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
     .addOption(
       new Option(
         "--network <kind>",
-        "network of a new cluster: pods: each container has its own, like in Compose (Linux, root); host: they share this machine's (default: pods if possible)",
+        "network of a new cluster: pods: each container has its own, like in Compose (Linux); host: they share this machine's (default: pods if possible)",
       ).choices(NETWORK_KINDS),
     )
     .option(

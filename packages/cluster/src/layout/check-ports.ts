@@ -3,7 +3,7 @@ import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { hasCode } from "@sagong/base";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
-import { type ClusterLayout, clusterLayout, HOST } from "./layout.js";
+import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.js";
 import { portsOf } from "./ports.js";
 import { hostNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
@@ -12,7 +12,7 @@ import { ClusterError } from "./options.js";
 export async function checkPorts(layout: ClusterLayout): Promise<void> {
   const ports = portsOf(layout).filter(({ port }) => port !== 0); // Port 0: the system chooses a free one.
   // A component listens at one of these addresses or at both.
-  const hosts = [...new Set([HOST, layout.address])];
+  const hosts = [...new Set([HOST, addressOnMachine(layout)])];
   const free = await Promise.all(
     ports.map(async ({ port, takesDatagrams }) => {
       for (const host of hosts) {

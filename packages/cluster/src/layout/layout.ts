@@ -95,6 +95,8 @@ export interface ClusterLayout {
   readonly serviceIps: string;
   /** Address at which pods and users reach the components that serve them. */
   readonly address: string;
+  /** Whether the components run in a network namespace of their own. `address` then exists only there. */
+  readonly isInNamespace?: boolean | undefined;
   /** Range from which nodes get their pod ranges. Undefined if pods share this machine's network. */
   readonly podIps: string | undefined;
   /** Address pool for services of type LoadBalancer. */
@@ -167,6 +169,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
       podCidr: network.kind === "host" ? `127.${firstOctet + i}.0.0/16` : undefined,
     })),
     address: network.kind === "host" ? HOST : (options.advertiseAddress ?? HOST),
+    isInNamespace: options.isInNamespace,
     podIps: network.podIps,
     serviceIps: network.serviceIps,
     loadBalancerIps: network.loadBalancerIps,
@@ -241,4 +244,9 @@ export function passingLayout(
 /** Addresses on which the store's members listen. */
 export function storeAddresses({ machine, address }: ClusterLayout): readonly string[] {
   return machine === undefined ? [HOST] : [HOST, address];
+}
+
+/** Address at which programs of this machine reach DNS and the nodes. */
+export function addressOnMachine({ address, isInNamespace }: ClusterLayout): string {
+  return isInNamespace ? HOST : address;
 }

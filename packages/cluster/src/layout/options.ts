@@ -39,6 +39,8 @@ export interface ClusterOptions {
   readonly network?: NetworkRecord | undefined;
   /** Address of this machine for pods that have networks of their own. */
   readonly advertiseAddress?: string | undefined;
+  /** Whether the components run in a network namespace of their own, as pod networks without root need. */
+  readonly isInNamespace?: boolean | undefined;
   /** API versions and resources to serve: kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
   /** Additional flags of `sagong apiserver`, if the server runs in its own process. */

@@ -2,6 +2,8 @@
 import { readFileSync } from "node:fs";
 
 const HTTP_PORT = 80;
+/** Few programs use the 1,024 ports from here on. Node ports and those of outgoing connections are higher. */
+const SUBSTITUTES_FROM = 28_000;
 /** Bit of CAP_NET_BIND_SERVICE (capabilities(7)). */
 const BIND_SERVICE = 1n << 10n;
 
@@ -17,6 +19,11 @@ export function privilegedPortCommand(
   if (!(first > HTTP_PORT) || rights === undefined) return undefined;
   if ((BigInt(`0x${rights}`) & BIND_SERVICE) !== 0n) return undefined;
   return `sysctl -w net.ipv4.ip_unprivileged_port_start=${HTTP_PORT}`;
+}
+
+/** The port to try in place of one that needs root: 28080 for 80. It is the same at each start. */
+export function substitutePort(port: number): number {
+  return SUBSTITUTES_FROM + port;
 }
 
 function readText(path: string): string {

@@ -10,7 +10,7 @@ import {
 } from "@sagong/orchestrator/launcher";
 import type { RunningApiServer } from "@sagong/orchestrator";
 import { type Node, NODES, SERVICES } from "@sagong/orchestrator/api";
-import type { ClusterLayout, MemberLayout } from "../layout/layout.js";
+import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { ownKubeconfig } from "../layout/component-commands.js";
 import { startTimeout } from "./start-timeout.js";
@@ -104,9 +104,10 @@ function isReady({ status }: Node): boolean {
 
 /** Resolves when DNS answers for the cluster's domain. */
 export async function dnsReady(
-  { address, dnsPort }: ClusterLayout,
+  layout: ClusterLayout,
   dependencies: ReadinessDependencies,
 ): Promise<void> {
+  const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
   const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
   resolver.setServers([`${address.includes(":") ? `[${address}]` : address}:${dnsPort}`]);
   await until("DNS", dependencies, async () => {

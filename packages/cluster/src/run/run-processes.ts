@@ -19,6 +19,8 @@ import {
   storeAnswers,
   storeReady,
 } from "./readiness.js";
+import type { ClusterNamespace } from "./rootless/cluster-namespace.js";
+import type { LocalhostDependencies } from "./rootless/shared-localhost.js";
 import type { ClusterDependencies, Companion, RunningCluster } from "./running-cluster.js";
 import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
@@ -39,17 +41,18 @@ export async function runProcesses(
   await endRemovedNodes(layout, dependencies);
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
   const pki = await writeKubeconfigs(layout, { clock, say: (sentence) => progress.say(sentence) });
+  const say = (sentence: string): void => progress.say(sentence);
+  const namespace = await openNamespace(layout, { clock, say });
   const supervisor = new Supervisor({
     clock,
     program,
     report: (message) => progress.say(message),
     obstacle: dependencies.obstacle,
-    entrance: (part) => nodeNamespaces(layout, part),
+    entrance: (part) => namespace?.entrance(part) ?? nodeNamespaces(layout, part),
     argsOf: (part) => currentArgs(layout, part),
   });
   const closing = new AbortController();
   let companion: Companion | undefined;
-  const say = (sentence: string): void => progress.say(sentence);
   const endRenewal = renewClusterCertificates(layout, NO_HOLDERS, {
     clock,
     say,
@@ -58,11 +61,13 @@ export async function runProcesses(
   const close = async (): Promise<void> => {
     closing.abort();
     await endRenewal();
+    await namespace?.localhost.endWatches();
     const order = stopOrder(layout);
     // Without a majority of the machines, nothing can be stored, and each would wait in vain.
     const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
     await supervisor.stop(isLost ? [order.flat()] : order);
     await companion?.close();
+    await namespace?.close();
   };
   try {
     const leave = (): Promise<void> => supervisor.leave(stopOrder(layout));
@@ -71,7 +76,10 @@ export async function runProcesses(
     signal.throwIfAborted();
     const members = layout.members.length;
     const isMember = ({ name }: Part): boolean => layout.members.some((one) => one.name === name);
-    const parts = processesOf(layout, (name) => nodeNamespaces(layout, name).length > 0);
+    const parts = processesOf(
+      layout,
+      (name) => !namespace && nodeNamespaces(layout, name).length > 0,
+    );
     const trust = ownAuthorityOnly(dependencies.env["NODE_OPTIONS"]);
     for (const part of parts.filter(isMember)) supervisor.start({ ...part, ...trust });
     // A member without a vote does not serve clients: the other components would fail.
@@ -96,6 +104,7 @@ export async function runProcesses(
       apiServerReady(layout, { clock, signal }),
     );
     start("api-server-ready");
+    namespace?.localhost.watchObjects();
     const nodes = layout.nodes.length;
     await progress.step(`Controllers, scheduler, ${nodes} node${nodes === 1 ? "" : "s"}`, () =>
       Promise.all([
@@ -114,7 +123,17 @@ export async function runProcesses(
     throw error;
   }
   const clientUrls = layout.members.map(({ clientUrl }) => clientUrl);
-  return { clientUrls, pids: () => supervisor.pids(), close };
+  return { clientUrls, pids: () => supervisor.pids(), lost: namespace?.lost, close };
+}
+
+/** Undefined if the components run in the machine's network. */
+async function openNamespace(
+  layout: ClusterLayout,
+  dependencies: LocalhostDependencies,
+): Promise<ClusterNamespace | undefined> {
+  if (!layout.isInNamespace) return undefined;
+  const { openClusterNamespace } = await import("./rootless/cluster-namespace.js"); // Only needed without root.
+  return openClusterNamespace(layout, dependencies);
 }
 
 /** The arguments of a component. The flags of a machine's API server may have changed since its start. */

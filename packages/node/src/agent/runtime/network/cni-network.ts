@@ -1,6 +1,6 @@
 /**
  * Pods with their own network namespaces, which CNI plug-ins connect (CNI specification 1.0). Needs
- * Linux and root.
+ * Linux, and root of the machine or of a user namespace with a network.
  *
  * N1 a pod's network configuration is recorded before the first plug-in is called, and removed
  * after the plug-ins have released everything: if the agent dies in between, the next one finds the
@@ -11,7 +11,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables/run-tool";
@@ -23,7 +23,7 @@ import { isNamespace, removeNamespace } from "./keep-namespace.js";
 import {
   listNamespaces,
   makeNamespace,
-  namespacePath,
+  NAMESPACE_FOLDER,
   openNamespaces,
 } from "./network-namespace.js";
 import {
@@ -45,6 +45,8 @@ export interface CniNetworkOptions {
    */
   readonly confDir: string;
   readonly binDirs: readonly string[];
+  /** Folder for the files that keep the pods' namespaces. Default: that of `ip netns`. */
+  readonly namespaceDir?: string | undefined;
 }
 
 export interface CniNetworkDependencies {
@@ -112,7 +114,7 @@ export class CniNetwork implements PodNetwork {
   async open(): Promise<void> {
     requirePodNetworks(this.#options);
     mkdirSync(this.#options.dataDir, { recursive: true, mode: 0o700 });
-    await openNamespaces();
+    await openNamespaces(this.#namespaceDir);
   }
 
   useRanges(podCidrs: readonly string[]): void {
@@ -127,7 +129,7 @@ export class CniNetwork implements PodNetwork {
     // Release networks that a previous agent left unfinished or that were lost in a restart of the
     // machine.
     await this.detach(pod);
-    const attachment = { namespace: namespacePath(`${this.#prefix}${pod.id}`), list };
+    const attachment = { namespace: join(this.#namespaceDir, `${this.#prefix}${pod.id}`), list };
     writeWhole(join(pod.folder, RECORD), attachment);
     this.#attached.add(pod.id);
     try {
@@ -201,8 +203,8 @@ export class CniNetwork implements PodNetwork {
   }
 
   async endOthers(ids: ReadonlySet<string>): Promise<void> {
-    const others = listNamespaces(this.#prefix).filter(
-      (path) => !ids.has(path.slice(namespacePath(this.#prefix).length)),
+    const others = listNamespaces(this.#namespaceDir, this.#prefix).filter(
+      (path) => !ids.has(basename(path).slice(this.#prefix.length)),
     );
     for (const path of others) await removeNamespace(path);
   }
@@ -234,6 +236,10 @@ export class CniNetwork implements PodNetwork {
 
   get #bridge(): string {
     return bridgeOf(this.#mark);
+  }
+
+  get #namespaceDir(): string {
+    return this.#options.namespaceDir ?? NAMESPACE_FOLDER;
   }
 
   get #prefix(): string {

@@ -3,11 +3,12 @@
  * lists them (ip-netns(8)). They survive the agent and end with the machine.
  */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { runTool } from "@sagong/network/nftables/run-tool";
 import { keepNamespace, shareFolder } from "./keep-namespace.js";
 
-const FOLDER = "/run/netns";
+/** The folder of an agent that is root of the machine. */
+export const NAMESPACE_FOLDER = "/run/netns";
 
 /**
  * Starts the loopback interface, and allows every user to listen on any port, as under containerd:
@@ -15,14 +16,10 @@ const FOLDER = "/run/netns";
  */
 const PREPARE = "ip link set lo up && echo 0 >/proc/sys/net/ipv4/ip_unprivileged_port_start";
 
-export function namespacePath(name: string): string {
-  return join(FOLDER, name);
-}
-
 /** Must be called before the first namespace is created. */
-export async function openNamespaces(): Promise<void> {
-  mkdirSync(FOLDER, { recursive: true });
-  await shareFolder(FOLDER);
+export async function openNamespaces(folder: string): Promise<void> {
+  mkdirSync(folder, { recursive: true });
+  await shareFolder(folder);
 }
 
 /** Creates a namespace. `owner` is the path of the user namespace that owns it. Default: the machine's. */
@@ -37,8 +34,8 @@ export async function makeNamespace(path: string, owner?: string): Promise<void>
 }
 
 /** Returns the paths of all namespaces whose name starts with `prefix`. */
-export function listNamespaces(prefix: string): readonly string[] {
-  if (!existsSync(FOLDER)) return [];
-  const names = readdirSync(FOLDER).filter((name) => name.startsWith(prefix));
-  return names.map((name) => namespacePath(basename(name)));
+export function listNamespaces(folder: string, prefix: string): readonly string[] {
+  if (!existsSync(folder)) return [];
+  const names = readdirSync(folder).filter((name) => name.startsWith(prefix));
+  return names.map((name) => join(folder, name));
 }

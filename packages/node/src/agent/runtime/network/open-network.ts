@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import type { ProcessUser } from "../runtime.js";
 import { CniNetwork, type CniNetworkDependencies, type CniNetworkOptions } from "./cni-network.js";
 import { LoopbackNetwork } from "./loopback-network.js";
 import type { PodNetwork } from "./pod-network.js";
@@ -19,12 +20,16 @@ export interface PodNetworkPlace {
    * addresses of `podCidr`.
    */
   readonly network?: PodNetworkOptions | undefined;
+  /** Set if the agent is in a user namespace, where it cannot write to /run. */
+  readonly hostUser?: ProcessUser | undefined;
 }
 
 export function openPodNetwork(
-  { rootDir, podCidr = "", network }: PodNetworkPlace,
+  { rootDir, podCidr = "", network, hostUser }: PodNetworkPlace,
   dependencies: CniNetworkDependencies,
 ): PodNetwork {
   if (!network) return new LoopbackNetwork(podCidr);
-  return new CniNetwork({ ...network, dataDir: join(rootDir, "network") }, dependencies);
+  const dataDir = join(rootDir, "network");
+  const namespaceDir = hostUser && join(dataDir, "namespaces");
+  return new CniNetwork({ ...network, dataDir, namespaceDir }, dependencies);
 }

@@ -21,8 +21,10 @@ const NO_OVERLAY = "it needs overlayfs, which this kernel does not have (modprob
 
 /** Mounts an overlay. Run it in a mount namespace of its own, with which the mount disappears. */
 export function overlayTrial(...options: readonly string[]): readonly string[] {
-  const all = [...options, "lowerdir=/usr:/etc"].join(",");
-  return ["mount", "-t", "overlay", "overlay", "-o", all, "/tmp"];
+  // The layers are new folders: in a user namespace, the kernel refuses one with mounts below it.
+  const layers = "mount -t tmpfs trial /tmp && mkdir /tmp/a /tmp/b";
+  const all = [...options, "lowerdir=/tmp/a:/tmp/b"].join(",");
+  return ["/bin/sh", "-c", `${layers} && mount -t overlay overlay -o ${all} /tmp`];
 }
 
 /**

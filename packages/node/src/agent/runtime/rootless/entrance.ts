@@ -50,13 +50,44 @@ export function hasGroupsWithoutRoot(): boolean {
 
 /** Returns the words before the command of the agent with this data folder. */
 export function userNamespaceEntrance(dataDir: string): readonly string[] {
-  const user = ["/usr/bin/env", `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
-  const left = findInOtherNamespace(`${dataDir}/`);
+  const user = hostUserWords();
+  const [left] = findInOtherNamespace(`${dataDir}/`);
   if (left !== undefined) {
     const namespaces = ["--user", "--mount", "--preserve-credentials"];
     return [NSENTER, `--target=${left}`, ...namespaces, "--", ...user];
   }
-  return [...NEW, ...(hasManyIds() ? [ALL_IDS] : []), "--", ...user];
+  return [...newUserNamespace(), "--", ...user];
+}
+
+/**
+ * Returns the words that create the namespaces of a whole cluster, which include a network. If
+ * containers of the folder's previous start still run, the words lead to the network with `address`.
+ */
+export function clusterNamespaceEntrance(dataDir: string, address: string): readonly string[] {
+  const left = findInOtherNamespace(`${dataDir}/`).find((pid) =>
+    readOf(String(pid), "net/fib_trie").includes(` ${address}\n`),
+  );
+  if (left !== undefined) return entranceOfProcess(left, { hasMounts: true });
+  return [...newUserNamespace(), "--net", "--"];
+}
+
+/** Returns the words that enter the user and network namespace of a process, and optionally its mounts. */
+export function entranceOfProcess(
+  pid: number,
+  { hasMounts }: { readonly hasMounts: boolean },
+): readonly string[] {
+  const namespaces = ["--user", "--net", ...(hasMounts ? ["--mount", "--wd"] : [])];
+  const enter = [NSENTER, `--target=${pid}`, ...namespaces, "--preserve-credentials"];
+  return [...enter, "--", ...hostUserWords()];
+}
+
+/** Returns the words that create a namespace whose root may change the files of all ids of this user. */
+export function newUserNamespace(): readonly [string, ...string[]] {
+  return [...NEW, ...(hasManyIds() ? [ALL_IDS] : [])];
+}
+
+function hostUserWords(): readonly string[] {
+  return ["/usr/bin/env", `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
 }
 
 function works([program, ...words]: readonly [string, ...string[]]): boolean {
@@ -64,18 +95,18 @@ function works([program, ...words]: readonly [string, ...string[]]): boolean {
 }
 
 /**
- * Finds one of our processes in another user namespace whose command contains a path in `folder`,
+ * Finds our processes in another user namespace whose command contains a path in `folder`,
  * as containers' monitors do. Host processes of pods are in namespaces below, which have no root.
  */
-function findInOtherNamespace(folder: string): number | undefined {
+function findInOtherNamespace(folder: string): readonly number[] {
   const own = namespaceOf("self");
-  const found = readdirSync("/proc").find((pid) => {
+  const found = readdirSync("/proc").filter((pid) => {
     if (!/^\d+$/.test(pid)) return false;
     const namespace = namespaceOf(pid);
     const isOther = namespace !== undefined && namespace !== own;
     return isOther && commandOf(pid).includes(folder) && hasRoot(pid);
   });
-  return found === undefined ? undefined : Number(found);
+  return found.map(Number);
 }
 
 /** Returns undefined if the process has ended or may not be read. */
@@ -95,7 +126,7 @@ function commandOf(pid: string): string {
   return readOf(pid, "cmdline");
 }
 
-function readOf(pid: string, name: "cmdline" | "uid_map"): string {
+function readOf(pid: string, name: "cmdline" | "uid_map" | "net/fib_trie"): string {
   try {
     return readFileSync(join("/proc", pid, name), "utf8");
   } catch {

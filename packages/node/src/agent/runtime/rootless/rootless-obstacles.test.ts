@@ -28,7 +28,7 @@ describe("rootlessObstacles()", () => {
     ],
     [{ refuses: "bridge" }, "networks", "modprobe -a bridge"],
     [{ refuses: "namespace" }, "networks", "sudo sagong start"],
-    [without("pasta", "slirp4netns"), "outside", "install passt"],
+    [without("pasta", "slirp4netns"), "outside", "install slirp4netns"],
     [{ tun: "missing" }, "outside", "modprobe tun"],
     [{ tun: "forbidden" }, "outside", "chmod 666 /dev/net/tun"],
     [{ hasManyIds: false, ...without("newuidmap") }, "users", "install uidmap"],

@@ -104,7 +104,7 @@ function refusal({ refuses, setting, has }: RootlessMachine): Finding {
 
 function missingUplink({ has, install }: RootlessMachine): Finding {
   if (has("pasta") || has("slirp4netns")) return undefined;
-  return { cause: "neither pasta nor slirp4netns is installed", fix: install("passt") };
+  return { cause: "neither pasta nor slirp4netns is installed", fix: install("slirp4netns") };
 }
 
 function missingTun({ tun }: RootlessMachine): Finding {

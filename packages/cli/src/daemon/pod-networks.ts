@@ -1,0 +1,57 @@
+/** Checks whether this user can give pods networks of their own, with or without root. */
+import { ClusterError } from "@sagong/cluster/parts";
+import {
+  CNI_BIN_DIRS,
+  obstaclesText,
+  requirePodNetworks,
+  type RootlessObstacle,
+  rootlessObstacles,
+} from "@sagong/orchestrator/launcher";
+
+const CANNOT = "Cannot give pods networks of their own (--network=pods)";
+
+const LIMITS = {
+  outside: "Pods cannot reach other machines, and nodes cannot pull their images",
+  users: "Containers can only run as their root, so images such as postgres and nginx will fail",
+} as const;
+
+/** Whether a cluster with pod networks must run in a namespace, because its user is not root. */
+export function needsNamespace(): boolean {
+  return process.platform === "linux" && process.getuid?.() !== 0;
+}
+
+/**
+ * Throws an error with the cause and its fix if pods cannot have networks of their own. Otherwise
+ * returns a sentence for each feature that they will lack.
+ */
+export function checkPodNetworks(): readonly string[] {
+  if (!needsNamespace()) {
+    requirePodNetworks({ binDirs: CNI_BIN_DIRS });
+    return [];
+  }
+  const obstacles = rootlessObstacles();
+  // All are named, so that one command is enough.
+  if (obstacles.some(({ blocks }) => blocks === "networks"))
+    throw new ClusterError(`${CANNOT}: ${obstaclesText(obstacles)}`);
+  return Object.entries(LIMITS).flatMap(([feature, limit]) => {
+    const causes: readonly RootlessObstacle[] = obstacles.filter(
+      ({ blocks }) => blocks === feature,
+    );
+    return causes.length === 0 ? [] : `${limit}: ${obstaclesText(causes)}`;
+  });
+}
+
+/** Throws `ClusterError` if a flag of `sagong start` does not work in the cluster's namespace. */
+export function checkNamespaceFlags(flags: {
+  readonly single: boolean;
+  readonly advertiseAddress?: string | undefined;
+  readonly containerRuntime?: { readonly kind: string } | undefined;
+}): void {
+  const refused = [
+    flags.single && "--single",
+    flags.advertiseAddress !== undefined && "--advertise-address",
+    flags.containerRuntime?.kind === "cri" && "--container-runtime=cri",
+  ].find((flag) => flag !== false);
+  if (refused === undefined) return;
+  throw new ClusterError(`${CANNOT} with ${refused}: this needs root; start without ${refused}`);
+}

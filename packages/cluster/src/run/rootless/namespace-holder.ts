@@ -1,0 +1,114 @@
+/**
+ * The process that keeps a cluster's namespaces, and creates sockets in them. A socket stays in the
+ * network namespace in which it was created, so this process can use it like one of its own. The
+ * holder ends when its parent does.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import type { Socket as DatagramSocket } from "node:dgram";
+import { once } from "node:events";
+import type { Server, Socket } from "node:net";
+import type { Place, Sockets } from "./sockets.js";
+
+/** Answers each request with a socket or an error. A connection is paused, so that it reads no data here. */
+const PROGRAM = `
+const net = require("node:net");
+const create = {
+  listen: (place, done) => net.createServer().listen({ ...place, exclusive: true }, done),
+  connect: (place, done) => net.connect(place, done).pause(),
+  bind: ({ host, port }, done) =>
+    require("node:dgram").createSocket(host.includes(":") ? "udp6" : "udp4").bind(port, host, done),
+};
+process.on("disconnect", () => process.kill(process.pid));
+process.on("message", ({ id, method, place }) => {
+  const socket = create[method](place, () => process.send({ id }, socket, () => socket.close?.()));
+  socket.on("error", ({ code, message }) => {
+    socket.close?.();
+    process.send({ id, error: { code, message } });
+  });
+});
+process.send({});`;
+
+interface Answer {
+  readonly id?: number;
+  readonly error?: { readonly code: string; readonly message: string };
+}
+
+interface Request {
+  readonly resolve: (socket: unknown) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class NamespaceHolder implements Sockets {
+  /** Resolves with the holder's last output when it has ended. */
+  readonly ended: Promise<string>;
+  readonly #child: ChildProcess;
+  readonly #requests = new Map<number, Request>();
+  #lastId = 0;
+
+  private constructor(child: ChildProcess) {
+    this.#child = child;
+    let said = "";
+    child.stderr?.on("data", (text) => (said = String(text).trim()));
+    child.on("error", (error) => (said = error.message));
+    child.on("message", (answer: Answer, socket) => this.#settle(answer, socket));
+    this.ended = new Promise((resolve) => {
+      child.once("close", (code, signal) => {
+        for (const { reject } of this.#requests.values()) reject(new Error(ENDED));
+        resolve(said || (signal ?? `exit code ${code}`));
+      });
+    });
+  }
+
+  /** `entrance` is the command prefix that creates or enters the namespaces. Rejects with its error. */
+  static async start(entrance: readonly string[]): Promise<NamespaceHolder> {
+    const [program, ...words] = [...entrance, process.execPath, "-e", PROGRAM];
+    // Ctrl-C must not reach the holder, because the cluster needs it to stop in order.
+    const child = spawn(program, words, {
+      stdio: ["ignore", "ignore", "pipe", "ipc"],
+      detached: true,
+    });
+    const holder = new NamespaceHolder(child);
+    const outcome = await Promise.race([once(child, "message"), holder.ended]);
+    if (typeof outcome === "string") throw new Error(outcome);
+    return holder;
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
+  listen(place: Place): Promise<Server> {
+    return this.#ask("listen", place);
+  }
+
+  connect(place: Place): Promise<Socket> {
+    return this.#ask("connect", place);
+  }
+
+  bind(place: Place): Promise<DatagramSocket> {
+    return this.#ask("bind", place);
+  }
+
+  async close(): Promise<void> {
+    this.#child.kill("SIGKILL");
+    await this.ended;
+  }
+
+  async #ask<T>(method: keyof Sockets, { host, port }: Place): Promise<T> {
+    if (!this.#child.connected) throw new Error(ENDED);
+    const id = ++this.#lastId;
+    const answer = new Promise((resolve, reject) => this.#requests.set(id, { resolve, reject }));
+    this.#child.send({ id, method, place: { host, port } });
+    return (await answer) as T; // The method determines the type.
+  }
+
+  #settle({ id = 0, error }: Answer, socket: unknown): void {
+    const request = this.#requests.get(id);
+    this.#requests.delete(id);
+    if (socket) return request?.resolve(socket);
+    // A socket is lost on its way if this process has too many open files.
+    request?.reject(Object.assign(new Error(error?.message ?? "no socket has arrived"), error));
+  }
+}
+
+const ENDED = "the cluster's network namespace has ended";

@@ -1,0 +1,99 @@
+/** Forwards one TCP or UDP port from one network namespace to another. */
+import type { Socket as DatagramSocket, RemoteInfo } from "node:dgram";
+import type { AddressInfo, Socket } from "node:net";
+import type { Place, Sockets } from "./sockets.js";
+
+export interface RelayRoute {
+  readonly protocol: "TCP" | "UDP";
+  /** The place for clients. Port 0: any free one. */
+  readonly from: Place;
+  readonly to: Place;
+}
+
+export interface RelaySides {
+  readonly clients: Sockets;
+  readonly server: Sockets;
+}
+
+export interface Relay {
+  /** The port for clients. */
+  readonly port: number;
+  /** Also ends open connections. */
+  close(): void;
+}
+
+/** Each UDP client needs a socket for its answers. The one that was silent for longest loses it. */
+const UDP_CLIENTS_MAX = 256;
+
+/** Rejects with the system's error if it cannot listen. */
+export function openRelay(route: RelayRoute, sides: RelaySides): Promise<Relay> {
+  return route.protocol === "TCP" ? relayConnections(route, sides) : relayDatagrams(route, sides);
+}
+
+async function relayConnections({ from, to }: RelayRoute, sides: RelaySides): Promise<Relay> {
+  const listener = await sides.clients.listen(from);
+  const open = new Set<Socket>();
+  const adopt = (socket: Socket): void => {
+    socket.allowHalfOpen = true;
+    socket.setNoDelay(true).on("error", () => socket.destroy());
+    open.add(socket.once("close", () => open.delete(socket)));
+  };
+  const forward = async (client: Socket): Promise<void> => {
+    adopt(client);
+    const server = await sides.server.connect(to);
+    adopt(server);
+    if (client.destroyed) server.destroy();
+    for (const [one, other] of [
+      [client, server],
+      [server, client],
+    ] as const) {
+      // After an orderly end, the other side still has data to write.
+      one.once("close", () => one.readableEnded || other.destroy()).pipe(other);
+      one.once("error", () => other.destroy());
+    }
+  };
+  listener.on("error", () => undefined); // A client that cannot be accepted notices it.
+  listener.on("connection", (client) => void forward(client).catch(() => client.destroy()));
+  return {
+    port: (listener.address() as AddressInfo).port, // A TCP server has such an address.
+    close: () => {
+      listener.close();
+      for (const socket of open) socket.destroy();
+    },
+  };
+}
+
+async function relayDatagrams({ from, to }: RelayRoute, sides: RelaySides): Promise<Relay> {
+  const front = await sides.clients.bind(from);
+  /** Sockets by client, in the order of their last use. */
+  const backs = new Map<string, Promise<DatagramSocket | undefined>>();
+  let isOpen = true;
+  const lose = (): undefined => undefined; // UDP may lose datagrams, and clients try again.
+  const openBack = async ({ address, port }: RemoteInfo): Promise<DatagramSocket> => {
+    const back = await sides.server.bind({ host: to.host, port: 0 });
+    return back.on("error", lose).on("message", (answer) => {
+      if (isOpen) front.send(answer, port, address);
+    });
+  };
+  const forget = (client: string): void => {
+    void backs.get(client)?.then((back) => back?.close());
+    backs.delete(client);
+  };
+  front.on("error", lose).on("message", (datagram, sender) => {
+    const client = `${sender.address} ${sender.port}`;
+    const back = backs.get(client) ?? openBack(sender).catch(lose);
+    backs.delete(client);
+    backs.set(client, back);
+    void back.then((socket) => socket?.send(datagram, to.port, to.host));
+    const [oldest = client] = backs.keys();
+    if (backs.size > UDP_CLIENTS_MAX) forget(oldest);
+  });
+  return {
+    port: front.address().port,
+    close: () => {
+      isOpen = false;
+      front.close();
+      for (const client of backs.keys()) forget(client);
+    },
+  };
+}
