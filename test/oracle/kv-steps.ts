@@ -8,7 +8,8 @@
  * - sorting of a crowd by anything but the key, because etcd's order of equal elements is undefined
  *   for more than a dozen;
  * - ranges at a negative revision in transactions, which etcd treats as compacted, contrary to its
- *   API.
+ *   API;
+ * - comparisons whether a lease id is below or above a generated one, because each server has its own.
  */
 import { encodeUtf8, prefixEnd } from "@sagong/base";
 import {
@@ -29,6 +30,7 @@ import {
 } from "@sagong/kv/testing";
 import fc, { type Arbitrary } from "fast-check";
 import type { KeySet } from "./key-sets.js";
+import { FIRST_DRAWN_LEASE } from "./names.js";
 import { callStep, type CallStep, PRESENT_REVISION } from "./step.js";
 
 const VALUES = ["", "1", "2", "a longer value"] as const;
@@ -191,9 +193,12 @@ function aCompare(set: KeySet): Arbitrary<Compare> {
   );
   return fc
     .tuple(aKeyRange(set), fc.constantFrom(...Object.values(CompareResult)), aTarget)
-    .map(([range, result, [target, targetUnion]]) =>
-      Compare.create({ ...range, result, target, targetUnion }),
-    );
+    .map(([range, drawn, [target, targetUnion]]) => {
+      const isGenerated = targetUnion.kind === "lease" && targetUnion.value >= FIRST_DRAWN_LEASE;
+      const isOrder = drawn === CompareResult.LESS || drawn === CompareResult.GREATER;
+      const result = isGenerated && isOrder ? CompareResult.EQUAL : drawn;
+      return Compare.create({ ...range, result, target, targetUnion });
+    });
 }
 
 /**

@@ -8,7 +8,7 @@
 /** Generated ids are always much larger. Smaller ids were chosen by the program. */
 const DRAWN_ID_MIN = 1_000n;
 /** Common id of the first generated lease. */
-const FIRST_DRAWN_LEASE = 101n;
+export const FIRST_DRAWN_LEASE: bigint = 101n;
 /**
  * Common id of the first member. Lease ids never reach it. The order of two generated ids is
  * random.
