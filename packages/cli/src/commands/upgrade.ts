@@ -11,7 +11,8 @@ with the next machine, and stops at the first error. The supervising processes (
 the old version until you restart them, and so do machines that only run pods.
 
 Examples:
-  npm install --global sagong && sagong upgrade`;
+  npm install --global sagong && sagong upgrade
+  sh install.sh && sagong upgrade                   with the archive that has Node inside`;
 
 export async function upgradeCommand(args: readonly string[], io: Io): Promise<number> {
   const program = createProgram("sagong upgrade", io)

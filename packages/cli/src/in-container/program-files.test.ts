@@ -1,0 +1,60 @@
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join, relative } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { programFiles } from "./program-files.js";
+
+/** The sources of the copy, for an installation of `app` that has these files. */
+function copyOf(files: Readonly<Record<string, object>>, arch?: string): Record<string, string> {
+  const dir = realpathSync(mkdtempSync(join(tmpdir(), "sagong-program-")));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  for (const [path, content] of Object.entries({ "app/dist/main.js": {}, ...files })) {
+    mkdirSync(dirname(join(dir, path)), { recursive: true });
+    writeFileSync(join(dir, path), JSON.stringify(content));
+  }
+  const found = programFiles({ packageDir: `${dir}/app`, codeDir: `${dir}/app/dist`, arch });
+  return Object.fromEntries([...found].map(([path, source]) => [path, relative(dir, source)]));
+}
+
+describe("programFiles()", () => {
+  it("takes the addons for Linux from an installation on macOS", () => {
+    const copy = copyOf(
+      {
+        "app/package.json": { dependencies: { level: "1" } },
+        "app/dist/start.code-cache": {},
+        "node_modules/level/package.json": { optionalDependencies: { mac: "1", absent: "1" } },
+        "node_modules/level/build/Release/level.node": {},
+        "node_modules/level/prebuilds/darwin-x64+arm64/level.node": {},
+        "node_modules/level/prebuilds/linux-arm64/level.node": {},
+        "node_modules/level/prebuilds/linux-x64/level.node": {},
+        "node_modules/mac/package.json": { os: ["darwin"] },
+        "node_modules/of-the-user/package.json": {},
+      },
+      "arm64",
+    );
+    expect(Object.keys(copy)).toEqual([
+      "package.json",
+      "dist/main.js",
+      "node_modules/level/package.json",
+      "node_modules/level/prebuilds/linux-arm64/level.node",
+    ]);
+  });
+
+  it("gives each package its own version of a dependency", () => {
+    const copy = copyOf({
+      "app/package.json": { dependencies: { a: "1", b: "1" } },
+      "node_modules/a/package.json": { dependencies: { b: "2" } },
+      "node_modules/a/node_modules/b/package.json": { dependencies: { a: "1" } },
+      "app/node_modules/b/package.json": {},
+    });
+    expect(copy).toMatchObject({
+      "node_modules/b/package.json": "app/node_modules/b/package.json",
+      "node_modules/a/node_modules/b/package.json": "node_modules/a/node_modules/b/package.json",
+    });
+  });
+
+  it("names a dependency that is not installed", () => {
+    const files = { "app/package.json": { dependencies: { "not-installed": "1" } } };
+    expect(() => copyOf(files)).toThrow("Cannot find the package not-installed");
+  });
+});
