@@ -28,7 +28,7 @@ const type = (...words: readonly string[]): Promise<Typed> =>
     { PATH: join(dir, "bin"), TMPDIR: dir },
   );
 
-/** A program that behaves like `docker build` and `docker save`. */
+/** A program that behaves like Docker with containerd's image store, which cannot save by the reported id. */
 async function installDocker(): Promise<void> {
   writeFileSync(join(dir, "Shop/a"), "1");
   await type("build-from-folder", join(dir, "Shop"), "other:1");
@@ -37,7 +37,7 @@ async function installDocker(): Promise<void> {
     "docker",
     `case $1 in
 build) echo "Step 1" >&2; echo sha256:abc >"$3" ;;
-save) [ "$4" = sha256:abc ] && /bin/cp ${dir}/saved.tar "$3" ;;
+save) case $4 in */shop:?*) /bin/cp ${dir}/saved.tar "$3" ;; *) echo "No such image: $4" >&2; exit 1 ;; esac ;;
 esac
 `,
   );

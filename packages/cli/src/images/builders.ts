@@ -11,11 +11,17 @@ export interface BuildRequest {
 
 export type BuilderName = "buildah" | "podman" | "docker";
 
+interface BuiltImage {
+  readonly id: string;
+  /** One of its names, with the tag. */
+  readonly name: string;
+}
+
 interface Builder {
   /** Words before the flags, which are the same for all. */
   readonly build: readonly string[];
   /** Arguments that write the image as an archive, whose layers are not compressed. */
-  readonly save: (id: string, file: string) => readonly string[];
+  readonly save: (image: BuiltImage, file: string) => readonly string[];
 }
 
 /** The order in which they are searched for. The first two need no daemon. */
@@ -23,13 +29,14 @@ export const BUILDERS: Readonly<Record<BuilderName, Builder>> = {
   buildah: {
     // Without `--layers`, buildah has no cache.
     build: ["build", "--layers"],
-    save: (id, file) => ["push", "--quiet", id, `docker-archive:${file}`],
+    save: ({ id }, file) => ["push", "--quiet", id, `docker-archive:${file}`],
   },
   podman: {
     build: ["build"],
-    save: (id, file) => ["save", "--quiet", "--format", "docker-archive", "--output", file, id],
+    save: ({ id }, file) => ["save", "--quiet", "--format", "docker-archive", "--output", file, id],
   },
-  docker: { build: ["build"], save: (id, file) => ["save", "--output", file, id] },
+  // With containerd's image store and no attestations, Docker does not know the id that it reports.
+  docker: { build: ["build"], save: ({ name }, file) => ["save", "--output", file, name] },
 };
 
 /** Returns the arguments of a build that writes the image's id to `idFile`. */

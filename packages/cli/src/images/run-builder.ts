@@ -15,6 +15,7 @@ import {
 } from "@sagong/orchestrator/images";
 import type { Io } from "../terminal.js";
 import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";
+import { shortNameSettings } from "./short-names.js";
 import { stepIsolation } from "./step-isolation.js";
 
 /** Shells add the signal's number to this exit code. */
@@ -51,10 +52,12 @@ export async function runBuilder(
     const file = request.file === "-" ? join(folder, "Dockerfile") : request.file;
     if (file !== undefined && request.file === "-") await writeFile(file, io.stdin);
     const words = buildArguments(builder, { ...request, file }, idFile);
-    const built = await run(builder, words, io);
+    const settings = builder === "docker" ? {} : shortNameSettings(io.env, folder);
+    const built = await run(builder, words, { ...io, env: { ...io.env, ...settings } });
     if (built !== 0) return built;
     const id = (await readFile(idFile, "utf8")).trim();
-    const saved = await run(builder, BUILDERS[builder].save(id, archive), io);
+    const name = fullName(request.tags[0] ?? "");
+    const saved = await run(builder, BUILDERS[builder].save({ id, name }, archive), io);
     return saved === 0 ? await load(store, archive, request, io) : saved;
   } finally {
     await rm(folder, { recursive: true });
