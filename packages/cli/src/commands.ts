@@ -21,6 +21,8 @@ export const DAEMONS: Commands = mapOf({
   proxy: async () => (await import("./commands/proxy.js")).proxyCommand,
   node: async () => (await import("./commands/node.js")).nodeCommand,
   registry: async () => (await import("./commands/registry.js")).registryCommand,
+  "container-node": async () =>
+    (await import("./in-container/container-node-command.js")).containerNodeCommand,
   console: async () => (await import("./console/console-command.js")).consoleCommand,
 });
 
@@ -62,7 +64,9 @@ export const COMMANDS: Commands = mapOf({
   "what-if": async () => (await import("./objects/what-if.js")).whatIfCommand,
   wait: async () => (await import("./objects/wait.js")).waitCommand,
   completion: async () =>
-    (await import("./commands/completion.js")).completionCommand([...COMMANDS.keys()]),
+    (await import("./commands/completion.js")).completionCommand(
+      [...COMMANDS.keys()].filter((name) => name !== "container-node"), // Only `--in` runs it.
+    ),
 });
 
 /** Unlike an object, a map has no `constructor` or `toString` that a user could start. */

@@ -17,6 +17,7 @@ import { sagongHelp } from "./commands/help.js";
 import { platformObstacle } from "./commands/platform-obstacle.js";
 import { COMMANDS, DAEMONS } from "./commands.js";
 import type { Runnable } from "./daemon/run-together.js";
+import { nodeCommand } from "./service/node-command.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 // See docs, decisions/0020. Set before any command is loaded, because functions that V8 has already
@@ -51,7 +52,7 @@ if (isSupervised) {
 process.stdout.on("error", () => stop.abort());
 process.stderr.on("error", () => stop.abort());
 const io: Io = {
-  program: [process.execPath, process.argv[1] ?? ""],
+  program: [nodeCommand(process), process.argv[1] ?? ""],
   out: (text) => void process.stdout.write(text),
   outBytes: (bytes) => void process.stdout.write(bytes),
   err: (text) => void process.stderr.write(text),
@@ -68,7 +69,7 @@ if (isSupervised || DAEMONS.has(name)) {
   limitHeapGrowth(backgroundClock());
 }
 const load = COMMANDS.get(name);
-const obstacle = platformObstacle(name, process.platform);
+const obstacle = platformObstacle(name, process.platform, args);
 if (obstacle !== undefined) {
   io.err(`sagong ${name}: ${obstacle}\n`);
   process.exitCode = EXIT_FAILURE;

@@ -40,7 +40,7 @@ export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";
-export { NETWORK_KINDS, type NetworkKind } from "./layout/network.js";
+export { NETWORK_KINDS, type NetworkKind, podNetwork } from "./layout/network.js";
 export { networkOfStore } from "./layout/network-of-store.js";
 export {
   checkClusterOptions,

@@ -2,7 +2,14 @@
 const WITH_PODS: ReadonlySet<string> = new Set(["dev", "init", "join", "node", "start"]);
 
 /** Returns a sentence if the command cannot work on this operating system. */
-export function platformObstacle(command: string, platform: NodeJS.Platform): string | undefined {
+export function platformObstacle(
+  command: string,
+  platform: NodeJS.Platform,
+  args: readonly string[] = [],
+): string | undefined {
   if (platform !== "win32" || !WITH_PODS.has(command)) return undefined;
-  return "pods cannot run on Windows; install Linux with `wsl --install`, and run this command there";
+  const advice = "install Linux with `wsl --install`, and run this command there";
+  if (command !== "start") return `pods cannot run on Windows; ${advice}`;
+  if (args.some((word) => /^(?:--in(?:=|$)|--help$|-h$)/.test(word))) return undefined;
+  return `pods cannot run on Windows; add --in docker or --in podman, or ${advice}`;
 }

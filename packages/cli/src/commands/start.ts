@@ -45,6 +45,11 @@ import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import {
+  addContainerFlags,
+  chooseContainer,
+  type ContainerFlags,
+} from "../in-container/container-flags.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 import type { AwaitedConsole } from "../console/awaited-console.js";
 import { restoreNewCluster, withoutRestore } from "./restore-new-cluster.js";
@@ -57,6 +62,7 @@ interface Flags
       ClusterOptions,
       "dataDir" | "members" | "nodes" | "portOffset" | "transport" | "network" | "containerRuntime"
     >,
+    ContainerFlags,
     RuntimeFlags {
   readonly network?: NetworkKind;
   readonly history?: number;
@@ -76,6 +82,7 @@ Examples:
   sagong start                                    three store members, one node, data in ./.sagong
   sagong start --single                           the same in one process: quicker, less memory
   sagong start --detach                           in the background, until sagong stop
+  sagong start --in docker                        in a container, for example on macOS
   sagong start --members 1 --nodes 3              one store member, three nodes
   sagong start --apiserver-arg enable-admission-plugins=AlwaysPullImages
   sagong start --port-offset 10000 --data-dir /tmp/other    beside another cluster`;
@@ -125,6 +132,14 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     return EXIT_USAGE;
   }
   return inForeground({ command: "start", dataDir: options.dataDir }, io, async () => {
+    const container = chooseContainer(rest, dataDir);
+    if (container) {
+      const { startInContainer } = await import("../in-container/start-in-container.js");
+      return startInContainer(
+        { ...container, program, args, dataDir, members, portOffset, detach },
+        io,
+      );
+    }
     if (restoreFrom !== undefined)
       await restoreNewCluster(restoreFrom, { ...options, networkKind }, io);
     const kind = networkKind ?? recordedNetwork(options.dataDir)?.kind;
@@ -196,7 +211,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
 }
 
 function declareFlags(io: Io): Program {
-  return addRuntimeFlags(createProgram("sagong start", io))
+  return addContainerFlags(addRuntimeFlags(createProgram("sagong start", io)))
     .description("Run a whole cluster on this machine, in the foreground, until Ctrl-C.")
     .option("--data-dir <folder>", "folder for all data of the cluster", CLUSTER_FOLDER)
     .option("-d, --detach", "return when the cluster is ready; `sagong stop` stops it", false)

@@ -5,6 +5,7 @@ import { clusterProcess, Progress, stopCluster } from "@sagong/cluster/parts";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import { inForeground } from "../daemon/run-cluster.js";
+import { readContainerRecord } from "../in-container/container-record.js";
 import type { Io } from "../terminal.js";
 
 export async function stopCommand(args: readonly string[], io: Io): Promise<number> {
@@ -18,6 +19,8 @@ export async function stopCommand(args: readonly string[], io: Io): Promise<numb
   if (exit !== undefined) return exit;
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
   return inForeground({ command: "stop", dataDir }, io, async () => {
+    if (readContainerRecord(dataDir))
+      return (await import("../in-container/start-in-container.js")).stopInContainer(dataDir, io);
     if (clusterProcess(dataDir) === undefined) {
       io.out(`No cluster runs in ${dataDir}.\n`);
       return;

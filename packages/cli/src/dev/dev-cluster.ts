@@ -18,11 +18,14 @@ import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import { runInBackground } from "../commands/start-detached.js";
 import type { Io } from "../terminal.js";
+import type { createVolumes } from "./watch/prepare-shared-folders.js";
 
 export interface DevCluster {
   readonly kubeconfig: string;
   /** Whether this program has started it. */
   readonly isOwn: boolean;
+  /** Gives a node elsewhere the image and the volumes of a service. Default: `createVolumes()`. */
+  readonly prepareNode?: typeof createVolumes;
   stop(): Promise<void>;
 }
 

@@ -5,12 +5,13 @@ import { NETWORK_KINDS, type NetworkKind, Progress } from "@sagong/cluster/parts
 import { Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, durationMs, parseArguments, wholeNumber } from "../command-line.js";
+import { addContainerFlags, type ContainerFlags } from "../in-container/container-flags.js";
 import { collect, collectWhole } from "../objects/session/kubectl-flags.js";
 import { errorLine } from "../objects/session/errors.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { runProject } from "./run-project.js";
 
-interface Flags {
+interface Flags extends ContainerFlags {
   readonly dataDir: string;
   readonly portOffset?: number;
   readonly network?: NetworkKind;
@@ -28,10 +29,11 @@ Examples:
   sagong dev                          the app of this folder, until Ctrl-C
   sagong dev --logs api,worker        with the logs of two services only
   sagong dev --reset                  the same with empty databases
+  sagong dev --in docker              with the cluster in a container, for example on macOS
   sagong dev --test 'npm test'        start, test and stop; for CI`;
 
 export async function devCommand(args: readonly string[], io: Io): Promise<number> {
-  const program = createProgram("sagong dev", io)
+  const program = addContainerFlags(createProgram("sagong dev", io))
     .description(
       "Run the app of a folder: compose.yaml, Kubernetes manifests, a kustomization or a Helm chart. Starts a cluster if none runs, builds images, and shows addresses and logs. Ctrl-C stops what it started.",
     )

@@ -46,6 +46,7 @@ export interface LiveProjectOptions {
   readonly dataDir: string;
   /** Label of the project's objects. */
   readonly label: string;
+  readonly prepareNode?: typeof createVolumes | undefined;
   /** Images that are being built since the command began. */
   readonly early: EarlyBuilds;
   /** Maximum time until all services are ready. */
@@ -170,7 +171,7 @@ export class LiveProject {
 
   /** Builds the service's image, if it has one, and prepares the files that it shares. */
   async #prepare(workload: Workload): Promise<void> {
-    const { io, clock, progress, dataDir, early } = this.#options;
+    const { io, clock, progress, dataDir, early, prepareNode = createVolumes } = this.#options;
     const { name, buildArguments } = workload;
     const store = await ImageStore.open(defaultStoreFolder(io.env), clock);
     const image = buildArguments
@@ -188,7 +189,7 @@ export class LiveProject {
     // Running containers keep their folder. The new one makes the cluster replace them.
     const folder = join(dataDir, SHARED, name, String(this.#shared++));
     const { signal } = io;
-    await createVolumes(workload, join(dataDir, VOLUMES), { store, image, signal });
+    await prepareNode(workload, join(dataDir, VOLUMES), { store, image, signal });
     const staged = await stageFiles(workload, { store, image, folder, signal });
     this.#developments.set(name, { image: digest, staged });
     for (const rule of workload.watch ?? []) {

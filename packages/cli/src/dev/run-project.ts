@@ -3,6 +3,8 @@ import { setMaxListeners } from "node:events";
 import { type Clock, errorText } from "@sagong/base";
 import { type NetworkKind, type Progress, removeDataDir, stopCluster } from "@sagong/cluster/parts";
 import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
+import type { ContainerFlags } from "../in-container/container-flags.js";
+import { containerOpener, removeClusterInContainer } from "../in-container/dev-in-container.js";
 import { openSession, type Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { AppLog } from "./app-log.js";
@@ -19,7 +21,7 @@ import { type DevProject, loadProject, type ProjectChoice } from "./load-project
 import { RunningApp } from "./running-app.js";
 import { runInShell } from "./run-program.js";
 
-export interface DevOptions extends ProjectChoice {
+export interface DevOptions extends ProjectChoice, ContainerFlags {
   readonly dataDir: string;
   /** Whether all data of the cluster is deleted first. */
   readonly reset: boolean;
@@ -47,14 +49,10 @@ export async function runProject(options: DevOptions, context: Context): Promise
   const project = await loadProject(options, io);
   for (const warning of project.warnings) progress.say(warning);
   if (options.reset) await reset(options.dataDir, context);
-  const network = chooseNetwork(options, progress);
-  const ignored = portOffsetWithoutEffect(options);
-  if (ignored !== undefined) progress.say(ignored);
+  const open = (await containerOpener(options, project, context)) ?? localOpener(options, context);
   const early = new EarlyBuilds(project.workloads, context);
   try {
-    const cluster = await progress.step("Cluster", () =>
-      openCluster({ ...options, network }, context),
-    );
+    const cluster = await open();
     try {
       return await inCluster({ project, cluster, options, early }, context);
     } finally {
@@ -65,9 +63,18 @@ export async function runProject(options: DevOptions, context: Context): Promise
   }
 }
 
+function localOpener(options: DevOptions, context: Context): () => Promise<DevCluster> {
+  const { progress } = context;
+  const network = chooseNetwork(options, progress);
+  const ignored = portOffsetWithoutEffect(options);
+  if (ignored !== undefined) progress.say(ignored);
+  return () => progress.step("Cluster", () => openCluster({ ...options, network }, context));
+}
+
 async function reset(dataDir: string, { io, clock, progress }: Context): Promise<void> {
   const { signal } = io;
   await progress.step(`Deleting all data in ${dataDir}`, async () => {
+    await removeClusterInContainer(dataDir, { io, progress });
     await stopCluster(dataDir, { clock, signal });
     removeDataDir(dataDir);
   });
@@ -101,7 +108,7 @@ async function inCluster(
   const label = projectLabel(options.paths);
   try {
     return await Promise.race([
-      runApp({ project, app, session, options, early }, context),
+      runApp({ project, cluster, app, session, options, early }, context),
       following.then(() => EXIT_FAILURE),
     ]);
   } catch (error) {
@@ -134,12 +141,14 @@ async function removeApp(
 async function runApp(
   {
     project,
+    cluster,
     app,
     session,
     options,
     early,
   }: {
     readonly project: DevProject;
+    readonly cluster: DevCluster;
     readonly app: RunningApp;
     readonly session: Session;
     readonly options: DevOptions;
@@ -156,6 +165,7 @@ async function runApp(
     dataDir,
     early,
     timeoutMs,
+    prepareNode: cluster.prepareNode,
     load,
     label: projectLabel(options.paths),
   });

@@ -51,7 +51,7 @@ export async function stageFiles(
  * and their owners.
  */
 export async function createVolumes(
-  { mounts }: Workload,
+  { mounts }: Pick<Workload, "mounts">,
   volumesFolder: string,
   { store, image, signal }: Omit<StagingContext, "folder">,
 ): Promise<void> {

@@ -1,0 +1,236 @@
+/**
+ * A cluster in one privileged container. The engine knows whether it runs, so no process of this
+ * machine has to stay. Each start makes a new container; the data is on a volume of the same name.
+ */
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { replaceFile } from "@sagong/base/real";
+import {
+  ClusterError,
+  type ClusterLayout,
+  isPortFree,
+  lastPortOffset,
+  type Progress,
+  writeEnvironmentFile,
+} from "@sagong/cluster/parts";
+import { renewKubeconfig } from "@sagong/orchestrator/launcher";
+import type { Io } from "../terminal.js";
+import { BASE_IMAGE, type ContainerChoice } from "./container-flags.js";
+import type { ClusterAccess } from "./container-node-command.js";
+import {
+  type ContainerRecord,
+  type EngineName,
+  readContainerRecord,
+  writeContainerRecord,
+} from "./container-record.js";
+import { Engine, type EngineCall } from "./engine.js";
+import { ensureNodeImage } from "./node-image.js";
+import {
+  canShare,
+  clusterPorts,
+  containerLayout,
+  LABEL,
+  runArguments,
+  sharedFolders,
+} from "./run-arguments.js";
+
+export interface ContainerStart extends Omit<ContainerChoice, "engine"> {
+  readonly members: number;
+  readonly portOffset: number;
+  /** Further flags for `sagong start` in the container. */
+  readonly startArgs: readonly string[];
+  /** Folders to share beside the current one. */
+  readonly folders?: readonly string[];
+}
+
+export interface ContainerContext {
+  readonly io: Pick<Io, "env" | "signal">;
+  readonly progress: Progress;
+}
+
+/** Maximum time of an orderly stop, after which the engine kills the container. */
+const STOP_SECONDS = 120;
+/** Number of lines of the container's output that explain a failed start. */
+const LAST_LINES = 20;
+const NAME_CHARACTERS_MAX = 30;
+
+export class ContainerCluster {
+  readonly engine: Engine;
+  readonly #dataDir: string;
+  readonly #context: ContainerContext;
+  #record: ContainerRecord;
+
+  private constructor(dataDir: string, record: ContainerRecord, context: ContainerContext) {
+    this.engine = new Engine(record.engine, context.io.env);
+    this.#dataDir = dataDir;
+    this.#record = record;
+    this.#context = context;
+  }
+
+  /** Undefined if the folder has no cluster in a container. */
+  static find(dataDir: string, context: ContainerContext): ContainerCluster | undefined {
+    const record = readContainerRecord(dataDir);
+    return record && new ContainerCluster(dataDir, record, context);
+  }
+
+  /** The folder's cluster, or a new one. Throws `ClusterError` if the folder has anything else. */
+  static open(dataDir: string, engine: EngineName, context: ContainerContext): ContainerCluster {
+    const refusal = (why: string): ClusterError =>
+      new ClusterError(
+        `Cannot use --in ${engine}: ${dataDir} ${why}; choose another --data-dir, or delete all its data with \`sagong dev --reset --in ${engine}\``,
+      );
+    const found = ContainerCluster.find(dataDir, context);
+    if (found?.engine.name === engine) return found;
+    if (found) throw refusal(`has a cluster in ${found.engine.name}`);
+    if (existsSync(dataDir) && readdirSync(dataDir).some((name) => name !== ".gitignore"))
+      throw refusal("is not empty, and has no cluster in a container");
+    const project = basename(dirname(dataDir)).replaceAll(/\W+/g, "-");
+    const name = `sagong-${project.slice(0, NAME_CHARACTERS_MAX)}-${randomBytes(4).toString("hex")}`;
+    return new ContainerCluster(dataDir, { engine, name }, context);
+  }
+
+  get name(): string {
+    return this.#record.name;
+  }
+
+  /** Undefined until the cluster has run. */
+  get members(): number | undefined {
+    return this.#record.members;
+  }
+
+  /** Rejects with `ClusterError` if the engine does not answer. */
+  async isRunning(): Promise<boolean> {
+    return (await this.#names(["ps"])).includes(this.name);
+  }
+
+  /** Resolves when the cluster is ready. After a failure, no container is left. */
+  async start({ members, portOffset, ...start }: ContainerStart): Promise<ClusterLayout> {
+    const { io, progress } = this.#context;
+    const { engine, name } = this;
+    const dataDir = this.#dataDir;
+    if (!canShare(dataDir))
+      throw new ClusterError(`Cannot share ${dataDir} with a container; choose another --data-dir`);
+    const layout = containerLayout({ dataDir, members, portOffset });
+    await requireFreePorts(layout);
+    const baseImage = start.baseImage ?? this.#record.baseImage;
+    const image = await ensureNodeImage(baseImage ?? BASE_IMAGE, { ...io, engine, progress });
+    await this.#prepareData({ ...this.#record, baseImage });
+    const workingDir = resolve(".");
+    const wanted = [workingDir, dataDir, ...(start.folders ?? [])];
+    for (const folder of wanted.filter((one) => !canShare(one)))
+      progress.say(`The container cannot have ${folder} at the same path, so pods do not get it.`);
+    const args = runArguments({
+      ...start,
+      name,
+      image,
+      layout,
+      workingDir,
+      folders: sharedFolders(wanted),
+      // Elsewhere, the engine runs in a virtual machine.
+      hasModules: process.platform !== "linux" || existsSync("/lib/modules"),
+      env: io.env,
+    });
+    await engine.attempt(["rm", name]); // Left by a restart of the machine. One that runs is refused.
+    return progress.step(`Cluster in the container ${name}`, async () => {
+      await engine.run(args).catch(async (error: unknown) => {
+        await engine.attempt(["rm", name]);
+        throw error;
+      });
+      return this.ready(portOffset).catch(async (error: unknown) => {
+        await this.stop();
+        throw error;
+      });
+    });
+  }
+
+  /** Waits for the cluster of the running container, and writes the files for clients on this machine. */
+  async ready(portOffset: number = lastPortOffset(this.#dataDir)): Promise<ClusterLayout> {
+    const { io, progress } = this.#context;
+    const answer = await this.sagong(["container-node", "access"], io).catch(
+      async (cause: unknown) => {
+        io.signal.throwIfAborted();
+        throw (await this.isRunning())
+          ? cause
+          : new ClusterError(await this.#lastWords(), { cause });
+      },
+    );
+    const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Its own format.
+    const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
+    const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };
+    renewKubeconfig(layout.kubeconfig, access, { say: (sentence) => progress.say(sentence) });
+    mkdirSync(layout.storePkiDir, { recursive: true });
+    for (const [file, text] of Object.entries(storeFiles))
+      replaceFile(join(layout.storePkiDir, basename(file)), text, 0o600);
+    writeEnvironmentFile(layout);
+    this.#write({ ...this.#record, members });
+    return layout;
+  }
+
+  /** Runs a command of Sagong in the container, and resolves with its output. */
+  sagong(args: readonly string[], call: EngineCall): Promise<string> {
+    const flags = call.input ? ["--interactive"] : [];
+    return this.engine.run(["exec", ...flags, this.name, "sagong", ...args], call);
+  }
+
+  /** Stops the cluster in order, and removes its container. Ctrl-C does not interrupt this. */
+  async stop(): Promise<void> {
+    try {
+      await this.engine.run(["stop", "-t", String(STOP_SECONDS), this.name]);
+      await this.engine.run(["rm", this.name]);
+    } catch (error) {
+      if (await this.isRunning()) throw error; // Otherwise there is none, or another command was faster.
+    }
+  }
+
+  /** Deletes the cluster with all its data. */
+  async remove(): Promise<void> {
+    await this.stop();
+    if (await this.#hasVolume()) await this.engine.run(["volume", "rm", this.name]);
+    rmSync(this.#dataDir, { recursive: true });
+  }
+
+  async #prepareData(record: ContainerRecord): Promise<void> {
+    const hasVolume = await this.#hasVolume();
+    if (!hasVolume && record.members !== undefined) {
+      throw new ClusterError(
+        `Cannot start the cluster of ${this.#dataDir}: ${record.engine} has no volume ${record.name} with its data; to begin with an empty cluster, delete that folder`,
+      );
+    }
+    mkdirSync(join(this.#dataDir, "volumes"), { recursive: true }); // The container mounts its own here.
+    this.#write(record);
+    writeFileSync(join(this.#dataDir, ".gitignore"), "*\n");
+    if (!hasVolume)
+      await this.engine.run(["volume", "create", `--label=${LABEL}=data`, record.name]);
+  }
+
+  #write(record: ContainerRecord): void {
+    this.#record = record;
+    writeContainerRecord(this.#dataDir, record);
+  }
+
+  async #hasVolume(): Promise<boolean> {
+    return (await this.#names(["volume", "ls"], "Name")).includes(this.name);
+  }
+
+  async #names(command: readonly string[], field: string = "Names"): Promise<readonly string[]> {
+    const words = [...command, `--filter=name=${this.name}`, `--format={{.${field}}}`];
+    return (await this.engine.run(words)).split(/\s+/);
+  }
+
+  async #lastWords(): Promise<string> {
+    const { err } = await this.engine.attempt(["logs", `--tail=${LAST_LINES}`, this.name]);
+    const [, message] = /^sagong start: ([\s\S]*)$/m.exec(err) ?? [];
+    return (message ?? `the container ended before the cluster was ready:\n${err}`).trimEnd();
+  }
+}
+
+/** Some engines take a port without an error, and then nobody reaches the cluster. */
+async function requireFreePorts(layout: ClusterLayout): Promise<void> {
+  for (const { port } of clusterPorts(layout)) {
+    if (await isPortFree(port)) continue;
+    throw new ClusterError(
+      `Cannot start: port ${port} is in use; stop the program that uses it, or move all ports with --port-offset N, such as 1000`,
+    );
+  }
+}

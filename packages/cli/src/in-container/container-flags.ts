@@ -1,0 +1,70 @@
+/** Flags with which `sagong start` and `sagong dev` run their cluster in a container. */
+import { isIPv4 } from "node:net";
+import { ClusterError } from "@sagong/cluster/parts";
+import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import { type EngineName, ENGINES, readContainerRecord } from "./container-record.js";
+
+export interface ContainerFlags {
+  readonly in?: EngineName;
+  readonly baseImage?: string | undefined;
+  readonly publish?: readonly string[];
+}
+
+export interface ContainerChoice {
+  readonly engine: EngineName;
+  /** Default: that of the last start. */
+  readonly baseImage?: string | undefined;
+  /** Values for the engine's `--publish`. */
+  readonly published: readonly string[];
+}
+
+/** Debian with Node. */
+export const BASE_IMAGE = "docker.io/library/node:24-bookworm-slim";
+const PORT_MAX = 65_535;
+
+export function addContainerFlags(program: Program): Program {
+  return program
+    .addOption(
+      new Option(
+        "--in <engine>",
+        "run the cluster in one privileged container, for machines that cannot run images, such as macOS; you choose it at the first start",
+      ).choices(ENGINES),
+    )
+    .option(
+      "--base-image <image>",
+      `with --in: Debian or Ubuntu with Node, from which the container's image is built (default: that of the last start, or ${BASE_IMAGE})`,
+      imageName,
+    )
+    .option(
+      "--publish <[ip:]port:node-port[/udp]>",
+      "with --in: forward a port of this machine to a node port or host port; may be repeated (default address: 127.0.0.1)",
+      (text: string, all: readonly string[] | undefined) => [...(all ?? []), publishedPort(text)],
+    );
+}
+
+/** Undefined if the cluster runs on this machine itself. Throws `ClusterError` if the flags do not fit. */
+export function chooseContainer(
+  { in: wanted, baseImage, publish: published = [] }: ContainerFlags,
+  dataDir: string,
+): ContainerChoice | undefined {
+  const engine = wanted ?? readContainerRecord(dataDir)?.engine;
+  if (engine !== undefined) return { engine, baseImage, published };
+  if (baseImage === undefined && published.length === 0) return undefined;
+  const flag = baseImage === undefined ? "--publish" : "--base-image";
+  throw new ClusterError(`${flag}: expected --in docker or --in podman, too`);
+}
+
+/** The name becomes part of a Containerfile. */
+function imageName(text: string): string {
+  if (/^\w[-\w.:/@]*$/.test(text)) return text;
+  throw new InvalidArgumentError(`Expected the name of an image, such as ${BASE_IMAGE}.`);
+}
+
+/** The engines' default is all addresses of the machine. */
+function publishedPort(text: string): string {
+  const [, address = "127.0.0.1", outer, inner, protocol = "tcp"] =
+    /^(?:([\d.]+):)?(\d+):(\d+)(?:\/(tcp|udp))?$/.exec(text) ?? [];
+  const arePorts = [outer, inner].map(Number).every((port) => port > 0 && port <= PORT_MAX);
+  if (arePorts && isIPv4(address)) return `${address}:${outer}:${inner}/${protocol}`;
+  throw new InvalidArgumentError("Expected a form such as 8080:30080 or 0.0.0.0:53:30053/udp.");
+}

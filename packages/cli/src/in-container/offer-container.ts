@@ -1,0 +1,44 @@
+/** Offers `--in` to a user of `sagong dev` whose machine cannot run images. */
+import { delimiter } from "node:path";
+import { findExecutable } from "@sagong/base/real";
+import type { Progress } from "@sagong/cluster/parts";
+import { aborted } from "../daemon/run-daemon.js";
+import type { Io } from "../terminal.js";
+import { typedCommands } from "../typed-commands.js";
+import type { ContainerChoice } from "./container-flags.js";
+import { ENGINES } from "./container-record.js";
+
+export interface ContainerOffer {
+  /** The reason why this machine cannot run images; undefined if it can. */
+  readonly obstacle: string | undefined;
+  /** Whether the data folder has no cluster yet. */
+  readonly isNew: boolean;
+}
+
+/** Asks in a terminal before the first start. Otherwise prints the command. Undefined: no container. */
+export async function offerContainer(
+  { obstacle, isNew }: ContainerOffer,
+  { io, progress }: { readonly io: Io; readonly progress: Pick<Progress, "say"> },
+): Promise<ContainerChoice | undefined> {
+  if (obstacle === undefined) return undefined;
+  const folders = (io.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
+  const engine = ENGINES.find((name) => findExecutable(name, folders) !== undefined);
+  const cannot = `This machine cannot run images: ${obstacle}.`;
+  if (engine !== undefined && isNew && io.terminal && io.isTerminal) {
+    io.err(`${cannot}\nRun the cluster in a privileged container of ${engine}? [y/N] `);
+    const answer = await Promise.race([firstInput(io), aborted(io.signal)]);
+    io.signal.throwIfAborted();
+    return /^y(?:es)?$/i.test(answer ?? "") ? { engine, published: [] } : undefined;
+  }
+  const command = typedCommands(`sagong dev --in ${engine ?? "docker"} --reset`, io.env);
+  const how = engine === undefined ? "install Docker or Podman, and run" : "run";
+  progress.say(
+    `${cannot} To begin again with an empty cluster in a container, which can, ${how}: ${command}`,
+  );
+  return undefined;
+}
+
+async function firstInput({ stdin }: Io): Promise<string> {
+  for await (const chunk of stdin) return Buffer.from(chunk).toString("utf8").trim();
+  return "";
+}

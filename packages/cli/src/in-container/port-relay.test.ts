@@ -1,0 +1,12 @@
+import { expect, it } from "vitest";
+import { userFilter } from "./port-relay.js";
+
+it("userFilter() accepts the engine's forwarding, and neither pods nor other containers", () => {
+  const isOfUser = userFilter({
+    own: ["172.17.0.2/16", "fe80::1/64"],
+    routes: "Iface\tDestination\tGateway\tFlags\neth0\t00000000\t010011AC\t0003\n",
+    podIps: "10.244.0.0/16,fd00:244::/48",
+  });
+  const addresses = ["172.17.0.1", "172.17.0.2", "192.168.65.1", "172.17.0.3", "10.244.0.5", ""];
+  expect(addresses.filter(isOfUser)).toEqual(["172.17.0.1", "172.17.0.2", "192.168.65.1"]);
+});

@@ -1,0 +1,107 @@
+/** `--in docker` with a script in Docker's place. test/in-container.test.ts has a real engine. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { startCommand } from "../commands/start.js";
+import { stopCommand } from "../commands/stop.js";
+import type { Command } from "../terminal.js";
+import { type Typed, typeCommand } from "../testing/type-command.js";
+import { readContainerRecord } from "./container-record.js";
+
+const ACCESS = {
+  members: 1,
+  ca: "ca",
+  pair: { cert: "c", key: "k" },
+  storeFiles: { "ca.crt": "" },
+};
+const DOCKER = `#!/bin/sh
+cd "$STATE"
+echo "$*" >>calls
+[ ! -e down ] || { echo "Cannot connect to the Docker daemon" >&2; exit 1; }
+case "$1 $2" in
+"volume create") echo "$4" >volume ;;
+"volume ls") [ ! -e volume ] || cat volume ;;
+"ps "*) [ ! -e running ] || cat volume ;;
+"run "*) [ -e crash ] || touch running ;;
+"exec "*) [ -e running ] && echo '${JSON.stringify(ACCESS)}' ;;
+"logs "*) printf 'Store … failed\\nsagong start: the disk is full\\n' >&2 ;;
+"stop "*) rm -f running ;;
+esac
+`;
+let [dir, dataDir] = ["", ""];
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-in-"));
+  dataDir = join(dir, "data");
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  writeFileSync(join(dir, "docker"), DOCKER, { mode: 0o755 });
+});
+
+const type = (command: Command, line: string = ""): Promise<Typed> =>
+  typeCommand(
+    command,
+    ["--data-dir", dataDir, ...line.split(" ").filter(Boolean)],
+    new AbortController().signal,
+    { PATH: `${dir}:/usr/bin:/bin`, STATE: dir, HTTPS_PROXY: "http://user:secret@proxy" },
+  );
+const start = (line: string = ""): Promise<Typed> =>
+  type(startCommand, `--in docker -d --port-offset=17 ${line}`);
+const calls = (command: string): readonly string[] =>
+  readFileSync(join(dir, "calls"), "utf8")
+    .split("\n")
+    .filter((line) => line.startsWith(`${command} `));
+
+describe("sagong start --in docker", () => {
+  it("runs one container, and leads clients to its published ports", async () => {
+    const started = await start("--members 1 --publish 8080:30080 --nodes 2 --single");
+    expect(started).toMatchObject({ code: 0 });
+    const [run = ""] = calls("run");
+    expect(run).toContain(`--volume=${readContainerRecord(dataDir)?.name}:/var/lib/sagong `);
+    expect(run).toContain(`--volume=${process.cwd()}:${process.cwd()} `);
+    expect(run.match(/(?<=--publish=)\S+/g)).toEqual([
+      "127.0.0.1:6459:61000",
+      "127.0.0.1:10097:61001",
+      "127.0.0.1:10460:61002",
+      "127.0.0.1:2396:61003",
+      "127.0.0.1:8080:30080/tcp",
+    ]);
+    expect(run).toContain("--env=HTTPS_PROXY ");
+    expect(run).toMatch(/ localhost\/sagong-node:\S+ 1 --members 1 --nodes 2 --single$/);
+    expect(readFileSync(join(dataDir, "kubeconfig"), "utf8")).toContain("https://127.0.0.1:6459");
+
+    expect((await start()).out).toContain("already runs in the container");
+    expect((await type(stopCommand)).err).toContain("Stopping the container");
+    expect((await type(stopCommand)).out).toContain("No cluster runs");
+    expect(await type(startCommand, "-d")).toMatchObject({ code: 0 });
+    expect(calls("run")).toEqual([run, expect.stringMatching(/:6459:.* 1$/)]);
+    expect(calls("volume create")).toHaveLength(1);
+  });
+
+  it("does not replace the data of a lost volume with an empty cluster", async () => {
+    await start();
+    await type(stopCommand);
+    rmSync(join(dir, "volume"));
+    expect((await start()).err).toMatch(/docker has no volume sagong-/);
+  });
+
+  it("shows why the cluster in the container has not started", async () => {
+    writeFileSync(join(dir, "crash"), "");
+    expect((await start()).err).toContain("failed\nsagong start: the disk is full\n");
+    expect(calls("stop")).toHaveLength(1);
+  });
+
+  it("shows the words of an engine that does not answer, and leaves no folder", async () => {
+    writeFileSync(join(dir, "down"), "");
+    expect((await start()).err).toContain("docker ps failed: Cannot connect to the Docker daemon");
+    expect(existsSync(dataDir)).toBe(false);
+  });
+
+  it("refuses flags and folders that do not fit", async () => {
+    expect((await type(startCommand, "--publish 80:80")).err).toContain("expected --in docker");
+    expect((await start("--publish 80")).err).toContain("Expected a form such as 8080:30080");
+    expect((await start("--network host")).err).toContain("pods have networks of their own");
+    mkdirSync(join(dataDir, "store-1"), { recursive: true });
+    expect((await start()).err).toContain("is not empty, and has no cluster in a container");
+  });
+});
