@@ -85,6 +85,15 @@ describe("takenText() and judgePort()", () => {
     expect(portHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
   });
 
+  it("name the cluster's own proxy, and the flag that frees the port", () => {
+    const outsider = { pid: 7, program: "sagong proxy" };
+    const holders = [{ address: "127.64.64.1", pod: undefined, outsider }];
+    const message = takenText("main", { port: 80 }, { holders, ip: "127.64.0.3" });
+    expect(message).toContain("by process 7 (sagong proxy), which listens on 127.64.64.1:80");
+    expect(message).toContain("sagong start --network=pods");
+    expect(portHolder(message)).toMatchObject({ outsider: "process 7 (sagong proxy)" });
+  });
+
   it("lay it on the pod that listens on all addresses", () => {
     const told = takenText(
       "main",

@@ -82,9 +82,15 @@ export function holderText(holder: PortHolder, port: number): string {
 
 function ownerText({ pod, outsider }: PortHolder): string {
   const process = outsider && `process ${outsider.pid} (${outsider.program})`;
+  if (!pod && process && isSagong(outsider)) return process;
   if (!pod) return process ? `${process} outside the cluster` : "a process outside the cluster";
   const name = `pod ${pod.namespace}/${pod.name}`;
   return process ? `${name} of another cluster, ${process} in ${outsider.nodeFolder}` : name;
+}
+
+/** The service proxy is such a process: the service of the ingress alone takes the ports 80 and 443. */
+function isSagong(outsider: PortHolder["outsider"]): boolean {
+  return outsider?.program.startsWith("sagong ") === true;
 }
 
 function placeText({ address }: PortHolder, port: number): string {
@@ -98,7 +104,10 @@ function advice(holder: PortHolder | undefined, ip: string): string {
   if (holder?.pod && ANY.includes(holder.address)) {
     return `${SHARED}: that pod must listen on its own address and not on all, as every pod must, on $POD_IP (here ${ip})`;
   }
-  return `${SHARED}: each must listen on its own address, $POD_IP (here ${ip}), and not on 0.0.0.0 or ::`;
+  const rule = `${SHARED}: each must listen on its own address, $POD_IP (here ${ip}), and not on 0.0.0.0 or ::`;
+  return isSagong(holder?.outsider)
+    ? `${rule}. In a new cluster of \`sagong start --network=pods\`, each pod has all ports`
+    : rule;
 }
 
 /** Advice if the pod itself listens correctly. */

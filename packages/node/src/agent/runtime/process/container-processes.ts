@@ -9,6 +9,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { dirname } from "node:path";
 import { CONTAINER_NAME } from "./container-wrapper.js";
+import { programName } from "./program-name.js";
 
 interface Process {
   readonly pid: number;
@@ -72,7 +73,8 @@ export function findAnywhere(inodes: ReadonlySet<string>): ReadonlyMap<string, S
     const isDaemon = wrapper === undefined && isAdopted && one.startedAt >= oldest;
     const ofDaemon = isDaemon ? rootFolder(one.pid) : undefined;
     const folder = wrapper === undefined ? ofDaemon : wrappers.get(wrapper);
-    for (const inode of sockets) homes.set(inode, { pid: one.pid, program: one.name, folder });
+    const program = programName(one.name, commandLineOf(one.pid));
+    for (const inode of sockets) homes.set(inode, { pid: one.pid, program, folder });
   }
   return homes;
 }
@@ -117,8 +119,12 @@ function readProcesses(): Map<number, Process> {
  */
 function containerFolder({ pid, name }: Process): string | undefined {
   if (name !== "sh") return undefined;
-  const words = (readOptional(`/proc/${pid}/cmdline`) ?? "").split("\0");
+  const words = commandLineOf(pid);
   return words[3] === CONTAINER_NAME ? words[4] : undefined;
+}
+
+function commandLineOf(pid: number): readonly string[] {
+  return (readOptional(`/proc/${pid}/cmdline`) ?? "").split("\0");
 }
 
 function rootFolder(pid: number): string | undefined {
