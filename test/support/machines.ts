@@ -29,19 +29,27 @@ export function hasMachines(): boolean {
 export class Machine {
   readonly name: string;
   readonly #holder: ChildProcess;
+  readonly #hasOwnProcesses: boolean;
 
-  private constructor(name: string, holder: ChildProcess) {
+  private constructor(name: string, holder: ChildProcess, hasOwnProcesses: boolean) {
     this.name = name;
     this.#holder = holder;
+    this.#hasOwnProcesses = hasOwnProcesses;
   }
 
-  static async open(name: string): Promise<Machine> {
-    const prepare =
-      "mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && echo up && exec sleep infinity";
-    const words = ["--net", "--mount", "--propagation=private", "sh", "-c", prepare];
-    const holder = spawn("unshare", words, { stdio: ["ignore", "pipe", "inherit"] });
+  /** With `hasOwnProcesses`, the machine sees only its own processes, and all of them end with it. */
+  static async open(
+    name: string,
+    { hasOwnProcesses = false }: { readonly hasOwnProcesses?: boolean } = {},
+  ): Promise<Machine> {
+    // A shell that waits for a command also reaps orphans, as the first process must.
+    const stay = hasOwnProcesses ? "cat && exit" : "exec sleep infinity";
+    const prepare = `mkdir -p /run/netns && mount -t tmpfs netns /run/netns && ip link set lo up && echo up && ${stay}`;
+    const processes = hasOwnProcesses ? ["--pid", "--kill-child", "--mount-proc"] : [];
+    const words = ["--net", "--mount", "--propagation=private", ...processes, "sh", "-c", prepare];
+    const holder = spawn("unshare", words, { stdio: ["pipe", "pipe", "inherit"] });
     await once(holder.stdout, "data");
-    return new Machine(name, holder);
+    return new Machine(name, holder, hasOwnProcesses);
   }
 
   get pid(): number {
@@ -50,10 +58,11 @@ export class Machine {
 
   /**
    * Command prefix that runs a program on this machine. It uses exec, so that signals reach the
-   * program.
+   * program, unless the machine has its own processes.
    */
   get prefix(): readonly string[] {
-    return ["nsenter", `--target=${this.pid}`, "--net", "--mount", "--"];
+    const processes = this.#hasOwnProcesses ? [`--pid=/proc/${this.pid}/ns/pid_for_children`] : [];
+    return ["nsenter", `--target=${this.pid}`, "--net", "--mount", ...processes, "--"];
   }
 
   /** Runs a command to its end and returns any exit code. */

@@ -24,6 +24,7 @@ export type Tool =
   | "prometheus"
   | "promtool"
   | "skopeo"
+  | "wirefilter"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`;
 

@@ -1,0 +1,90 @@
+/**
+ * The folder with everything that a test machine gets from the clone. All users can read it:
+ *
+ *   bin/                  sagong and kubectl
+ *   sagong/               the bundled package with its dependencies
+ *   node-20/, …           Node
+ *   recent-runc/          runc with its libraries
+ *   registry/             the data of `sagong registry`, with the image
+ */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { hasMachines, Machine } from "../support/machines.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool } from "../support/tools.js";
+import { IMAGE_PATH, PAGE, REGISTRY_PORT, startRegistry } from "./outside.js";
+import { DIMENSIONS } from "./rows.js";
+import { Shell } from "./shell.js";
+
+const TOOLS = `${repositoryRoot()}/.tools`;
+const ENVIRONMENTS = ["recent-runc", ...DIMENSIONS.node.map((version) => `node-${version}`)];
+
+/** Whether this machine can run the matrix. Prints what is missing. Throws in CI, where nothing may be. */
+export function canRunMatrix(): boolean {
+  if (!hasMachines() || !findTool("kubectl") || !findTool("wirefilter")) return false;
+  const missing =
+    missingForImages(process.env) ?? ENVIRONMENTS.find((name) => !existsSync(`${TOOLS}/${name}`));
+  if (missing === undefined) return true;
+  if (process.env["CI"] === "true")
+    throw new Error(`${missing} is not installed: run node scripts/install-tools.mjs`);
+  console.log(`skipped: needs ${missing}`);
+  return false;
+}
+
+/** Returns a new folder, which the caller removes. */
+export async function makeKit(): Promise<string> {
+  const kit = mkdtempSync(`${tmpdir()}/sagong-matrix-`);
+  try {
+    chmodSync(kit, 0o755);
+    await addPrograms(kit);
+    await addImage(kit);
+    return kit;
+  } catch (error) {
+    rmSync(kit, { recursive: true });
+    throw error;
+  }
+}
+
+async function addPrograms(kit: string): Promise<void> {
+  const here = new Shell([]).with({ KIT: kit, CLONE: repositoryRoot(), NODE: process.execPath });
+  mkdirSync(`${kit}/bin`);
+  const copies = [
+    [findTool("kubectl") ?? "", "bin/kubectl"],
+    ...ENVIRONMENTS.map((name) => [`${TOOLS}/${name}`, name]),
+  ] as const;
+  for (const [from = "", to = ""] of copies) {
+    // Hard links need no time and space, but do not work across disks.
+    await here
+      .with({ FROM: from, TO: `${kit}/${to}` })
+      .must('cp -aHT --link "$FROM" "$TO" || cp -aHT "$FROM" "$TO"');
+  }
+  await here.must('"$NODE" "$CLONE/scripts/lib/write-package.mjs" "$KIT/sagong"');
+  symlinkSync("../sagong/bin/sagong.mjs", `${kit}/bin/sagong`);
+}
+
+async function addImage(kit: string): Promise<void> {
+  const files = `${kit}/image/files`;
+  writeShellRoot(files);
+  writeFileSync(`${files}/home/web/index.html`, PAGE);
+  const machine = await Machine.open("builder", { hasOwnProcesses: true });
+  try {
+    await startRegistry(machine, kit);
+    const sagong = `${process.execPath} ${kit}/bin/sagong`;
+    const image = `localhost:${REGISTRY_PORT}/${IMAGE_PATH} --store ${kit}/image/store`;
+    await machine.must(
+      `${sagong} image build-from-folder ${files} ${image} --entrypoint 'httpd -f -h /home/web' && ${sagong} image push ${image}`,
+    );
+  } finally {
+    await machine.close();
+    rmSync(`${kit}/image`, { recursive: true });
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * The outside of a test machine: a second machine with a registry, at the other end of a cable. It is
+ * also the default route, and forwards nothing.
+ */
+import { spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { Machine } from "../support/machines.js";
+import { until } from "../support/until.js";
+import { FAR_ROUND_TRIP_MS, type Row } from "./rows.js";
+import { COMMAND_MS, Shell } from "./shell.js";
+
+/** Addresses for documentation (RFC 5737, RFC 3849). */
+export const OUTSIDE_ADDRESS = "198.51.100.1";
+export const MACHINE_ADDRESS = "198.51.100.7";
+export const REGISTRY_NAME = "registry.test";
+/** Lines of /etc/hosts. Like Docker Hub from many homes, the registry has an IPv6 address without a route. */
+export const HOSTS: string = `${OUTSIDE_ADDRESS} ${REGISTRY_NAME}\n2001:db8::1 ${REGISTRY_NAME}\n`;
+export const REGISTRY_PORT = 5_000;
+export const IMAGE_PATH = "web:1";
+/** The page that the image serves. */
+export const PAGE = "hello from the image";
+
+const SAID_LENGTH_MAX = 4_096;
+
+export interface Outside {
+  readonly machine: Machine;
+  close(): Promise<void>;
+}
+
+/** Gives the network of the process `pid` an interface `eth0`, which is not configured yet. */
+export async function openOutside(kit: string, row: Row, pid: number): Promise<Outside> {
+  const machine = await Machine.open("outside", { hasOwnProcesses: true });
+  const folder = mkdtempSync(`${tmpdir()}/sagong-cable-`);
+  const close = async (): Promise<void> => {
+    await machine.close();
+    rmSync(folder, { recursive: true });
+  };
+  try {
+    if (row.registry === "near") await machine.must("ip link add wan type veth peer name eth0");
+    else await addSlowCable(machine, `${folder}/hub`);
+    // The outside does not know the process, so only its network is entered.
+    await new Shell(["nsenter", `--target=${machine.pid}`, "--net"]).must(`
+      ip link set eth0 netns ${pid}
+      ip link set wan up
+      ip address add ${OUTSIDE_ADDRESS}/24 dev wan`);
+    await startRegistry(machine, kit);
+    return { machine, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+export function startRegistry(machine: Machine, kit: string): Promise<void> {
+  const flags = `--listen=0.0.0.0:${REGISTRY_PORT} --data-dir=${kit}/registry`;
+  const line = `${process.execPath} ${kit}/bin/sagong registry ${flags}`;
+  return startDaemon(machine, line, listensAt(REGISTRY_PORT));
+}
+
+/** A command line that succeeds if a program listens at this port. */
+export function listensAt(port: number): string {
+  return `ss --no-header --listening --tcp --udp sport = :${port} | grep -q .`;
+}
+
+/**
+ * Starts a command, and waits until the command line `isReady` succeeds. The machine must have its own
+ * processes, so that the command ends with it.
+ */
+export async function startDaemon(machine: Machine, line: string, isReady: string): Promise<void> {
+  const [program, ...args] = [...machine.prefix, "sh", "-c", `exec ${line}`];
+  // The cable's programs end when their input does.
+  const child = spawn(program, args, { stdio: ["pipe", "ignore", "pipe"] });
+  let said = "";
+  child.stderr.on("data", (text) => (said = `${said}${String(text)}`.slice(-SAID_LENGTH_MAX)));
+  await until(`${line} is ready`, COMMAND_MS, async () => {
+    if (child.exitCode === null) await machine.must(isReady);
+  });
+  if (child.exitCode !== null) throw new Error(`${line}: exit code ${child.exitCode}: ${said}`);
+}
+
+/** Not every kernel has netem, so a program delays the packets, in both directions. */
+async function addSlowCable(machine: Machine, hub: string): Promise<void> {
+  const hasHub = `ip link show eth0 && test -S ${hub}/ctl`;
+  await startDaemon(machine, `vde_switch --hub --tap eth0 --sock ${hub}`, hasHub);
+  const filter = `wirefilter -v ${hub}:tap://wan -d ${FAR_ROUND_TRIP_MS / 2}`;
+  await startDaemon(machine, filter, "ip link show wan");
+}

@@ -1,0 +1,54 @@
+/** The kinds of machines on which the scenario runs. Pure. */
+
+export const DIMENSIONS = {
+  node: ["20", "24", "26"],
+  runc: ["debian", "recent"],
+  user: ["root", "ordinary"],
+  network: ["host", "pods"],
+  firewall: ["open", "drop"],
+  registry: ["near", "far"],
+} as const;
+
+export type Dimension = keyof typeof DIMENSIONS;
+export type Row = { readonly [Name in Dimension]: (typeof DIMENSIONS)[Name][number] };
+
+/** The rows of CI. docs/platforms.md has the same table. */
+export const ROWS: readonly Row[] = [
+  "24,debian,root,host,open,far",
+  "20,debian,root,pods,drop,near",
+  "26,recent,root,pods,drop,far",
+  "24,recent,ordinary,pods,open,far",
+  "20,debian,ordinary,pods,drop,near",
+].flatMap(selectRows);
+
+/** Time for a packet to the far registry and back. Node gives an address 250 ms by default. */
+export const FAR_ROUND_TRIP_MS = 300;
+
+/** The rows that have all of the comma-separated values. Throws if there is none. */
+export function selectRows(values: string): readonly Row[] {
+  const wanted = values.split(",");
+  const rows = allRows().filter((row) => wanted.every((one) => valuesOf(row).includes(one)));
+  if (rows.length > 0) return rows;
+  const known = Object.values(DIMENSIONS).map((choices) => choices.join("|"));
+  throw new Error(
+    `No row has "${values}": expected at most one value from each of ${known.join(", ")}; "ordinary" needs "pods"`,
+  );
+}
+
+/** Every combination, except for an ordinary user on the host's network, whose pods have no service names. */
+export function allRows(): readonly Row[] {
+  let rows: readonly object[] = [{}];
+  for (const [name, values] of Object.entries(DIMENSIONS))
+    rows = rows.flatMap((row) => values.map((value) => ({ ...row, [name]: value })));
+  // The loop has set each dimension.
+  return (rows as readonly Row[]).filter((row) => row.user === "root" || row.network === "pods");
+}
+
+/** The name of a row, which `selectRows()` accepts. */
+export function nameOf(row: Row): string {
+  return valuesOf(row).join(",");
+}
+
+export function valuesOf(row: Row): readonly string[] {
+  return Object.values(row);
+}

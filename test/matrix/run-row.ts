@@ -1,0 +1,41 @@
+/** Runs the scenario on a machine that is made of namespaces. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { Machine } from "../support/machines.js";
+import { OrdinaryUser } from "../support/ordinary-user.js";
+import { openOutside, OUTSIDE_ADDRESS } from "./outside.js";
+import { prepareMachine, variablesOf } from "./prepare-machine.js";
+import type { Row } from "./rows.js";
+import { runScenario } from "./scenario.js";
+import { Shell } from "./shell.js";
+
+export async function runRow(
+  kit: string,
+  row: Row,
+  report: (step: string) => void = () => {},
+): Promise<void> {
+  const folder = mkdtempSync(`${tmpdir()}/sagong-row-`);
+  const endings: (() => unknown)[] = [() => rmSync(folder, { recursive: true })];
+  try {
+    const machine = await Machine.open("laptop", { hasOwnProcesses: true });
+    endings.push(() => machine.close());
+    const outside = await openOutside(kit, row, machine.pid);
+    endings.push(() => outside.close());
+    for (const name of ["home", "images"]) mkdirSync(`${folder}/${name}`);
+    writeFileSync(`${folder}/resolv.conf`, `nameserver ${OUTSIDE_ADDRESS}\n`, { mode: 0o644 });
+    const root = new Shell([...machine.prefix, "env", `--chdir=${folder}/home`]).with({
+      HOME: `${folder}/home`,
+    });
+    await root.must(`
+      mount --bind ${folder}/resolv.conf /etc/resolv.conf
+      mkdir -p /var/lib/sagong
+      mount --bind ${folder}/images /var/lib/sagong`);
+    await prepareMachine(root.with({ TMPDIR: folder }), kit, row);
+    const ordinary = row.user === "ordinary" ? await OrdinaryUser.add(machine) : undefined;
+    endings.unshift(() => ordinary?.remove());
+    const user = (ordinary ? new Shell(ordinary.prefix()) : root).with(variablesOf(kit, row));
+    await runScenario({ row, root, user, report });
+  } finally {
+    for (const end of endings.toReversed()) await end();
+  }
+}

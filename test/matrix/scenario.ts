@@ -1,0 +1,133 @@
+/**
+ * The scenario of the matrix, as a user types it: start, a pod from an image, a service by its name,
+ * exec, an ingress, stop. Afterwards the machine must be as it was.
+ */
+import assert from "node:assert/strict";
+import { existsSync } from "node:fs";
+import { until } from "../support/until.js";
+import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.js";
+import type { Row } from "./rows.js";
+import type { Shell } from "./shell.js";
+import { assertAsBefore, groupsInUse, readTraces } from "./traces.js";
+
+export interface Stage {
+  readonly row: Row;
+  /** Prepares and inspects the machine. */
+  readonly root: Shell;
+  /** The row's user, in an empty folder. */
+  readonly user: Shell;
+  /** Gets the name of each step when it begins. */
+  readonly report: (step: string) => void;
+}
+
+export interface ScenarioOptions {
+  /** Words before `sagong start`. */
+  readonly launcher?: string;
+  /** More checks while the pods `web` and `client` run. */
+  readonly whileRunning?: () => Promise<void>;
+}
+
+export const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
+export const IMAGE: string = `${REGISTRY}/${IMAGE_PATH}`;
+/** Time for each condition. */
+export const WAIT_MS = 120_000;
+/** The kinds of traces that every running cluster has. They show that the traces are read. */
+const ALWAYS_THERE = /^process: .*httpd/m;
+
+/** Rejects with the first step that fails, and with the state of the cluster. */
+export async function runScenario(stage: Stage, options: ScenarioOptions = {}): Promise<void> {
+  const { row, root, user, report } = stage;
+  await leavingNothing(stage, async (noteTraces) => {
+    report("start");
+    const flags = `--detach --network=${row.network} --insecure-registry=${REGISTRY}`;
+    try {
+      await user.must(`${options.launcher ?? ""} sagong start ${flags}`);
+      await usePods(stage, IMAGE);
+      await assertRowApplies(row, root, user);
+      await options.whileRunning?.();
+      await noteTraces();
+    } catch (cause) {
+      const state = await describeCluster(user);
+      await user.run("sagong stop");
+      throw new Error(`${String(cause)}\n${state}`, { cause });
+    }
+    report("stop");
+    await user.must("sagong stop");
+  });
+}
+
+/** Runs `use`, and checks that it leaves nothing. It must call `noteTraces` while its pods run. */
+export async function leavingNothing(
+  { root, report }: Stage,
+  use: (noteTraces: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const before = await readTraces(root);
+  const groupsBefore = await groupsInUse(root);
+  const groups: string[] = [];
+  await use(async () => {
+    assert.match((await readTraces(root)).join("\n"), ALWAYS_THERE);
+    groups.push(...[...(await groupsInUse(root))].filter((one) => !groupsBefore.has(one)));
+  });
+  report("nothing left");
+  await eventually("the machine is as before", async () => {
+    await assertAsBefore(root, before);
+    assert.deepEqual({ groups: groups.filter((folder) => existsSync(folder)) }, { groups: [] });
+  });
+}
+
+/** Creates the pods `web` and `client`, and reaches the first in all ways. */
+export async function usePods({ row, user, report }: Stage, image: string): Promise<void> {
+  // On the machine's network, the service of the ingress has port 80.
+  const port = row.network === "pods" ? 80 : 8_080;
+  report("pod from an image");
+  await user.must(`
+    kubectl run web --image=${image} --port=${port} --expose --overrides='${QUICK_END}' -- -p ${port}
+    kubectl run client --image=${image} --overrides='${QUICK_END}' --command -- sleep 1000
+    kubectl create ingress web '--rule=web.localhost/*=web:${port}'
+    kubectl wait --for=condition=Ready pod/web pod/client --timeout=${WAIT_MS}ms`);
+  report("exec");
+  assert.equal(await user.must("kubectl exec client -- cat /home/web/index.html"), PAGE);
+  report("service by name");
+  // The static busybox's wget crashes.
+  const request = String.raw`printf 'GET / HTTP/1.0\r\n\r\n' | kubectl exec -i client -- nc -w 5 web ${port}`;
+  await eventually("the service answers", async () =>
+    assert.match(await user.must(request), new RegExp(`${PAGE}$`)),
+  );
+  report("ingress");
+  await eventually("the ingress answers", async () =>
+    assert.equal(await user.must("curl -fsS -m 10 -H 'Host: web.localhost' 127.0.0.1:10080"), PAGE),
+  );
+}
+
+/** The first process of a container ignores SIGTERM unless it asks for it. */
+const QUICK_END = '{"spec":{"terminationGracePeriodSeconds":1}}';
+
+/** Like `until()`, but the message has the last failure. */
+export async function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
+  return until(what, WAIT_MS, attempt).catch((error: Error) => {
+    throw new Error(`${error.message}: ${String(error.cause)}`, { cause: error });
+  });
+}
+
+/** Checks that the cluster runs with the row's Node, runc and user, and not with the machine's. */
+async function assertRowApplies(row: Row, root: Shell, user: Shell): Promise<void> {
+  const agent = await root.must("pgrep --newest --full 'sagong(.mjs)? [n]ode '");
+  assert.match(await root.must(`/proc/${agent}/exe --version`), new RegExp(`^v${row.node}\\.`));
+  assert.equal((await root.must(`ps -o uid= -p ${agent}`)) === "0", row.user === "root");
+  const runc = row.runc === "debian" ? "/usr/sbin/runc" : "runc";
+  const [, version = "none"] =
+    /^runc version (\S+)/.exec(await user.must(`${runc} --version`)) ?? [];
+  const field = "{.items[0].status.nodeInfo.containerRuntimeVersion}";
+  const runtime = await user.must(`kubectl get nodes -o 'jsonpath=${field}'`);
+  assert.ok(runtime.includes(version), `the node has ${runtime}, expected runc ${version}`);
+}
+
+async function describeCluster(user: Shell): Promise<string> {
+  const { stdout } = await user.run(`
+    exec 2>&1
+    set +e
+    kubectl get pods,events --all-namespaces --request-timeout=20s
+    cat .sagong/log/start.log
+    grep -E ' (WARN|ERROR) ' .sagong/log/*.log | tail -n 30`);
+  return stdout;
+}

@@ -1,0 +1,33 @@
+/** A shell of one user on a test machine. */
+import { type Outcome, run, type RunOptions } from "../support/tools.js";
+
+/** Time for one command. An emulated machine needs minutes for some. */
+export const COMMAND_MS = 300_000;
+
+export class Shell {
+  readonly #prefix: readonly string[];
+
+  /** `prefix` runs the words after it on the machine, as the user. */
+  constructor(prefix: readonly string[]) {
+    this.#prefix = prefix;
+  }
+
+  /** The same shell with more variables. */
+  with(variables: Readonly<Record<string, string>>): Shell {
+    const words = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+    return new Shell([...this.#prefix, "env", ...words]);
+  }
+
+  /** Runs a command line to its first failure, and returns any exit code. */
+  run(line: string, options: RunOptions = {}): Promise<Outcome> {
+    const [program, ...args] = [...this.#prefix, "sh", "-ec", line];
+    return run(program, args, { timeoutMs: COMMAND_MS, ...options });
+  }
+
+  /** Returns the output of a command line. Throws with all its output if it fails. */
+  async must(line: string, options?: RunOptions): Promise<string> {
+    const { code, stdout, stderr } = await this.run(line, options);
+    if (code === 0) return stdout.trim();
+    throw new Error(`${line}: exit code ${code}: ${stderr}${stdout}`);
+  }
+}

@@ -1,0 +1,60 @@
+/** Finds what a cluster has left on a machine whose other programs keep still. */
+import assert from "node:assert/strict";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname } from "node:path";
+import type { Shell } from "./shell.js";
+
+/** Kind of trace → the command line that lists them, one per line. */
+const LISTS = {
+  // Zombies and the kernel's threads have no program. The listing itself is in the shell's session.
+  process: `for id in $(ps -eo pid=,sid= | awk -v own=$$ -v parent=$PPID '$2 != own && $1 != parent { print $1 }'); do
+      if test -e /proc/$id/exe; then ps -o pid=,args= -p $id || true; fi
+    done`,
+  mount: "findmnt --raw --noheadings --output TARGET,FSTYPE",
+  link: "ip -oneline link | cut -d ' ' -f 2",
+  address: "ip -oneline address show scope global | awk '{ print $2, $4 }'",
+  route: "ip -4 route show table all; ip -6 route",
+  // The rules of iptables are among those of nftables, but may leave empty tables of the system's.
+  "firewall table": "nft list tables | grep -Ev '^table ip6? (filter|nat)$' || true",
+  "firewall rule": "for tool in iptables ip6tables; do $tool -S; $tool -t nat -S; done",
+} as const;
+
+/** Lines such as `link: eth0`. */
+export type Traces = readonly string[];
+
+export async function readTraces(root: Shell): Promise<Traces> {
+  const lists = Object.entries(LISTS).map(
+    ([kind, line]) => `lines=$(${line}); echo "$lines" | sed -n 's/^ *\\(.\\)/${kind}: \\1/p'`,
+  );
+  const script = lists.join("\n");
+  return (await root.with({ SCRIPT: script }).must('exec setsid --wait sh -ec "$SCRIPT"')).split(
+    "\n",
+  );
+}
+
+/** Throws if the machine has traces that it did not have `before`, or lacks some other than processes. */
+export async function assertAsBefore(root: Shell, before: Traces): Promise<void> {
+  const now = await readTraces(root);
+  const left = now.filter((line) => !before.includes(line));
+  const lost = before.filter((line) => !now.includes(line) && !line.startsWith("process:"));
+  assert.deepEqual({ left, lost }, { left: [], lost: [] });
+}
+
+/**
+ * The folders of the control groups of the machine's processes, with the groups above them. A list of
+ * all groups would have those of other tests, because a test machine shares them with the real one.
+ */
+export async function groupsInUse(root: Shell): Promise<ReadonlySet<string>> {
+  // A process may end before its file is read.
+  const lines = await root.must("cat /proc/[0-9]*/cgroup 2>/dev/null | cut -d : -f 3- | sort -u");
+  const paths = lines.split("\n").flatMap(withParents);
+  const top = "/sys/fs/cgroup";
+  const isUnified = existsSync(`${top}/cgroup.controllers`);
+  const hierarchies = isUnified ? [top] : readdirSync(top).map((name) => `${top}/${name}`);
+  const folders = hierarchies.flatMap((hierarchy) => paths.map((path) => `${hierarchy}${path}`));
+  return new Set(folders.filter((folder) => existsSync(folder)));
+}
+
+function withParents(path: string): readonly string[] {
+  return path.startsWith("/") && path !== "/" ? [path, ...withParents(dirname(path))] : [];
+}

@@ -1,0 +1,75 @@
+/**
+ * `sagong init --service` under a real systemd. The data is on a disk of its own, and the image comes
+ * from a registry that needs the login and the certificate authority of root's shell.
+ */
+import assert from "node:assert/strict";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import type { Machine } from "../../support/machines.js";
+import { selfSigned } from "../../support/self-signed.js";
+import { IMAGE_PATH, listensAt, REGISTRY_NAME, REGISTRY_PORT, startDaemon } from "../outside.js";
+import { eventually, leavingNothing, type Stage, usePods, WAIT_MS } from "../scenario.js";
+import { checkLimits } from "./check-system.js";
+
+const DISK = "/srv/data";
+const DATA_DIR = `${DISK}/sagong`;
+const LOGIN = Buffer.from("ada:secret").toString("base64");
+const HTTPS_PORT = 443;
+
+export async function checkService(given: Stage, outside: Machine): Promise<void> {
+  const { root, report } = given;
+  const SSL_CERT_FILE = await startPrivateRegistry(outside);
+  const user = given.user.with({ SSL_CERT_FILE, KUBECONFIG: `${DATA_DIR}/kubeconfig` });
+  const stage = { ...given, user };
+  await root.must(`
+    truncate --size=4G /srv/disk
+    mke2fs -q -t ext4 /srv/disk
+    echo '/srv/disk ${DISK} ext4 loop,noauto 0 0' >>/etc/fstab
+    systemctl daemon-reload
+    systemctl start ${DISK}`);
+  const waitForNode = (): Promise<string> =>
+    eventually("the node is ready", () =>
+      user.must(
+        "kubectl wait --for=condition=Ready node/debian && kubectl get serviceaccount default",
+      ),
+    );
+  await leavingNothing(stage, async (noteTraces) => {
+    try {
+      report("init --service");
+      await user.must(`sagong init --service --data-dir ${DATA_DIR}`);
+      await waitForNode();
+      await usePods(stage, `${REGISTRY_NAME}/${IMAGE_PATH}`);
+      await checkLimits(stage);
+      report("restart after a crash");
+      await root.must("systemctl kill --kill-whom=main --signal=KILL sagong");
+      await eventually("systemd restarts the service", async () =>
+        assert.equal(await root.must("systemctl show --value -p NRestarts sagong"), "1"),
+      );
+      await eventually("exec works again", () => user.must("kubectl exec web -- true"));
+      report("start without the disk");
+      await root.must(`systemctl stop sagong && systemctl stop ${DISK} && test ! -e ${DATA_DIR}`);
+      await root.must("systemctl start sagong");
+      await eventually("the pod runs again", () => user.must("kubectl exec web -- true"));
+      await user.must(`kubectl wait --for=condition=Ready pod/web --timeout=${WAIT_MS}ms`);
+      await noteTraces();
+    } catch (cause) {
+      const state = "kubectl get pods,events; journalctl --no-pager --lines=60 --unit=sagong";
+      const { stdout } = await user.run(`set +e; ${state}`);
+      throw new Error(`${String(cause)}\n${stdout}`, { cause });
+    }
+    report("uninstall");
+    await user.must("sagong uninstall --yes");
+  });
+}
+
+/** Logs root in, as `docker login` does. Returns the path of the registry's certificate. */
+async function startPrivateRegistry(outside: Machine): Promise<string> {
+  const { cert, key } = await selfSigned("/root", "registry", `DNS:${REGISTRY_NAME}`);
+  mkdirSync("/root/.docker");
+  const config = { auths: { [REGISTRY_NAME]: { auth: LOGIN } } };
+  writeFileSync("/root/.docker/config.json", JSON.stringify(config));
+  const gate = fileURLToPath(new URL("registry-gate.js", import.meta.url));
+  const words = [process.execPath, gate, cert, key, LOGIN, HTTPS_PORT, REGISTRY_PORT];
+  await startDaemon(outside, words.join(" "), listensAt(HTTPS_PORT));
+  return cert;
+}

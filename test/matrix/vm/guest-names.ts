@@ -1,0 +1,21 @@
+/** Names on which the virtual machine and the program that boots it agree. */
+
+/** The place of the kit in the virtual machine. */
+export const KIT = "/opt/matrix";
+export const USER = "ada";
+/** The last line of a run without a failure. */
+export const PASSED = "The virtual machine has passed.";
+
+/** Each run has a freshly booted machine → its row. */
+export const RUNS = {
+  root: "24,recent,root,pods,drop,far",
+  user: "20,debian,ordinary,pods,drop,far",
+  "user-scope": "26,recent,ordinary,pods,open,near",
+  service: "20,debian,root,pods,open,near",
+} as const;
+
+export type RunName = keyof typeof RUNS;
+
+export function isRunName(name: string): name is RunName {
+  return Object.hasOwn(RUNS, name);
+}

@@ -1,0 +1,66 @@
+/** The program inside the virtual machine. systemd starts it, and powers the machine off when it ends. */
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { openOutside } from "../outside.js";
+import { prepareMachine, variablesOf } from "../prepare-machine.js";
+import { selectRows } from "../rows.js";
+import { runScenario, type Stage } from "../scenario.js";
+import { Shell } from "../shell.js";
+import { checkService } from "./check-service.js";
+import { checkDoctor, checkLimits, checkResolved, useOutsideDns } from "./check-system.js";
+import { isRunName, KIT, PASSED, RUNS, USER } from "./guest-names.js";
+
+try {
+  await runChecks(process.env["MATRIX_RUN"] ?? "");
+  console.log(PASSED);
+} catch (error) {
+  console.log(String(error));
+  const refusals = "journalctl --no-pager --lines=30 --grep='DENIED|oom|segfault|Failed'";
+  console.log((await new Shell([]).run(refusals)).stdout);
+}
+process.exit();
+
+async function runChecks(name: string): Promise<void> {
+  assert.ok(isRunName(name), `MATRIX_RUN is "${name}", expected a name of a run`);
+  const [row] = selectRows(RUNS[name]);
+  assert.ok(row);
+  const report = (step: string): void => console.log(`${name}: ${step}`);
+  const root = new Shell([]);
+  report(await root.must("echo Linux $(uname -r), $(systemctl --version | head -n 1)"));
+  assert.equal(await root.must("stat -f -c %T /sys/fs/cgroup"), "cgroup2fs");
+  const outside = await openOutside(KIT, row, process.pid);
+  await prepareMachine(root, KIT, row);
+  await useOutsideDns(root, outside.machine);
+  const user = (await logIn(row.user === "root" ? "root" : USER)).with(variablesOf(KIT, row));
+  const stage: Stage = { row, root, user, report };
+  assert.doesNotMatch(await root.must("cat /proc/filesystems"), /overlay/);
+  if (name === "service") await checkService(stage, outside.machine);
+  else {
+    await runScenario(stage, {
+      launcher: name === "user-scope" ? "systemd-run --user --scope" : "",
+      whileRunning: async () => {
+        await checkResolved(stage);
+        // A login's own control group is not delegated to its user.
+        if (name !== "user") await checkLimits(stage);
+        await checkDoctor(stage);
+      },
+    });
+  }
+  assert.equal(await root.must("find /sys/fs/cgroup -name '*sagong*'"), "");
+}
+
+/** Opens a session of systemd-logind, as a login does. Returns a shell in that session. */
+async function logIn(name: string): Promise<Shell> {
+  const tell = 'echo "$HOME $XDG_RUNTIME_DIR $(cut -d : -f 3 /proc/self/cgroup)"; exec cat';
+  const session = spawn("su", ["--login", name, "--command", tell], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
+  const [line] = await once(createInterface({ input: session.stdout }), "line");
+  const [home = "", runtimeDir = "", group = ""] = String(line).split(" ");
+  assert.match(group, /\/session-\w+\.scope$/);
+  const enter = `echo $$ >/sys/fs/cgroup${group}/cgroup.procs && cd ${home} && exec "$@"`;
+  const become = ["setpriv", `--reuid=${name}`, `--regid=${name}`, "--init-groups", "--reset-env"];
+  return new Shell(["sh", "-c", enter, "sh", ...become]).with({ XDG_RUNTIME_DIR: runtimeDir });
+}
