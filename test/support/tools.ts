@@ -18,12 +18,15 @@ export type Tool =
   | "haproxy"
   | "kube-controller-manager"
   | "kube-scheduler"
+  | "newuidmap"
   | "openssl"
+  | "pasta"
   | "patroni"
   | "podman"
   | "prometheus"
   | "promtool"
   | "skopeo"
+  | "slirp4netns"
   | "wirefilter"
   | `helm${"" | "-3"}`
   | `kubectl${"" | "-1.31" | "-1.32" | "-1.33" | "-1.34"}`;

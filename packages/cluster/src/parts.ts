@@ -39,8 +39,9 @@ export type { MachineSettings } from "./layout/machine-record.js";
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
+export { removeFolder } from "./layout/remove-folder.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";
-export { NETWORK_KINDS, type NetworkKind, podNetwork } from "./layout/network.js";
+export { isReached, NETWORK_KINDS, type NetworkKind, podNetwork } from "./layout/network.js";
 export { networkOfStore } from "./layout/network-of-store.js";
 export {
   checkClusterOptions,

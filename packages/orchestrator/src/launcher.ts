@@ -41,6 +41,8 @@ export { readSockets } from "@sagong/network/proxy/sockets/read-sockets";
 export {
   clusterNamespaceEntrance,
   entranceOfProcess,
+  findLeftContainers,
+  hasComponentsLeft,
   hasGroupsWithoutRoot,
   hasManyIds,
   newUserNamespace,

@@ -41,7 +41,12 @@ import {
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { type AddressRun, followAddress } from "../daemon/follow-address.js";
 import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
-import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
+import {
+  checkNamespaceFlags,
+  checkPodNetworks,
+  lacksBridgeFilter,
+  needsNamespace,
+} from "../daemon/pod-networks.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
@@ -184,6 +189,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           network: recordedNetwork(options.dataDir),
           advertiseAddress,
           isInNamespace,
+          masqueradesAll: isInNamespace && lacksBridgeFilter(),
           haproxy,
           hasRun: hasRun(options.dataDir),
         });

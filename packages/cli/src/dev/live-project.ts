@@ -2,10 +2,10 @@
  * Keeps the running app equal to the files of its project. Copied files need no deployment. All
  * other changes are collected while one is under way, and the next one takes them together.
  */
-import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type Clock, errorText } from "@sagong/base";
-import type { Progress } from "@sagong/cluster/parts";
+import { type Progress, removeFolder } from "@sagong/cluster/parts";
+import { hasManyIds } from "@sagong/orchestrator/launcher";
 import {
   type FileUpdate,
   isApiError,
@@ -25,11 +25,13 @@ import { execInPod } from "@sagong/orchestrator/objects";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 import type { Io } from "../terminal.js";
+import { needsNamespace } from "../daemon/pod-networks.js";
 import { pullCommand } from "../images/pull.js";
 import { buildService, type EarlyBuilds, findImage } from "./build-images.js";
 import { type App, deploy } from "./deploy.js";
 import { type Development, developmentObject } from "./development-object.js";
 import { type DevProject, VOLUMES } from "./load-project.js";
+import { namesObstacle } from "./names-obstacle.js";
 import { portWishes } from "./port-wishes.js";
 import type { RunningApp } from "./running-app.js";
 import { copyPath, stagedPath } from "./watch/copy-path.js";
@@ -86,7 +88,7 @@ export class LiveProject {
   /** Builds and deploys everything. */
   async start(): Promise<void> {
     const { dataDir } = this.#options;
-    rmSync(join(dataDir, SHARED), { recursive: true, force: true });
+    removeFolder(join(dataDir, SHARED));
     for (const workload of this.#project.workloads) await this.#prepare(workload);
     await this.#deploy(true);
   }
@@ -98,6 +100,12 @@ export class LiveProject {
     return app.ready(this.#apps, { ports: portWishes(this.#project), timeoutMs, signal });
   }
 
+  /** A sentence without its full stop, if the app cannot work although all its services are ready. */
+  shortfall(): string | undefined {
+    const why = this.#apps.length > 1 ? namesObstacle(this.#options.dataDir) : undefined;
+    return why && `The app runs, but its services cannot find each other by name: ${why}`;
+  }
+
   /** Shows when the services are ready, and follows changes until the user stops the command. */
   async follow(): Promise<void> {
     const { io, progress } = this.#options;
@@ -106,7 +114,7 @@ export class LiveProject {
       for (let isAnnounced = false; ;) {
         await this.#untilChange(async () => {
           if ((await this.ready()) > 0 || isAnnounced) return;
-          progress.say("The app is ready. Ctrl-C stops it.");
+          progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
           isAnnounced = true;
         });
         await this.#changed();
@@ -188,9 +196,11 @@ export class LiveProject {
     this.#prepared.set(name, preparation);
     // Running containers keep their folder. The new one makes the cluster replace them.
     const folder = join(dataDir, SHARED, name, String(this.#shared++));
-    const { signal } = io;
-    await prepareNode(workload, join(dataDir, VOLUMES), { store, image, signal });
-    const staged = await stageFiles(workload, { store, image, folder, signal });
+    const isLocal = prepareNode === createVolumes;
+    const withoutRoot = isLocal && needsNamespace() && hasManyIds() ? io : undefined;
+    const context = { store, image, signal: io.signal, withoutRoot };
+    await prepareNode(workload, join(dataDir, VOLUMES), context);
+    const staged = await stageFiles(workload, { ...context, folder });
     this.#developments.set(name, { image: digest, staged });
     for (const rule of workload.watch ?? []) {
       if (rule.initialSync) this.#copy(workload, rule, initialPaths(workload, rule, dataDir));

@@ -5,6 +5,7 @@
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { errorText, hasCode } from "@sagong/base";
+import { isPortFree, substitutePort } from "@sagong/cluster/parts";
 import type { Pod } from "@sagong/orchestrator/api";
 import { openPodPorts, type PodPorts } from "@sagong/orchestrator/objects";
 import type { Session } from "../objects/session/session.js";
@@ -83,7 +84,13 @@ export class PublishedPorts {
       if (!isTaken || wanted === undefined) throw error;
       // Pods that share the machine's network may listen at localhost themselves.
       if (wanted === port && this.#isOnHost(app)) return wanted;
-      const number = await this.#listen(server, { app, port, wanted: undefined });
+      const substitute = hasCode(error, "EACCES") ? substitutePort(wanted) : undefined;
+      const isFree = substitute !== undefined && (await isPortFree(substitute));
+      const number = await this.#listen(server, {
+        app,
+        port,
+        wanted: isFree ? substitute : undefined,
+      });
       const why = hasCode(error, "EACCES") ? "needs root" : "is in use by another program";
       this.#say(`${app}: port ${wanted} ${why}; it answers at port ${number} instead`);
       return number;

@@ -175,5 +175,7 @@ async function runApp(
     return EXIT_OK;
   }
   if ((await live.ready()) > 0) return EXIT_FAILURE;
+  const shortfall = live.shortfall();
+  if (shortfall !== undefined) progress.say(shortfall);
   return runInShell(test, { ...io, env: { ...io.env, KUBECONFIG: session.kubeconfig } });
 }

@@ -13,7 +13,7 @@ import { argument } from "./registry-flags.js";
 import { findImages, runImageCommand } from "./run-image-command.js";
 
 export function unpackCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<{ readonly platform?: Platform }>(
+  return runImageCommand<{ readonly platform?: Platform; readonly path?: string }>(
     {
       name: "unpack",
       about: "Write the files of an image, with all layers combined, to a new or empty folder.",
@@ -26,11 +26,15 @@ export function unpackCommand(args: readonly string[], io: Io): Promise<number> 
             "--platform <platform>",
             "platform, such as linux/arm64, if the image has several",
             argument(parsePlatform),
+          )
+          .option(
+            "--path <path>",
+            "write only this absolute path of the image, and what is below it",
           ),
-      run: async ({ store }, [word = "", folder = ""], { platform = hostPlatform() }) => {
+      run: async ({ store }, [word = "", folder = ""], { platform = hostPlatform(), path }) => {
         const [{ name, target }] = await findImages(store, word);
         const image = await store.openImage(target, platform, name);
-        const left = await unpackImage(store, image, folder, { signal: io.signal });
+        const left = await unpackImage(store, image, folder, { within: path, signal: io.signal });
         const notes = {
           "Files that now belong to you, because only root can set another owner": left.owners,
           "Device files that were skipped, because only root can create them": left.devices,

@@ -240,6 +240,7 @@ function proxyArgs(layout: ClusterLayout): readonly string[] {
     `--nodeport-addresses=${nodePortAddresses(layout)}`,
     ...(layout.podIps === undefined ? [] : [`--cluster-cidr=${layout.podIps}`]),
     ...(ownRanges(layout).length === 0 ? [] : [`--own-addresses=${ownRanges(layout).join(",")}`]),
+    ...(layout.masqueradesAll ? ["--masquerade-all"] : []),
     `--table-name=${proxyTable(layout)}`,
     "--cleanup-on-exit",
     "--healthz-bind-address=",

@@ -102,6 +102,8 @@ export interface ClusterLayout {
   /** Address pool for services of type LoadBalancer. */
   readonly loadBalancerIps: string;
   readonly proxyMode: ProxyMode;
+  /** Whether the service proxy replaces the address of every client with the node's. */
+  readonly masqueradesAll?: boolean | undefined;
   readonly transport: Transport;
   readonly runtimeConfig: string | undefined;
   readonly apiServerArgs: readonly string[];
@@ -170,6 +172,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     })),
     address: network.kind === "host" ? HOST : (options.advertiseAddress ?? HOST),
     isInNamespace: options.isInNamespace,
+    masqueradesAll: options.masqueradesAll,
     podIps: network.podIps,
     serviceIps: network.serviceIps,
     loadBalancerIps: network.loadBalancerIps,

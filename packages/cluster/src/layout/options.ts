@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly advertiseAddress?: string | undefined;
   /** Whether the components run in a network namespace of their own, as pod networks without root need. */
   readonly isInNamespace?: boolean | undefined;
+  /** Whether the service proxy replaces the address of every client with the node's. */
+  readonly masqueradesAll?: boolean | undefined;
   /** API versions and resources to serve: kube-apiserver's --runtime-config. */
   readonly runtimeConfig?: string | undefined;
   /** Additional flags of `sagong apiserver`, if the server runs in its own process. */

@@ -8,17 +8,18 @@ const SUBSTITUTES_FROM = 28_000;
 const BIND_SERVICE = 1n << 10n;
 
 /**
- * The command that allows services to listen on port 80. Undefined if they already may, or if the
+ * The command that allows services to listen on `port`. Undefined if they already may, or if the
  * system is not Linux.
  */
 export function privilegedPortCommand(
   read: (path: string) => string = readText,
+  port: number = HTTP_PORT,
 ): string | undefined {
   const first = Number.parseInt(read("/proc/sys/net/ipv4/ip_unprivileged_port_start"), 10);
   const rights = /^CapEff:\s*([0-9a-f]+)$/m.exec(read("/proc/self/status"))?.[1];
-  if (!(first > HTTP_PORT) || rights === undefined) return undefined;
+  if (!(first > port) || rights === undefined) return undefined;
   if ((BigInt(`0x${rights}`) & BIND_SERVICE) !== 0n) return undefined;
-  return `sysctl -w net.ipv4.ip_unprivileged_port_start=${HTTP_PORT}`;
+  return `sysctl -w net.ipv4.ip_unprivileged_port_start=${port}`;
 }
 
 /** The port to try in place of one that needs root: 28080 for 80. It is the same at each start. */

@@ -1,7 +1,12 @@
-import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { signalProcess } from "@sagong/base/real";
+import { findLeftContainers } from "@sagong/orchestrator/launcher";
 import { isInUse } from "./data-dir-lock.js";
 import { readRecord } from "./cluster-record.js";
+import { nodeFolder } from "./layout.js";
 import { ClusterError } from "./options.js";
+import { removeFolder } from "./remove-folder.js";
 
 /**
  * Deletes the folder of a cluster on one machine, which must not run. Throws `ClusterError` if the
@@ -26,7 +31,14 @@ export function removeDataDir(dataDir: string): void {
       `a killed cluster has left ${mounted} mounted; run \`sagong start\` once, which cleans up`,
     );
   }
-  rmSync(dataDir, { recursive: true });
+  if (process.platform === "linux" && process.getuid?.() !== 0) killLeftContainers(dataDir);
+  removeFolder(dataDir);
+}
+
+/** The mounts of a user's containers are in a namespace, and end with its last process. */
+function killLeftContainers(dataDir: string): void {
+  for (const name of readdirSync(dataDir).filter((one) => nodeFolder(dataDir, one)))
+    for (const pid of findLeftContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");
 }
 
 /** proc(5): the fifth field is the mount point, with spaces as `\040`. */

@@ -19,8 +19,7 @@ import {
   storeAnswers,
   storeReady,
 } from "./readiness.js";
-import type { ClusterNamespace } from "./rootless/cluster-namespace.js";
-import type { LocalhostDependencies } from "./rootless/shared-localhost.js";
+import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.js";
 import type { ClusterDependencies, Companion, RunningCluster } from "./running-cluster.js";
 import { type StartStep, startOrder } from "./start-order.js";
 import { Supervisor } from "./supervisor.js";
@@ -42,7 +41,7 @@ export async function runProcesses(
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
   const pki = await writeKubeconfigs(layout, { clock, say: (sentence) => progress.say(sentence) });
   const say = (sentence: string): void => progress.say(sentence);
-  const namespace = await openNamespace(layout, { clock, say });
+  const namespace = await openNamespace(layout, { clock, say, signal });
   const supervisor = new Supervisor({
     clock,
     program,
@@ -129,7 +128,7 @@ export async function runProcesses(
 /** Undefined if the components run in the machine's network. */
 async function openNamespace(
   layout: ClusterLayout,
-  dependencies: LocalhostDependencies,
+  dependencies: NamespaceDependencies,
 ): Promise<ClusterNamespace | undefined> {
   if (!layout.isInNamespace) return undefined;
   const { openClusterNamespace } = await import("./rootless/cluster-namespace.js"); // Only needed without root.

@@ -2,8 +2,10 @@
  * Prepares the folders that containers share with this machine: the targets of `sync` rules with
  * the image's files, single mounted files, and volumes that begin with the image's content.
  */
-import { existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { chmodSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { removeFolder } from "@sagong/cluster/parts";
 import type { Workload } from "@sagong/orchestrator/import";
 import {
   hostPlatform,
@@ -12,7 +14,9 @@ import {
   type NamedImage,
   unpackImage,
 } from "@sagong/orchestrator/images";
+import type { Io } from "../../terminal.js";
 import { copyPath, stagedPath, type StagedFiles } from "./copy-path.js";
+import { unpackWithOwners } from "./unpack-with-owners.js";
 
 export interface StagingContext {
   readonly store: ImageStore;
@@ -21,15 +25,18 @@ export interface StagingContext {
   /** Folder for the files of this service and image. */
   readonly folder: string;
   readonly signal: AbortSignal;
+  /** Set if the users of containers have subordinate ids, which only a user namespace can give to files. */
+  readonly withoutRoot?: Pick<Io, "program" | "env"> | undefined;
 }
 
 export async function stageFiles(
   workload: Workload,
-  { store, image, folder, signal }: StagingContext,
+  { store, image, folder, signal, withoutRoot }: StagingContext,
 ): Promise<readonly StagedFiles[]> {
-  rmSync(folder, { recursive: true, force: true });
+  removeFolder(folder);
   const staged: StagedFiles[] = [];
-  for (const { target, file } of stagedTargets(workload)) {
+  const targets = stagedTargets(workload);
+  for (const { target, file } of targets) {
     if (stagedPath(staged, target) !== undefined) continue; // Part of another one.
     const place = join(folder, String(staged.length));
     if (file !== undefined) {
@@ -38,9 +45,14 @@ export async function stageFiles(
       staged.push({ target, source });
       continue;
     }
-    if (image) await unpackFolder(target, place, { store, image, signal });
+    const isSynced = targets.some(
+      (one) => !one.isVolume && stagedPath([{ target, source: place }], one.target) !== undefined,
+    );
+    const context = { store, signal, withoutRoot: isSynced ? undefined : withoutRoot };
+    if (image) await unpackFolder(target, place, { ...context, image });
     // The image has no such folder.
     mkdirSync(place, { recursive: true });
+    if (isSynced && withoutRoot) shareWithAllUsers(place);
     staged.push({ target, source: place });
   }
   return staged;
@@ -53,11 +65,11 @@ export async function stageFiles(
 export async function createVolumes(
   { mounts }: Pick<Workload, "mounts">,
   volumesFolder: string,
-  { store, image, signal }: Omit<StagingContext, "folder">,
+  { store, image, signal, withoutRoot }: Omit<StagingContext, "folder">,
 ): Promise<void> {
   for (const { target, source } of mountedPaths(mounts)) {
     if (dirname(source) !== volumesFolder || existsSync(source) || !image) continue;
-    await unpackFolder(target, source, { store, image, signal });
+    await unpackFolder(target, source, { store, image, signal, withoutRoot });
     mkdirSync(source, { recursive: true });
   }
 }
@@ -66,6 +78,17 @@ interface StagedTarget {
   readonly target: string;
   /** The file of this machine that is mounted there; undefined for a folder. */
   readonly file?: string | undefined;
+  /** Whether only the containers write there. */
+  readonly isVolume?: boolean;
+}
+
+/**
+ * Lets every user of a container write. The files cannot belong to their owner in the image, because
+ * this program must replace them. A closed folder above keeps the machine's other users out.
+ */
+function shareWithAllUsers(place: string): void {
+  chmodSync(dirname(place), 0o700);
+  execFileSync("chmod", ["-R", "go+u", "--", place]);
 }
 
 /** Outer folders come first. Folders that the container shares with this machine anyway need no copy. */
@@ -90,16 +113,23 @@ function stagedTargets({ watch = [], mounts, buildArguments }: Workload): readon
       storage.volume.emptyDir !== undefined &&
       storage.volume.emptyDir.medium === undefined,
   );
-  return [...synced, ...files, ...volumes.map(({ path }) => ({ target: path }))].toSorted(
-    (a, b) => a.target.length - b.target.length,
-  );
+  return [
+    ...synced,
+    ...files,
+    ...volumes.map(({ path }) => ({ target: path, isVolume: true })),
+  ].toSorted((a, b) => a.target.length - b.target.length);
 }
 
 async function unpackFolder(
   target: string,
   place: string,
-  { store, image, signal }: Pick<StagingContext, "store" | "signal"> & { image: NamedImage },
+  { store, image, signal, withoutRoot }: Omit<StagingContext, "folder"> & { image: NamedImage },
 ): Promise<void> {
+  mkdirSync(dirname(place), { recursive: true });
+  if (withoutRoot) {
+    const copy = { image: image.target.digest, folder: target, place };
+    return unpackWithOwners(copy, { ...withoutRoot, signal });
+  }
   const opened = await store.openImage(image.target, hostPlatform(), image.name);
   const root = `${place}.image`;
   try {
@@ -110,7 +140,6 @@ async function unpackFolder(
     await unpackImage(store, opened, root, { signal });
   }
   const found = join(root, target);
-  mkdirSync(dirname(place), { recursive: true });
   if (existsSync(found)) renameSync(found, place);
   rmSync(root, { recursive: true, force: true });
 }

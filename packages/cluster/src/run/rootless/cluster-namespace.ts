@@ -7,13 +7,17 @@ import { errorText } from "@sagong/base";
 import {
   clusterNamespaceEntrance,
   entranceOfProcess,
+  hasComponentsLeft,
   runTool,
 } from "@sagong/orchestrator/launcher";
 import type { ClusterLayout } from "../../layout/layout.js";
 import { ClusterError } from "../../layout/options.js";
+import { type ReadinessDependencies, until } from "../readiness.js";
 import { NamespaceHolder } from "./namespace-holder.js";
 import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.js";
 import { Uplink } from "./uplink.js";
+
+export type NamespaceDependencies = LocalhostDependencies & ReadinessDependencies;
 
 export interface ClusterNamespace {
   /** Returns the command prefix of a component. */
@@ -27,9 +31,15 @@ export interface ClusterNamespace {
 /** Rejects with `ClusterError` if the namespace cannot be created. */
 export async function openClusterNamespace(
   layout: ClusterLayout,
-  dependencies: LocalhostDependencies,
+  dependencies: NamespaceDependencies,
 ): Promise<ClusterNamespace> {
   const { dataDir, logDir, address, nodes } = layout;
+  // After a killed supervisor, its components stop by themselves. Their ports are not visible here.
+  await until(
+    "the folder, which components of a killed start use,",
+    dependencies,
+    async () => !hasComponentsLeft(dataDir),
+  );
   const holder = await NamespaceHolder.start(clusterNamespaceEntrance(dataDir, address)).catch(
     (error: unknown) => Promise.reject(cannotCreate(error)),
   );

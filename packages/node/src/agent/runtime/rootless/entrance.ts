@@ -86,6 +86,22 @@ export function newUserNamespace(): readonly [string, ...string[]] {
   return [...NEW, ...(hasManyIds() ? [ALL_IDS] : [])];
 }
 
+/** Whether components of the cluster in `dataDir` run in a namespace, for example after their supervisor was killed. */
+export function hasComponentsLeft(dataDir: string): boolean {
+  return findInOtherNamespace(`\0--kubeconfig=${dataDir}/pki/`).length > 0;
+}
+
+/** Returns all processes in the user namespaces in which containers of a node's folder have survived their agent. */
+export function findLeftContainers(nodeDir: string): readonly number[] {
+  const monitors = findInOtherNamespace(join(nodeDir, "runtime/oci")).filter((pid) =>
+    /container-monitor\.pl\0|conmon\0/.test(commandOf(String(pid))),
+  );
+  const namespaces = new Set(monitors.flatMap((pid) => namespaceOf(String(pid)) ?? []));
+  if (namespaces.size === 0) return [];
+  const all = readdirSync("/proc").filter((pid) => /^\d+$/.test(pid));
+  return all.filter((pid) => namespaces.has(namespaceOf(pid) ?? "")).map(Number);
+}
+
 function hostUserWords(): readonly string[] {
   return ["/usr/bin/env", `${HOST_USER}=${process.getuid?.()}:${process.getgid?.()}`];
 }

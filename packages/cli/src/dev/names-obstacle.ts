@@ -1,0 +1,24 @@
+import {
+  imageObstacle,
+  isReached,
+  privilegedPortCommand,
+  recordedMembers,
+  recordedNetwork,
+} from "@sagong/cluster/parts";
+
+const DNS_PORT = 53;
+
+/**
+ * Returns the reason why pods of the cluster in `dataDir` cannot find services by name, with the remedy.
+ * On the machine's network they need a resolv.conf of their own, and DNS needs port 53.
+ */
+export function namesObstacle(dataDir: string): string | undefined {
+  const network = recordedNetwork(dataDir);
+  if (recordedMembers(dataDir) === undefined || network?.kind === "pods") return undefined;
+  const cause = "they share this machine's network";
+  if (process.platform !== "linux") return `${cause}, and names need Linux`;
+  const hasOwnFiles = process.getuid?.() === 0 || imageObstacle({ isSingle: false }) === undefined;
+  const hasDns = network && isReached(network) && !privilegedPortCommand(undefined, DNS_PORT);
+  if (hasOwnFiles && hasDns) return undefined;
+  return `${cause}. To give them their own: sagong dev --network=pods --reset, which deletes the cluster's data`;
+}
