@@ -18,3 +18,22 @@ it("a machine that has no such setting is named", async () => {
   mkdirSync(folder, { recursive: true });
   await expect(showBridgedPackets(folder)).rejects.toThrow(`${folder}/bridge-nf-call-iptables`);
 });
+
+const refuse = (program: string): Promise<never> =>
+  Promise.reject(new Error(`${program}: Operation not permitted`));
+
+it("a user who may not run modprobe gets the module by a rule that needs it", async () => {
+  const path = `${folder}/bridge-nf-call-iptables`;
+  await showBridgedPackets(folder, async (program, args) => {
+    if (!args.includes("physdev")) return refuse(program);
+    mkdirSync(folder);
+    for (const one of [path, path.replace("iptables", "ip6tables")]) writeFileSync(one, "0\n");
+  });
+  expect(readFileSync(path, "utf8")).toBe("1");
+});
+
+it("a module that cannot be loaded is named, with the command for root", async () => {
+  await expect(showBridgedPackets(folder, refuse)).rejects.toThrow(
+    /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
+  );
+});

@@ -5,15 +5,41 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables/run-tool";
 
 const SETTINGS = "/proc/sys/net/bridge";
 const NAMES: readonly string[] = ["bridge-nf-call-iptables", "bridge-nf-call-ip6tables"];
 
+type Run = (program: string, args: readonly string[]) => Promise<unknown>;
+
+/** A rule that needs the module, in a network namespace that ends with the command. */
+const TRIAL = "--net iptables --append FORWARD --match physdev --physdev-is-bridged".split(" ");
+
 /** Turns the setting on. Rejects with the machine's error if this is not possible. */
-export async function showBridgedPackets(folder: string = SETTINGS): Promise<void> {
-  if (!existsSync(folder)) await runTool("modprobe", ["br_netfilter"]);
+export async function showBridgedPackets(
+  folder: string = SETTINGS,
+  run: Run = runTool,
+): Promise<void> {
+  if (!existsSync(folder)) await loadModule(folder, run);
   for (const path of NAMES.map((name) => join(folder, name))) {
     if (readFileSync(path, "utf8").trim() !== "1") writeFileSync(path, "1");
   }
+}
+
+/**
+ * Only the machine's root may run modprobe. For other users the kernel loads a module when one of
+ * their objects needs it, as it does for their bridges.
+ */
+async function loadModule(folder: string, run: Run): Promise<void> {
+  const failures: string[] = [];
+  for (const [program, args] of [
+    ["modprobe", ["br_netfilter"]],
+    ["unshare", TRIAL],
+  ] as const) {
+    await run(program, args).catch((error: unknown) => failures.push(errorText(error)));
+    if (existsSync(folder)) return;
+  }
+  const cause = failures.length === 0 ? "" : ` (${failures.join("; ")})`;
+  throw new Error(`the kernel lacks br_netfilter${cause}. To fix it: sudo modprobe br_netfilter`);
 }
