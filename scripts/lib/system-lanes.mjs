@@ -13,6 +13,7 @@ import { root } from "./prepare.mjs";
  */
 const SECONDS = new Map([
   ["test/scenarios.test.ts", 125],
+  ["test/matrix.test.ts", 75],
   ["test/members.test.ts", 115],
   ["test/control-plane.test.ts", 100],
   ["test/upgrade-machines.test.ts", 95],

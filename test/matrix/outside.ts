@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { Machine } from "../support/machines.js";
 import { until } from "../support/until.js";
 import { FAR_ROUND_TRIP_MS, type Row } from "./rows.js";
-import { COMMAND_MS, Shell } from "./shell.js";
+import { COMMAND_MS, POLL_MS, Shell } from "./shell.js";
 
 /** Addresses for documentation (RFC 5737, RFC 3849). */
 export const OUTSIDE_ADDRESS = "198.51.100.1";
@@ -73,9 +73,14 @@ export async function startDaemon(machine: Machine, line: string, isReady: strin
   const child = spawn(program, args, { stdio: ["pipe", "ignore", "pipe"] });
   let said = "";
   child.stderr.on("data", (text) => (said = `${said}${String(text)}`.slice(-SAID_LENGTH_MAX)));
-  await until(`${line} is ready`, COMMAND_MS, async () => {
-    if (child.exitCode === null) await machine.must(isReady);
-  });
+  await until(
+    `${line} is ready`,
+    COMMAND_MS,
+    async () => {
+      if (child.exitCode === null) await machine.must(isReady);
+    },
+    POLL_MS,
+  );
   if (child.exitCode !== null) throw new Error(`${line}: exit code ${child.exitCode}: ${said}`);
 }
 

@@ -5,9 +5,10 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { until } from "../support/until.js";
+import { appObjects } from "./app-objects.js";
 import { IMAGE_PATH, PAGE, REGISTRY_NAME, REGISTRY_PORT } from "./outside.js";
 import type { Row } from "./rows.js";
-import type { Shell } from "./shell.js";
+import { POLL_MS, type Shell } from "./shell.js";
 import { assertAsBefore, groupsInUse, readTraces } from "./traces.js";
 
 export interface Stage {
@@ -21,17 +22,19 @@ export interface Stage {
 }
 
 export interface ScenarioOptions {
-  /** Words before `sagong start`. */
-  readonly launcher?: string;
+  /** The command that starts the cluster, before the row's flags. Default: `sagong start`. */
+  readonly start?: string;
+  /** More objects to create with those of the scenario. */
+  readonly objects?: readonly object[];
   /** More checks while the pods `web` and `client` run. */
   readonly whileRunning?: () => Promise<void>;
 }
 
-export const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
+const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
 export const IMAGE: string = `${REGISTRY}/${IMAGE_PATH}`;
 /** Time for each condition. */
 export const WAIT_MS = 120_000;
-/** The kinds of traces that every running cluster has. They show that the traces are read. */
+/** A trace of the running app. It shows that the traces are read. */
 const ALWAYS_THERE = /^process: .*httpd/m;
 
 /** Rejects with the first step that fails, and with the state of the cluster. */
@@ -41,8 +44,8 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
     report("start");
     const flags = `--detach --network=${row.network} --insecure-registry=${REGISTRY}`;
     try {
-      await user.must(`${options.launcher ?? ""} sagong start ${flags}`);
-      await usePods(stage, IMAGE);
+      await user.must(`${options.start ?? "sagong start"} ${flags}`);
+      await usePods(stage, IMAGE, options.objects);
       await assertRowApplies(row, root, user);
       await options.whileRunning?.();
       await noteTraces();
@@ -76,15 +79,24 @@ export async function leavingNothing(
 }
 
 /** Creates the pods `web` and `client`, and reaches the first in all ways. */
-export async function usePods({ row, user, report }: Stage, image: string): Promise<void> {
+export async function usePods(
+  { row, user, report }: Stage,
+  image: string,
+  more: readonly object[] = [],
+): Promise<void> {
   // On the machine's network, the service of the ingress has port 80.
   const port = row.network === "pods" ? 80 : 8_080;
   report("pod from an image");
-  await user.must(`
-    kubectl run web --image=${image} --port=${port} --expose --overrides='${QUICK_END}' -- -p ${port}
-    kubectl run client --image=${image} --overrides='${QUICK_END}' --command -- sleep 1000
-    kubectl create ingress web '--rule=web.localhost/*=web:${port}'
-    kubectl wait --for=condition=Ready pod/web pod/client --timeout=${WAIT_MS}ms`);
+  await user.must(
+    `kubectl create --validate=false -f - && kubectl wait --for=condition=Ready pods --all --timeout=${WAIT_MS}ms`,
+    {
+      input: JSON.stringify({
+        apiVersion: "v1",
+        kind: "List",
+        items: [...appObjects(image, port), ...more],
+      }),
+    },
+  );
   report("exec");
   assert.equal(await user.must("kubectl exec client -- cat /home/web/index.html"), PAGE);
   report("service by name");
@@ -99,12 +111,9 @@ export async function usePods({ row, user, report }: Stage, image: string): Prom
   );
 }
 
-/** The first process of a container ignores SIGTERM unless it asks for it. */
-const QUICK_END = '{"spec":{"terminationGracePeriodSeconds":1}}';
-
 /** Like `until()`, but the message has the last failure. */
 export async function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
-  return until(what, WAIT_MS, attempt).catch((error: Error) => {
+  return until(what, WAIT_MS, attempt, POLL_MS).catch((error: Error) => {
     throw new Error(`${error.message}: ${String(error.cause)}`, { cause: error });
   });
 }

@@ -4,6 +4,9 @@ import { type Outcome, run, type RunOptions } from "../support/tools.js";
 /** Time for one command. An emulated machine needs minutes for some. */
 export const COMMAND_MS = 300_000;
 
+/** Pause between attempts. Each starts processes, which would starve an emulated machine. */
+export const POLL_MS = 400;
+
 export class Shell {
   readonly #prefix: readonly string[];
 

@@ -6,10 +6,9 @@ import type { Shell } from "./shell.js";
 
 /** Kind of trace → the command line that lists them, one per line. */
 const LISTS = {
-  // Zombies and the kernel's threads have no program. The listing itself is in the shell's session.
-  process: `for id in $(ps -eo pid=,sid= | awk -v own=$$ -v parent=$PPID '$2 != own && $1 != parent { print $1 }'); do
-      if test -e /proc/$id/exe; then ps -o pid=,args= -p $id || true; fi
-    done`,
+  // Zombies and the kernel's threads have no memory. The listing itself is in the shell's session.
+  process: `ps -ewwo pid=,sid=,vsz=,args= |
+    awk -v own=$$ -v parent=$PPID '$2 != own && $1 != parent && $3 > 0 { $2 = $3 = ""; print }'`,
   mount: "findmnt --raw --noheadings --output TARGET,FSTYPE",
   link: "ip -oneline link | cut -d ' ' -f 2",
   address: "ip -oneline address show scope global | awk '{ print $2, $4 }'",

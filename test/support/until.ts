@@ -7,6 +7,7 @@ export async function until<T>(
   what: string,
   limitMs: number,
   attempt: () => Promise<T>,
+  pollMs: number = POLL_MS,
 ): Promise<T> {
   const endMs = performance.now() + limitMs;
   for (;;) {
@@ -17,6 +18,6 @@ export async function until<T>(
         throw new Error(`${what}: not within ${limitMs} ms`, { cause: error });
       }
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    await new Promise((resolve) => setTimeout(resolve, pollMs));
   }
 }

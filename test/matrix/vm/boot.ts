@@ -9,6 +9,12 @@ import { KIT, PASSED, type RunName } from "./guest-names.js";
 const RUN_MS = 15 * 60_000;
 const MEMORY_MIB = 3_072;
 const KIT_DISK_SIZE = "2G";
+/**
+ * Settings of the kernel that save an emulator much work. Without random addresses, it translates
+ * Node's code once, and not for each process.
+ */
+const QUICKER =
+  "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests systemd.condition-needs-update=no";
 
 /** Adds the tests to the kit, and writes all of it to the file `disk`. */
 export function writeKitDisk(kit: string, disk: string): void {
@@ -21,7 +27,7 @@ export function writeKitDisk(kit: string, disk: string): void {
 
 /** Prints the machine's console. Returns whether the run has passed. */
 export async function boot(image: string, kitDisk: string, name: RunName): Promise<boolean> {
-  const kernelWords = `root=/dev/vda rw console=ttyS0 quiet panic=-1 systemd.setenv=MATRIX_RUN=${name}`;
+  const kernelWords = `root=/dev/vda rw console=ttyS0 quiet panic=-1 ${QUICKER} systemd.setenv=MATRIX_RUN=${name}`;
   const system = { kernel: `${image}/kernel`, initrd: `${image}/initrd`, append: kernelWords };
   const words = [
     ...processor(),

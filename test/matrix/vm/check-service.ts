@@ -8,12 +8,14 @@ import { fileURLToPath } from "node:url";
 import type { Machine } from "../../support/machines.js";
 import { selfSigned } from "../../support/self-signed.js";
 import { IMAGE_PATH, listensAt, REGISTRY_NAME, REGISTRY_PORT, startDaemon } from "../outside.js";
-import { eventually, leavingNothing, type Stage, usePods, WAIT_MS } from "../scenario.js";
-import { checkLimits } from "./check-system.js";
+import { eventually, leavingNothing, type Stage, usePods } from "../scenario.js";
+import { checkLimits, limitedPod } from "./check-system.js";
 
 const DISK = "/srv/data";
 const DATA_DIR = `${DISK}/sagong`;
 const LOGIN = Buffer.from("ada:secret").toString("base64");
+const PRIVATE_IMAGE = `${REGISTRY_NAME}/${IMAGE_PATH}`;
+const READY = /is ready after/g;
 const HTTPS_PORT = 443;
 
 export async function checkService(given: Stage, outside: Machine): Promise<void> {
@@ -27,30 +29,28 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
     echo '/srv/disk ${DISK} ext4 loop,noauto 0 0' >>/etc/fstab
     systemctl daemon-reload
     systemctl start ${DISK}`);
-  const waitForNode = (): Promise<string> =>
-    eventually("the node is ready", () =>
-      user.must(
-        "kubectl wait --for=condition=Ready node/debian && kubectl get serviceaccount default",
-      ),
-    );
+  // The journal is cheaper to poll than the API, whose client starts slowly in an emulator.
+  const waitForStart = (count: number): Promise<void> =>
+    eventually(`the service is ready for time ${count}`, async () => {
+      const lines = await root.must("journalctl --output=cat --unit=sagong");
+      assert.equal(lines.match(READY)?.length, count, lines);
+    });
   await leavingNothing(stage, async (noteTraces) => {
     try {
       report("init --service");
-      await user.must(`sagong init --service --data-dir ${DATA_DIR}`);
-      await waitForNode();
-      await usePods(stage, `${REGISTRY_NAME}/${IMAGE_PATH}`);
+      await user.must(`sagong init --service --single --data-dir ${DATA_DIR}`);
+      await waitForStart(1);
+      await usePods(stage, PRIVATE_IMAGE, [limitedPod(PRIVATE_IMAGE)]);
       await checkLimits(stage);
       report("restart after a crash");
       await root.must("systemctl kill --kill-whom=main --signal=KILL sagong");
-      await eventually("systemd restarts the service", async () =>
-        assert.equal(await root.must("systemctl show --value -p NRestarts sagong"), "1"),
-      );
+      await waitForStart(2);
       await eventually("exec works again", () => user.must("kubectl exec web -- true"));
       report("start without the disk");
       await root.must(`systemctl stop sagong && systemctl stop ${DISK} && test ! -e ${DATA_DIR}`);
       await root.must("systemctl start sagong");
+      await waitForStart(3);
       await eventually("the pod runs again", () => user.must("kubectl exec web -- true"));
-      await user.must(`kubectl wait --for=condition=Ready pod/web --timeout=${WAIT_MS}ms`);
       await noteTraces();
     } catch (cause) {
       const state = "kubectl get pods,events; journalctl --no-pager --lines=60 --unit=sagong";

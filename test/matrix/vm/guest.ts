@@ -2,14 +2,21 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { uptime } from "node:os";
 import { createInterface } from "node:readline";
 import { openOutside } from "../outside.js";
 import { prepareMachine, variablesOf } from "../prepare-machine.js";
 import { selectRows } from "../rows.js";
-import { runScenario, type Stage } from "../scenario.js";
+import { IMAGE, runScenario, type Stage } from "../scenario.js";
 import { Shell } from "../shell.js";
 import { checkService } from "./check-service.js";
-import { checkDoctor, checkLimits, checkResolved, useOutsideDns } from "./check-system.js";
+import {
+  checkDoctor,
+  checkLimits,
+  checkResolved,
+  limitedPod,
+  useOutsideDns,
+} from "./check-system.js";
 import { isRunName, KIT, PASSED, RUNS, USER } from "./guest-names.js";
 
 try {
@@ -26,7 +33,8 @@ async function runChecks(name: string): Promise<void> {
   assert.ok(isRunName(name), `MATRIX_RUN is "${name}", expected a name of a run`);
   const [row] = selectRows(RUNS[name]);
   assert.ok(row);
-  const report = (step: string): void => console.log(`${name}: ${step}`);
+  const report = (step: string): void =>
+    console.log(`${name}, ${uptime().toFixed(0)} s after the boot: ${step}`);
   const root = new Shell([]);
   report(await root.must("echo Linux $(uname -r), $(systemctl --version | head -n 1)"));
   assert.equal(await root.must("stat -f -c %T /sys/fs/cgroup"), "cgroup2fs");
@@ -35,11 +43,12 @@ async function runChecks(name: string): Promise<void> {
   await useOutsideDns(root, outside.machine);
   const user = (await logIn(row.user === "root" ? "root" : USER)).with(variablesOf(KIT, row));
   const stage: Stage = { row, root, user, report };
-  assert.doesNotMatch(await root.must("cat /proc/filesystems"), /overlay/);
+  assert.doesNotMatch(await root.must("cat /proc/modules"), /^(?:overlay|bridge|br_netfilter) /m);
   if (name === "service") await checkService(stage, outside.machine);
   else {
     await runScenario(stage, {
-      launcher: name === "user-scope" ? "systemd-run --user --scope" : "",
+      start: `${name === "user-scope" ? "systemd-run --user --scope " : ""}sagong start --members=1`,
+      objects: [limitedPod(IMAGE)],
       whileRunning: async () => {
         await checkResolved(stage);
         // A login's own control group is not delegated to its user.
