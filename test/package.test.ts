@@ -19,7 +19,7 @@ const root = repositoryRoot();
 const PORT_OFFSET = 1_000;
 /** Shipped files: the program, shared chunks, the web console's page, data, types, licences. */
 const SHIPPED =
-  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|container-monitor\.pl|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
+  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
 const PACKED_BYTES_MAX = 2_500_000;
 /** Packing compiles and bundles, while other tests run. */
 const PACK_LIMIT_MS = 300_000;

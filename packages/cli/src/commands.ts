@@ -29,6 +29,7 @@ export const DAEMONS: Commands = mapOf({
 export const COMMANDS: Commands = mapOf({
   ...Object.fromEntries(DAEMONS),
   stop: async () => (await import("./commands/stop.js")).stopCommand,
+  doctor: async () => (await import("./doctor/doctor-command.js")).doctorCommand,
   token: async () => (await import("./objects/token.js")).tokenCommand,
   backup: async () => (await import("./commands/backup.js")).backupCommand,
   upgrade: async () => (await import("./commands/upgrade.js")).upgradeCommand,

@@ -19,7 +19,7 @@ export {
   noteStop,
   othersLeft,
 } from "./layout/data-dir-lock.js";
-export { freePortOffset, isPortFree } from "./layout/check-ports.js";
+export { freePortOffset, isPortFree, takenIngressPorts, takenPorts } from "./layout/check-ports.js";
 export { explainDiskError } from "./layout/disk-error.js";
 export {
   lastPortOffset,
@@ -41,12 +41,19 @@ export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";
-export { isReached, NETWORK_KINDS, type NetworkKind, podNetwork } from "./layout/network.js";
+export {
+  hostNetwork,
+  isReached,
+  NETWORK_KINDS,
+  type NetworkKind,
+  podNetwork,
+} from "./layout/network.js";
 export { networkOfStore } from "./layout/network-of-store.js";
 export {
   checkClusterOptions,
   ClusterError,
   type ClusterOptions,
+  PORT_OFFSET_MAX,
   PROXY_MODES,
 } from "./layout/options.js";
 export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";

@@ -9,3 +9,9 @@ export {
   type TypeSchema,
   typeText,
 } from "@sagong/api/openapi/type-schema";
+export {
+  POD_CHECK_PATH,
+  podCheckFailure,
+  type PodCheckResult,
+  type PodCheckStep,
+} from "@sagong/api/types/pod-check";

@@ -42,3 +42,4 @@ export { defaultStoreFolder } from "@sagong/node/images/store/default-folder";
 export { CNI_BIN_DIRS } from "@sagong/node/agent/runtime/network/cni-network";
 export { requirePodNetworks } from "@sagong/node/agent/runtime/network/requirements";
 export { readNetworkList } from "@sagong/node/agent/runtime/network/cni-config";
+export { tryContainer } from "@sagong/node/agent/pod-check/try-container";

@@ -85,7 +85,8 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
   const dataDir = resolve(flags.dataDir);
   const clock = realClock();
   const startedMs = clock.monotonicMs();
-  return inForeground({ command: "init", dataDir }, io, async () => {
+  const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
+  return inForeground({ command: "init", dataDir, start }, io, async () => {
     checkPodNetworks();
     if (flags.service)
       return io.out(await installService({ words: ["init", ...args], dataDir }, io));

@@ -47,7 +47,8 @@ export async function joinControlPlane(
     startedMs: clock.monotonicMs(),
     progress: new Progress(io, clock),
   };
-  return inForeground({ command: "join", dataDir }, io, async () => {
+  const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
+  return inForeground({ command: "join", dataDir, start }, io, async () => {
     checkPodNetworks();
     if (storeFlags({ dataDir, address: flags.address, apiServerArgs: flags.apiserverArg }, io))
       return;

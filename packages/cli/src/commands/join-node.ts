@@ -41,6 +41,7 @@ import {
 import { startProxy } from "@sagong/orchestrator/proxy";
 import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { Io } from "../terminal.js";
 
 export interface NodeFlags extends RuntimeFlags {
@@ -162,6 +163,14 @@ async function startNode(
     parts.push(agent);
     const end = keepCertificates(dataDir, node, { ...around, agent, client });
     parts.push({ close: end });
+    const check = {
+      dataDir,
+      network: "pods",
+      runtime: place.containerRuntime,
+      node: nodeName,
+    } as const;
+    const say = (text: string): void => io.err(`${text}\n`);
+    parts.push(watchPodCheck({ ...check, ask: () => agent.checkPods() }, { io, clock, say }));
   } catch (error) {
     await close();
     throw error;

@@ -7,14 +7,14 @@ import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/orchestrator/node-agen
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
 import { createProgram, ipAddress, parseArguments, portNumber, wordList } from "../command-line.js";
-import { exitCodeOf, inForeground } from "../daemon/run-cluster.js";
+import { exitCodeOf, inForeground, printFindings } from "../daemon/run-cluster.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { addBackupFlags, type BackupFlags } from "../daemon/backup-flags.js";
 import { addEndpointFlags, type EndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { forceNewClusterOption, machineName } from "../daemon/run-machine.js";
-import { addRuntimeFlags } from "../daemon/runtime-flags.js";
+import { addRuntimeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 import { installService, isMachineFolder, serviceOption } from "../service/install-service.js";
-import { EXIT_USAGE, type Io } from "../terminal.js";
+import { EXIT_FAILURE, EXIT_USAGE, type Io } from "../terminal.js";
 import { joinControlPlane } from "./join-control-plane.js";
 import { type NodeFlags, runNode } from "./join-node.js";
 
@@ -57,23 +57,23 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
     );
     return EXIT_USAGE;
   }
-  return runDaemon(
+  const dataDir = resolve(flags.dataDir ?? NODE_FOLDER);
+  const code = await runDaemon(
     {
       name: "join",
       logLevel: flags.logLevel,
       exitCodeOf,
       start: (around) =>
-        runNode(
-          server,
-          { ...flags, dataDir: resolve(flags.dataDir ?? NODE_FOLDER) },
-          { around, io },
-        ).catch((error: unknown) => {
+        runNode(server, { ...flags, dataDir }, { around, io }).catch((error: unknown) => {
           if (io.signal.aborted) return { close: () => Promise.resolve() }; // Stopped during the join.
           throw error;
         }),
     },
     io,
   );
+  if (code === EXIT_FAILURE)
+    await printFindings({ dataDir, runtime: runtimeChoice(flags), isNode: true }, io);
+  return code;
 }
 
 function declareFlags(io: Io): Program {

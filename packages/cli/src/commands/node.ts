@@ -77,6 +77,9 @@ export async function nodeCommand(args: readonly string[], io: Io): Promise<numb
   if (word === "remove") {
     return (await import("./node-remove.js")).nodeRemoveCommand(rest, io);
   }
+  if (word === "try-container") {
+    return (await import("../doctor/trial-command.js")).trialCommand(rest, io);
+  }
   const program = declareFlags(io);
   const flagTexts = recordFlags(program);
   const exit = parseArguments(program, args);

@@ -136,7 +136,16 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     io.err(`sagong start: ${errorText(error)}\n`);
     return EXIT_USAGE;
   }
-  return inForeground({ command: "start", dataDir: options.dataDir }, io, async () => {
+  const wanted = {
+    network: networkKind,
+    runtime: runtimeChoice(rest),
+    portOffset,
+    members,
+    nodes: rest.nodes,
+    isSingle: rest.single,
+    isInContainer: rest.in !== undefined,
+  };
+  return inForeground({ command: "start", dataDir, start: wanted }, io, async () => {
     const container = chooseContainer(rest, dataDir);
     if (container) {
       const { startInContainer } = await import("../in-container/start-in-container.js");

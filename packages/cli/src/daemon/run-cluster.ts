@@ -3,6 +3,7 @@
  * the disk and stops in order.
  */
 import { AssertionError, type Clock, errorText } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
 import {
   type ClusterDependencies,
   type ClusterLayout,
@@ -16,6 +17,8 @@ import {
   type RunningCluster,
   writeEnvironmentFile,
 } from "@sagong/cluster/parts";
+import type { FailedStart } from "../doctor/explain-failed-start.js";
+import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";
 import type { ClusterFlags } from "./cluster-flags.js";
 import { aborted } from "./run-daemon.js";
@@ -48,6 +51,7 @@ export async function runCluster(
   { io, clock, progress, startedMs }: RunContext,
 ): Promise<boolean> {
   let isReady = false;
+  let podCheck: PodCheckWatch | undefined;
   const ended = new AbortController();
   const disk = new DiskWatch({
     dataDir: layout.dataDir,
@@ -70,6 +74,7 @@ export async function runCluster(
     isReady = true;
     const stop = async (): Promise<void> => {
       noteStop(layout.dataDir);
+      await podCheck?.close();
       await progress.step("\nStopping", () => cluster.close());
     };
     let restartReason: string | void;
@@ -79,6 +84,7 @@ export async function runCluster(
       writeEnvironmentFile(layout);
       noteReady(layout.dataDir, flags);
       io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
+      podCheck = checkPods(layout, { io, clock, progress });
       const lost = cluster.lost ? [disk.lost, cluster.lost] : [disk.lost];
       const restart = awaitRestart ? [awaitRestart(ended.signal)] : [];
       restartReason = await Promise.race([aborted(io.signal), ...lost, ...restart]);
@@ -89,6 +95,7 @@ export async function runCluster(
       );
       throw reason;
     }
+    await podCheck?.close();
     if (restartReason === undefined) await stop();
     else await progress.step(`\n${restartReason}. Restarting`, () => cluster.close());
     return !io.signal.aborted;
@@ -98,9 +105,26 @@ export async function runCluster(
   }
 }
 
+/** The nodes share this machine, so the first one stands for all. */
+function checkPods(
+  { dataDir, nodes, podIps, containerRuntime: runtime }: ClusterLayout,
+  { io, clock, progress }: Omit<RunContext, "startedMs">,
+): PodCheckWatch | undefined {
+  if (nodes.length === 0 || (podIps === undefined && runtime.kind === "process")) return undefined;
+  const say = (text: string): void => progress.say(text);
+  return watchPodCheck({ dataDir, runtime }, { io, clock, say });
+}
+
+export interface ForegroundCommand {
+  readonly command: string;
+  readonly dataDir: string;
+  /** Set if the command starts a cluster. Its error is then followed by the doctor's findings. */
+  readonly start?: Omit<FailedStart, "dataDir">;
+}
+
 /** Runs a command to its end. If it fails, prints the error and returns the exit code. */
 export async function inForeground(
-  { command, dataDir }: { readonly command: string; readonly dataDir: string },
+  { command, dataDir, start }: ForegroundCommand,
   io: Io,
   run: () => Promise<void>,
 ): Promise<number> {
@@ -112,8 +136,15 @@ export async function inForeground(
     const error = explainDiskError(cause, dataDir);
     io.err(`sagong ${command}: ${errorText(error)}\n`);
     if (isMistakeOfOurs(error)) io.err(`${error.stack}\n`);
+    if (start) await printFindings({ ...start, dataDir, error }, io);
     return exitCodeOf(error);
   }
+}
+
+/** Prints the doctor's findings that apply to a failed start. */
+export async function printFindings(start: FailedStart, io: Io): Promise<void> {
+  const { explainFailedStart } = await import("../doctor/explain-failed-start.js");
+  io.err(await explainFailedStart(start, { io, clock: realClock() }));
 }
 
 export function exitCodeOf(error: unknown): number {

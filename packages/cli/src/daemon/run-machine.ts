@@ -19,6 +19,7 @@ import { InvalidArgumentError, Option } from "commander";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
 import type { Io } from "../terminal.js";
 import { type RunContext, runCluster } from "./run-cluster.js";
+import { runtimeTexts } from "./runtime-texts.js";
 
 export interface MachineRun extends RunContext {
   readonly isSingle: boolean;
@@ -47,7 +48,8 @@ export async function runMachine(
       throw new ClusterError(
         `Cannot start with the API server flags that are stored in ${layout.dataDir}: ${layout.apiServerArgs.join(" ")}; set other flags with --apiserver-arg`,
       );
-    await runCluster({ layout, apiServer, start, summary }, context);
+    const flags = runtimeTexts(containerRuntime);
+    await runCluster({ layout, apiServer, start, flags, summary }, context);
   } finally {
     machine.release();
   }

@@ -26,6 +26,7 @@ import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 import type { Io } from "../terminal.js";
 import { needsNamespace } from "../daemon/pod-networks.js";
+import { aborted } from "../daemon/run-daemon.js";
 import { pullCommand } from "../images/pull.js";
 import { buildService, type EarlyBuilds, findImage } from "./build-images.js";
 import { type App, deploy } from "./deploy.js";
@@ -46,6 +47,8 @@ export interface LiveProjectOptions {
   readonly session: Session;
   readonly app: RunningApp;
   readonly dataDir: string;
+  /** Resolves when the cluster's pod check has passed. */
+  readonly podsWork: Promise<void>;
   /** Label of the project's objects. */
   readonly label: string;
   readonly prepareNode?: typeof createVolumes | undefined;
@@ -114,7 +117,9 @@ export class LiveProject {
       for (let isAnnounced = false; ;) {
         await this.#untilChange(async () => {
           if ((await this.ready()) > 0 || isAnnounced) return;
-          progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
+          const shortfall = this.shortfall();
+          if (shortfall === undefined && !(await this.#podsWork())) return;
+          progress.say(`${shortfall ?? "The app is ready"}. Ctrl-C stops it.`);
           isAnnounced = true;
         });
         await this.#changed();
@@ -129,6 +134,13 @@ export class LiveProject {
     } finally {
       endWatch();
     }
+  }
+
+  /** Resolves with false if a change or the end of the command comes first. */
+  async #podsWork(): Promise<boolean> {
+    const signal = AbortSignal.any([this.#options.io.signal, this.#next.signal]);
+    await Promise.race([this.#options.podsWork, aborted(signal)]);
+    return !signal.aborted;
   }
 
   /** Shows an error of `work`, which is usually in the files that the user has just changed. */

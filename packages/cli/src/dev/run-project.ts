@@ -3,6 +3,7 @@ import { setMaxListeners } from "node:events";
 import { type Clock, errorText } from "@sagong/base";
 import { type NetworkKind, type Progress, removeDataDir, stopCluster } from "@sagong/cluster/parts";
 import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
+import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
 import { containerOpener, removeClusterInContainer } from "../in-container/dev-in-container.js";
 import { openSession, type Session } from "../objects/session/session.js";
@@ -106,15 +107,20 @@ async function inCluster(
   });
   const following = app.follow();
   const label = projectLabel(options.paths);
+  const podCheck = watchPodCheck(
+    { dataDir: options.dataDir, isFresh: !cluster.isOwn },
+    { ...context, say: (text) => progress.say(text) },
+  );
   try {
     return await Promise.race([
-      runApp({ project, cluster, app, session, options, early }, context),
+      runApp({ project, cluster, app, session, options, early, podCheck }, context),
       following.then(() => EXIT_FAILURE),
     ]);
   } catch (error) {
     if (!io.signal.aborted) throw error;
     return EXIT_OK;
   } finally {
+    await podCheck.close();
     await app.close();
     await removeApp(session, { app, project: label, isWaiting: !cluster.isOwn }).catch(
       (error: unknown) => progress.say(`Cannot remove the app: ${errorText(error)}`),
@@ -146,6 +152,7 @@ async function runApp(
     session,
     options,
     early,
+    podCheck,
   }: {
     readonly project: DevProject;
     readonly cluster: DevCluster;
@@ -153,6 +160,7 @@ async function runApp(
     readonly session: Session;
     readonly options: DevOptions;
     readonly early: EarlyBuilds;
+    readonly podCheck: PodCheckWatch;
   },
   context: Context,
 ): Promise<number> {
@@ -164,6 +172,7 @@ async function runApp(
     ...services,
     dataDir,
     early,
+    podsWork: podCheck.ended,
     timeoutMs,
     prepareNode: cluster.prepareNode,
     load,
@@ -177,5 +186,6 @@ async function runApp(
   if ((await live.ready()) > 0) return EXIT_FAILURE;
   const shortfall = live.shortfall();
   if (shortfall !== undefined) progress.say(shortfall);
+  else await podCheck.reported; // The cause of a failing test should stand before its output.
   return runInShell(test, { ...io, env: { ...io.env, KUBECONFIG: session.kubeconfig } });
 }

@@ -7,6 +7,7 @@ export interface ListedCertificate {
   /** Path below the folder, without `.crt`. */
   readonly name: string;
   readonly isAuthority: boolean;
+  readonly startMs: number;
   readonly endMs: number;
 }
 
@@ -20,6 +21,7 @@ export function listCertificates(dir: string): readonly ListedCertificate[] {
     return {
       name: file.slice(0, -".crt".length),
       isAuthority: certificate.ca,
+      startMs: Date.parse(certificate.validFrom),
       endMs: Date.parse(certificate.validTo),
     };
   });

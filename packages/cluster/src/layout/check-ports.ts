@@ -4,12 +4,24 @@ import { createServer } from "node:net";
 import { hasCode } from "@sagong/base";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.js";
-import { portsOf } from "./ports.js";
+import { portsOf, type PortUse } from "./ports.js";
 import { hostNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
 
 /** Rejects with `ClusterError` naming every port that is in use. */
 export async function checkPorts(layout: ClusterLayout): Promise<void> {
+  const taken = await takenPorts(layout);
+  if (taken.length === 0) return;
+  const list = taken.map(({ port, part }) => `${port} (for ${part})`).join(", ");
+  const isLocal = layout.machine === undefined;
+  throw new ClusterError(
+    `Cannot start: ${taken.length === 1 ? "port" : "ports"} ${list} ${taken.length === 1 ? "is" : "are"} in use; ` +
+      `stop the programs that use them${isLocal ? ", or move all ports with --port-offset N, such as 1000" : ""}`,
+  );
+}
+
+/** The ports that the cluster needs and another program uses. */
+export async function takenPorts(layout: ClusterLayout): Promise<readonly PortUse[]> {
   const ports = portsOf(layout).filter(({ port }) => port !== 0); // Port 0: the system chooses a free one.
   // A component listens at one of these addresses or at both.
   const hosts = [...new Set([HOST, addressOnMachine(layout)])];
@@ -22,14 +34,7 @@ export async function checkPorts(layout: ClusterLayout): Promise<void> {
       return true;
     }),
   );
-  const taken = ports.filter((_, i) => !free[i]);
-  if (taken.length === 0) return;
-  const list = taken.map(({ port, part }) => `${port} (for ${part})`).join(", ");
-  const isLocal = layout.machine === undefined;
-  throw new ClusterError(
-    `Cannot start: ${taken.length === 1 ? "port" : "ports"} ${list} ${taken.length === 1 ? "is" : "are"} in use; ` +
-      `stop the programs that use them${isLocal ? ", or move all ports with --port-offset N, such as 1000" : ""}`,
-  );
+  return ports.filter((_, i) => !free[i]);
 }
 
 /** Clusters whose offsets are different multiples of this never share a port. */

@@ -65,7 +65,7 @@ export class ClusterError extends Error {
 const MEMBER_COUNTS = [1, 3, 5];
 /** Each node agent needs a port from 10250 on and a /16 range within 127.64 to 127.255. */
 const NODES_MAX = 100;
-const PORT_OFFSET_MAX = 50_000;
+export const PORT_OFFSET_MAX = 50_000;
 
 /** Throws `ClusterError` naming the flag, its value and what was expected. */
 export function checkClusterOptions(

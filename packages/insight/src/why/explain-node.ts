@@ -5,6 +5,7 @@ import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainClock } from "./explain-clock.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainLostNode, startHelp } from "./explain-lost-node.js";
+import { explainPodCheck } from "./explain-pod-check.js";
 import { explainPressure } from "./explain-pressure.js";
 import type { Facts } from "./facts.js";
 import { taintHelp, taintText, uncordonHelp } from "./taint-help.js";
@@ -15,6 +16,7 @@ export function explainNode(facts: Facts, node: Node): Answer {
     explainFinalizers(facts, { about, object: node }),
     readiness(facts, node),
     ...(node.status?.conditions ?? []).map((one) => explainPressure(facts, node, one)),
+    explainPodCheck(node),
     explainClock(facts, node),
     cordon(node),
     ...foreignTaints(node),

@@ -13,11 +13,13 @@
  */
 import { resolve } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import type { PodCheckResult } from "@sagong/api/types/pod-check";
 import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
 import { Heartbeat } from "./node-status/heartbeat.js";
 import { readNodeFacts } from "./node-status/node-facts.js";
 import { type AgentParts, openParts } from "./open-parts.js";
+import { PodCheck } from "./pod-check/pod-check.js";
 import { DriverResources } from "./pods/driver-resources.js";
 import type { NodePods } from "./pods/node-pods.js";
 import { openPods } from "./pods/open-pods.js";
@@ -33,6 +35,8 @@ export interface NodeAgent {
   readonly port: number;
   /** Replaces the certificate of the agent's server. */
   renewCertificate(tls: AgentServerOptions["tls"]): void;
+  /** Returns the last result of the pod check, and runs it if there is none. Never rejects. */
+  checkPods(): Promise<PodCheckResult>;
   /** Leaves containers running unless `shutdownGraceMs` is set. */
   close(): Promise<void>;
 }
@@ -49,6 +53,7 @@ export async function startNodeAgent(
   const agent = new Agent(
     { ...options, dataDir: resolve(options.dataDir) },
     { ...dependencies, runtime, metrics },
+    dependencies.runtime,
   );
   await agent.start();
   return agent;
@@ -59,6 +64,7 @@ class Agent implements NodeAgent {
   readonly #dependencies: NodeAgentDependencies;
   readonly #parts: AgentParts;
   readonly #driverResources: DriverResources;
+  readonly #podCheck: PodCheck;
   readonly #tasks: TaskGroup;
   readonly #closing = new AbortController();
   #pods: NodePods | undefined;
@@ -68,6 +74,8 @@ class Agent implements NodeAgent {
   constructor(
     options: NodeAgentOptions,
     dependencies: NodeAgentDependencies & { readonly metrics: MetricsRegistry },
+    /** The same runtime without metrics. */
+    plainRuntime: NodeAgentDependencies["runtime"],
   ) {
     this.#options = options;
     this.#dependencies = dependencies;
@@ -79,6 +87,13 @@ class Agent implements NodeAgent {
     });
     this.#parts.metrics.followCertificate(options.tls.cert);
     this.#driverResources = new DriverResources({ ...dependencies, ...this.#parts });
+    this.#podCheck = new PodCheck(options, {
+      ...dependencies,
+      runtime: plainRuntime,
+      node: () => this.#parts.nodes.get(options.nodeName),
+      services: () => this.#parts.services.list(),
+      onChange: () => this.#heartbeat?.wake(),
+    });
     this.#tasks = new TaskGroup((error, name) =>
       dependencies.logger.error("agent task failed", { task: name, error: errorText(error) }),
     );
@@ -92,7 +107,11 @@ class Agent implements NodeAgent {
     const { runtime } = this.#dependencies;
     const { devices, evictions, images, network, nodeEvents, stats } = this.#parts;
     const connected = { ...this.#dependencies, parts: this.#parts };
-    const server = await openServer(this.#options, { ...connected, pods: () => this.#known });
+    const server = await openServer(this.#options, {
+      ...connected,
+      pods: () => this.#known,
+      podCheck: this.#podCheck,
+    });
     this.#server = server;
     const facts = await readNodeFacts(this.#options, { runtime, port: server.port });
     this.#heartbeat = new Heartbeat(facts, {
@@ -100,6 +119,7 @@ class Agent implements NodeAgent {
       readPlugged: () => devices.resources,
       readPressure: () => evictions.pressure,
       readNetworkObstacle: () => runtime.networkObstacle?.(),
+      readCheckFailure: () => this.#podCheck.failure,
       readImages: () => images.list,
       onCondition: (reason) => nodeEvents.conditionChanged(reason),
     });
@@ -112,8 +132,13 @@ class Agent implements NodeAgent {
     const { signal } = this.#closing;
     const driverResources = this.#driverResources;
     this.#pods = openPods(facts, this.#options, { ...connected, driverResources, signal });
+    await this.#podCheck.recover();
     await this.#pods.recover();
     this.#tasks.run("pods", () => this.#startPods());
+  }
+
+  checkPods(): Promise<PodCheckResult> {
+    return this.#podCheck.result({ isFresh: false });
   }
 
   renewCertificate(tls: AgentServerOptions["tls"]): void {
@@ -130,6 +155,7 @@ class Agent implements NodeAgent {
     // After this call, pods start nothing new. Running operations end when the runtime closes
     // below.
     const pods = this.#pods?.close();
+    const podCheck = this.#podCheck.close();
     const endAtMs = clock.monotonicMs() + shutdownGraceMs;
     if (shutdownGraceMs > 0) await this.#announceShutdown(shutdownGraceMs);
     const informers = [parts.assignedPods, parts.services, parts.nodes];
@@ -138,6 +164,7 @@ class Agent implements NodeAgent {
     await parts.images.close();
     await parts.evictions.close();
     await this.#heartbeat?.close();
+    await podCheck;
     if (shutdownGraceMs > 0) {
       const graceMs = Math.max(1, endAtMs - clock.monotonicMs());
       await shutDownContainers(this.#known, { graceMs, criticalMs }, this.#dependencies);
@@ -188,6 +215,7 @@ class Agent implements NodeAgent {
     if (signal.aborted) return;
     services.onChange(() => pods.servicesChanged());
     await pods.endOrphans();
+    this.#podCheck.start();
     this.#tasks.run("devices", () =>
       this.#driverResources.releaseOthers(() => this.#known, signal),
     );

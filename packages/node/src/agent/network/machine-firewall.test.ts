@@ -1,6 +1,7 @@
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findDroppingChains, openFirewall } from "./machine-firewall.js";
+import { findFirewallBlocks } from "./find-firewall-blocks.js";
+import { openFirewall } from "./machine-firewall.js";
 import type { PodTraffic } from "./plan-firewall.js";
 
 describe.skipIf(!canMakeNetworks())("the firewall of a network namespace", () => {
@@ -29,17 +30,8 @@ describe.skipIf(!canMakeNetworks())("the firewall of a network namespace", () =>
     expect(await open("node")).toEqual(["from-pods", "to-pods"]);
     expect(await open("cluster")).toEqual(["from-pods", "to-pods", "from-nodes", "to-nodes"]);
     expect((await network.run("iptables", "-S")).startsWith(before)).toBe(true);
-    expect(await findDroppingChains(network.entrance)).toEqual([]);
+    expect(await findFirewallBlocks([], network.entrance)).toEqual([]);
     await open("none");
     expect(await network.run("iptables", "-S")).toBe(before);
-  });
-
-  it("findDroppingChains() names a chain of nftables until its command has run", async () => {
-    const chain = "chain forward { type filter hook forward priority 0; policy drop; }";
-    await network.run("nft", `table inet filter { ${chain}; }`);
-    const [sentence = "", ...others] = await findDroppingChains(network.entrance);
-    expect([sentence, others]).toEqual([expect.stringContaining('"inet filter forward"'), []]);
-    await network.run("sh", "-c", sentence.slice(sentence.indexOf("nft '")));
-    expect(await findDroppingChains(network.entrance)).toEqual([]);
   });
 });

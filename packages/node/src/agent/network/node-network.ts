@@ -14,7 +14,8 @@ import type { ObjectClient } from "@sagong/client/object-client";
 import { runTool } from "@sagong/network/nftables/run-tool";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { showBridgedPackets } from "./bridged-packets.js";
-import { findDroppingChains, openFirewall } from "./machine-firewall.js";
+import { findFirewallBlocks } from "./find-firewall-blocks.js";
+import { openFirewall } from "./machine-firewall.js";
 import { findReach, MachineRoutes } from "./machine-routes.js";
 import { masqueradeRules } from "./masquerade.js";
 import { NodePolicies } from "./node-policies.js";
@@ -134,7 +135,8 @@ export class NodeNetwork {
 
   async #openFirewall(traffic: PodTraffic): Promise<void> {
     const blocks = await openFirewall({ owner: this.#table, traffic })
-      .then(() => findDroppingChains())
+      .then(() => findFirewallBlocks(this.#ranges.split(",")))
+      .then((found) => found.map(({ cause, fix }) => `${cause}. To let them through: ${fix}`))
       .catch((error: unknown) => [`The firewall cannot be opened for pods: ${errorText(error)}`]);
     for (const one of blocks) if (!this.#blocks.includes(one)) this.#dependencies.onBlocked(one);
     this.#blocks = blocks;

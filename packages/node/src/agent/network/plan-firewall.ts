@@ -24,9 +24,9 @@ interface Rule {
 
 /** Names of the pods' bridges begin with this text. */
 export const BRIDGE_PREFIX = "sg-";
-const BRIDGES = `${BRIDGE_PREFIX}+`;
+export const BRIDGES: string = `${BRIDGE_PREFIX}+`;
 /** Replies, and connections to a service or host port. */
-const EXPECTED = "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT";
+export const EXPECTED = "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT";
 
 const RULES: readonly Rule[] = [
   { chain: "FORWARD", name: "from-pods", match: `-i ${BRIDGES}` },

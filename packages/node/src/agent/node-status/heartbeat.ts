@@ -21,6 +21,7 @@ import {
   pluggedChanges,
   type PluggedResources,
 } from "./node-object.js";
+import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
 import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 
 export interface HeartbeatDependencies {
@@ -33,6 +34,8 @@ export interface HeartbeatDependencies {
   readonly readNetworkObstacle?: () => string | undefined;
   /** Resources of device plug-ins. Default: none. */
   readonly readPlugged?: () => PluggedResources;
+  /** Message of a failed pod check. Default: none. */
+  readonly readCheckFailure?: () => string | undefined;
   /** Images on the node. Default: none. */
   readonly readImages?: () => readonly ContainerImage[];
   /** Called with the reason of each event about the Node: NodeReady, NodeHasDiskPressure, … */
@@ -153,7 +156,8 @@ export class Heartbeat {
     const haveImagesChanged = writeJson(images) !== writeJson(node.status?.images ?? []);
     const count =
       events.length + advertised.length + Object.keys(changed).length + Number(haveImagesChanged);
-    if (!isDue && count === 0) return node;
+    const failure = this.#dependencies.readCheckFailure?.();
+    if (!isDue && count === 0 && failure === reportedFailure(before)) return node;
     const { name } = this.#facts;
     const amounts = (what: "capacity" | "allocatable"): object =>
       Object.fromEntries(Object.entries(changed).map(([resource, one]) => [resource, one[what]]));
@@ -165,6 +169,7 @@ export class Heartbeat {
       {
         status: {
           ...status,
+          conditions: withPodCheck(status.conditions ?? [], { failure, nowMs: clock.wallMs() }),
           ...(haveImagesChanged ? { images } : {}),
           capacity: { ...status.capacity, ...amounts("capacity") },
           allocatable: {

@@ -24,7 +24,7 @@ export interface PodsParts extends Omit<NodeAgentDependencies, "metrics"> {
 }
 
 /** Default domain of the kubelet and kubeadm. */
-const CLUSTER_DOMAIN = "cluster.local";
+export const CLUSTER_DOMAIN = "cluster.local";
 
 export function openPods(
   facts: NodeFacts,

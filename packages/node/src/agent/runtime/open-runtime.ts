@@ -25,6 +25,8 @@ export interface NodeRuntimeOptions extends WantedRuntime {
    * agent is skipped.
    */
   readonly isNew?: boolean | undefined;
+  /** See `OciRuntimeOptions`. */
+  readonly isTrial?: boolean | undefined;
   /** The machine's image store, which `sagong image` also uses. */
   readonly imageDir: string;
   /** The user for host processes if the agent is in a user namespace. Default: the agent's user. */

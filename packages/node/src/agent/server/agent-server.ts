@@ -11,6 +11,7 @@ import type { Duplex } from "node:stream";
 import { isApiError } from "@sagong/api/api-status";
 import { writeJson } from "@sagong/api/codec/json";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { POD_CHECK_PATH } from "@sagong/api/types/pod-check";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
 import type { KubeletConfiguration } from "@sagong/client/agent/kubelet-configuration";
 import { type FlagTexts, ZPages } from "@sagong/client/controller/zpages";
@@ -18,6 +19,7 @@ import type { StatsSummary } from "@sagong/client/agent/stats-summary";
 import type { AgentAccess } from "./agent-access.js";
 import { parseLogQuery } from "../logs/log-query.js";
 import { readLog } from "../logs/log-reader.js";
+import type { PodCheck } from "../pod-check/pod-check.js";
 import { resourceMetrics } from "../stats/agent-metrics.js";
 import type { findPodListeners } from "../stats/pod-listeners.js";
 import type { StreamServer } from "./streams/stream-server.js";
@@ -46,6 +48,7 @@ export interface AgentServerDependencies {
   readonly drivers: Pick<DriverRelay, "handle">;
   /** Returns the pods that are on this node now. */
   readonly pods: () => readonly Pod[];
+  readonly podCheck?: Pick<PodCheck, "result">;
   readonly stats: () => Promise<StatsSummary>;
   readonly configuration: () => KubeletConfiguration;
   readonly findListeners: (
@@ -145,6 +148,11 @@ export class AgentServer {
       response.writeHead(200, { "content-type": page.type, ...page.headers }).end(page.body);
       return;
     }
+    const { podCheck } = this.#dependencies;
+    if (verb === POD_CHECK_PATH && podCheck) {
+      const isFresh = url.searchParams.get("fresh") === "true";
+      return answerJson(response, await podCheck.result({ isFresh }));
+    }
     if (verb === "csi" && (await this.#dependencies.drivers.handle(request, response))) return;
     if (verb === "stats" && namespace === "summary")
       return answerJson(response, await this.#dependencies.stats());
@@ -178,7 +186,7 @@ export class AgentServer {
       return answer(
         response,
         404,
-        `404 page not found: this agent serves /configz, /containerLogs/NAMESPACE/POD/CONTAINER, /csi/DRIVER/METHOD, /flagz, /healthz, /metrics, /metrics/cadvisor, /metrics/probes, /metrics/resource, /metrics/slis, /pods, /stats/listeners/NAMESPACE/POD, /stats/summary and /statusz`,
+        `404 page not found: this agent serves /configz, /containerLogs/NAMESPACE/POD/CONTAINER, /csi/DRIVER/METHOD, /flagz, /healthz, /metrics, /metrics/cadvisor, /metrics/probes, /metrics/resource, /metrics/slis, /podcheck, /pods, /stats/listeners/NAMESPACE/POD, /stats/summary and /statusz`,
       );
     }
     const nowMs = this.#dependencies.clock.wallMs();

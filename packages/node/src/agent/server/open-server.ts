@@ -3,6 +3,7 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
 import { findContainerLog } from "../logs/container-logs.js";
 import type { AgentParts } from "../open-parts.js";
+import type { PodCheck } from "../pod-check/pod-check.js";
 import { findPodListeners } from "../stats/pod-listeners.js";
 import { DriverRelay } from "../storage/csi/driver-relay.js";
 import { AgentAccess } from "./agent-access.js";
@@ -11,13 +12,14 @@ import { StreamServer } from "./streams/stream-server.js";
 
 export interface ServerParts extends NodeAgentDependencies {
   readonly parts: AgentParts;
+  readonly podCheck: PodCheck;
   /** Returns the pods that are on this node now, the newest last. */
   readonly pods: () => readonly Pod[];
 }
 
 export function openServer(
   { nodeName, address: host, port, tls, flags }: NodeAgentOptions,
-  { parts, pods, ...dependencies }: ServerParts,
+  { parts, pods, podCheck, ...dependencies }: ServerParts,
 ): Promise<AgentServer> {
   const { clock, logger, runtime } = dependencies;
   const { stats, metrics, evictions, storage, probeCounts } = parts;
@@ -29,6 +31,7 @@ export function openServer(
       access: new AgentAccess(nodeName, dependencies),
       drivers: new DriverRelay(storage.drivers),
       pods,
+      podCheck,
       stats: () => stats.summary(),
       configuration: () => evictions.configuration,
       metrics: async () =>

@@ -24,6 +24,13 @@ export interface FoundBlob {
   readonly offset: number;
 }
 
+export interface Ping {
+  readonly isRegistry: boolean;
+  readonly status: number;
+  /** The server's time, in the format of HTTP. */
+  readonly date: string | undefined;
+}
+
 const ERROR_BYTES_MAX = 64 * 1024;
 /** Most registries send this header with each response, also if they refuse a client's address. */
 const VERSION_HEADER = "docker-distribution-api-version";
@@ -77,14 +84,20 @@ export class RegistryClient {
    * place refuses this request too. A registry accepts it, or asks for credentials.
    */
   async isRegistry(): Promise<boolean> {
+    const url = new URL(await this.#findOrigin());
+    return this.#options.http.hasAnswered(url) && (await this.ping()).isRegistry;
+  }
+
+  /** Asks for the API's root without credentials. Rejects with `ImageError` if there is no response. */
+  async ping(): Promise<Ping> {
     const { http, signal } = this.#options;
     const { isInsecure } = this.#endpoint;
     const url = new URL("/v2/", await this.#findOrigin());
-    if (!http.hasAnswered(url)) return false;
     const answer = await http.request({ url, isInsecure, signal });
     answer.resume();
-    const { statusCode, headers } = answer;
-    return statusCode === 200 || statusCode === 401 || VERSION_HEADER in headers;
+    const { statusCode: status = 0, headers } = answer;
+    const isRegistry = status === 200 || status === 401 || VERSION_HEADER in headers;
+    return { isRegistry, status, date: headers.date };
   }
 
   async blob(repository: string, digest: Digest, offset: number): Promise<FoundBlob> {

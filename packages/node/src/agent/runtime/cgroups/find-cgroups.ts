@@ -46,8 +46,14 @@ export function makeTopGroup(facts: CgroupFacts | undefined, name: string): Foun
 
 /** Whether this user may limit pods. Determined by creating a group. */
 export function canMakeGroups(): boolean {
-  const found = makeTopGroup(readCgroupFacts(), "sagong-trial");
-  return "group" in found && found.group.remove();
+  return groupsObstacle() === undefined;
+}
+
+/** The reason why this user may not limit pods. Undefined if it may. */
+export function groupsObstacle(): string | undefined {
+  const found = makeTopGroup(readCgroupFacts(), `sagong-trial-${process.pid}`);
+  if ("error" in found) return found.error;
+  return found.group.remove() ? undefined : "a control group cannot be removed";
 }
 
 /**

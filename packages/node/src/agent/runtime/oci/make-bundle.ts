@@ -20,7 +20,7 @@ export interface BundlePlace {
   readonly id: string;
   readonly sandbox: PodSandbox;
   readonly podFolder: string;
-  readonly image: PreparedImage;
+  readonly image: Pick<PreparedImage, "config" | "layers" | "ref">;
   /** The container's folder. */
   readonly folder: string;
   readonly networkNamespace: string | undefined;

@@ -42,6 +42,7 @@ import {
 } from "../runtime.js";
 import { loadDefaultProfile, readAppArmor } from "./app-armor.js";
 import { execInOci, execSyncInOci } from "./exec-oci.js";
+import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.js";
 import { OciImages } from "./images/oci-images.js";
 import { makeBundle } from "./make-bundle.js";
 import { Conmon } from "./monitor/conmon.js";
@@ -64,6 +65,8 @@ export interface OciRuntimeOptions {
   readonly program?: string | undefined;
   /** Default: conmon only if the machine does not support our own monitor. */
   readonly usesConmon?: boolean | undefined;
+  /** Whether to leave /run and the kernel's AppArmor profiles as they are. */
+  readonly isTrial?: boolean | undefined;
 }
 
 export type OciRuntimeDependencies = LocalRuntimeDependencies;
@@ -144,7 +147,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     if (!isMachineRoot && !hasUnifiedGroups()) {
       this.groups = "this node's user may not make control groups";
     }
-    const stateDir = isMachineRoot ? `/run/sagong/${mark}` : join(rootDir, "runc");
+    const stateDir =
+      isMachineRoot && !options.isTrial ? `/run/sagong/${mark}` : join(rootDir, "runc");
     const runc = new Runc(stateDir, program);
     this.#runc = runc;
     this.#conmon = new Conmon({ clock: dependencies.clock, runc, exitDir: this.#exitDir });
@@ -179,7 +183,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
 
   async #takeUp(): Promise<void> {
     mkdirSync(this.#options.rootDir, { recursive: true, mode: 0o711 });
-    await loadDefaultProfile(this.#dependencies.logger);
+    if (!this.#options.isTrial) await loadDefaultProfile(this.#dependencies.logger);
     this.groups ??= PodCgroups.open(this.#options.rootDir, readCgroupFacts());
     await this.sandboxes.recover();
     mkdirSync(this.#exitDir, { recursive: true });
@@ -238,7 +242,10 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     const id = newRuntimeId(this.#dependencies.random);
     const folder = join(this.containersDir, id);
     const podFolder = this.sandboxes.folder(sandboxId);
-    const image = await this.images.prepare(config.imageId ?? config.image);
+    const image =
+      config.imageId === EMPTY_IMAGE
+        ? prepareEmptyImage(this.#options.rootDir)
+        : await this.images.prepare(config.imageId ?? config.image);
     const userNamespace = await this.sandboxes.userNamespace(sandbox);
     if (sandbox.config.sharedPid) await this.#shareProcesses(podFolder, userNamespace);
     const bundle = makeBundle(config, {

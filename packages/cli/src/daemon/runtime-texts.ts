@@ -1,0 +1,32 @@
+/** Converts between a container runtime and the flags that a running cluster notes in its lock. */
+import type { WantedRuntime } from "@sagong/orchestrator/launcher";
+import type { ClusterFlags } from "./cluster-flags.js";
+import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
+
+/** Has the format of `clusterFlags()`, in which lists are comma-separated. */
+export function runtimeTexts({ kind, registries = {} }: WantedRuntime): ClusterFlags {
+  const mirrors = Object.entries(registries.mirrors ?? {});
+  return {
+    "--container-runtime": kind,
+    "--registry-mirror": String(mirrors.flatMap(([name, urls]) => urls.map((url) => [name, url]))),
+    "--insecure-registry": String(registries.insecure ?? []),
+  };
+}
+
+export function runtimeOfTexts(flags: ClusterFlags): WantedRuntime {
+  const list = (flag: string): readonly string[] => flags[flag]?.split(",").filter(Boolean) ?? [];
+  const words = list("--registry-mirror");
+  const endpoint = flags["--container-runtime-endpoint"];
+  // The start has checked the value.
+  const kind = (flags["--container-runtime"] ?? "auto") as NonNullable<
+    RuntimeFlags["containerRuntime"]
+  >;
+  return runtimeChoice({
+    containerRuntime: kind,
+    ...(endpoint === undefined ? {} : { containerRuntimeEndpoint: endpoint }),
+    registryMirror: words.flatMap((url, at) =>
+      at % 2 === 1 ? [[words[at - 1] ?? "", url] as const] : [],
+    ),
+    insecureRegistry: list("--insecure-registry"),
+  });
+}

@@ -1,0 +1,56 @@
+/** Requests to the API server of a data folder's cluster. */
+import { join } from "node:path";
+import type { Clock } from "@sagong/base";
+import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/orchestrator/api";
+import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
+
+export interface ApiWaiting {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/** Longer than the limit of the node itself. */
+const POD_CHECK_LIMIT_MS = 70_000;
+
+/** Resolves with the JSON at `path`. Rejects after `limitMs`. */
+export async function readFromCluster(
+  dataDir: string,
+  { path, limitMs }: { readonly path: string; readonly limitMs: number },
+  { clock, signal }: ApiWaiting,
+): Promise<unknown> {
+  const kubeconfig = join(dataDir, "kubeconfig");
+  const connection = new RestConnection(
+    findKubeconfig({ kubeconfig, context: undefined, env: {} }),
+  );
+  const late = new AbortController();
+  const limit = clock.schedule(limitMs, () => late.abort());
+  try {
+    return await connection.json({
+      method: "GET",
+      path,
+      signal: AbortSignal.any([signal, late.signal]),
+    });
+  } catch (cause) {
+    throw late.signal.aborted
+      ? new Error(`no answer within ${limitMs / 1_000} s`, { cause })
+      : cause;
+  } finally {
+    limit.cancel();
+    connection.close();
+  }
+}
+
+/** Resolves with a node's last pod check, or with a new one. */
+export async function askPodCheck(
+  dataDir: string,
+  { node, isFresh }: { readonly node: string; readonly isFresh: boolean },
+  waiting: ApiWaiting,
+): Promise<PodCheckResult> {
+  const path = `/api/v1/nodes/${encodeURIComponent(node)}/proxy/${POD_CHECK_PATH}?fresh=${isFresh}`;
+  // Only our agents serve this path.
+  return (await readFromCluster(
+    dataDir,
+    { path, limitMs: POD_CHECK_LIMIT_MS },
+    waiting,
+  )) as PodCheckResult;
+}

@@ -1,0 +1,98 @@
+/** `sagong doctor`: checks this machine and its cluster, and prints a fix for each finding. */
+import { resolve } from "node:path";
+import { realClock } from "@sagong/base/real";
+import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/cluster/parts";
+import { parseEndpoint } from "@sagong/orchestrator/images";
+import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import { clusterFolderOption } from "../cluster-folder.js";
+import { createProgram, parseArguments, wholeNumber } from "../command-line.js";
+import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { runtimeOfTexts } from "../daemon/runtime-texts.js";
+import { argument } from "../images/registry-flags.js";
+import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { Examination } from "./examine.js";
+import { findingsJson, findingsText, summaryText } from "./finding-text.js";
+import { isProblem } from "./finding.js";
+import { readTarget } from "./target.js";
+
+interface Flags extends RuntimeFlags {
+  readonly dataDir: string;
+  readonly network?: NetworkKind;
+  readonly portOffset?: number;
+  readonly registry: readonly string[];
+  readonly output: "text" | "json";
+}
+
+const EXAMPLES = `
+The exit code is 1 if there is a problem, and 0 otherwise. Warnings do not count.
+
+Examples:
+  sagong doctor                                     this machine, and the cluster in ./.sagong
+  sagong doctor --registry registry.example.com     ask this registry, and not Docker Hub
+  sagong doctor --network host --container-runtime process    only what host processes need
+  sagong doctor -o json`;
+
+export async function doctorCommand(args: readonly string[], io: Io): Promise<number> {
+  const program = declareFlags(io);
+  const exit = parseArguments(program, args);
+  if (exit !== undefined) return exit;
+  const flags = program.opts<Flags>();
+  const clock = realClock();
+  const known = readTarget({ ...flags, dataDir: resolve(flags.dataDir) });
+  const given = runtimeChoice(flags);
+  const running = known.process?.flags && runtimeOfTexts(known.process.flags);
+  const isGiven =
+    program.getOptionValueSource("containerRuntime") === "cli" || given.kind === "cri";
+  const runtime = isGiven ? given : (running ?? given);
+  const settings = given.registries ?? running?.registries ?? {};
+  const examination = new Examination({ ...known, runtime }, { io, clock });
+  const findings = await examination.all({ named: flags.registry, settings });
+  if (io.signal.aborted) return EXIT_FAILURE;
+  if (flags.output === "json") io.out(findingsJson(findings));
+  else io.out(`${findingsText(findings, io.env)}\n${summaryText(findings)}`);
+  return findings.some(isProblem) ? EXIT_FAILURE : EXIT_OK;
+}
+
+function declareFlags(io: Io): Program {
+  return addRuntimeFlags(createProgram("sagong doctor", io))
+    .description(
+      "Check this machine and its cluster, and show the command that fixes each finding.",
+    )
+    .addOption(clusterFolderOption())
+    .addOption(
+      new Option(
+        "--network <kind>",
+        "network to check for (default: that of the cluster; pods if there is none)",
+      ).choices(NETWORK_KINDS),
+    )
+    .option(
+      "--port-offset <n>",
+      "number to add to every port (default: the same as at the last start)",
+      portOffset,
+    )
+    .option(
+      "--registry <host>",
+      "registry to ask in place of Docker Hub; may be repeated",
+      registries,
+      [],
+    )
+    .addOption(
+      new Option("-o, --output <format>", "output format")
+        .choices(["text", "json"])
+        .default("text"),
+    )
+    .addHelpText("after", EXAMPLES);
+}
+
+function portOffset(text: string): number {
+  const value = wholeNumber(text);
+  if (value <= PORT_OFFSET_MAX) return value;
+  throw new InvalidArgumentError(`Expected at most ${PORT_OFFSET_MAX}.`);
+}
+
+function registries(text: string, all: readonly string[]): readonly string[] {
+  if (argument(parseEndpoint)(text).host === text) return [...all, text];
+  throw new InvalidArgumentError(
+    "Expected a host with an optional port, such as registry.example.com:5000.",
+  );
+}

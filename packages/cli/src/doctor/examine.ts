@@ -1,0 +1,243 @@
+/** Runs the doctor's checks: gathers the facts of each, and lets its rules judge them. */
+import { join } from "node:path";
+import { type Clock, errorText } from "@sagong/base";
+import { podCheckFailure } from "@sagong/orchestrator/api";
+import { listCertificates } from "@sagong/orchestrator/doctor";
+import type { Io } from "../terminal.js";
+import { readClusterFacts } from "./facts/cluster.js";
+import { readContainerFacts } from "./facts/containers.js";
+import { readDiskFacts } from "./facts/disk.js";
+import { type MachineFacts, readMachineFacts } from "./facts/machine.js";
+import { readFirewallFacts, readPodNetworkFacts, readPortFacts } from "./facts/network.js";
+import { readOutsideFacts, type RegistryChoice } from "./facts/outside.js";
+import { type Check, type Finding, isProblem, skipped, warning } from "./finding.js";
+import { judgeClock, type ClockFacts } from "./rules/clock.js";
+import { judgeCluster, judgeFolder, judgePodCheck, type NodeCheck } from "./rules/cluster.js";
+import { judgeContainers } from "./rules/containers.js";
+import { judgeDisk } from "./rules/disk.js";
+import { judgeFirewall, judgePodNetwork, judgePorts } from "./rules/network.js";
+import { judgeDns, judgeRegistry } from "./rules/outside.js";
+import type { Target } from "./target.js";
+
+export interface DoctorContext {
+  readonly io: Pick<Io, "env" | "program" | "signal">;
+  readonly clock: Clock;
+}
+
+type Findings = readonly Finding[];
+
+/** Each method resolves with findings and never rejects. Only `all()` contacts other machines. */
+export class Examination {
+  readonly #target: Target;
+  readonly #context: DoctorContext;
+  readonly #machine: MachineFacts = readMachineFacts();
+
+  constructor(target: Target, context: DoctorContext) {
+    this.#target = target;
+    this.#context = context;
+  }
+
+  async all(registries: RegistryChoice): Promise<Findings> {
+    const { inContainer } = this.#target;
+    if (inContainer !== undefined)
+      return [
+        skipped(
+          "cluster",
+          "The cluster runs in a container, so the checks must run there",
+          inContainer,
+        ),
+      ];
+    // This check blocks the process at times, which the others would take for a slow answer.
+    const containers = await this.#containers();
+    const [outside, cluster, ports, disk] = await Promise.all([
+      this.#outside(registries),
+      this.#cluster(),
+      this.#ports(),
+      this.#disk(),
+    ]);
+    const result = cluster.checks.find(({ isOwn }) => isOwn)?.result;
+    const hasTraffic = result?.steps.some(({ name }) => name === "pod") === true;
+    const firewall = await this.#firewall(
+      result && hasTraffic ? podCheckFailure(result) === undefined : undefined,
+    );
+    const local = [...containers, ...(await this.#podNetwork()), ...firewall, ...ports];
+    const pods = cluster.checks.flatMap((check) =>
+      this.#pods(check, causesOf(check, [...local, ...disk])),
+    );
+    return [...local, ...outside, ...disk, ...cluster.findings, ...pods];
+  }
+
+  /** The problems that can keep a cluster from starting. */
+  async ofFailedStart({
+    usesImages,
+    usesPorts,
+  }: Readonly<Record<"usesImages" | "usesPorts", boolean>>): Promise<Findings> {
+    const all = await Promise.all([
+      usesImages ? this.#containers() : [],
+      this.#target.network === "pods" ? this.#podNetwork() : [],
+      usesPorts ? this.#ports() : [],
+      this.#clock(undefined),
+      this.#disk(),
+    ]);
+    return all.flat().filter(isProblem);
+  }
+
+  /** The failed steps of a node of this machine, and the findings that explain them. */
+  async ofFailedPods(check: NodeCheck): Promise<Findings> {
+    const { inContainer } = this.#target;
+    if (inContainer !== undefined)
+      return judgePodCheck(check, { isRoot: true, fix: inContainer }).filter(isProblem);
+    const blocks = (check.result?.causes ?? []).map((one) => ({ ...one, isOpenedByNode: false }));
+    const all = isStartFailure(check)
+      ? await Promise.all([this.#containers(), this.#podNetwork(), this.#disk()])
+      : [judgeFirewall({ blocks }, false), await this.#ports()];
+    const causes = causesOf(check, all.flat());
+    return [...this.#pods(check, causes).filter(isProblem), ...causes];
+  }
+
+  #containers(): Promise<Findings> {
+    const { dataDir, runtime } = this.#target;
+    const machine = this.#machine;
+    return attempt("runtime", async () => {
+      if (runtime.kind === "process" || runtime.kind === "cri")
+        return [
+          skipped(
+            "runtime",
+            `--container-runtime=${runtime.kind} needs neither runc nor overlays of Sagong`,
+          ),
+        ];
+      if (!machine.isLinux)
+        return [
+          warning(
+            "runtime",
+            "Images need Linux, so pods run as processes",
+            "sagong start --in docker",
+          ),
+        ];
+      const { program } = this.#context.io;
+      return judgeContainers(await readContainerFacts(dataDir, { machine, program }), machine);
+    });
+  }
+
+  get #sharesNetwork(): boolean {
+    return this.#target.network === "host" || !this.#machine.isLinux;
+  }
+
+  #podNetwork(): Promise<Findings> {
+    return attempt("pod-network", async () =>
+      this.#sharesNetwork
+        ? [skipped("pod-network", "Pods share this machine's network")]
+        : judgePodNetwork(readPodNetworkFacts(this.#machine), this.#machine),
+    );
+  }
+
+  #firewall(podsWork: boolean | undefined): Promise<Findings> {
+    return attempt("firewall", async () => {
+      if (this.#sharesNetwork) return [skipped("firewall", "Pods share this machine's network")];
+      if (this.#machine.mayMount)
+        return judgeFirewall(await readFirewallFacts(this.#target), podsWork);
+      return [
+        skipped(
+          "firewall",
+          "Only root may read the firewall. It does not see the traffic between pods of this user",
+        ),
+      ];
+    });
+  }
+
+  #ports(): Promise<Findings> {
+    const [target, machine] = [this.#target, this.#machine];
+    return attempt("ports", async () =>
+      judgePorts(await readPortFacts(target), { target, machine }),
+    );
+  }
+
+  #disk(): Promise<Findings> {
+    return attempt("disk", async () =>
+      this.#target.unreadable?.isForbidden
+        ? [skipped("disk", "The data folder belongs to another user")]
+        : [judgeDisk(await readDiskFacts(this.#target.dataDir), this.#machine)],
+    );
+  }
+
+  #clock(registry: ClockFacts["registry"]): Promise<Findings> {
+    const [target, machine] = [this.#target, this.#machine];
+    return attempt("clock", async () => {
+      const certificates = listCertificates(join(target.dataDir, "pki"));
+      const nowMs = this.#context.clock.wallMs();
+      return [judgeClock({ nowMs, certificates, registry }, { target, machine })];
+    });
+  }
+
+  #outside(choice: RegistryChoice): Promise<Findings> {
+    const { io, clock } = this.#context;
+    return attempt("registries", async () => {
+      const { dns, registries } = await readOutsideFacts(choice, { ...io, clock });
+      const [time] = registries
+        .flatMap(({ endpoints }) => endpoints)
+        .flatMap((one) =>
+          one.outcome === "answered" && one.aheadMs !== undefined
+            ? { host: one.host, aheadMs: one.aheadMs }
+            : [],
+        );
+      return [
+        ...judgeDns(dns, this.#machine),
+        ...registries.flatMap((one) => judgeRegistry(one, this.#machine)),
+        ...(await this.#clock(time)),
+      ];
+    });
+  }
+
+  async #cluster(): Promise<{
+    readonly findings: Findings;
+    readonly checks: readonly NodeCheck[];
+  }> {
+    const { io, clock } = this.#context;
+    const absence = judgeFolder(this.#target);
+    if (absence) return { findings: [absence], checks: [] };
+    const facts = await readClusterFacts(this.#target, { clock, signal: io.signal });
+    return {
+      findings: judgeCluster(facts, this.#target),
+      checks: "checks" in facts ? facts.checks : [],
+    };
+  }
+
+  #pods(check: NodeCheck, [cause]: Findings): Findings {
+    const fix = cause && "fix" in cause ? cause.fix : check.result?.causes[0]?.fix;
+    return judgePodCheck(check, { isRoot: this.#machine.isRoot, fix });
+  }
+}
+
+const START_CHECKS: readonly Check[] = [
+  "runtime",
+  "overlayfs",
+  "user-namespaces",
+  "control-groups",
+  "pod-network",
+  "disk",
+];
+
+/** The findings that explain a failed pod check. */
+function causesOf(check: NodeCheck, findings: Findings): Findings {
+  if (isStartFailure(check))
+    return findings.filter((one) => isProblem(one) && START_CHECKS.includes(one.check));
+  // The only warning about the ports of a running cluster is that services cannot listen.
+  return findings.filter(
+    (one) =>
+      (one.check === "firewall" && isProblem(one)) ||
+      (one.check === "ports" && one.level === "warning"),
+  );
+}
+
+function isStartFailure({ result }: NodeCheck): boolean {
+  return (
+    result?.steps.some(({ name, outcome }) => name === "container" && outcome === "failed") === true
+  );
+}
+
+/** A check that cannot gather its facts says so, and does not keep the others from running. */
+function attempt(check: Check, work: () => Promise<Findings>): Promise<Findings> {
+  return work().catch((error: unknown) => [
+    skipped(check, `The check could not run: ${errorText(error)}`),
+  ]);
+}

@@ -1,0 +1,38 @@
+/** Adds the doctor's findings to the error of a start. Contacts no other machine. */
+import { errorText } from "@sagong/base";
+import { imageObstacle } from "@sagong/cluster/parts";
+import { type DoctorContext, Examination } from "./examine.js";
+import { findingsText } from "./finding-text.js";
+import { readTarget, type TargetChoice } from "./target.js";
+
+export interface FailedStart extends TargetChoice {
+  readonly error?: unknown;
+  /** Whether the machine only runs pods, and needs no ports of a control plane. */
+  readonly isNode?: boolean;
+  /** Whether the cluster needs nothing of this machine but Docker or Podman. */
+  readonly isInContainer?: boolean;
+  readonly isSingle?: boolean | undefined;
+}
+
+const HEADING = "These problems of the machine may be the cause:";
+
+/** Returns lines for the terminal. Empty if no finding applies. */
+export async function explainFailedStart(
+  start: FailedStart,
+  context: DoctorContext,
+): Promise<string> {
+  // The error of a start in the background contains its findings already.
+  if (errorText(start.error ?? "").includes(HEADING)) return "";
+  const target = readTarget(start);
+  if (start.isInContainer || target.inContainer !== undefined) return "";
+  const { kind } = target.runtime;
+  const { isSingle = false, isNode = false } = start;
+  // With `auto`, a machine that cannot run images starts all the same.
+  const usesImages =
+    kind === "oci" || (kind === "auto" && imageObstacle({ isSingle }) === undefined);
+  const findings = await new Examination(target, context).ofFailedStart({
+    usesImages,
+    usesPorts: !isNode,
+  });
+  return findings.length === 0 ? "" : `${HEADING}\n${findingsText(findings, context.io.env)}`;
+}

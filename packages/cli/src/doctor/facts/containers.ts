@@ -1,0 +1,117 @@
+/**
+ * Finds out whether containers can run from images. An overlay is mounted and a container is started
+ * for real, in a temporary folder on the disk of the data folder.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { errorText } from "@sagong/base";
+import type { PodCheckStep } from "@sagong/orchestrator/api";
+import {
+  canHaveOwnUsers,
+  findTool,
+  groupsObstacle,
+  hasOverlay,
+  hasUnifiedGroups,
+  listCgroupMounts,
+  NodeMonitor,
+  overlayTrial,
+  runTool,
+  versionIn,
+} from "@sagong/orchestrator/doctor";
+import { findRunc, userNamespaceEntrance } from "@sagong/orchestrator/launcher";
+import type { Io } from "../../terminal.js";
+import { type ContainerFacts, namespaceObstacle } from "../rules/containers.js";
+import { type MachineFacts, nearestExisting } from "./machine.js";
+
+const VERSION_LIMIT_MS = 5_000;
+const TRIAL_LIMIT_MS = 30_000;
+
+type Trials = Pick<ContainerFacts, "overlay" | "container" | "untried">;
+
+export async function readContainerFacts(
+  dataDir: string,
+  { machine, program }: { readonly machine: MachineFacts; readonly program: Io["program"] },
+): Promise<ContainerFacts> {
+  const runc = await readRunc();
+  const hasMonitor = NodeMonitor.isSupported || findTool("conmon") !== undefined;
+  const canStart = runc?.version !== undefined && hasMonitor;
+  const folder = nearestExisting(dataDir);
+  const trials: Trials = namespaceObstacle(machine)
+    ? { untried: "this user has no user namespace" }
+    : await runTrials(folder, { machine, program: canStart ? program : undefined });
+  return {
+    ...trials,
+    folder,
+    runc,
+    hasMonitor,
+    hasOwnUsers: machine.mayMount && (canHaveOwnUsers() || findTool("perl") === undefined),
+    groups: readGroups(),
+  };
+}
+
+async function readRunc(): Promise<ContainerFacts["runc"]> {
+  const path = findRunc();
+  if (path === undefined) return undefined;
+  return runTool(path, ["--version"], "", VERSION_LIMIT_MS).then(
+    (output) => ({ path, version: versionIn(output) }),
+    (error: unknown) => ({ path, error: errorText(error).trim() }),
+  );
+}
+
+function readGroups(): ContainerFacts["groups"] {
+  const lines = readFileSync("/proc/self/mountinfo", "utf8").split("\n");
+  // The sixth field has the options of the mount (proc_pid_mountinfo(5)).
+  const readOnly = lines.filter((line) => line.split(" ")[5]?.split(",").includes("ro"));
+  return {
+    isMounted: listCgroupMounts({ mounts: lines.join("\n") }).length > 0,
+    readOnly: listCgroupMounts({ mounts: readOnly.join("\n") }),
+    isUnified: hasUnifiedGroups(),
+    obstacle: groupsObstacle(),
+  };
+}
+
+/** Without `program`, no container is started. */
+async function runTrials(
+  parent: string,
+  {
+    machine,
+    program,
+  }: { readonly machine: MachineFacts; readonly program: Io["program"] | undefined },
+): Promise<Trials> {
+  let folder: string | undefined;
+  try {
+    folder = mkdtempSync(join(parent, ".sagong-doctor-"));
+    for (const name of ["upper", "work"]) mkdirSync(join(folder, name));
+  } catch (error) {
+    if (folder !== undefined) rmSync(folder, { recursive: true });
+    return { untried: errorText(error) };
+  }
+  const entrance = machine.mayMount ? ["unshare", "--mount"] : userNamespaceEntrance(folder);
+  const run = (...command: readonly string[]): Promise<string> => {
+    const [first = "", ...words] = [...entrance, ...command];
+    return runTool(first, words, "", TRIAL_LIMIT_MS);
+  };
+  try {
+    const options = ["upperdir=upper", "workdir=work", ...(machine.mayMount ? [] : ["userxattr"])];
+    // The options cannot contain every path, so they start at the folder.
+    const overlay = await run(
+      "sh",
+      "-c",
+      'cd "$0" && exec "$@"',
+      folder,
+      ...overlayTrial(...options),
+    ).then(
+      () => "works" as const,
+      () => (hasOverlay() ? ("refused" as const) : ("missing" as const)),
+    );
+    if (overlay !== "works" || !program) return { overlay };
+    const container = await run(...program, "node", "try-container", folder).then(
+      (output) => JSON.parse(output) as PodCheckStep, // This program wrote it.
+      (error: unknown) => ({ outcome: "failed", message: errorText(error) }) as const,
+    );
+    return { overlay, container };
+  } finally {
+    // Only root of the namespace may enter the work folders of overlays.
+    await run("rm", "-rf", folder).catch(() => rmSync(folder, { recursive: true }));
+  }
+}

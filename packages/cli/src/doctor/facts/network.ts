@@ -1,0 +1,71 @@
+/** Finds out whether pods can have networks, what the firewall does with them, and which ports are in use. */
+import { errorText } from "@sagong/base";
+import {
+  type ClusterLayout,
+  clusterLayout,
+  hostNetwork,
+  podNetwork,
+  privilegedPortCommand,
+  recordedNetwork,
+  takenIngressPorts,
+  takenPorts,
+} from "@sagong/cluster/parts";
+import { findFirewallBlocks, rootlessObstacles } from "@sagong/orchestrator/doctor";
+import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/orchestrator/launcher";
+import { DEFAULT_TRANSPORT } from "@sagong/rpc";
+import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
+import type { Target } from "../target.js";
+import { type MachineFacts } from "./machine.js";
+
+/** Clusters whose offsets are different multiples of this never share a port. */
+const OFFSET_STEP = 1_000;
+const OFFSET_MAX = 30_000;
+/** The lowest port of a service that every cluster has. */
+const DNS_PORT = 53;
+
+export function readPodNetworkFacts(machine: MachineFacts): PodNetworkFacts {
+  if (!machine.mayMount) return { obstacles: machine.obstacles };
+  try {
+    requirePodNetworks({ binDirs: CNI_BIN_DIRS });
+    return { obstacles: [] };
+  } catch (error) {
+    // Root can only lack programs, which the first obstacle of any user names.
+    const fix = machine.install("containernetworking-plugins");
+    const [first = { blocks: "networks", cause: errorText(error), fix }] = rootlessObstacles();
+    return { obstacles: [first] };
+  }
+}
+
+export async function readFirewallFacts(target: Target): Promise<FirewallFacts> {
+  const recorded = target.exists ? recordedNetwork(target.dataDir)?.podIps : undefined;
+  const ranges = recorded ?? podNetwork(target.portOffset).podIps ?? "";
+  return { blocks: await findFirewallBlocks(ranges.split(",")) };
+}
+
+export async function readPortFacts(target: Target): Promise<PortFacts> {
+  const lowPortsFix =
+    target.network === "host" ? privilegedPortCommand(undefined, DNS_PORT) : undefined;
+  // A cluster that runs uses its ports itself.
+  if (target.process || target.unreadable) return { lowPortsFix };
+  const layout = layoutOf(target, target.portOffset);
+  const taken = await takenPorts(layout);
+  const ingress = await takenIngressPorts(layout);
+  const isMovable = taken.length + ingress.length > 0 && target.machine === undefined;
+  const freeOffset = isMovable ? await findFreeOffset(target) : undefined;
+  return { lowPortsFix, ports: { taken, ingress, freeOffset } };
+}
+
+async function findFreeOffset(target: Target): Promise<number | undefined> {
+  for (let offset = 0; offset <= OFFSET_MAX; offset += OFFSET_STEP) {
+    const layout = layoutOf(target, offset);
+    const uses = [...(await takenPorts(layout)), ...(await takenIngressPorts(layout))];
+    if (uses.length === 0) return offset;
+  }
+  return undefined;
+}
+
+function layoutOf({ dataDir, members, nodes, exists }: Target, portOffset: number): ClusterLayout {
+  const network = exists ? recordedNetwork(dataDir) : hostNetwork(portOffset);
+  const transport = DEFAULT_TRANSPORT;
+  return clusterLayout({ dataDir, members, nodes, portOffset, network, transport, single: false });
+}

@@ -1,0 +1,36 @@
+import { describe, expect, it } from "vitest";
+import { findingsJson, findingsText, summaryText } from "./finding-text.js";
+import { ok, problem, skipped, warning } from "./finding.js";
+
+const FOREIGN = problem(
+  "runtime",
+  "it says \u001b]0;title\u0007 \u009b2J \u202e\nok  runtime",
+  "ls \u001b[2J",
+);
+const PRINTABLE = /^[\n -~]*$/;
+
+describe("findingsText()", () => {
+  it("escapes foreign text, which cannot begin a line either", () => {
+    const text = findingsText([FOREIGN], {});
+    expect(text).toMatch(PRINTABLE);
+    expect(text).toContain(String.raw`\u001b]0;title\u0007 \u009b2J \u202e ok  runtime`);
+  });
+
+  it("prints a command once, in the form that the user can type", () => {
+    const findings = [problem("ports", "a", "sagong stop"), warning("ports", "b", "sagong stop")];
+    const fixes = findingsText(findings, { npm_command: "exec" }).match(/Fix: .*/g);
+    expect(fixes).toEqual(["Fix: npx sagong stop", "Fix: see above"]);
+  });
+});
+
+it("findingsJson() escapes foreign text without changing it", () => {
+  expect(findingsJson([FOREIGN])).toMatch(PRINTABLE);
+  expect(JSON.parse(findingsJson([FOREIGN]))).toEqual({ ok: false, findings: [FOREIGN] });
+});
+
+it("summaryText() counts the findings that are not ok", () => {
+  expect(summaryText([ok("dns", ""), warning("dns", "", "")])).toBe("No problem, 1 warning.\n");
+  expect(summaryText([FOREIGN, FOREIGN, skipped("dns", "")])).toBe(
+    "2 problems, 1 check skipped.\n",
+  );
+});

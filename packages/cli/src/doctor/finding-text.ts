@@ -1,0 +1,46 @@
+/** Prints findings for a terminal or as JSON. Messages quote programs and servers, so both forms escape them. Pure. */
+import { typedCommands } from "../typed-commands.js";
+import { type Finding, isProblem } from "./finding.js";
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const LEVEL_COLUMNS = 9;
+const CHECK_COLUMNS = 17;
+const MESSAGE_LENGTH_MAX = 1_000;
+/** Control characters, and invisible ones that change the direction of text. */
+const UNSAFE = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+
+/** One line for each finding, and one for its fix. */
+export function findingsText(findings: readonly Finding[], env: Environment): string {
+  const fixes = findings.map((finding) => ("fix" in finding ? finding.fix : undefined));
+  const lines = findings.flatMap((finding, at) => {
+    const { level, check, message } = finding;
+    const short = message.replaceAll(/\s*\n\s*/g, " ").slice(0, MESSAGE_LENGTH_MAX);
+    const head = `${level.padEnd(LEVEL_COLUMNS)}${check.padEnd(CHECK_COLUMNS)}${short}`;
+    const fix = fixes[at];
+    if (fix === undefined) return [head];
+    const command = fixes.indexOf(fix) < at ? "see above" : typedCommands(fix, env);
+    return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
+  });
+  return lines.map((line) => `${escaped(line)}\n`).join("");
+}
+
+export function summaryText(findings: readonly Finding[]): string {
+  const count = (level: Finding["level"], noun: string): readonly string[] => {
+    const { length } = findings.filter((one) => one.level === level);
+    return length === 0 ? [] : [`${length} ${noun.replace("(s)", length === 1 ? "" : "s")}`];
+  };
+  const problems = findings.some(isProblem) ? count("problem", "problem(s)") : ["No problem"];
+  const others = [...count("warning", "warning(s)"), ...count("skipped", "check(s) skipped")];
+  return `${[...problems, ...others].join(", ")}.\n`;
+}
+
+export function findingsJson(findings: readonly Finding[]): string {
+  const text = JSON.stringify({ ok: !findings.some(isProblem), findings }, undefined, 2);
+  return `${text.split("\n").map(escaped).join("\n")}\n`;
+}
+
+/** Uses the escapes of JSON, so that a line of JSON keeps its meaning. */
+function escaped(line: string): string {
+  return line.replaceAll(UNSAFE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}

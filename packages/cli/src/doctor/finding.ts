@@ -1,0 +1,68 @@
+/** The results of the doctor's checks. */
+import { shellQuoted } from "@sagong/base";
+
+export type Check =
+  | "runtime"
+  | "overlayfs"
+  | "user-namespaces"
+  | "control-groups"
+  | "pod-network"
+  | "firewall"
+  | "ports"
+  | "dns"
+  | "registries"
+  | "clock"
+  | "disk"
+  | "cluster"
+  | "pods";
+
+export type Finding =
+  | { readonly check: Check; readonly level: "ok"; readonly message: string }
+  /** The check did not run. `fix` is the command that lets it run, if there is one. */
+  | {
+      readonly check: Check;
+      readonly level: "skipped";
+      readonly message: string;
+      readonly fix?: string;
+    }
+  /** With a problem, something does not work. With a warning, it works less well. */
+  | {
+      readonly check: Check;
+      readonly level: "warning" | "problem";
+      readonly message: string;
+      readonly fix: string;
+    };
+
+export function ok(check: Check, message: string): Finding {
+  return { check, level: "ok", message };
+}
+
+export function skipped(check: Check, message: string, fix?: string): Finding {
+  return { check, level: "skipped", message, ...(fix === undefined ? {} : { fix }) };
+}
+
+export function warning(check: Check, message: string, fix: string): Finding {
+  return { check, level: "warning", message, fix };
+}
+
+export function problem(check: Check, message: string, fix: string): Finding {
+  return { check, level: "problem", message, fix };
+}
+
+export function isProblem({ level }: Finding): boolean {
+  return level === "problem";
+}
+
+/** Returns a command for root in the form in which this user can type it. */
+export function asRoot(command: string, { isRoot }: { readonly isRoot: boolean }): string {
+  if (isRoot) return command;
+  return /&&|[|>]/.test(command) ? `sudo sh -c ${shellQuoted(command)}` : `sudo ${command}`;
+}
+
+/** Turns a clause into the beginning of a sentence. */
+export function capitalized(clause: string): string {
+  return clause.replace(
+    /^(?:th(?:e|is)|neither|it) /,
+    (word) => word.charAt(0).toUpperCase() + word.slice(1),
+  );
+}

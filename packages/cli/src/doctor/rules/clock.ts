@@ -1,0 +1,64 @@
+/** Judges the machine's clock by the cluster's certificates and by the time of registries. Pure. */
+import { humanDuration } from "@sagong/orchestrator/api";
+import type { ListedCertificate } from "@sagong/orchestrator/doctor";
+import type { MachineFacts } from "../facts/machine.js";
+import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
+import { commandFor, type Target } from "../target.js";
+
+export interface ClockFacts {
+  readonly nowMs: number;
+  readonly certificates: readonly ListedCertificate[];
+  /** This machine's clock minus that of a registry. Undefined if none has answered. */
+  readonly registry: { readonly host: string; readonly aheadMs: number } | undefined;
+}
+
+export const SET_CLOCK = "timedatectl set-ntp true";
+/** Smallest difference that is reported. Tokens have less tolerance than that. */
+const SKEW_MS_MAX = 60_000;
+
+export function judgeClock(
+  { nowMs, certificates, registry }: ClockFacts,
+  { target, machine }: { readonly target: Target; readonly machine: MachineFacts },
+): Finding {
+  const fix = asRoot(SET_CLOCK, machine);
+  const isRight = registry !== undefined && Math.abs(registry.aheadMs) < SKEW_MS_MAX;
+  const invalid = certificates.find(({ startMs, endMs }) => nowMs < startMs || nowMs > endMs);
+  if (invalid) {
+    const { name, startMs, endMs } = invalid;
+    const isEarly = nowMs < startMs;
+    const [side, limit] = isEarly ? ["behind the start", startMs] : ["past the end", endMs];
+    const found = `The clock (${timeText(nowMs)}) is ${side} of the certificate ${name} (${timeText(limit)})`;
+    if (isEarly && !isRight)
+      return problem(
+        "clock",
+        `${found}. If the clock is right, the next start renews the certificate`,
+        fix,
+      );
+    const start = commandFor(target, target.machine === undefined ? "start" : "init");
+    return problem(
+      "clock",
+      `${found}. A start renews it`,
+      target.process ? `${commandFor(target, "stop")} && ${start}` : start,
+    );
+  }
+  if (registry && !isRight) {
+    const { host, aheadMs } = registry;
+    const side = aheadMs > 0 ? "ahead of" : "behind";
+    const message = `The clock is ${humanDuration(Math.abs(aheadMs))} ${side} that of ${host}, so tokens and certificates may be refused`;
+    return warning("clock", message, fix);
+  }
+  const witnesses = [
+    ...(registry ? [registry.host] : []),
+    ...(certificates.length > 0 ? ["the cluster's certificates"] : []),
+  ];
+  return witnesses.length > 0
+    ? ok("clock", `The clock agrees with ${witnesses.join(" and ")}`)
+    : skipped(
+        "clock",
+        "There is neither a certificate nor an answer of a registry to compare the clock with",
+      );
+}
+
+function timeText(ms: number): string {
+  return new Date(ms).toISOString().replace(/\.\d+/, "");
+}

@@ -1,0 +1,106 @@
+/** Judges a cluster and the pod checks of its nodes. Pure. */
+import { join } from "node:path";
+import { shellWord } from "@sagong/base";
+import type { PodCheckResult } from "@sagong/orchestrator/api";
+import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
+import { commandFor, type Target } from "../target.js";
+
+export interface NodeCheck {
+  readonly node: string;
+  /** Whether the node runs on this machine. */
+  readonly isOwn: boolean;
+  readonly result?: PodCheckResult;
+  /** The reason why there is no result. */
+  readonly error?: string;
+}
+
+export type ClusterFacts =
+  | { readonly error: string }
+  | {
+      readonly states: readonly {
+        readonly kind: "component" | "node";
+        readonly name: string;
+        readonly fault: string | undefined;
+      }[];
+      readonly checks: readonly NodeCheck[];
+      /** Number of ready nodes above the limit for pod checks. */
+      readonly unchecked: number;
+    };
+
+/** Explains why no cluster can be asked. Undefined if one can. */
+export function judgeFolder(target: Target): Finding | undefined {
+  const { dataDir, unreadable, process, exists } = target;
+  if (unreadable?.isForbidden)
+    return skipped(
+      "cluster",
+      `This user may not read ${dataDir}`,
+      `sudo ${commandFor(target, "doctor")}`,
+    );
+  if (unreadable)
+    return problem(
+      "cluster",
+      unreadable.error,
+      "sagong start --data-dir NEW-FOLDER --restore-from BACKUP",
+    );
+  if (!process) return skipped("cluster", `No cluster runs in ${dataDir}`);
+  if (!exists)
+    return skipped(
+      "cluster",
+      `${dataDir} belongs to a node. To check its pods, run the doctor on a machine of the control plane`,
+    );
+  if (process.isReady && !process.isStopping) return undefined;
+  const does = process.isStopping ? "stopping" : "still starting";
+  return warning(
+    "cluster",
+    `Process ${process.pid} is ${does} the cluster in ${dataDir}`,
+    logsCommand(target),
+  );
+}
+
+export function judgeCluster(facts: ClusterFacts, target: Target): readonly Finding[] {
+  if ("error" in facts)
+    return [
+      problem("cluster", `The API server does not answer: ${facts.error}`, logsCommand(target)),
+    ];
+  const why = `sagong why --kubeconfig ${shellWord(join(target.dataDir, "kubeconfig"))}`;
+  const faults = facts.states.flatMap(({ kind, name, fault }) =>
+    fault === undefined
+      ? []
+      : problem("cluster", `The ${kind} ${name} is not ready: ${fault}`, why),
+  );
+  const { length } = facts.states.filter(({ kind }) => kind === "node");
+  const ready = ok(
+    "cluster",
+    `The control plane and ${length === 1 ? "its node" : `${length} nodes`} are ready`,
+  );
+  const more =
+    facts.unchecked > 0 ? [skipped("pods", `${facts.unchecked} more nodes were not checked`)] : [];
+  return [...(faults.length === 0 ? [ready] : faults), ...more];
+}
+
+/** `fix` is a command from the other findings of the node's machine, if one of them applies. */
+export function judgePodCheck(
+  { node, isOwn, result, error }: NodeCheck,
+  { isRoot, fix: found }: { readonly isRoot: boolean; readonly fix: string | undefined },
+): readonly Finding[] {
+  if (!result) return [skipped("pods", `${node} has not run the pod check: ${error}`)];
+  const [cause] = result.causes;
+  const here = isOwn ? found : `ssh ${shellWord(node)} sagong doctor`;
+  return result.steps.map(({ name, outcome, message }) => {
+    const text = `${node}: ${message}`;
+    if (outcome !== "failed") return (outcome === "passed" ? ok : skipped)("pods", text);
+    if (!isOwn && cause)
+      return problem("pods", `${text}. ${cause.cause}. Run the fix there as root`, cause.fix);
+    if (here !== undefined) return problem("pods", text, here);
+    const look = name === "container" ? "dmesg | tail -n 20" : "nft list ruleset";
+    return problem(
+      "pods",
+      `${text}. No cause was found; the command may show one`,
+      asRoot(look, { isRoot }),
+    );
+  });
+}
+
+function logsCommand({ dataDir }: Target): string {
+  return `tail -n 20 ${shellWord(join(dataDir, "log"))}/*.log`;
+}

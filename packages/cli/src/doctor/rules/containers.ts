@@ -1,0 +1,157 @@
+/** Judges the runtime, overlayfs, user namespaces and control groups. Pure. */
+import { basename } from "node:path";
+import { shellWord } from "@sagong/base";
+import type { PodCheckStep } from "@sagong/orchestrator/api";
+import type { RootlessObstacle } from "@sagong/orchestrator/doctor";
+import type { MachineFacts } from "../facts/machine.js";
+import {
+  asRoot,
+  capitalized,
+  type Finding,
+  isProblem,
+  ok,
+  problem,
+  skipped,
+  warning,
+} from "../finding.js";
+
+export interface ContainerFacts {
+  /** Undefined if neither runc nor a usable crun is installed. */
+  readonly runc:
+    | { readonly path: string; readonly version?: string; readonly error?: string }
+    | undefined;
+  readonly hasMonitor: boolean;
+  /** Whether root can give pods user namespaces of their own. */
+  readonly hasOwnUsers: boolean;
+  readonly groups: {
+    readonly isMounted: boolean;
+    readonly isUnified: boolean;
+    /** Hierarchies that are mounted read-only. */
+    readonly readOnly: readonly string[];
+    /** The reason why this user cannot create a group. */
+    readonly obstacle: string | undefined;
+  };
+  /** The folder in which the trials ran. */
+  readonly folder: string;
+  /** The reason why no trial ran. */
+  readonly untried?: string;
+  readonly overlay?: "works" | "refused" | "missing";
+  /** Undefined if no container was started. */
+  readonly container?: Pick<PodCheckStep, "outcome" | "message">;
+}
+
+export function judgeContainers(facts: ContainerFacts, machine: MachineFacts): readonly Finding[] {
+  const groups = judgeGroups(facts, machine);
+  return [
+    judgeRuntime(facts, machine, isProblem(groups)),
+    judgeOverlay(facts, machine),
+    ...judgeUserNamespaces(facts, machine),
+    groups,
+  ];
+}
+
+/** The obstacle that forbids user namespaces. Undefined if the user may create one, or needs none. */
+export function namespaceObstacle({ obstacles }: MachineFacts): RootlessObstacle | undefined {
+  return obstacles.find(({ cause }) => cause.includes("user namespaces"));
+}
+
+function judgeRuntime(
+  { runc, hasMonitor, container }: ContainerFacts,
+  { install }: MachineFacts,
+  isExplained: boolean,
+): Finding {
+  if (!runc)
+    return problem("runtime", "runc is not installed, so no image can run", install("runc"));
+  const again = install("runc")
+    .replace("apt-get install", "$& --reinstall")
+    .replace("dnf install", "dnf reinstall");
+  // The package manager cannot repair a program that hides its own.
+  const isOfPackage = /^(?:\/usr)?\/s?bin\/\w+$/.test(runc.path);
+  const fix = isOfPackage
+    ? again
+    : `mv ${shellWord(runc.path)} ${shellWord(`${runc.path}.broken`)}`;
+  if (runc.error !== undefined) return problem("runtime", `The runtime fails: ${runc.error}`, fix);
+  if (!hasMonitor)
+    return problem("runtime", "perl is not installed, which watches containers", install("perl"));
+  const name = `${basename(runc.path)} ${runc.version} (${runc.path})`;
+  if (container?.outcome === "passed") return ok("runtime", `${name} starts a container`);
+  if (container && !isExplained) return problem("runtime", `${name}: ${container.message}`, fix);
+  return skipped(
+    "runtime",
+    `${name} is installed, but another finding keeps it from starting a container`,
+  );
+}
+
+function judgeOverlay(
+  { overlay, untried, folder }: ContainerFacts,
+  machine: MachineFacts,
+): Finding {
+  if (overlay === undefined) return skipped("overlayfs", `No overlay was mounted: ${untried}`);
+  switch (overlay) {
+    case "works":
+      return ok("overlayfs", `Overlays work in ${folder}`);
+    case "missing":
+      return problem(
+        "overlayfs",
+        "The kernel has no overlayfs",
+        asRoot("modprobe overlay", machine),
+      );
+    case "refused": {
+      const users = machine.mayMount ? "" : " Without root, overlays also need Linux 5.11.";
+      return problem(
+        "overlayfs",
+        `The file system of ${folder} cannot hold the overlays of containers. Use a folder on ext4, XFS or Btrfs, not on NFS or another overlay.${users}`,
+        `sagong start --data-dir ${machine.isRoot ? "/var/lib/sagong" : "/var/tmp/sagong"}`,
+      );
+    }
+  }
+}
+
+function judgeUserNamespaces(
+  { hasOwnUsers }: ContainerFacts,
+  machine: MachineFacts,
+): readonly Finding[] {
+  const check = "user-namespaces";
+  if (machine.mayMount) {
+    if (hasOwnUsers) return [ok(check, "Pods can have users of their own (hostUsers: false)")];
+    const message = "Pods cannot have users of their own (hostUsers: false)";
+    return [warning(check, message, "sysctl -w user.max_user_namespaces=15000")];
+  }
+  const refusal = namespaceObstacle(machine);
+  if (refusal) {
+    const effect = "so this user can run neither images nor pod networks";
+    return [problem(check, `${capitalized(refusal.cause)}, ${effect}`, refusal.fix)];
+  }
+  const limits = machine.obstacles.filter(({ blocks }) => blocks === "users");
+  if (limits.length === 0)
+    return [ok(check, "This user may create user namespaces, with many ids")];
+  return limits.map(({ cause, fix }) =>
+    warning(check, `${capitalized(cause)}, so containers can run only as their root`, fix),
+  );
+}
+
+function judgeGroups({ groups, container }: ContainerFacts, machine: MachineFacts): Finding {
+  const check = "control-groups";
+  const { isMounted, isUnified, readOnly, obstacle } = groups;
+  if (!isMounted) {
+    const fix = asRoot("mount -t cgroup2 cgroup2 /sys/fs/cgroup", machine);
+    return problem(check, "Control groups are not mounted, so no image can run", fix);
+  }
+  if (obstacle === undefined)
+    return ok(check, `Control groups of version ${isUnified ? 2 : 1} enforce limits`);
+  const unlimited = `Limits of CPU and memory are not enforced: ${obstacle}`;
+  if (!machine.mayMount) {
+    // Version 1 cannot be delegated to a user.
+    const fix = isUnified
+      ? "systemd-run --user --scope -p Delegate=yes sagong start"
+      : "sudo sagong start";
+    return warning(check, unlimited, fix);
+  }
+  const fix =
+    readOnly.length > 0
+      ? readOnly.map((folder) => `mount -o remount,bind,rw ${shellWord(folder)}`).join(" && ")
+      : "echo 'GRUB_CMDLINE_LINUX=\"$GRUB_CMDLINE_LINUX cgroup_enable=memory systemd.unified_cgroup_hierarchy=1\"' >> /etc/default/grub && update-grub";
+  return container?.outcome === "failed" && container.message.includes("cgroup")
+    ? problem(check, `No container starts: ${obstacle}`, fix)
+    : warning(check, unlimited, fix);
+}

@@ -1,0 +1,52 @@
+/** Judges the disk of the data folder, by the limits at which the store refuses writes. Pure. */
+import { type DiskReserve, neededBytesOf, shellWord } from "@sagong/base";
+import type { MachineFacts } from "../facts/machine.js";
+import { asRoot, type Finding, ok, problem, warning } from "../finding.js";
+
+export interface DiskFacts extends DiskReserve {
+  /** The data folder, or the nearest path above it that exists. */
+  readonly folder: string;
+  readonly mountPoint: string;
+  readonly hasInodes: boolean;
+  readonly access: "writable" | "read-only" | "forbidden" | "no folder";
+}
+
+const MEBIBYTE = 1024 * 1024;
+/** Room for a few usual images. */
+const ROOMY_BYTES = 1024 * MEBIBYTE;
+
+export function judgeDisk(facts: DiskFacts, machine: MachineFacts): Finding {
+  const { folder, freeBytes, hasInodes, access } = facts;
+  const mountPoint = shellWord(facts.mountPoint);
+  const elsewhere = "sagong start --data-dir ~/.sagong";
+  if (access === "no folder")
+    return problem("disk", `${folder} is a file, expected a folder`, elsewhere);
+  if (access === "forbidden")
+    return problem("disk", `This user may not write to ${folder}`, elsewhere);
+  if (access === "read-only")
+    return problem(
+      "disk",
+      `The disk of ${folder} is read-only`,
+      asRoot(`mount -o remount,rw ${mountPoint}`, machine),
+    );
+  const largest = (unit: string): string => `du -x ${unit} -d 2 ${mountPoint} | sort -n | tail`;
+  const advice = "Delete files in the largest folders";
+  if (!hasInodes)
+    return problem(
+      "disk",
+      `The disk of ${folder} has no inodes left. ${advice}`,
+      largest("--inodes"),
+    );
+  const free = `${Math.floor(freeBytes / MEBIBYTE)} MiB free`;
+  if (freeBytes < neededBytesOf(facts)) {
+    const needed = `${Math.ceil(neededBytesOf(facts) / MEBIBYTE)} MiB`;
+    return problem(
+      "disk",
+      `The disk of ${folder} is full (${free}), and the store needs ${needed}. ${advice}`,
+      largest("-m"),
+    );
+  }
+  const message = `The disk of ${folder} has ${free}`;
+  if (freeBytes >= ROOMY_BYTES) return ok("disk", message);
+  return warning("disk", `${message}, which is little for images. ${advice}`, largest("-m"));
+}

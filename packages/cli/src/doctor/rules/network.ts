@@ -1,0 +1,91 @@
+/** Judges pod networks, the firewall and ports. Pure. */
+import type { FirewallBlock, RootlessObstacle } from "@sagong/orchestrator/doctor";
+import type { MachineFacts } from "../facts/machine.js";
+import { asRoot, capitalized, type Finding, ok, problem, warning, skipped } from "../finding.js";
+import { commandFor, type Target } from "../target.js";
+import { namespaceObstacle } from "./containers.js";
+
+export interface PodNetworkFacts {
+  readonly obstacles: readonly RootlessObstacle[];
+}
+
+export interface FirewallFacts {
+  readonly blocks: readonly FirewallBlock[];
+}
+
+export interface PortFacts {
+  /** The command that opens ports below 1024. Undefined if services can use them. */
+  readonly lowPortsFix: string | undefined;
+  /** Undefined if the cluster may be using its ports. */
+  readonly ports?: {
+    readonly taken: readonly { readonly port: number; readonly part: string }[];
+    /** Sentences about ports of ingresses, without which a cluster still starts. */
+    readonly ingress: readonly string[];
+    readonly freeOffset: number | undefined;
+  };
+}
+
+export function judgePodNetwork(
+  { obstacles }: PodNetworkFacts,
+  machine: MachineFacts,
+): readonly Finding[] {
+  const check = "pod-network";
+  const own = obstacles.filter(({ blocks }) => blocks !== "users");
+  if (own.length === 0) return [ok(check, "Pods can have networks of their own")];
+  return own.map((obstacle) => {
+    const { blocks, cause, fix } = obstacle;
+    if (obstacle === namespaceObstacle(machine))
+      return skipped(check, "No network was created: this user has no user namespace");
+    const effect =
+      blocks === "networks"
+        ? "cannot have networks of their own"
+        : "with networks of their own reach no other machine";
+    return problem(check, `${capitalized(cause)}, so pods ${effect}`, fix);
+  });
+}
+
+/** `podsWork`: whether the pod check of a running cluster has passed. Undefined if none ran. */
+export function judgeFirewall(
+  { blocks }: FirewallFacts,
+  podsWork: boolean | undefined,
+): readonly Finding[] {
+  if (blocks.length === 0) return [ok("firewall", "No rule drops the traffic of pods")];
+  return blocks.map(({ cause, fix, isOpenedByNode }) => {
+    if (isOpenedByNode && podsWork !== false)
+      return ok(
+        "firewall",
+        `${cause.replace(/, so .*$/, "")}. A node adds rules that let its pods through`,
+      );
+    // An earlier rule that is not understood may accept the packets.
+    if (podsWork)
+      return warning("firewall", `${cause}. The pod check has passed all the same`, fix);
+    return problem("firewall", cause, fix);
+  });
+}
+
+export function judgePorts(
+  { lowPortsFix, ports }: PortFacts,
+  { target, machine }: { readonly target: Target; readonly machine: MachineFacts },
+): readonly Finding[] {
+  const low =
+    "This user may not listen at low ports, so neither DNS nor services at such ports answer pods. A new cluster with --network pods needs no setting";
+  const lowPorts =
+    lowPortsFix === undefined ? [] : [warning("ports", low, asRoot(lowPortsFix, machine))];
+  if (!ports) return [skipped("ports", "The cluster may be using its ports itself"), ...lowPorts];
+  const { taken, ingress, freeOffset } = ports;
+  const fix =
+    freeOffset === undefined
+      ? asRoot("ss --listening --tcp --udp --numeric --processes", machine)
+      : commandFor(target, `start --port-offset ${freeOffset}`);
+  const list = taken.map(({ port, part }) => `${port} for ${part}`).join(", ");
+  const found = [
+    ...(taken.length === 0
+      ? []
+      : [problem("ports", `Other programs use ports that the cluster needs: ${list}`, fix)]),
+    ...ingress.map((sentence) => warning("ports", sentence, fix)),
+  ];
+  return [
+    ...(found.length === 0 ? [ok("ports", "The cluster's ports are free")] : found),
+    ...lowPorts,
+  ];
+}

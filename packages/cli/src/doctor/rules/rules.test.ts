@@ -1,0 +1,172 @@
+/** Machines that test/doctor.test.ts cannot make for real. */
+import { rootlessObstacles } from "@sagong/orchestrator/doctor";
+import { describe, expect, it } from "vitest";
+import type { MachineFacts } from "../facts/machine.js";
+import type { Finding } from "../finding.js";
+import type { Target } from "../target.js";
+import { judgeClock } from "./clock.js";
+import { judgeCluster, judgeFolder, judgePodCheck } from "./cluster.js";
+import { type ContainerFacts, judgeContainers } from "./containers.js";
+import { judgeDisk } from "./disk.js";
+import { judgeFirewall, judgePodNetwork } from "./network.js";
+import { judgeDns, judgeRegistry } from "./outside.js";
+
+const install = (packages: string): string => `sudo apt-get install ${packages}`;
+const USER: MachineFacts = {
+  isLinux: true,
+  isRoot: false,
+  mayMount: false,
+  obstacles: [],
+  install,
+};
+const TARGET: Target = {
+  dataDir: "/data",
+  network: "pods",
+  runtime: { kind: "auto" },
+  portOffset: 0,
+  members: 1,
+  nodes: 1,
+  exists: true,
+};
+const CONTAINERS: ContainerFacts = {
+  runc: { path: "/usr/sbin/runc", version: "1.3.3" },
+  hasMonitor: true,
+  hasOwnUsers: false,
+  groups: { isMounted: true, isUnified: true, readOnly: [], obstacle: undefined },
+  folder: "/data",
+};
+
+/** The level and fix of each finding that has a fix. */
+function fixes(findings: Finding | readonly Finding[] | undefined): readonly string[] {
+  return [findings ?? []].flat().flatMap((one) => ("fix" in one ? `${one.level}: ${one.fix}` : []));
+}
+
+describe("judgeContainers()", () => {
+  it("names Ubuntu's AppArmor rule once", () => {
+    const obstacles = rootlessObstacles({
+      has: () => true,
+      setting: (name) => (name.includes("apparmor") ? "1" : undefined),
+      refuses: "namespace",
+      tun: "usable",
+      hasManyIds: false,
+      install,
+    });
+    const ubuntu = { ...USER, obstacles };
+    const findings = [
+      ...judgeContainers(CONTAINERS, ubuntu),
+      ...judgePodNetwork({ obstacles }, ubuntu),
+    ];
+    expect(fixes(findings)).toEqual([
+      "problem: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0",
+    ]);
+  });
+
+  it.each<[Partial<ContainerFacts>, string]>([
+    [{ overlay: "missing" }, "problem: sudo modprobe overlay"],
+    [
+      { runc: { path: "/usr/sbin/runc", error: "no libseccomp" } },
+      "problem: sudo apt-get install --reinstall runc",
+    ],
+    [{ hasMonitor: false }, "problem: sudo apt-get install perl"],
+    [
+      { groups: { ...CONTAINERS.groups, obstacle: "forbidden" } },
+      "warning: systemd-run --user --scope -p Delegate=yes sagong start",
+    ],
+  ])("judges %j", (facts, expected) => {
+    expect(fixes(judgeContainers({ ...CONTAINERS, ...facts }, USER))).toEqual([expected]);
+  });
+});
+
+it("judgeFirewall() believes the pod check more than its reading of the rules", () => {
+  const levels = (isOpenedByNode: boolean): readonly unknown[] =>
+    [undefined, true, false].map(
+      (podsWork) =>
+        judgeFirewall({ blocks: [{ cause: "", fix: "", isOpenedByNode }] }, podsWork)[0]?.level,
+    );
+  expect(levels(false)).toEqual(["problem", "warning", "problem"]);
+  expect(levels(true)).toEqual(["ok", "ok", "problem"]);
+});
+
+it("judgeDns() only warns if another server answers, or if the machine needs none", () => {
+  const dead = { host: "127.0.0.53", error: "ESERVFAIL" };
+  const judge = (isNeeded: boolean, ...others: { host: string }[]): readonly string[] =>
+    fixes(judgeDns({ name: "example.com", servers: [dead, ...others], isNeeded }, USER));
+  expect(judge(true)).toEqual(["problem: sudo systemctl restart systemd-resolved"]);
+  expect(judge(false)).toEqual(["warning: sudo systemctl restart systemd-resolved"]);
+  expect(judge(true, { host: "192.0.2.1" })).toEqual([
+    expect.stringMatching(/^warning: sudo sed .*127\\\.0\\\.0\\\.53/),
+  ]);
+});
+
+it("judgeRegistry() only warns about a registry whose mirror answers", () => {
+  const own = { host: "r.example", outcome: "failed", error: "wrong version number" } as const;
+  const mirror = { host: "m.example", outcome: "answered", aheadMs: 0 } as const;
+  const registry = { name: "r.example", isChosen: true };
+  const fix = "sagong start --insecure-registry r.example";
+  expect(fixes(judgeRegistry({ ...registry, endpoints: [own] }, USER))).toEqual([
+    `problem: ${fix}`,
+  ]);
+  expect(fixes(judgeRegistry({ ...registry, endpoints: [mirror, own] }, USER))).toEqual([
+    `warning: ${fix}`,
+  ]);
+});
+
+it("judgeClock() blames the certificates if a registry confirms the clock", () => {
+  const early = { name: "ca", isAuthority: true, startMs: 2_000, endMs: 3_000 };
+  const judge = (aheadMs: number, ...certificates: (typeof early)[]): readonly string[] =>
+    fixes(
+      judgeClock(
+        { nowMs: 1_000, certificates, registry: { host: "r", aheadMs } },
+        { target: TARGET, machine: USER },
+      ),
+    );
+  expect(judge(0, early)).toEqual(["problem: sagong start --data-dir /data"]);
+  expect(judge(-600_000, early)).toEqual(["problem: sudo timedatectl set-ntp true"]);
+  expect(judge(600_000)).toEqual(["warning: sudo timedatectl set-ntp true"]);
+  expect(judge(0)).toEqual([]);
+});
+
+it("judgeDisk() finds a disk with space that takes no file", () => {
+  const disk = {
+    folder: "/a/b",
+    mountPoint: "/a",
+    freeBytes: 2 ** 40,
+    totalBytes: 2 ** 41,
+    hasInodes: true,
+    access: "writable",
+  } as const;
+  expect(fixes(judgeDisk(disk, USER))).toEqual([]);
+  expect(fixes(judgeDisk({ ...disk, hasInodes: false }, USER))).toEqual([
+    expect.stringContaining("problem: du -x --inodes"),
+  ]);
+  expect(fixes(judgeDisk({ ...disk, access: "read-only" }, USER))).toEqual([
+    "problem: sudo mount -o remount,rw /a",
+  ]);
+});
+
+describe("the rules for a cluster", () => {
+  it("ask for root if the folder belongs to another user", () => {
+    const unreadable = { error: "EACCES", isForbidden: true };
+    expect(fixes(judgeFolder({ ...TARGET, unreadable }))).toEqual([
+      "skipped: sudo sagong doctor --data-dir /data",
+    ]);
+  });
+
+  it("name a node that is not ready", () => {
+    const states = [{ kind: "node", name: "b", fault: "it is gone" }] as const;
+    expect(judgeCluster({ states, checks: [], unchecked: 0 }, TARGET)).toMatchObject([
+      { level: "problem", message: "The node b is not ready: it is gone" },
+    ]);
+  });
+
+  it("give another machine's node its own fix, and skip a node of an older version", () => {
+    const steps = [{ name: "pod", outcome: "failed", message: "no answer" }] as const;
+    const result = { steps, causes: [{ cause: "A rule", fix: "there" }] };
+    const [other, here] = [
+      { node: "b", isOwn: false },
+      { isRoot: true, fix: "here" },
+    ];
+    expect(fixes(judgePodCheck({ ...other, result }, here))).toEqual(["problem: there"]);
+    expect(judgePodCheck({ ...other, error: "404" }, here)).toMatchObject([{ level: "skipped" }]);
+  });
+});

@@ -1,0 +1,101 @@
+/** The cluster for which the doctor examines the machine: as flags describe it, or else as its folder does. */
+import { relative, resolve } from "node:path";
+import { errorText, hasCode, shellWord } from "@sagong/base";
+import {
+  type ClusterProcess,
+  clusterProcess,
+  lastPortOffset,
+  type NetworkKind,
+  recordedMachine,
+  recordedMembers,
+  recordedNetwork,
+  recordedNodes,
+} from "@sagong/cluster/parts";
+import type { WantedRuntime } from "@sagong/orchestrator/launcher";
+import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import { readContainerRecord } from "../in-container/container-record.js";
+import { INNER_DATA_DIR } from "../in-container/run-arguments.js";
+
+export interface TargetChoice {
+  /** Absolute path. */
+  readonly dataDir: string;
+  readonly network?: NetworkKind | undefined;
+  readonly runtime?: WantedRuntime | undefined;
+  readonly portOffset?: number | undefined;
+  readonly members?: number | undefined;
+  readonly nodes?: number | undefined;
+}
+
+export interface Target {
+  readonly dataDir: string;
+  /** Undefined if neither a flag nor the folder names it. */
+  readonly network: NetworkKind | undefined;
+  readonly runtime: WantedRuntime;
+  readonly portOffset: number;
+  readonly members: number;
+  readonly nodes: number;
+  /** Whether the folder contains a cluster. */
+  readonly exists: boolean;
+  /** Name of this machine, if the control plane spans several. */
+  readonly machine?: string | undefined;
+  /** Set if the cluster runs in a container: the command that runs the doctor there. */
+  readonly inContainer?: string | undefined;
+  /** The process that uses the folder. */
+  readonly process?: ClusterProcess | undefined;
+  /** Set if the folder's files cannot be read. */
+  readonly unreadable?: { readonly error: string; readonly isForbidden: boolean };
+}
+
+/** Store members of a new cluster. */
+const MEMBERS = 3;
+
+export function readTarget(choice: TargetChoice): Target {
+  const { dataDir, network, portOffset, members, nodes } = choice;
+  const given = {
+    dataDir,
+    network,
+    runtime: choice.runtime ?? { kind: "auto" },
+    portOffset: portOffset ?? 0,
+    members: members ?? MEMBERS,
+    nodes: nodes ?? 1,
+    exists: false,
+  } as const;
+  try {
+    const process = clusterProcess(dataDir);
+    const container = readContainerRecord(dataDir);
+    const recorded = recordedMembers(dataDir);
+    return {
+      dataDir,
+      network:
+        network ??
+        (recorded === undefined ? undefined : (recordedNetwork(dataDir)?.kind ?? "host")),
+      runtime: given.runtime,
+      portOffset: portOffset ?? lastPortOffset(dataDir),
+      members: recorded ?? given.members,
+      nodes: nodes ?? recordedNodes(dataDir) ?? 1,
+      exists: recorded !== undefined,
+      machine: recordedMachine(dataDir)?.name,
+      process,
+      inContainer:
+        container &&
+        `${container.engine} exec ${container.name} sagong doctor --data-dir ${INNER_DATA_DIR}`,
+    };
+  } catch (error) {
+    return {
+      ...given,
+      unreadable: { error: errorText(error), isForbidden: hasCode(error, "EACCES") },
+    };
+  }
+}
+
+/** Name of the cluster's first node on this machine. */
+export function ownNode({ machine }: Target): string {
+  return machine ?? "node-1";
+}
+
+/** A command of `sagong` for the target's folder. */
+export function commandFor({ dataDir }: Pick<Target, "dataDir">, words: string): string {
+  if (dataDir === resolve(CLUSTER_FOLDER)) return `sagong ${words}`;
+  const path = relative("", dataDir) || ".";
+  return `sagong ${words} --data-dir ${shellWord(path.startsWith("..") ? dataDir : path)}`;
+}

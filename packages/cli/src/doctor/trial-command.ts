@@ -1,0 +1,26 @@
+/**
+ * `sagong node try-container FOLDER`: starts one container and prints the result as JSON. The doctor
+ * runs it in the namespaces that a node would have. It is not for users.
+ */
+import { errorText } from "@sagong/base";
+import { tryContainer } from "@sagong/orchestrator/node-agent";
+import { surroundingsOf } from "../daemon/run-daemon.js";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
+
+export async function trialCommand([folder]: readonly string[], io: Io): Promise<number> {
+  if (!folder?.startsWith("/")) {
+    io.err("sagong node try-container: expected the absolute path of an empty folder\n");
+    return EXIT_USAGE;
+  }
+  try {
+    const [step] = await tryContainer(folder, {
+      ...surroundingsOf("error", io),
+      signal: io.signal,
+    });
+    io.out(JSON.stringify(step));
+    return EXIT_OK;
+  } catch (error) {
+    io.err(`${errorText(error)}\n`);
+    return EXIT_FAILURE;
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * Runs a node's pod check in the background after a start, and reports a failure with its causes. It
+ * prints nothing if pods work. The doctor's modules are loaded only after a failure.
+ */
+import { once } from "node:events";
+import { type Clock, delay, errorText } from "@sagong/base";
+import { podCheckFailure, type PodCheckResult } from "@sagong/orchestrator/api";
+import type { Io } from "../terminal.js";
+import { ownNode, readTarget, type TargetChoice } from "./target.js";
+
+export interface PodCheckOptions extends TargetChoice {
+  /** Default: the first node of the data folder. */
+  readonly node?: string;
+  /** Whether an earlier result of the node does not count. Default: false. */
+  readonly isFresh?: boolean;
+  /** Returns the node's last result. Default: asks the API server of the data folder. */
+  readonly ask?: () => Promise<PodCheckResult>;
+}
+
+export interface PodCheckContext {
+  readonly io: Pick<Io, "env" | "program" | "signal">;
+  readonly clock: Clock;
+  readonly say: (text: string) => void;
+}
+
+export interface PodCheckWatch {
+  /** Resolves when the first result has been reported. */
+  readonly reported: Promise<void>;
+  /** Resolves when the watch ends: pods work, the check cannot run, or the watch is closed. */
+  readonly ended: Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Interval for reading the result of a failed check, which the node repeats by itself. */
+const POLL_MS = 1_000;
+/** Number of requests that may fail in a row, for example because a component restarts. */
+const ERRORS_MAX = 10;
+
+export function watchPodCheck(options: PodCheckOptions, context: PodCheckContext): PodCheckWatch {
+  const closing = new AbortController();
+  const signal = AbortSignal.any([closing.signal, context.io.signal]);
+  let onReport: (() => void) | undefined;
+  const first = new Promise<void>((resolve) => (onReport = resolve));
+  const ended = follow(options, { ...context, io: { ...context.io, signal } }, () =>
+    onReport?.(),
+  ).catch((error: unknown) => {
+    if (!signal.aborted) context.say(`Cannot check whether pods work: ${errorText(error)}`);
+  });
+  const close = (): Promise<void> => {
+    closing.abort(new Error("closed"));
+    return ended;
+  };
+  return { reported: Promise.race([first, ended]), ended, close };
+}
+
+async function follow(
+  options: PodCheckOptions,
+  context: PodCheckContext,
+  onReport: () => void,
+): Promise<void> {
+  const { io, clock, say } = context;
+  const target = readTarget(options);
+  const { node = ownNode(target) } = options;
+  const result = await read({ ...options, node }, context);
+  if (podCheckFailure(result) === undefined) return;
+  const [{ Examination }, { findingsText }] = await Promise.all([
+    import("./examine.js"),
+    import("./finding-text.js"),
+  ]);
+  const check = { node, isOwn: true, result };
+  const findings = await new Examination(target, context).ofFailedPods(check);
+  io.signal.throwIfAborted();
+  say(`The cluster runs, but its pods do not work:\n${findingsText(findings, io.env).trimEnd()}`);
+  onReport();
+  do await delay(clock, POLL_MS, io.signal);
+  while (podCheckFailure(await read({ ...options, node, isFresh: false }, context)) !== undefined);
+  io.signal.throwIfAborted();
+  say("Pods work now.");
+}
+
+async function read(
+  { dataDir, node, isFresh = false, ask }: PodCheckOptions & { readonly node: string },
+  { io: { signal }, clock }: PodCheckContext,
+): Promise<PodCheckResult> {
+  if (ask) {
+    // The node ends its check only when it closes, which is after this watch.
+    const result = await Promise.race([
+      ask(),
+      signal.aborted ? undefined : once(signal, "abort").then(() => undefined),
+    ]);
+    if (result) return result;
+    throw signal.reason;
+  }
+  const { askPodCheck } = await import("./cluster-api.js");
+  for (let errors = 1; ; errors++) {
+    try {
+      return await askPodCheck(dataDir, { node, isFresh }, { clock, signal });
+    } catch (error) {
+      if (errors === ERRORS_MAX) throw error;
+      await delay(clock, POLL_MS, signal);
+    }
+  }
+}

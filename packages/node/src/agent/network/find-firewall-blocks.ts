@@ -1,0 +1,121 @@
+/**
+ * Finds the chains of the machine's firewall that drop the traffic of pods. They belong to the
+ * administrator, so they are only named, with the command that opens them.
+ */
+import { shellWord } from "@sagong/base";
+import { type Entrance, listIptables, runIn } from "./machine-firewall.js";
+import { parseIptables, parseNftTable } from "./parse-firewall.js";
+import { BRIDGE_PREFIX, BRIDGES, EXPECTED } from "./plan-firewall.js";
+import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.js";
+
+export interface FirewallBlock {
+  readonly cause: string;
+  /** A command for root. */
+  readonly fix: string;
+  /** Whether a running node adds the missing rules by itself (plan-firewall.ts). */
+  readonly isOpenedByNode: boolean;
+}
+
+/** The part of `nft --json list chains` that is read (libnftables-json(5)). */
+interface ListedChains {
+  readonly nftables: readonly {
+    readonly chain?: Readonly<Partial<Record<"family" | "hook" | "name" | "table", string>>>;
+  }[];
+}
+
+interface Table {
+  /** `iptables`, `ip6tables`, or the family and name of a table of nftables. */
+  readonly name: string;
+  readonly isOfIptables: boolean;
+  readonly isIpv6: boolean;
+  readonly chains: readonly FirewallChain[];
+}
+
+const EFFECTS = {
+  forward: "pods cannot reach each other",
+  input: "pods cannot reach DNS and the API server",
+} as const;
+
+/** `ranges` are the address ranges of pods. Rejects if the firewall cannot be read. */
+export async function findFirewallBlocks(
+  ranges: readonly string[],
+  entrance: Entrance = [],
+): Promise<readonly FirewallBlock[]> {
+  const tables = [...(await readIptables(entrance)), ...(await readNftables(entrance))];
+  return tables.flatMap((table) => {
+    const range = ranges.find((one) => one.includes(":") === table.isIpv6);
+    return table.chains.flatMap((chain) => {
+      const { hook } = chain;
+      if (hook !== "forward" && hook !== "input") return [];
+      const found = tracePacket({ hook, address: range?.split("/")[0] }, chain, table.chains);
+      if (found === undefined) return [];
+      const place = table.isOfIptables
+        ? `The ${table.name} chain ${chain.name}`
+        : `The nftables chain "${table.name} ${chain.name}"`;
+      const reason = found === "policy" ? "has the policy drop" : `drops packets (${found.text})`;
+      return {
+        cause: `${place} ${reason}, so ${EFFECTS[hook]}`,
+        fix: fixOf(table, { chain: chain.name, hook, ranges }),
+        isOpenedByNode: table.isOfIptables && found === "policy",
+      };
+    });
+  });
+}
+
+function fixOf(
+  { name, isOfIptables }: Table,
+  {
+    chain,
+    hook,
+    ranges,
+  }: Pick<PodPacket, "hook"> & { readonly chain: string; readonly ranges: readonly string[] },
+): string {
+  if (isOfIptables) {
+    const matches =
+      hook === "forward"
+        ? [`-i ${BRIDGES}`, `-o ${BRIDGES} ${EXPECTED}`]
+        : [`-i ${BRIDGES} ${EXPECTED}`];
+    return matches.map((match) => `${name} -I ${chain} ${match} -j ACCEPT`).join(" && ");
+  }
+  // firewalld owns its table, and writes it again at each reload.
+  if (name === "inet firewalld") {
+    const sources = ranges.map((range) => `--add-source=${range}`).join(" ");
+    return `firewall-cmd --permanent --zone=trusted ${sources} && firewall-cmd --reload`;
+  }
+  const rules = (hook === "forward" ? ["iifname", "oifname"] : ["iifname"]).map(
+    (side) => `insert rule ${name} ${chain} ${side} "${BRIDGE_PREFIX}*" accept`,
+  );
+  return `nft ${shellWord(rules.join("; "))}`;
+}
+
+async function readIptables(entrance: Entrance): Promise<readonly Table[]> {
+  return Promise.all(
+    ["iptables", "ip6tables"].map(async (name) => {
+      const chains = parseIptables(await listIptables(name, [], entrance));
+      return { name, isOfIptables: true, isIpv6: name === "ip6tables", chains };
+    }),
+  );
+}
+
+/** Leaves out our own tables, which may be large, and those of iptables. */
+async function readNftables(entrance: Entrance): Promise<readonly Table[]> {
+  const listed = JSON.parse(
+    await runIn(entrance, "nft", "--json", "list", "chains"),
+  ) as ListedChains;
+  const names = listed.nftables.flatMap(
+    ({ chain: { family = "", table = "", name = "", hook } = {} }) => {
+      const isFilter =
+        ["ip", "ip6", "inet"].includes(family) && (hook === "forward" || hook === "input");
+      const isOfIptables = family !== "inet" && name === hook?.toUpperCase();
+      return isFilter && !isOfIptables && !table.startsWith("sagong") ? `${family} ${table}` : [];
+    },
+  );
+  return Promise.all(
+    [...new Set(names)].map(async (name) => {
+      const chains = parseNftTable(
+        await runIn(entrance, "nft", "list", "table", ...name.split(" ")),
+      );
+      return { name, isOfIptables: false, isIpv6: name.startsWith("ip6 "), chains };
+    }),
+  );
+}

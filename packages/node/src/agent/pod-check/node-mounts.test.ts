@@ -1,0 +1,20 @@
+import { expect, it } from "vitest";
+import { nodePaths } from "./node-mounts.js";
+
+it("nodePaths() adds the program and the folders of libraries outside of the system's folders", () => {
+  const maps = [
+    "/opt/my env/bin/node",
+    "/opt/my env/lib/libnode.so.127",
+    "/opt/my env/lib/libuv.so.1.0.0",
+    "/usr/lib/x86_64-linux-gnu/libc.so.6",
+    "/home/ada/app/classic-level.node",
+    "[heap]",
+  ].map((path) => `7f00-7f01 r--p 00000000 08:01 42     ${path}\n`);
+  const system = nodePaths("/usr/bin/node", "");
+  expect(system).not.toContain("/usr/bin/node");
+  expect(nodePaths("/opt/my env/bin/node", maps.join(""))).toEqual([
+    ...system,
+    "/opt/my env/bin/node",
+    "/opt/my env/lib",
+  ]);
+});

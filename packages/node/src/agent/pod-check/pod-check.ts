@@ -1,0 +1,177 @@
+/**
+ * Tests whether pods work on this node. A check runs when a client asks for it, and again and again
+ * while it fails, so that the Node's condition goes away after a repair. Only one runs at a time.
+ *
+ * Owns `pod-check/` in the agent's data folder.
+ */
+import { join } from "node:path";
+import type { Node, Service } from "@sagong/api/gen/core-v1";
+import {
+  podCheckFailure,
+  type PodCheckResult,
+  type PodCheckStep,
+} from "@sagong/api/types/pod-check";
+import { errorText, type Logger, type Timer } from "@sagong/base";
+import type { NodeAgentOptions } from "../agent-options.js";
+import { findFirewallBlocks } from "../network/find-firewall-blocks.js";
+import { rangesOf } from "../network/plan-routes.js";
+import { CLUSTER_DOMAIN } from "../pods/open-pods.js";
+import { hasOci, type ProbeDependencies, removeProbePods } from "./probe-pod.js";
+import { failedStart, type ProbePlan, runProbes } from "./run-probes.js";
+
+export type PodCheckOptions = Pick<
+  NodeAgentOptions,
+  "dataDir" | "network" | "clusterDns" | "clusterDomain"
+>;
+
+export interface PodCheckDependencies extends Omit<ProbeDependencies, "signal"> {
+  readonly logger: Logger;
+  readonly node: () => Node | undefined;
+  readonly services: () => readonly Service[];
+  /** Called when `failure` has changed. */
+  readonly onChange: () => void;
+}
+
+/** Patience of the first check. The service proxy and DNS may still be starting. */
+const FIRST_PATIENCE_MS = 10_000;
+const PATIENCE_MS = 3_000;
+/** Time after which a check counts as failed, because the runtime hangs. */
+const LIMIT_MS = 60_000;
+/** Delay before a failed check runs again. It doubles up to the maximum. */
+const RETRY_MS = 5_000;
+const RETRY_MS_MAX = 300_000;
+
+export class PodCheck {
+  readonly #options: PodCheckOptions;
+  readonly #dependencies: PodCheckDependencies;
+  readonly #closing = new AbortController();
+  readonly #allowed: Promise<void>;
+  #allow: () => void = () => {};
+  /** The running check, until its pods are removed. */
+  #running: Promise<PodCheckResult> | undefined;
+  #last: PodCheckResult | undefined;
+  #retry: Timer | undefined;
+  #retryMs = RETRY_MS;
+
+  constructor(options: PodCheckOptions, dependencies: PodCheckDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.#allowed = new Promise((resolve) => {
+      this.#allow = resolve;
+    });
+  }
+
+  /** The message for the Node's condition. Undefined unless the last check has failed. */
+  get failure(): string | undefined {
+    return this.#last && podCheckFailure(this.#last);
+  }
+
+  /** Removes the pods of a previous agent's check, before the agent takes them for pods of the cluster. */
+  recover(): Promise<void> {
+    return removeProbePods(this.#folder, this.#dependencies.runtime);
+  }
+
+  /** Called when the node can start pods. Checks wait for this. */
+  start(): void {
+    this.#allow();
+  }
+
+  /** Returns the last result. Runs a check if there is none, or with `isFresh`. Never rejects. */
+  async result({ isFresh }: { readonly isFresh: boolean }): Promise<PodCheckResult> {
+    if (this.#last && !isFresh) return this.#last;
+    this.#running ??= this.#run().finally(() => {
+      this.#running = undefined;
+    });
+    let limit: Timer | undefined;
+    const late = new Promise<PodCheckResult>((resolve) => {
+      const steps = [failedStart(`the node has not started it within ${LIMIT_MS / 1_000} s`)];
+      limit = this.#dependencies.clock.schedule(LIMIT_MS, () => resolve({ steps, causes: [] }));
+    });
+    const result = await Promise.race([this.#running, late]);
+    limit?.cancel();
+    if (this.#closing.signal.aborted) return skipped("The node is stopping");
+    if (result !== this.#last) this.#record(result);
+    return result;
+  }
+
+  /** Resolves when no pod of a check is left. */
+  async close(): Promise<void> {
+    this.#closing.abort(new Error("closed"));
+    this.#retry?.cancel();
+    this.#allow();
+    await this.#running;
+  }
+
+  get #folder(): string {
+    return join(this.#options.dataDir, "pod-check");
+  }
+
+  async #run(): Promise<PodCheckResult> {
+    const { network } = this.#options;
+    const { signal } = this.#closing;
+    if (!network && !hasOci(this.#dependencies.runtime))
+      return skipped("Pods have neither containers of runc nor networks of their own");
+    // Plug-ins such as Calico refuse a pod that has no object.
+    if (network?.hasRoutes === false) return skipped("Other CNI plug-ins connect the pods");
+    await this.#allowed;
+    if (signal.aborted) return skipped("The node is stopping");
+    const steps = await runProbes(this.#plan(), { ...this.#dependencies, signal }).catch(
+      (error: unknown) => [failedStart(`its pod cannot be removed: ${errorText(error)}`)],
+    );
+    return { steps, causes: await this.#causesOf(steps) };
+  }
+
+  #plan(): ProbePlan {
+    const { network, clusterDns: servers = [], clusterDomain = CLUSTER_DOMAIN } = this.#options;
+    const { spec } =
+      this.#dependencies
+        .services()
+        .find(
+          ({ metadata }) => metadata.namespace === "default" && metadata.name === "kubernetes",
+        ) ?? {};
+    const [host, port] = [spec?.clusterIP, spec?.ports?.[0]?.port];
+    // A cluster without DNS for pods has no service proxy either.
+    const hasServices = servers.length > 0;
+    return {
+      folder: this.#folder,
+      patienceMs: this.#last ? PATIENCE_MS : FIRST_PATIENCE_MS,
+      hasPeer: network !== undefined,
+      name: hasServices ? { text: `kubernetes.default.svc.${clusterDomain}`, servers } : undefined,
+      service: hasServices && host && port ? { host, port } : undefined,
+    };
+  }
+
+  async #causesOf(steps: readonly PodCheckStep[]): Promise<PodCheckResult["causes"]> {
+    const { node, logger } = this.#dependencies;
+    const self = node();
+    const isBlocked = steps.some(
+      ({ name, outcome }) => name !== "container" && outcome === "failed",
+    );
+    if (!isBlocked || !self || !this.#options.network) return [];
+    return findFirewallBlocks(rangesOf(self)).catch((error: unknown) => {
+      logger.warn("the firewall cannot be read", { error: errorText(error) });
+      return [];
+    });
+  }
+
+  #record(result: PodCheckResult): void {
+    const { clock, logger, onChange } = this.#dependencies;
+    const before = this.failure;
+    this.#last = result;
+    const { failure } = this;
+    this.#retry?.cancel();
+    if (failure === undefined) this.#retryMs = RETRY_MS;
+    else {
+      this.#retry = clock.schedule(this.#retryMs, () => void this.result({ isFresh: true }));
+      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    }
+    if (failure === before) return;
+    if (failure === undefined) logger.info("the pod check passes again");
+    else logger.warn("the pod check has failed", { failure });
+    onChange();
+  }
+}
+
+function skipped(message: string): PodCheckResult {
+  return { steps: [{ name: "container", outcome: "skipped", message }], causes: [] };
+}
