@@ -30,7 +30,7 @@ export interface ScenarioOptions {
   readonly whileRunning?: () => Promise<void>;
 }
 
-const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
+export const REGISTRY: string = `${REGISTRY_NAME}:${REGISTRY_PORT}`;
 export const IMAGE: string = `${REGISTRY}/${IMAGE_PATH}`;
 /** Time for each condition. */
 export const WAIT_MS = 120_000;

@@ -9,7 +9,6 @@ import type { Machine } from "../../support/machines.js";
 import { selfSigned } from "../../support/self-signed.js";
 import { IMAGE_PATH, listensAt, REGISTRY_NAME, REGISTRY_PORT, startDaemon } from "../outside.js";
 import { eventually, leavingNothing, type Stage, usePods } from "../scenario.js";
-import { checkLimits, limitedPod } from "./check-system.js";
 
 const DISK = "/srv/data";
 const DATA_DIR = `${DISK}/sagong`;
@@ -40,17 +39,16 @@ export async function checkService(given: Stage, outside: Machine): Promise<void
       report("init --service");
       await user.must(`sagong init --service --single --data-dir ${DATA_DIR}`);
       await waitForStart(1);
-      await usePods(stage, PRIVATE_IMAGE, [limitedPod(PRIVATE_IMAGE)]);
-      await checkLimits(stage);
-      report("restart after a crash");
-      await root.must("systemctl kill --kill-whom=main --signal=KILL sagong");
-      await waitForStart(2);
-      await eventually("exec works again", () => user.must("kubectl exec web -- true"));
+      await usePods(stage, PRIVATE_IMAGE);
       report("start without the disk");
       await root.must(`systemctl stop sagong && systemctl stop ${DISK} && test ! -e ${DATA_DIR}`);
       await root.must("systemctl start sagong");
-      await waitForStart(3);
+      await waitForStart(2);
       await eventually("the pod runs again", () => user.must("kubectl exec web -- true"));
+      report("restart after a crash");
+      await root.must("systemctl kill --kill-whom=main --signal=KILL sagong");
+      await waitForStart(3);
+      await eventually("exec works again", () => user.must("kubectl exec web -- true"));
       await noteTraces();
     } catch (cause) {
       const state = "kubectl get pods,events; journalctl --no-pager --lines=60 --unit=sagong";

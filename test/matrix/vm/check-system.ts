@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import type { Machine } from "../../support/machines.js";
 import { pod } from "../app-objects.js";
 import { listensAt, OUTSIDE_ADDRESS, startDaemon } from "../outside.js";
-import { type Stage, WAIT_MS } from "../scenario.js";
+import { REGISTRY, type Stage, WAIT_MS } from "../scenario.js";
 import type { Shell } from "../shell.js";
 
 /** A name that only the DNS server of the outside knows. */
@@ -54,8 +54,8 @@ export async function checkLimits({ user, report }: Stage): Promise<void> {
   );
 }
 
+/** The doctor finds no problem on a machine on which everything works. */
 export async function checkDoctor({ user, report }: Stage): Promise<void> {
   report("doctor");
-  const { code, stdout, stderr } = await user.run("sagong doctor");
-  console.log(code, stdout, stderr);
+  console.log(await user.must(`sagong doctor --registry=${REGISTRY}`));
 }
