@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { readCommandLine, refuse } from "./lib/command-line.mjs";
 import { prepare } from "./lib/prepare.mjs";
 
-const HELP = `npm run matrix:vm -- [RUN …]
+const HELP = `npm run matrix:vm -- [--minutes N] [RUN …]
 
   Boots Debian with its own kernel, systemd and control groups of version 2, once for each run.
   The machine has no network device. Its disk is built at the first time, and kept in .tools/vm.
@@ -16,9 +16,15 @@ const HELP = `npm run matrix:vm -- [RUN …]
   root         the scenario of \`npm run matrix\`, with systemd-resolved, limits and \`sagong doctor\`
   user         the same as an ordinary user after a login, without limits
   user-scope   the same with \`systemd-run --user --scope\`, with limits
-  service      \`sagong init --service\`, from a private registry to \`sagong uninstall\``;
+  service      \`sagong init --service\`, from a private registry to \`sagong uninstall\`
 
-const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
+  --minutes N  time limit of each run (default 15). An emulator on a busy machine needs more`;
+
+const { flags, words } = readCommandLine(
+  HELP,
+  { minutes: { type: "number", default: 15 } },
+  { mayHaveWords: true },
+);
 prepare();
 // Imported after the build, which creates these modules.
 const { canRunMatrix, makeKit } = await import("../test/dist/matrix/kit.js");
@@ -40,11 +46,14 @@ let isInterrupted = false;
 process.once("SIGINT", () => (isInterrupted = true));
 const counts = { passed: 0, failed: 0 };
 try {
-  writeKitDisk(kit, `${folder}/kit`);
+  const kitDisk = `${folder}/kit`;
+  writeKitDisk(kit, kitDisk);
   for (const name of names) {
     if (isInterrupted) break;
     const startedMs = performance.now();
-    const outcome = (await boot(image, `${folder}/kit`, name)) ? "passed" : "failed";
+    const outcome = (await boot(name, { image, kitDisk, minutes: flags.minutes }))
+      ? "passed"
+      : "failed";
     console.log(`${name}: ${outcome} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s`);
     counts[outcome]++;
   }

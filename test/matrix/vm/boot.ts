@@ -6,7 +6,6 @@ import { createInterface } from "node:readline";
 import { repositoryRoot } from "../../support/repository-root.js";
 import { KIT, PASSED, type RunName } from "./guest-names.js";
 
-const RUN_MS = 15 * 60_000;
 const MEMORY_MIB = 3_072;
 const KIT_DISK_SIZE = "2G";
 /**
@@ -15,6 +14,14 @@ const KIT_DISK_SIZE = "2G";
  */
 const QUICKER =
   "norandmaps mitigations=off init_on_alloc=0 cryptomgr.notests systemd.condition-needs-update=no";
+
+export interface BootOptions {
+  /** The folder from `buildImage()`. */
+  readonly image: string;
+  readonly kitDisk: string;
+  /** Time limit of the run. */
+  readonly minutes: number;
+}
 
 /** Adds the tests to the kit, and writes all of it to the file `disk`. */
 export function writeKitDisk(kit: string, disk: string): void {
@@ -26,7 +33,10 @@ export function writeKitDisk(kit: string, disk: string): void {
 }
 
 /** Prints the machine's console. Returns whether the run has passed. */
-export async function boot(image: string, kitDisk: string, name: RunName): Promise<boolean> {
+export async function boot(
+  name: RunName,
+  { image, kitDisk, minutes }: BootOptions,
+): Promise<boolean> {
   const kernelWords = `root=/dev/vda rw console=ttyS0 quiet panic=-1 ${QUICKER} systemd.setenv=MATRIX_RUN=${name}`;
   const system = { kernel: `${image}/kernel`, initrd: `${image}/initrd`, append: kernelWords };
   const words = [
@@ -40,7 +50,7 @@ export async function boot(image: string, kitDisk: string, name: RunName): Promi
   ];
   const qemu = spawn("unshare", ["--net", "qemu-system-x86_64", ...words], {
     stdio: ["ignore", "pipe", "inherit"],
-    timeout: RUN_MS,
+    timeout: Math.ceil(minutes * 60_000),
   });
   const ended = once(qemu, "close");
   let hasPassed = false;
@@ -50,7 +60,7 @@ export async function boot(image: string, kitDisk: string, name: RunName): Promi
   }
   await ended;
   if (qemu.killed)
-    console.log(`The virtual machine did not end within ${RUN_MS / 60_000} minutes.`);
+    console.log(`The virtual machine did not end within ${minutes} minutes; raise --minutes.`);
   return hasPassed;
 }
 
