@@ -2,7 +2,7 @@
  * Finds the place where the agent may create control groups. This is its own group, so that limits
  * of the agent also apply to its pods. Reads the kernel's list of mounts (proc(5), cgroups(7)).
  */
-import { existsSync, readFileSync } from "node:fs";
+import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
 import { CONTROLLERS, ControlGroup } from "./control-group.js";
@@ -166,6 +166,8 @@ function tryToMake(
   { name, isTopmost = false }: { readonly name: string; readonly isTopmost?: boolean },
 ): FoundCgroups {
   try {
+    // Node's recursive mkdir would report a read-only hierarchy as a missing folder.
+    for (const folder of place.folders) accessSync(folder, constants.W_OK);
     if (isTopmost) place.moveProcesses(OTHERS);
     place.makeParent();
     const group = place.child(name);

@@ -140,7 +140,9 @@ export function startError(said: string): RuntimeError {
  * runc's text under crun, too, because people search for it.
  */
 export function plainText(said: string): string {
-  const [, quoted] = /msg="((?:[^"\\]|\\.)*)"/.exec(said) ?? [];
+  // Warnings may stand before the error.
+  const from = Math.max(0, said.indexOf("level=error"));
+  const [, quoted] = /msg="((?:[^"\\]|\\.)*)"/.exec(said.slice(from)) ?? [];
   const text = quoted === undefined ? said : unquoted(quoted);
   return text
     .trim()
