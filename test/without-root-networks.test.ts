@@ -12,6 +12,7 @@ import { signalProcess } from "@sagong/base/real";
 import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasDebianPrograms, writeNginxFiles, writePostgresFiles } from "./support/debian-images.js";
+import { reportOf } from "./support/doctor-machine.js";
 import { processes } from "./support/local-cluster.js";
 import { hasMachines, Machine } from "./support/machines.js";
 import { OrdinaryUser } from "./support/ordinary-user.js";
@@ -179,6 +180,13 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
   it("dev runs a database, a migration, an API and nginx, and names the port that stands for 80", async () => {
     expect(said).toContain("web: port 80 needs root; it answers at port 28080 instead");
     await expect.poll(() => curl("localhost:28080"), PATIENT).toBe("1");
+  });
+
+  it("the doctor's pod check passes in the cluster's namespace", async () => {
+    const words = ["doctor", "--container-runtime=process", "--output=json"];
+    const { findings } = reportOf(await user.run([process.execPath, user.program, ...words]));
+    const levels = findings.filter(({ check }) => check === "pods").map(({ level }) => level);
+    expect(levels).toEqual(["ok", "ok", "ok", "ok"]);
   });
 
   it("a container's own user may write to its volume and to a synced folder", async () => {

@@ -70,7 +70,9 @@ async function follow(
   const check = { node, isOwn: true, result };
   const findings = await new Examination(target, context).ofFailedPods(check);
   io.signal.throwIfAborted();
-  say(`The cluster runs, but its pods do not work:\n${findingsText(findings, io.env).trimEnd()}`);
+  say(
+    `The cluster runs, but its pod check has failed:\n${findingsText(findings, io.env).trimEnd()}`,
+  );
   onReport();
   do await delay(clock, POLL_MS, io.signal);
   while (podCheckFailure(await read({ ...options, node, isFresh: false }, context)) !== undefined);

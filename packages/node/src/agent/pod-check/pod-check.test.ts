@@ -1,0 +1,78 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { ContainerRuntime, PodSandbox, PodSandboxConfig } from "../runtime/runtime.js";
+import { PodCheck } from "./pod-check.js";
+
+describe("PodCheck with a runtime that starts no container", () => {
+  const createContainer = vi.fn<() => Promise<string>>();
+  let sandboxes: PodSandbox[];
+  let clock: VirtualClock;
+  let dataDir: string;
+  // A check that fails calls no other operation.
+  const runtime = {
+    createContainer,
+    runPodSandbox: async (config: PodSandboxConfig) => {
+      sandboxes.push({ id: config.uid, config, createdAtMs: 0, ip: "10.244.0.2" });
+      return config.uid;
+    },
+    listPodSandboxes: async () => sandboxes,
+    stopPodSandbox: async () => {},
+    removePodSandbox: async (id: string) => {
+      sandboxes = sandboxes.filter((one) => one.id !== id);
+    },
+  } as unknown as ContainerRuntime;
+
+  function open(hasRoutes = true): PodCheck {
+    const node = { node: () => undefined, services: () => [], onChange: () => {} };
+    const around = { runtime, clock, random: seededRandom(1), logger: silentLogger };
+    const check = new PodCheck({ dataDir, network: { hasRoutes } }, { ...node, ...around });
+    check.start();
+    return check;
+  }
+
+  beforeEach(() => {
+    [sandboxes, clock] = [[], new VirtualClock()];
+    dataDir = mkdtempSync(join(tmpdir(), "sagong-pod-check-"));
+    createContainer.mockReset().mockRejectedValue(new Error("no runc"));
+  });
+  afterEach(() => rmSync(dataDir, { recursive: true }));
+
+  it("runs once for two callers, removes its pod, and repeats itself until it is closed", async () => {
+    const check = open();
+    await Promise.all([check.result({ isFresh: true }), check.result({ isFresh: true })]);
+    expect([check.failure, sandboxes]).toEqual(["A container does not start: no runc", []]);
+    expect(createContainer).toHaveBeenCalledTimes(1);
+    clock.advance(5_000);
+    await expect.poll(() => createContainer.mock.calls.length).toBe(2);
+    await check.close();
+    clock.advance(600_000);
+    await check.close();
+    expect(createContainer).toHaveBeenCalledTimes(2);
+  });
+
+  it("fails when the runtime hangs, and the next agent removes only the check's pod", async () => {
+    createContainer.mockReturnValue(new Promise(() => {}));
+    await runtime.runPodSandbox({
+      namespace: "default",
+      name: "web",
+      uid: "web",
+      logDirectory: "",
+    });
+    const check = open();
+    const result = check.result({ isFresh: false });
+    await expect.poll(() => sandboxes.length).toBe(2);
+    clock.advance(60_000);
+    await result;
+    expect(check.failure).toContain("within 60 s");
+    await open().recover();
+    expect(sandboxes.map(({ id }) => id)).toEqual(["web"]);
+  });
+
+  it("is skipped if other plug-ins connect the pods", async () => {
+    const { steps } = await open(false).result({ isFresh: true });
+    expect(steps).toMatchObject([{ outcome: "skipped" }]);
+  });
+});
