@@ -98,7 +98,9 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
   const inApi = (line: string): Promise<string> =>
     sagong(`exec deployment/api -- sh -c ${shellQuoted(line)}`);
   const askNeighbour = (): Promise<string> =>
-    inApi('printf "GET / HTTP/1.0\\r\\n\\r\\n" | timeout 2 nc far.example 8000 | tail -1');
+    inApi(
+      '(printf "GET / HTTP/1.0\\r\\n\\r\\n"; sleep 0.5) | timeout 2 nc far.example 8000 | grep hello',
+    );
   /** Processes of this test's user, and of its containers. */
   const ofUser = (): ReturnType<typeof processes> =>
     processes().filter(({ pid, command }) => command !== "" && isOfUser(pid, user));

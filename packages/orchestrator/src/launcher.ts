@@ -50,6 +50,7 @@ export {
   userNamespaceObstacle,
 } from "@sagong/node/agent/runtime/rootless/entrance";
 export {
+  examineTun,
   obstaclesText,
   type RootlessObstacle,
   rootlessObstacles,

@@ -23,7 +23,7 @@ export interface LocalhostDependencies {
 }
 
 /** Interval of looks at the machine's servers. A new pod also causes one, because it may need a new registry. */
-const LOOK_MS = 2_000;
+const LOOK_MS = 5_000;
 /** Minimum time between two updates. */
 const PAUSE_MS = 50;
 

@@ -2,8 +2,8 @@
  * Connects a cluster's network namespace with other machines, by pasta(1) or slirp4netns(1). Both
  * turn its IPv4 packets into sockets of this user. They get no access to the machine's localhost.
  *
- * slirp4netns comes first, because Debian 12's pasta may not tell a pod that a server has closed its
- * connection. pasta also ends if the machine has no default route. So the programs are tried in turn
+ * slirp4netns comes first, because Debian 12's pasta mishandles half-closed connections
+ * (docs/decisions/0028). pasta also ends if the machine has no default route. So the programs are tried in turn
  * for as long as the cluster runs.
  */
 import { spawn } from "node:child_process";
@@ -11,6 +11,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
+import { examineTun } from "@sagong/orchestrator/launcher";
 import { defaultAddress } from "../../layout/machine-address.js";
 import { LogFile } from "../log-file.js";
 
@@ -84,7 +85,8 @@ export class Uplink {
       const failures: string[] = [];
       for (const [name, words] of Object.entries(PROGRAMS)) {
         const program = findExecutable(name, toolFolders());
-        if (program === undefined || signal.aborted) continue;
+        // The start has reported a missing program or device.
+        if (program === undefined || examineTun() !== "usable" || signal.aborted) continue;
         const args = words.replace("PID", String(this.#pid)).split(" ");
         failures.push(`${name} has ended (${await this.#run([program, ...args])})`);
       }

@@ -40,7 +40,8 @@ export function userNamespaceObstacle(): string | undefined {
 
 /** Whether containers in the user namespace can have other users than root. */
 export function hasManyIds(): boolean {
-  return works([...NEW, ALL_IDS, "true"]);
+  // If the kernel refuses the namespace, the helper process of unshare for these ids waits forever.
+  return works([...NEW, "true"]) && works([...NEW, ALL_IDS, "true"]);
 }
 
 /** Whether limits can be enforced in the user namespace: systemd delegates groups of version 2 to users. */

@@ -148,7 +148,8 @@ function examineMachine(): RootlessMachine {
   };
 }
 
-function examineTun(): RootlessMachine["tun"] {
+/** The state of the device that pasta and slirp4netns need. */
+export function examineTun(): RootlessMachine["tun"] {
   try {
     accessSync(TUN, constants.R_OK | constants.W_OK);
     return "usable";
