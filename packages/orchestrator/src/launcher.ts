@@ -55,6 +55,7 @@ export {
   type RootlessObstacle,
   rootlessObstacles,
 } from "@sagong/node/agent/runtime/rootless/rootless-obstacles";
+export { loadBridgeFilterWithoutRoot } from "@sagong/node/agent/network/bridged-packets";
 export { CNI_BIN_DIRS } from "@sagong/node/agent/runtime/network/cni-network";
 export { requirePodNetworks } from "@sagong/node/agent/runtime/network/requirements";
 export { ociObstacle } from "@sagong/node/agent/runtime/oci/requirements";

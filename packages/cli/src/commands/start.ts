@@ -25,7 +25,7 @@ import {
   requireImages,
   runProcesses,
 } from "@sagong/cluster/parts";
-import { findHaproxy } from "@sagong/orchestrator/launcher";
+import { findHaproxy, loadBridgeFilterWithoutRoot } from "@sagong/orchestrator/launcher";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
@@ -41,12 +41,7 @@ import {
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { type AddressRun, followAddress } from "../daemon/follow-address.js";
 import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
-import {
-  checkNamespaceFlags,
-  checkPodNetworks,
-  lacksBridgeFilter,
-  needsNamespace,
-} from "../daemon/pod-networks.js";
+import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
@@ -188,6 +183,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       const start = options.single
         ? (await import("@sagong/cluster/single")).runSingle
         : runProcesses;
+      // Without br_netfilter, answers of pods are only translated back if they go to the node.
+      const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());
       const runAt = (
         advertiseAddress: string | undefined,
         { awaitRestart, sinceMs }: AddressRun,
@@ -198,7 +195,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           network: recordedNetwork(options.dataDir),
           advertiseAddress,
           isInNamespace,
-          masqueradesAll: isInNamespace && lacksBridgeFilter(),
+          masqueradesAll,
           haproxy,
           hasRun: hasRun(options.dataDir),
         });

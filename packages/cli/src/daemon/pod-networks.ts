@@ -1,5 +1,4 @@
 /** Checks whether this user can give pods networks of their own, with or without root. */
-import { existsSync } from "node:fs";
 import { ClusterError } from "@sagong/cluster/parts";
 import {
   CNI_BIN_DIRS,
@@ -19,14 +18,6 @@ const LIMITS = {
 /** Whether a cluster with pod networks must run in a namespace, because its user is not root. */
 export function needsNamespace(): boolean {
   return process.platform === "linux" && process.getuid?.() !== 0;
-}
-
-/**
- * Whether the module br_netfilter is missing, which only root can load. A pod's answer then crosses the
- * bridge with the pod's address instead of the service's, unless the node has posed as the client.
- */
-export function lacksBridgeFilter(): boolean {
-  return !existsSync("/proc/sys/net/bridge");
 }
 
 /**

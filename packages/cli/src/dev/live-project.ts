@@ -117,9 +117,10 @@ export class LiveProject {
       for (let isAnnounced = false; ;) {
         await this.#untilChange(async () => {
           if ((await this.ready()) > 0 || isAnnounced) return;
-          const shortfall = this.shortfall();
-          if (shortfall === undefined && !(await this.#podsWork())) return;
-          progress.say(`${shortfall ?? "The app is ready"}. Ctrl-C stops it.`);
+          // Without names the pod check never passes, but an app of one service works.
+          const hasNames = namesObstacle(this.#options.dataDir) === undefined;
+          if (hasNames && !(await this.#podsWork())) return;
+          progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
           isAnnounced = true;
         });
         await this.#changed();

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, expect, it } from "vitest";
-import { showBridgedPackets } from "./bridged-packets.js";
+import { loadBridgeFilterWithoutRoot, showBridgedPackets } from "./bridged-packets.js";
 
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -36,4 +36,13 @@ it("a module that cannot be loaded is named, with the command for root", async (
   await expect(showBridgedPackets(folder, refuse)).rejects.toThrow(
     /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
   );
+});
+
+it("a start without root learns whether it can load the module from a user namespace", async () => {
+  expect(await loadBridgeFilterWithoutRoot(refuse, folder)).toBe(false);
+  const load = async (program: string, args: readonly string[]): Promise<void> => {
+    if (!args.includes("--map-root-user") || !args.includes("physdev")) return refuse(program);
+    mkdirSync(folder);
+  };
+  expect(await loadBridgeFilterWithoutRoot(load, folder)).toBe(true);
 });

@@ -27,6 +27,21 @@ export async function showBridgedPackets(
   }
 }
 
+/** Resolves with whether the kernel has the module, after a user without root has tried to load it. */
+export async function loadBridgeFilterWithoutRoot(
+  run: Run = runTool,
+  folder: string = SETTINGS,
+): Promise<boolean> {
+  if (existsSync(folder)) return true;
+  const inNamespace: Run = (program, args) =>
+    run("unshare", ["--user", "--map-root-user", program, ...args]);
+  // The node tries again, and reports the failure.
+  return loadModule(folder, inNamespace).then(
+    () => true,
+    () => false,
+  );
+}
+
 /**
  * Only the machine's root may run modprobe. For other users the kernel loads a module when one of
  * their objects needs it, as it does for their bridges.
