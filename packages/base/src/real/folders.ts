@@ -16,7 +16,10 @@ export async function makeFolders(path: string): Promise<void> {
     if (!hasCode(error, "ENOENT")) throw error;
   }
   await makeFolders(dirname(path));
-  await mkdir(path, { mode: 0o700 });
+  await mkdir(path, { mode: 0o700 }).catch(async (error: unknown) => {
+    // Another process may have created it in the meantime.
+    if (!hasCode(error, "EEXIST") || !(await stat(path)).isDirectory()) throw error;
+  });
   await syncFolder(dirname(path));
 }
 
