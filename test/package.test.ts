@@ -6,7 +6,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SAGONG_VERSION } from "@sagong/base";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { BareRoot, hasBareRoots } from "./support/bare-root.js";
 import { differencesAsScripts } from "./support/differences-as-scripts.js";
 import { LocalCluster } from "./support/local-cluster.js";
 import { repositoryRoot } from "./support/repository-root.js";
@@ -114,6 +116,43 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     } finally {
       user.remove();
     }
+  });
+});
+
+describe.skipIf(!hasBareRoots())("npm run release", () => {
+  it("gives an archive that runs a cluster on a machine without Node", async () => {
+    const machine = new BareRoot(join(folder, "bare"));
+    const out = join(machine.folder, "release");
+    const script = join(root, "scripts/release.mjs");
+    const made = await run(process.execPath, [script, "--no-build", "--out", out], {
+      timeoutMs: PACK_LIMIT_MS,
+    });
+    expect(made).toMatchObject({ code: 0, stderr: "" });
+    expect(readdirSync(out).toSorted()).toEqual([
+      "SHA256SUMS",
+      "install.sh",
+      `sagong-${SAGONG_VERSION}-linux-${process.arch}.tar.gz`,
+    ]);
+    const { code, stdout, stderr } = await machine.run(
+      `sh /release/install.sh
+      cd /usr/local/lib/sagong/current
+      ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
+      cd /tmp
+      sagong start --detach --single --members 1 --container-runtime process
+      sagong kv user add bob:secret
+      sagong get nodes
+      ps -o args
+      sagong stop
+      sh /usr/local/lib/sagong/current/install.sh --remove
+      find /usr/local -name '*sagong*' | wc -l`,
+      PACK_LIMIT_MS,
+    );
+    expect({ code, stderr }).toMatchObject({ code: 0 });
+    expect(stdout).toMatch(/User bob created\n.*\nnode-1 +Ready/);
+    // Services and restarted components get these paths, which outlive each version.
+    const current = "/usr/local/lib/sagong/current";
+    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single\n`);
+    expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
   });
 });
 
