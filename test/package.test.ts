@@ -137,9 +137,10 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
       `sh /release/install.sh
       cd /usr/local/lib/sagong/current
       ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
+      ./node -e 'require("bcrypt")'
       cd /tmp
       sagong start --detach --single --members 1 --container-runtime process
-      sagong kv user add bob:secret
+      sagong kv put a b
       sagong get nodes
       ps -o args
       sagong stop
@@ -147,8 +148,8 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
       find /usr/local -name '*sagong*' | wc -l`,
       PACK_LIMIT_MS,
     );
-    expect({ code, stderr }).toMatchObject({ code: 0 });
-    expect(stdout).toMatch(/User bob created\n.*\nnode-1 +Ready/);
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+    expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
     // Services and restarted components get these paths, which outlive each version.
     const current = "/usr/local/lib/sagong/current";
     expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single\n`);

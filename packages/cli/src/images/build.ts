@@ -6,9 +6,11 @@ import {
   parseImageReference,
   parsePlatform,
   platformText,
+  referenceText,
   shortDigest,
 } from "@sagong/orchestrator/images";
 import { Option } from "commander";
+import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
 import { argument } from "./registry-flags.js";
@@ -64,13 +66,22 @@ export function buildCommand(
               "program that builds (default: the first that is installed)",
             ).choices(Object.keys(BUILDERS)),
           ),
-      run: async ({ store }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
+      run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
         const builder = flags.builder ?? findBuilder(io);
         const tags = tag.length > 0 ? tag : [folderName(context)];
         const built = await runBuilder(store, builder, { ...flags, context, tags, buildArgs }, io);
         if (typeof built === "number") return built;
         const name = familiarName(built.name);
         io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
+        if (!forManifest) {
+          const { shareWithCluster } = await import("../in-container/share-image.js");
+          for (const one of tags)
+            await shareWithCluster(
+              resolve(CLUSTER_FOLDER),
+              { ...built, name: referenceText(parseImageReference(one)) },
+              { store, io, clock },
+            );
+        }
         // Pods with this tag ask the registry first, unless they have another pull policy.
         if (!forManifest && name.endsWith(":latest"))
           io.err(`To run it: kubectl run NAME --image=${name} --image-pull-policy=IfNotPresent\n`);

@@ -10,7 +10,6 @@ import {
   ClusterError,
   type ClusterLayout,
   isPortFree,
-  lastPortOffset,
   type Progress,
   writeEnvironmentFile,
 } from "@sagong/cluster/parts";
@@ -115,7 +114,7 @@ export class ContainerCluster {
     await requireFreePorts(layout);
     const baseImage = start.baseImage ?? this.#record.baseImage;
     const image = await ensureNodeImage(baseImage ?? BASE_IMAGE, { ...io, engine, progress });
-    await this.#prepareData({ ...this.#record, baseImage });
+    await this.#prepareData({ ...this.#record, baseImage, portOffset, wasReady: false });
     const workingDir = resolve(".");
     const wanted = [workingDir, dataDir, ...(start.folders ?? [])];
     for (const folder of wanted.filter((one) => !canShare(one)))
@@ -137,7 +136,7 @@ export class ContainerCluster {
         await engine.attempt(["rm", name]);
         throw error;
       });
-      return this.ready(portOffset).catch(async (error: unknown) => {
+      return this.ready().catch(async (error: unknown) => {
         await this.stop();
         throw error;
       });
@@ -145,7 +144,7 @@ export class ContainerCluster {
   }
 
   /** Waits for the cluster of the running container, and writes the files for clients on this machine. */
-  async ready(portOffset: number = lastPortOffset(this.#dataDir)): Promise<ClusterLayout> {
+  async ready(): Promise<ClusterLayout> {
     const { io, progress } = this.#context;
     const answer = await this.sagong(["container-node", "access"], io).catch(
       async (cause: unknown) => {
@@ -156,6 +155,7 @@ export class ContainerCluster {
       },
     );
     const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Its own format.
+    const { portOffset = 0 } = this.#record;
     const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
     const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };
     renewKubeconfig(layout.kubeconfig, access, { say: (sentence) => progress.say(sentence) });
@@ -163,7 +163,7 @@ export class ContainerCluster {
     for (const [file, text] of Object.entries(storeFiles))
       replaceFile(join(layout.storePkiDir, basename(file)), text, 0o600);
     writeEnvironmentFile(layout);
-    this.#write({ ...this.#record, members });
+    this.#write({ ...this.#record, members, wasReady: true });
     return layout;
   }
 

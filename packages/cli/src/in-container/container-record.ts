@@ -15,6 +15,10 @@ export interface ContainerRecord {
   /** Name of the container and of its volume. */
   readonly name: string;
   readonly baseImage?: string | undefined;
+  /** `--port-offset` of the last start. */
+  readonly portOffset?: number | undefined;
+  /** Whether the last start got ready, and has written the files for clients. */
+  readonly wasReady?: boolean | undefined;
   /** Number of store members. Undefined until the cluster has run. */
   readonly members?: number | undefined;
 }

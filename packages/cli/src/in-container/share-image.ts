@@ -1,5 +1,8 @@
+import { type Clock, errorText } from "@sagong/base";
+import { Progress } from "@sagong/cluster/parts";
 import { type ImageStore, type NamedImage, saveArchive } from "@sagong/orchestrator/images";
-import type { ContainerCluster } from "./container-cluster.js";
+import type { Io } from "../terminal.js";
+import { ContainerCluster } from "./container-cluster.js";
 
 /** Copies an image of this machine to the cluster's container, unless it is there. */
 export async function shareImage(
@@ -11,4 +14,21 @@ export async function shareImage(
   const digests = JSON.parse(listed) as Readonly<Record<string, string>>; // Its own format.
   if (digests[image.name] === image.target.digest) return;
   await cluster.sagong(["image", "load"], { signal, input: saveArchive(store, [image]) });
+}
+
+/** Does nothing unless the folder's cluster runs in a container. */
+export async function shareWithCluster(
+  dataDir: string,
+  image: NamedImage,
+  { store, io, clock }: { readonly store: ImageStore; readonly io: Io; readonly clock: Clock },
+): Promise<void> {
+  const progress = new Progress(io, clock);
+  const cluster = ContainerCluster.find(dataDir, { io, progress });
+  const isRunning = await cluster?.isRunning().catch((error: unknown) => {
+    progress.say(`The cluster in ${dataDir} does not get the image: ${errorText(error)}`);
+  });
+  if (!cluster || !isRunning) return;
+  await progress.step(`Copying ${image.name} to the container ${cluster.name}`, () =>
+    shareImage(cluster, image, { store, signal: io.signal }),
+  );
 }

@@ -1,21 +1,30 @@
 /** `sagong wait --for=cluster`. */
 import { resolve } from "node:path";
+import { type Clock, delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { clusterProcess, clusterReady } from "@sagong/cluster/parts";
+import { clusterProcess, Progress } from "@sagong/cluster/parts";
 import { deadline } from "@sagong/orchestrator/objects";
+import { readContainerRecord } from "../../in-container/container-record.js";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
+
+const POLL_MS = 50;
 
 /** A script may have started the cluster just before, so a missing data folder is no error. */
 export async function clusterCondition(
   { dataDir, timeoutMs }: { readonly dataDir: string; readonly timeoutMs: number },
-  io: Pick<Io, "out" | "signal">,
+  io: Pick<Io, "out" | "err" | "env" | "signal">,
 ): Promise<void> {
   const folder = resolve(dataDir);
   const clock = realClock();
   const limit = deadline(clock, { ms: Math.max(1, timeoutMs), signal: io.signal });
   try {
-    await clusterReady(folder, { clock, signal: limit.signal });
+    const waiting = { clock, signal: limit.signal };
+    while (
+      !clusterProcess(folder)?.isReady &&
+      !(await isReadyInContainer(folder, { ...io, ...waiting }))
+    )
+      await delay(clock, POLL_MS, limit.signal);
     io.out("cluster condition met\n");
   } catch (error) {
     if (!limit.hasPassed()) throw error;
@@ -26,4 +35,14 @@ export async function clusterCondition(
   } finally {
     limit.cancel();
   }
+}
+
+async function isReadyInContainer(
+  folder: string,
+  io: Pick<Io, "err" | "env" | "signal"> & { readonly clock: Clock },
+): Promise<boolean> {
+  if (!readContainerRecord(folder)?.wasReady) return false;
+  const { ContainerCluster } = await import("../../in-container/container-cluster.js");
+  const cluster = ContainerCluster.find(folder, { io, progress: new Progress(io, io.clock) });
+  return (await cluster?.isRunning()) ?? false;
 }
