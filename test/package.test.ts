@@ -152,7 +152,7 @@ describe.skipIf(!hasBareRoots())("npm run release", () => {
     expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
     // Services and restarted components get these paths, which outlive each version.
     const current = "/usr/local/lib/sagong/current";
-    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single\n`);
+    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single`);
     expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
   });
 });

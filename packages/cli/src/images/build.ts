@@ -11,6 +11,7 @@ import {
 } from "@sagong/orchestrator/images";
 import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import { readContainerRecord } from "../in-container/container-record.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
 import { argument } from "./registry-flags.js";
@@ -73,7 +74,7 @@ export function buildCommand(
         if (typeof built === "number") return built;
         const name = familiarName(built.name);
         io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
-        if (!forManifest) {
+        if (!forManifest && readContainerRecord(CLUSTER_FOLDER)) {
           const { shareWithCluster } = await import("../in-container/share-image.js");
           for (const one of tags)
             await shareWithCluster(
