@@ -124,7 +124,7 @@ services:
     const pods = ["get", "pods", "-o", "yaml", `--kubeconfig=${join(dataDir, "kubeconfig")}`];
     await until("sagong why can name the file", LIMIT_MS, async () => {
       const { stdout } = await run(process.execPath, [SAGONG, ...pods], { cwd: app, env });
-      expect(stdout).toMatch(/sagong\.dev\/updated-files: .*Z index\.html/);
+      expect(stdout).toMatch(/sagong\.dev\/updated-files: [\s\S]*Z index\.html/);
     });
     mkdirSync(join(site, "drafts"));
     write("web/site/drafts/a.txt", "no");
