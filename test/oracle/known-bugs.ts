@@ -20,6 +20,7 @@ import {
 import { isDeepStrictEqual } from "node:util";
 import type { AlarmHistory } from "./alarm-history.js";
 import { type Contest, CONTEST_PATH, STAYS_QUEUED } from "./contest.js";
+import type { ReadableState } from "./readable-state.js";
 import { differingParts, isComposed, type RequestStep, valueText } from "./step.js";
 
 export interface Answered {
@@ -374,6 +375,12 @@ const KNOWN_BUGS: readonly KnownBug[] = [
     isMet: ({ ours }) => STRICTER.has(ours),
   },
   {
+    // etcd starts the watch before it notes `prev_kv`. Only a busy machine shows this.
+    name: "etcd sends the first events of a new watch without their previous pairs",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) => lacksAllPreviousPairs(ours, theirs),
+  },
+  {
     name: "a watch from the compacted revision misses a put that the same transaction has deleted",
     goneIn: Number.POSITIVE_INFINITY,
     isMet: ({ ours, theirs }) => lacksOldest(ours, theirs, isUndonePut),
@@ -417,6 +424,18 @@ function hasRangeTwice(state: unknown): boolean {
     const { perm } = role as { readonly perm: readonly string[] };
     return new Set(perm.map((text) => text.slice(0, text.lastIndexOf(":")))).size < perm.length;
   });
+}
+
+/** Whether two readable states differ only in that etcd's events have no previous pairs at all. */
+function lacksAllPreviousPairs(ours: unknown, theirs: unknown): boolean {
+  if (!isComposed(ours) || !Array.isArray(ours["events"])) return false;
+  const state = ours as unknown as ReadableState;
+  // The events of the compacted revision must not have one.
+  const isRight = state.events.every(
+    ({ kv, prevKv }) => kv.modRevision > state.compactRevision || !prevKv,
+  );
+  const events = state.events.map((event) => ({ ...event, prevKv: undefined }));
+  return isRight && differingParts({ ...state, events }, theirs).length === 0;
 }
 
 function isDenied(answer: unknown): boolean {
