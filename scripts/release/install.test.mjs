@@ -66,7 +66,10 @@ describe.skipIf(process.platform !== "linux")("install.sh", () => {
     expect(install("1.0.0").stdout).toContain(`Add ${prefix}/bin to PATH`);
     expect([installed(), versions()]).toEqual(["1.0.0", ["1.0.0"]]);
     expect(shell(join(prefix, "lib/sagong/current/install.sh"), "--remove").status).toBe(0);
-    expect(readdirSync(prefix, { recursive: true }).toSorted()).toEqual(["bin", "lib"]);
+    expect(readdirSync(prefix, { recursive: true, encoding: "utf8" }).toSorted()).toEqual([
+      "bin",
+      "lib",
+    ]);
   });
 
   it("keeps the previous version and those that run", async () => {
