@@ -1,5 +1,6 @@
 /** Asks name servers and registries. No other check sends anything to another machine. */
 import { Resolver } from "node:dns/promises";
+import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { type Clock, errorText, hasCode } from "@sagong/base";
 import { OutgoingSettings } from "@sagong/base/real";
@@ -36,6 +37,7 @@ const DNS_LIMIT_MS = 2_000;
 const REGISTRY_LIMIT_MS = 6_000;
 /** Resolvers use at most three servers. */
 const SERVERS_MAX = 3;
+const HOSTS_FILE = "/etc/hosts";
 
 export async function readOutsideFacts(
   choice: RegistryChoice,
@@ -59,13 +61,15 @@ export async function readOutsideFacts(
   );
   // A lookup of the C library cannot be cancelled, and would keep this process alive for a long time.
   const canLookUp = hasProxy || servers.some(({ error }) => error === undefined);
+  const listed = namesOfHostsFile(existsSync(HOSTS_FILE) ? readFileSync(HOSTS_FILE, "utf8") : "");
+  const isKnown = (one: string | undefined): boolean => !one || listed.has(one.toLowerCase());
   const registries = await Promise.all(
     all.map(async ({ name: registry, endpoints }) => ({
       name: registry,
       isChosen: chosen.includes(registry),
       endpoints: await Promise.all(
         endpoints.map(async (endpoint) =>
-          canLookUp || dnsName(endpoint) === undefined
+          canLookUp || isKnown(dnsName(endpoint))
             ? askRegistry(endpoint, outgoing, context)
             : { host: endpoint.host, outcome: "unasked" as const },
         ),
@@ -76,6 +80,12 @@ export async function readOutsideFacts(
     dns: { name, servers, isNeeded: !hasProxy && defaultAddress() !== undefined },
     registries,
   };
+}
+
+/** The names that a hosts(5) file resolves, in lower case. */
+export function namesOfHostsFile(text: string): ReadonlySet<string> {
+  const lines = text.toLowerCase().split(/[\r\n]+/);
+  return new Set(lines.flatMap((line) => line.replace(/#.*/, "").trim().split(/\s+/).slice(1)));
 }
 
 /** Undefined if the endpoint is reached without a name server. */
