@@ -74,6 +74,8 @@ export class DirectLogFile implements LogFile {
       await this.#cached.writeZeros(length, position);
     }
     const known = this.#zeros;
+    // These zeros may have replaced the end of the last write.
+    if (position < known.from) this.#durable.forget();
     // The bytes between the known zeros and these are unknown.
     if (position > Math.max(known.from, known.to)) known.from = position;
     known.to = Math.max(known.to, end);

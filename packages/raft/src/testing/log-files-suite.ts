@@ -107,6 +107,16 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
       await file.close();
     });
 
+    test("zeros over written bytes stay when the next write follows them", async ({ files }) => {
+      const file = await files.create("a");
+      await file.writeZeros(4_096, 0);
+      await file.writeDurably([Uint8Array.of(1)], 0);
+      await file.writeZeros(1, 0);
+      await file.writeDurably([Uint8Array.of(2)], 1);
+      await file.close();
+      expect([...(await files.read("a")).subarray(0, 3)]).toEqual([0, 2, 0]);
+    });
+
     test("is what was asked for, through every order of calls and over a restart", async (fixture) => {
       await fc.assert(
         fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
