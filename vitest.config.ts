@@ -34,7 +34,7 @@ export default defineConfig({
           testTimeout: 30_000,
           hookTimeout: 30_000,
           expect: { poll: { timeout: 20_000 } },
-          setupFiles: ["test/support/patient-waits.ts"],
+          setupFiles: ["test/support/patient-waits.ts", "test/support/seeded-properties.ts"],
         },
       },
       {
