@@ -42,6 +42,26 @@ describe("parseDotenv()", () => {
     expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual(found);
   });
 
+  it.each(["$V$V", '"${V:-x}${V:?}"', "${V:+$V$V}"])(
+    "refuses values that double as %s",
+    (value) => {
+      const lines = ["V=ab", ...Array.from({ length: 40 }, () => `V=${value}`)];
+      expect(() => parse(lines.join("\n"))).toThrow(
+        ".env: line 23 uses the variable V, which exceeds the limit: variables may insert at most 8388608 characters into one file",
+      );
+    },
+  );
+
+  it("counts the inserted characters of all lines together", () => {
+    const copies = Array.from({ length: 9 }, (_, at) => `COPY${at}=$V`);
+    const text = [`V=${"a".repeat(1024 * 1024)}`, ...copies].join("\n");
+    expect(() => parse(text)).toThrow(".env: line 10 uses the variable V, which exceeds the limit");
+  });
+
+  it("counts the lines of a value with several lines", () => {
+    expect(() => parse('A="1\n2"\n# comment\n=x')).toThrow(".env: line 4 ");
+  });
+
   it("names the line that is none", () => {
     expect(() => parse("A=1\n\n=x\n")).toThrow(".env: line 3 is not of the form NAME=value");
     expect(() => parse("two words\n")).toThrow(".env: line 1 ");

@@ -1,6 +1,6 @@
 /** Parses files with variables (`.env`, `env_file`): one variable per line, with quotes, comments and `export`. */
 import { ImportError } from "../source/import-error.js";
-import { interpolate, type Variables } from "./interpolate.js";
+import { type Inserted, interpolate, type Variables } from "./interpolate.js";
 
 const BLANK = /[^\S\n]*(?:#[^\n]*)?(?:\n|$)/y;
 const ENTRY =
@@ -20,28 +20,36 @@ export function parseDotenv(
   { source, around, isRaw = false }: DotenvOptions,
 ): Readonly<Record<string, string | null>> {
   const text = file.replaceAll(/\r\n?/g, "\n").replace(/^\uFEFF/, "");
-  const found: Record<string, string | null> = {};
-  const values: Record<string, string | undefined> = {};
-  for (let at = 0; at < text.length;) {
+  const found = new Map<string, string | null>();
+  // Without a prototype, `__proto__` is a name like any other.
+  const variables: Record<string, string | undefined> = Object.assign(Object.create(null), around);
+  const inserted = { characters: 0 };
+  for (let at = 0, line = 1; at < text.length;) {
     BLANK.lastIndex = ENTRY.lastIndex = at;
     if (BLANK.test(text)) {
       at = BLANK.lastIndex;
+      line++;
       continue;
     }
-    const place = `${source}: line ${text.slice(0, at).split("\n").length}`;
-    const [, name = "", raw] = ENTRY.exec(text) ?? [];
+    const place = `${source}: line ${line}`;
+    const [entry = "", name = "", raw] = ENTRY.exec(text) ?? [];
     if (name === "") throw new ImportError(`${place} is not of the form NAME=value`);
     at = ENTRY.lastIndex;
-    found[name] = null;
-    if (raw !== undefined) {
-      found[name] = values[name] = isRaw ? raw : valueOf(raw, { ...values, ...around }, place);
-    }
+    line += entry.split("\n").length - 1;
+    const value = isRaw || raw === undefined ? raw : valueOf(raw, variables, { place, inserted });
+    found.set(name, value ?? null);
+    if (value !== undefined && !Object.hasOwn(around, name)) variables[name] = value;
   }
-  return found;
+  return Object.fromEntries(found);
 }
 
-function valueOf(raw: string, variables: Variables, path: string): string {
-  const context = { path, onMissing: () => {} }; // Like Compose, treats missing variables as empty, without a warning.
+function valueOf(
+  raw: string,
+  variables: Variables,
+  { place, inserted }: { readonly place: string; readonly inserted: Inserted },
+): string {
+  // Like Compose, treats missing variables as empty, without a warning.
+  const context = { path: place, inserted, onMissing: () => {} };
   const [, quote, inner = ""] = /^(["'])([\s\S]*)\1$/.exec(raw) ?? [];
   if (quote === "'") return inner.replaceAll(String.raw`\'`, "'");
   if (quote === undefined) {

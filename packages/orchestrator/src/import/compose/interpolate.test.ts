@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { interpolate } from "./interpolate.js";
+import { Remarks } from "../source/remarks.js";
+import { interpolate, interpolateTree } from "./interpolate.js";
 
 const missing: string[] = [];
 const fill = (text: string) =>
@@ -39,4 +40,12 @@ describe("interpolate()", () => {
   ])("refuses %s in words", (text, message) => {
     expect(() => fill(text)).toThrow(message);
   });
+});
+
+it("interpolateTree() counts the inserted characters of all values together", () => {
+  const tree = { command: Array.from({ length: 9 }, () => "$BIG") };
+  const variables = { BIG: "a".repeat(1024 * 1024) };
+  expect(() => interpolateTree(tree, variables, { path: "", remarks: new Remarks() })).toThrow(
+    "command[8] uses the variable BIG, which exceeds the limit",
+  );
 });

@@ -9,15 +9,30 @@ import { isSourceList, isSourceMap, type SourceTree } from "../source/source-tre
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
+/** Maximum number of characters that variables insert into one file. Values that double line by line reach any size. */
+const MAX_INSERTED_CHARACTERS = 8 * 1024 * 1024;
+
+/** Counts the characters that variables have inserted into a file. */
+export interface Inserted {
+  characters: number;
+}
+
+interface TreeContext {
+  readonly path: string;
+  readonly remarks: Remarks;
+  readonly inserted?: Inserted;
+}
+
 /** Substitutes variables in all values, but not in field names. */
 export function interpolateTree(
   tree: SourceTree,
   variables: Variables,
-  { path, remarks }: { readonly path: string; readonly remarks: Remarks },
+  { path, remarks, inserted = { characters: 0 } }: TreeContext,
 ): SourceTree {
   if (typeof tree === "string") {
     return interpolate(tree, variables, {
       path,
+      inserted,
       onMissing: (name) => {
         if (/^services\.[^.]+\.build\b/.test(path)) return; // The image is not built here.
         remarks.lose(
@@ -29,14 +44,14 @@ export function interpolateTree(
   }
   if (isSourceList(tree)) {
     return tree.map((item, index) =>
-      interpolateTree(item, variables, { path: `${path}[${index}]`, remarks }),
+      interpolateTree(item, variables, { path: `${path}[${index}]`, remarks, inserted }),
     );
   }
   if (!isSourceMap(tree)) return tree;
   return Object.fromEntries(
     Object.entries(tree).map(([key, value]) => [
       key,
-      interpolateTree(value, variables, { path: memberPath(path, key), remarks }),
+      interpolateTree(value, variables, { path: memberPath(path, key), remarks, inserted }),
     ]),
   );
 }
@@ -44,6 +59,8 @@ export function interpolateTree(
 interface Context {
   readonly path: string;
   readonly onMissing: (name: string) => void;
+  /** Shared by all values of a file. Default: the text is counted alone. */
+  readonly inserted?: Inserted;
 }
 
 export function interpolate(text: string, variables: Variables, context: Context): string {
@@ -58,12 +75,14 @@ class Interpolation {
   readonly #text: string;
   readonly #variables: Variables;
   readonly #context: Context;
+  readonly #inserted: Inserted;
   #at = 0;
 
   constructor(text: string, variables: Variables, context: Context) {
     this.#text = text;
     this.#variables = variables;
     this.#context = context;
+    this.#inserted = context.inserted ?? { characters: 0 };
   }
 
   run(): string {
@@ -113,15 +132,20 @@ class Interpolation {
     const kind = operator.at(-1);
     const word = this.#until("}", depth + 1, isUsed && (kind === "+" ? isSet : !isSet));
     if (kind === "+") return isSet ? word : "";
-    if (isSet) return value ?? "";
+    if (isSet) return this.#valueOf(name, value, isUsed);
     if (kind === "-") return word;
     if (!isUsed) return "";
     throw this.#fault(`needs the variable ${name}${word === "" ? "" : `: ${word}`}`);
   }
 
   #valueOf(name: string, value: string | undefined, isUsed: boolean): string {
-    if (value === undefined && isUsed) this.#context.onMissing(name);
-    return value ?? "";
+    if (!isUsed) return "";
+    if (value === undefined) this.#context.onMissing(name);
+    this.#inserted.characters += value?.length ?? 0;
+    if (this.#inserted.characters <= MAX_INSERTED_CHARACTERS) return value ?? "";
+    throw this.#fault(
+      `uses the variable ${name}, which exceeds the limit: variables may insert at most ${MAX_INSERTED_CHARACTERS} characters into one file`,
+    );
   }
 
   #name(): string {
