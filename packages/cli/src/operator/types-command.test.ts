@@ -33,6 +33,26 @@ spec:
   expect(out).toContain("export interface Widget extends KubeObject {}");
 });
 
+const definition = (kind: string, name: string = "widgets.example.com"): string =>
+  JSON.stringify({
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name },
+    spec: { group: "example.com", names: { kind, plural: "widgets" }, versions: [{ name }] },
+  });
+
+it("types refuses a kind that contains code", async () => {
+  const { code, out, err } = await type(definition("W {}; run(); interface X"));
+  expect({ code, out }).toEqual({ code: 1, out: "" });
+  expect(err).toContain('spec.names.kind is "W {}; run(); interface X", expected up to 63 letters');
+});
+
+it("types keeps names within comments and strings", async () => {
+  const { out } = await type(definition("My-Widget", 'a */ run("\n"); /*'));
+  expect(out).toContain("export interface My_Widget extends");
+  expect(out.replaceAll(/"(?:[^"\\\n]|\\.)*"|\/\*[^]*?\*\//g, "")).not.toContain("run");
+});
+
 it("types says that a manifest defines nothing", async () => {
   const { code, err } = await type("{ apiVersion: v1, kind: Namespace, metadata: { name: a } }");
   expect(code).toBe(1);

@@ -27,11 +27,23 @@ function kindText({ metadata, spec }: CustomResourceDefinition): string {
   const fields = Object.entries(constant).map(
     ([name, value]) => `  ${name}: ${writeJson(value)},\n`,
   );
+  const name = typeName(names.kind, metadata.name);
   return [
-    `/** An object of ${metadata.name} in version ${version.name}. */\n`,
-    `export interface ${names.kind} extends KubeObject ${objectText(type, "")}\n\n`,
-    `export const ${names.kind}: OtherKind<${names.kind}> = {\n${fields.join("")}};\n`,
+    commentText(`An object of ${metadata.name} in version ${version.name}.`, ""),
+    `export interface ${name} extends KubeObject ${objectText(type, "")}\n\n`,
+    `export const ${name}: OtherKind<${name}> = {\n${fields.join("")}};\n`,
   ].join("");
+}
+
+/** Kinds that an API server accepts. The kind is the only text that becomes code without quotes. */
+const KIND = /^[A-Za-z](?:[-A-Za-z\d]{0,61}[A-Za-z\d])?$/;
+
+/** The kind as an identifier: `My-Widget` becomes `My_Widget`. */
+function typeName(kind: unknown, definition: string | undefined): string {
+  if (typeof kind === "string" && KIND.test(kind)) return kind.replaceAll("-", "_");
+  throw new TypeError(
+    `${definition}: spec.names.kind is ${writeJson(kind ?? null)}, expected up to 63 letters, digits and hyphens that begin with a letter`,
+  );
 }
 
 const OF_EVERY_OBJECT = ["apiVersion", "kind", "metadata"];
