@@ -27,6 +27,7 @@ export { causeLines } from "./cause-lines.js";
 export { naturalOrder } from "./natural-order.js";
 export { didYouMean, similarNames } from "./similar-names.js";
 export { joinComponents, splitComponents } from "./component-arguments.js";
+export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js";
 export { shellQuoted, shellWord } from "./shell-word.js";
 export { parseGoBoolean } from "./go-boolean.js";
 export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
