@@ -13,6 +13,7 @@ import {
   type Tags,
 } from "yaml";
 import { decodeBase64 } from "./base64.js";
+import { withExactStrings } from "./exact-yaml-strings.js";
 import { type Integer, integerOf, numberOf } from "./integer.js";
 
 export type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
@@ -60,7 +61,7 @@ const BINARY: ScalarTag = {
 };
 
 function kubernetesTags(tags: Tags): Tags {
-  const known = tags.filter((tag) => typeof tag !== "string");
+  const known = withExactStrings(tags).filter((tag) => typeof tag !== "string");
   const kept = known.filter(({ tag }) => KEPT.includes(tag));
   const merge = known.find(({ tag }) => tag === `${TAG}merge`) as ScalarTag; // Always part of YAML 1.1.
   return [...kept, INTEGER, FLOAT, NOT_FINITE, BINARY, overriding(merge)];

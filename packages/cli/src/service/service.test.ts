@@ -135,3 +135,17 @@ it("writeUnit() quotes words for systemd, which accepts the unit", async (contex
     context.skip("skipped: needs systemd-analyze");
   }
 });
+
+it("writeUnit() keeps line breaks of arguments and variables within their fields", () => {
+  const text = "a\nExecStartPre=/bin/false\r";
+  const options = { command: [...PROGRAM, text], workingDir: "/", dataDir: "/srv/a" };
+  const unit = writeUnit({ ...options, env: { NO_PROXY: text } });
+  expect(unit).toContain(String.raw`Environment="NO_PROXY=a\nExecStartPre=/bin/false\r"`);
+  expect(unit).not.toMatch(/^ExecStartPre/m);
+});
+
+it.each(["/srv/a\nUser=nobody", "/srv/a\\"])("writeUnit() refuses the path %j", (path) => {
+  const options = { command: PROGRAM, workingDir: "/", dataDir: "/srv/a", env: {} };
+  expect(() => writeUnit({ ...options, dataDir: path })).toThrow("expected no control characters");
+  expect(() => writeUnit({ ...options, workingDir: path })).toThrow("Cannot use --service");
+});

@@ -1,4 +1,6 @@
 /** The systemd unit of a machine. Pure. */
+import { escapeLine } from "@sagong/base";
+import { ClusterError } from "@sagong/cluster/parts";
 import { EXIT_REMOVED, EXIT_USAGE } from "../terminal.js";
 
 export const SERVICE = "sagong.service";
@@ -50,6 +52,7 @@ export function writeUnit({ command, workingDir, dataDir, env }: UnitOptions): s
     workingDir,
     ...command.slice(0, 2).filter((word) => word.startsWith("/")),
   ];
+  for (const path of paths) checkPath(path);
   return `[Unit]
 Description=Sagong, a machine of a Kubernetes cluster
 Wants=network-online.target
@@ -85,11 +88,20 @@ export function dataDirOf(unit: string): string | undefined {
   return value?.slice(DATA_FIELD.length + 1).replaceAll("%%", "%");
 }
 
+/** Fields with paths have no escapes: a line break would begin another field, and a final backslash would join two. */
+function checkPath(path: string): void {
+  if (escapeLine(path) === path && !/[\\ ]$/.test(path)) return;
+  throw new ClusterError(
+    `Cannot use --service with the path "${escapeLine(path)}": expected no control characters, and no backslash or space at its end`,
+  );
+}
+
 /** `%` begins a specifier. */
 function escaped(text: string): string {
   return text.replaceAll("%", "%%");
 }
 
+/** Within quotes, systemd reads `\n` and `\u001b` as JSON does. */
 function quoted(word: string): string {
-  return `"${escaped(word).replaceAll(/["\\]/g, String.raw`\$&`)}"`;
+  return `"${escapeLine(escaped(word).replaceAll(/["\\]/g, String.raw`\$&`))}"`;
 }

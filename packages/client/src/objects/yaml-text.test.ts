@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { withoutManagedFields, yamlText } from "./yaml-text.js";
+import { withoutManagedFields, writtenYaml, yamlText } from "./yaml-text.js";
 
 describe("yamlText()", () => {
   it("orders fields, leaves lists unindented and quotes what would be misread", () => {
@@ -85,4 +85,10 @@ it("withoutManagedFields() takes them from an object and from the items of a lis
   expect(withoutManagedFields({ items: [object] })).toEqual({
     items: [{ metadata: { name: "a" } }],
   });
+});
+
+it("writtenYaml() keeps values and comments within their lines", () => {
+  const text = "a\u2028kind: Other\rb\u0085";
+  const escaped = String.raw`a\u2028kind: Other\rb\u0085`;
+  expect(writtenYaml({ a: text }, text)).toBe(`# ${escaped}\na: "${escaped}"\n`);
 });

@@ -4,7 +4,9 @@
  * written plain for other reasons get single quotes. Pure.
  */
 import { isTree } from "@sagong/api";
+import { withExactStrings } from "@sagong/api/codec/exact-yaml-strings";
 import { sorted } from "@sagong/api/codec/json-text";
+import { escapeLine } from "@sagong/base";
 import { Document, isScalar, parse, Scalar, type ToStringOptions, visit } from "yaml";
 
 /** YAML with a final newline. */
@@ -21,7 +23,10 @@ export function writtenYaml(value: unknown, comment: string): string {
     },
   });
   if (comment !== "" && document.contents) {
-    document.contents.commentBefore = comment.replaceAll(/^/gm, " ");
+    document.contents.commentBefore = comment
+      .split("\n")
+      .map((line) => ` ${escapeLine(line)}`)
+      .join("\n");
   }
   return document.toString(STYLE);
 }
@@ -42,7 +47,10 @@ const STYLE: ToStringOptions = {
 };
 
 function documentOf(value: unknown): Document {
-  const document = new Document(value, { aliasDuplicateObjects: false });
+  const document = new Document(value, {
+    aliasDuplicateObjects: false,
+    customTags: withExactStrings,
+  });
   visit(document, {
     Scalar: (_key, node) => {
       if (typeof node.value === "string" && isMisread(node.value)) node.type = Scalar.QUOTE_DOUBLE;

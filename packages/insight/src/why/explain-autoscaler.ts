@@ -10,6 +10,7 @@ import {
   STATEFUL_SETS,
 } from "@sagong/api/resources";
 import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import { shellWord } from "@sagong/base";
 import { type Answer, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
@@ -78,7 +79,7 @@ function explainIdle(
   return trouble(about, `does not scale ${target}: ${none}, and only running pods have metrics`, {
     field: "spec.scaleTargetRef",
     ...(pods.length === 0
-      ? { help: [`sagong why ${withNamespace(target, scaler)}`] }
+      ? { help: [`sagong why ${withNamespace(shellWord(target), scaler)}`] }
       : { causes: troubledPods(facts, pods) }),
   });
 }

@@ -9,6 +9,7 @@ import { findVolume, hasProvisioner, waitsForConsumer } from "@sagong/api/types/
 import { hasEnded } from "@sagong/api/types/pod-state";
 import { classNameOf } from "@sagong/api/types/storage-class-name";
 import { volumeClaimNames } from "@sagong/api/types/volume-claims";
+import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, listed, nameOf, trouble, well } from "./answer.js";
 import { explainDataSource } from "./explain-data-source.js";
 import { explainFinalizers } from "./explain-deletion.js";
@@ -46,7 +47,7 @@ function missingVolume(claim: PersistentVolumeClaim, what: string): Answer {
   return trouble(about, text, {
     field: "spec.volumeName",
     help: [
-      `if its storage still exists: sagong undo persistentvolume/${volumeName}`,
+      `if its storage still exists: sagong undo persistentvolume/${shellWord(volumeName)}`,
       "otherwise delete the claim, and create it again without spec.volumeName: it gets an empty volume",
     ],
   });

@@ -3,6 +3,7 @@ import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { ageOf } from "@sagong/api/printing/duration";
 import type { KubeObject, Resource } from "@sagong/api/resource";
 import { PODS, REPLICA_SETS } from "@sagong/api/resources";
+import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, trouble } from "./answer.js";
 import type { Facts } from "./facts.js";
 
@@ -93,7 +94,7 @@ function releaseHelp(name: string, { about, object }: DeletedObject): readonly s
   const program = name.includes("/") ? name.slice(0, name.indexOf("/")) : name;
   return [
     `check that the program for ${program} is running`,
-    `if that program no longer exists (nothing will be cleaned up then): kubectl patch ${withNamespace(about, object)} --type=merge -p '${patch}'`,
+    `if that program no longer exists (nothing will be cleaned up then): kubectl patch ${withNamespace(shellWord(about), object)} --type=merge -p ${shellWord(patch)}`,
   ];
 }
 
@@ -109,7 +110,7 @@ function dependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
   return [
     trouble(first, "belongs to it and still exists", {
       ...(names.length > 1 ? { alike: names.slice(1) } : {}),
-      help: [`sagong why ${withNamespace(first, { metadata })}`],
+      help: [`sagong why ${withNamespace(shellWord(first), { metadata })}`],
     }),
   ];
 }

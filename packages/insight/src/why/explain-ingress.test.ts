@@ -61,6 +61,13 @@ describe("explain() of ingresses", () => {
       "kubectl create secret tls cert -n default --cert=… --key=…",
     ],
     [
+      "a secret whose name a shell would run",
+      ingress("web", 80, { tls: [{ secretName: "a; $(id)" }] }),
+      "needs its certificate from secret/a; $(id), which does not exist in default",
+      "spec.tls[0].secretName",
+      "kubectl create secret tls 'a; $(id)' -n default --cert=… --key=…",
+    ],
+    [
       "a secret of another kind",
       ingress("web", 80, { tls: [{ secretName: "opaque" }] }),
       "needs its certificate from secret/opaque, which has no tls.crt and tls.key",

@@ -6,6 +6,7 @@ import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import { defaultIngressClassOf } from "@sagong/api/kinds/networking/ingress-class";
 import { CLASS_ANNOTATION } from "@sagong/api/kinds/networking/ingress-rules";
 import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api/resources";
+import { shellWord } from "@sagong/base";
 import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
 import { together } from "./similar-answers.js";
 import { explainFinalizers } from "./explain-deletion.js";
@@ -98,7 +99,7 @@ function certificateErrors(facts: Facts, ingress: Ingress): readonly Answer[] {
     return [
       trouble(nameOf("ingress", ingress), `needs ${whose} from secret/${name}, which ${error}`, {
         field: `spec.tls[${i}].secretName`,
-        help: [`kubectl create secret tls ${name} -n ${namespace} --cert=… --key=…`],
+        help: [`kubectl create secret tls ${shellWord(name)} -n ${namespace} --cert=… --key=…`],
       }),
     ];
   });

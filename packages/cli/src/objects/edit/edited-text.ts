@@ -1,4 +1,5 @@
 /** Converts objects to text for an editor, and back. Pure. */
+import { escapeLine } from "@sagong/base";
 import type { KubeObject } from "@sagong/orchestrator/api";
 import { type Manifest, ObjectError, parseManifests, yamlText } from "@sagong/orchestrator/objects";
 
@@ -18,7 +19,10 @@ export function editableText(objects: readonly KubeObject[]): string {
 /** Adds comments with instructions and with the errors of the last attempt. */
 export function withComments(text: string, failures: readonly string[]): string {
   const reasons = failures.flatMap((failure) => [...failure.split("\n"), ""]);
-  return [...HEADER, ...reasons].map((line) => `# ${line}`.trimEnd()).join("\n") + `\n${text}`;
+  return (
+    [...HEADER, ...reasons].map((line) => `# ${escapeLine(line)}`.trimEnd()).join("\n") +
+    `\n${text}`
+  );
 }
 
 /** Removes the comments at the top. Comments within the text are part of it. */

@@ -5,6 +5,7 @@
 import type { Affinity, Node, Pod, PodAffinityTerm, PodSpec } from "@sagong/api/gen/core-v1";
 import { selectorText } from "@sagong/api/selectors/label-selector";
 import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { shellWord } from "@sagong/base";
 import { isMachineLabel } from "./machine-labels.js";
 
 export interface PodRule {
@@ -59,7 +60,7 @@ function labelHelp({ metadata }: Node, key: string, value: string): string {
     return `use ${has} in spec.nodeSelector.${key}, or start a node with ${key}=${value}`;
   }
   if (isMachineLabel(key)) return `a node with ${key}=${value}`;
-  return `if ${key}=${value} is true of ${name}: kubectl label node ${name} ${key}=${value}`;
+  return `if ${key}=${value} is true of ${name}: kubectl label node ${name} ${shellWord(`${key}=${value}`)}`;
 }
 
 function nodeAffinityRules(pod: Pod): readonly PodRule[] {
@@ -112,7 +113,7 @@ function spreadRules(pod: Pod): readonly PodRule[] {
           : `would have more than ${constraint.maxSkew} of these pods over what another ${domain} has`,
       help: ({ metadata }) =>
         metadata.labels?.[constraint.topologyKey] === undefined
-          ? `a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${constraint.topologyKey}=…`
+          ? `a label that names its ${domain}: kubectl label node ${metadata.name ?? ""} ${shellWord(constraint.topologyKey)}=…`
           : `room on the ${domain} that has fewest of them`,
     };
   });

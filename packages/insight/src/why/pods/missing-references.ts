@@ -1,5 +1,5 @@
 /** Finds missing objects that a pod needs: config maps, secrets, their keys, and claims. Pure. */
-import { similarNames } from "@sagong/base";
+import { shellWord, similarNames } from "@sagong/base";
 import type {
   ConfigMap,
   Container,
@@ -46,7 +46,10 @@ export function missingReferences(facts: Facts, pod: Pod): readonly Answer[] {
       if (end?.what === "deleted") {
         const text = `needs ${kind}/${name}, which ${end.author} deleted ${agoText(facts.nowMs - end.ms)}`;
         return [
-          trouble(about, text, { field, help: [`sagong undo ${kind}/${name} -n ${namespace}`] }),
+          trouble(about, text, {
+            field,
+            help: [`sagong undo ${kind}/${shellWord(name)} -n ${namespace}`],
+          }),
         ];
       }
       const text = `needs ${kind}/${name}, which does not exist in ${namespace}`;
@@ -77,9 +80,10 @@ export function missingReferences(facts: Facts, pod: Pod): readonly Answer[] {
 function createHelp({ kind, name = "", keys = [] }: Reference, namespace: string): string {
   if (kind === "persistentvolumeclaim")
     return `create persistentvolumeclaim/${name} in ${namespace}`;
-  const literals = keys.map((key) => ` --from-literal=${key}=…`).join("") || " --from-file=…";
+  const literals =
+    keys.map((key) => ` --from-literal=${shellWord(key)}=…`).join("") || " --from-file=…";
   const type = kind === "secret" ? "secret generic" : "configmap";
-  return `kubectl create ${type} ${name} -n ${namespace}${literals}`;
+  return `kubectl create ${type} ${shellWord(name)} -n ${namespace}${literals}`;
 }
 
 /** All objects from which the pod gets settings and volumes. */

@@ -2,6 +2,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { KubeObject } from "@sagong/api/resource";
 import { PODS, RESOURCE_QUOTAS } from "@sagong/api/resources";
+import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, trouble } from "../answer.js";
 import { together } from "../similar-answers.js";
 import type { Facts } from "../facts.js";
@@ -80,7 +81,7 @@ function refusalHelp(message: string, owner: KubeObject): readonly string[] {
   const [, account] = /serviceaccount "([^"]+)" not found/i.exec(message) ?? [];
   if (account !== undefined)
     return [
-      `kubectl create ${withNamespace(`serviceaccount ${account.replace(/^.*\//, "")}`, owner)}`,
+      `kubectl create ${withNamespace(`serviceaccount ${shellWord(account.replace(/^.*\//, ""))}`, owner)}`,
     ];
   return [];
 }

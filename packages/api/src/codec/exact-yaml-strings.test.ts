@@ -1,0 +1,17 @@
+import { expect, it } from "vitest";
+import { stringify } from "yaml";
+import { KUBERNETES_YAML, parseKubernetesYaml } from "./kubernetes-yaml.js";
+
+// kubectl refused each of these, or read another value, in the library's own form.
+it.each([
+  ["x\ny\u2028kind: Other\n", String.raw`"x\ny\u2028kind: Other\n"`],
+  ["a\u0085b", String.raw`"a\u0085b"`],
+  ["a\u007f\u009bb", String.raw`"a\u007f\u009bb"`],
+  ["a\uffffb", String.raw`"a\uffffb"`],
+  ["\ta\nb", String.raw`"\ta\nb"`],
+  [" \n", String.raw`" \n"`],
+])("YAML has escapes for %j, as a key and as a value", (text, written) => {
+  const yaml = stringify({ [text]: text }, KUBERNETES_YAML);
+  expect(yaml).toBe(`${written}: ${written}\n`);
+  expect(parseKubernetesYaml(yaml)).toEqual({ [text]: text });
+});

@@ -1,0 +1,35 @@
+/**
+ * Writes strings so that Kubernetes' tools read them back unchanged. The library writes YAML 1.2.
+ * Their reader refuses control characters, and ends a line at U+0085, U+2028 and U+2029, so that
+ * the rest of a value would become fields of the object. Pure.
+ */
+import { escapeLine, escapeText } from "@sagong/base";
+import type { ScalarTag, Tags } from "yaml";
+
+const STRING = "tag:yaml.org,2002:str";
+/** Characters that YAML forbids, although they do no harm to a terminal. */
+const FORBIDDEN = /[\ufeff\ufffe\uffff]/g;
+/** Texts that change as a block: those that begin with a tab, or have nothing but blank lines. */
+const UNFIT_FOR_BLOCK = /^\n*\t|^\s+$/;
+
+/** For the option `customTags`. Strings with such characters get double quotes and escapes. */
+export function withExactStrings(tags: Tags): Tags {
+  return tags.map((tag) => {
+    if (typeof tag === "string" || tag.collection !== undefined || tag.tag !== STRING) return tag;
+    const usual = tag.stringify;
+    const stringify: ScalarTag["stringify"] = (item, ...rest) => {
+      const text = String(item.value);
+      return usual && !needsEscapes(text) ? usual(item, ...rest) : quoted(text);
+    };
+    return { ...tag, stringify };
+  });
+}
+
+function needsEscapes(text: string): boolean {
+  return escapeText(text) !== text || text.search(FORBIDDEN) >= 0 || UNFIT_FOR_BLOCK.test(text);
+}
+
+function quoted(text: string): string {
+  const json = escapeLine(JSON.stringify(text));
+  return json.replace(FORBIDDEN, (character) => `\\u${character.charCodeAt(0).toString(16)}`);
+}
