@@ -4,6 +4,7 @@
  * Go's decoder, which clients know. Slower than JSON.parse, so it is used only for texts that need
  * it.
  */
+import { MAX_DEPTH_LEVELS } from "../limits.js";
 import { numberOf } from "./integer.js";
 
 /** For each object with a duplicate key: all its keys and values, in the order of the text. */
@@ -26,9 +27,6 @@ export interface ParsedJson {
 export class JsonSyntaxError extends SyntaxError {
   override readonly name: string = "JsonSyntaxError";
 }
-
-/** Maximum nesting depth, because patches and responses are processed recursively. Go's limit is 10,000. */
-export const MAX_JSON_DEPTH = 1_000;
 
 const LITERALS = [
   ["true", true],
@@ -120,7 +118,7 @@ export class JsonParser {
 
   #enter(): void {
     this.#at++;
-    if (++this.#depth > MAX_JSON_DEPTH) throw new JsonSyntaxError("exceeded max depth");
+    if (++this.#depth > MAX_DEPTH_LEVELS) throw new JsonSyntaxError("exceeded max depth");
   }
 
   #leave<T>(value: T): T {

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readJson } from "./json.js";
-import { JsonSyntaxError, MAX_JSON_DEPTH } from "./json-parser.js";
+import { MAX_DEPTH_LEVELS } from "../limits.js";
+import { JsonSyntaxError } from "./json-parser.js";
 import { duplicateFields, parseJson } from "./parse-json.js";
 
 describe("parseJson()", () => {
@@ -97,8 +98,8 @@ describe("parseJson()", () => {
 
   it("refuses what is nested too deep, and takes what is just not", () => {
     const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
-    expect(parseJson(nested(MAX_JSON_DEPTH)).value).toBeInstanceOf(Array);
-    expect(() => parseJson(nested(MAX_JSON_DEPTH + 1))).toThrow("exceeded max depth");
+    expect(parseJson(nested(MAX_DEPTH_LEVELS)).value).toBeInstanceOf(Array);
+    expect(() => parseJson(nested(MAX_DEPTH_LEVELS + 1))).toThrow("exceeded max depth");
     expect(() => parseJson("[".repeat(3_000_000))).toThrow("exceeded max depth");
   });
 });

@@ -4,9 +4,9 @@
  * and does not tell `1.0` from `1`. Most texts have none of these. A scan of the text finds the
  * others, and `JsonParser` reads those and the malformed ones.
  */
+import { MAX_DEPTH_LEVELS } from "../limits.js";
 import {
   JsonParser,
-  MAX_JSON_DEPTH,
   type Occurrences,
   type ParsedJson,
   refusedKey,
@@ -82,7 +82,7 @@ function countKeys(text: string): number | undefined {
       if (end - i >= LONG_DIGITS || isWholeFloat(text, end)) return undefined;
       i = end - 1;
     } else if (code === OPEN_BRACE || code === OPEN_BRACKET) {
-      if (++depth > MAX_JSON_DEPTH) return undefined;
+      if (++depth > MAX_DEPTH_LEVELS) return undefined;
     } else if (code === CLOSE_BRACE || code === CLOSE_BRACKET) depth--;
   }
   return keys;
