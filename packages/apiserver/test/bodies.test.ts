@@ -70,7 +70,7 @@ describe("bodies that cannot be read", () => {
     await server.send({ method: "POST", path: CONFIG_MAPS, body: configMap("deep") });
     expect(
       await messageOf({ path: `${CONFIG_MAPS}/deep`, body: patch, type, method: "PATCH" }),
-    ).toBe("400 error decoding patch: exceeded max depth");
+    ).toBe("400 the body exceeded max depth: limit is 1000 levels");
   });
 
   it("protobuf is refused with the offset of its error", async () => {

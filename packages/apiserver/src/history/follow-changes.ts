@@ -21,6 +21,8 @@ export interface RevisionRange {
   readonly after: number;
   /** Revision of the last change, or a later one that the store has reached. */
   readonly to: number;
+  /** Drops changes that the caller does not need, while they arrive. Default: all are kept. */
+  readonly keep?: (changes: readonly RecordedChange[]) => RecordedChange[];
 }
 
 type FollowDependencies = Pick<PastDependencies, "store" | "clock" | "tellsTrueProgress">;
@@ -41,10 +43,10 @@ export async function followChanges(
 
 async function follow(
   keys: FollowedKeys,
-  { after, to }: RevisionRange,
+  { after, to, keep }: RevisionRange,
   { store, clock, tellsTrueProgress }: FollowDependencies,
 ): Promise<readonly RecordedChange[]> {
-  const found: RecordedChange[] = [];
+  let found: RecordedChange[] = [];
   if (to <= after) return found;
   const lateMs = (await tellsTrueProgress()) ? 0 : LATE_EVENTS_MS;
   let toldMs: number | undefined;
@@ -74,6 +76,7 @@ async function follow(
         found.push({ key, version: kv.modRevision, before });
       }
       if (found.at(-1)?.version === to) return found;
+      if (keep) found = keep(found);
       if (batch.revision < to) continue;
       toldMs ??= clock.monotonicMs();
       if (clock.monotonicMs() - toldMs >= lateMs) return found;

@@ -17,6 +17,7 @@ export interface HistoryDependencies {
   readonly logger: Logger;
   readonly read: PastDependencies["read"];
   readonly tellsTrueProgress: PastDependencies["tellsTrueProgress"];
+  readonly pause?: PastDependencies["pause"];
   /** Distinguishes the servers that use the same store. */
   readonly server: string;
 }

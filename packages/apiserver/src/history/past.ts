@@ -5,10 +5,12 @@
 import { type ApiError, badRequest, expired } from "@sagong/api/api-status";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { KeyValue, EtcdClient } from "@sagong/kv/client";
+import type { Pause } from "../limits/turns.js";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { Stored, StoredItem } from "../storage/storage.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
-import { followChanges } from "./follow-changes.js";
+import { followChanges, type RevisionRange } from "./follow-changes.js";
+import { ALL_CHANGES, neededFor, pageOf, type PageQuery } from "./history-page.js";
 import { findNote, NoteTable } from "./note-table.js";
 import { onePerRevision } from "./one-per-revision.js";
 import { partsNear } from "./parts-near.js";
@@ -29,6 +31,8 @@ export interface PastDependencies {
   readonly read: (kv: KeyValue) => Stored;
   /** The storage's function: older versions of etcd report the progress of a watch too early. */
   readonly tellsTrueProgress: () => Promise<boolean>;
+  /** Called between objects. Default: reads do not take turns. */
+  readonly pause?: Pause | undefined;
 }
 
 export interface Moment {
@@ -45,10 +49,14 @@ export interface ObjectChange {
 }
 
 export interface ObjectHistory {
-  /** The object at the beginning of the history; undefined if it did not exist. */
+  /** The object before these changes; undefined if it did not exist. */
   readonly first: Stored | undefined;
   /** Oldest first. */
   readonly changes: readonly ObjectChange[];
+  /** The value of `before` for the page of older changes. Undefined if there are none. */
+  readonly next?: number | undefined;
+  /** Whether the page has fewer changes than its `limit` only because of their size. */
+  readonly isFull?: boolean;
 }
 
 const KEYS_AT_ONCE = 1_000;
@@ -89,9 +97,12 @@ export class Past {
   /** All objects with a prefix, sorted by key. Rejects with `ApiError` Expired. */
   async list(prefix: string, revision: number): Promise<readonly StoredItem[]> {
     const values = await this.#valuesAt(prefix, revision);
-    return [...values]
-      .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([key, value]) => ({ key, ...this.#read(key, value) }));
+    const items: StoredItem[] = [];
+    for (const [key, value] of [...values].toSorted(([a], [b]) => (a < b ? -1 : 1))) {
+      await this.#dependencies.pause?.();
+      items.push({ key, ...this.#read(key, value) });
+    }
+    return items;
   }
 
   async get(key: string, revision: number): Promise<Stored | undefined> {
@@ -105,11 +116,11 @@ export class Past {
     return kvs[0] && read(kvs[0]);
   }
 
-  /** All recorded changes of one object. */
-  async changes(key: string): Promise<ObjectHistory> {
+  /** The recorded changes of one object. Only those of the page are kept in memory. */
+  async changes(key: string, page: PageQuery = ALL_CHANGES): Promise<ObjectHistory> {
     for (let attempt = 1; ; attempt++) {
       const known = await this.#continuedRecord();
-      const found = await this.#changesWith(key, known?.state);
+      const found = await this.#changesWith(key, known?.state, page);
       const isWhole = (await this.#continuedRecord())?.version === known?.version;
       if (isWhole || attempt === MAX_ATTEMPTS) return found;
     }
@@ -134,16 +145,25 @@ export class Past {
     return stored && (await this.#isInStore(stored.state.recorded)) ? stored : undefined;
   }
 
-  async #changesWith(key: string, state: RecordState | undefined): Promise<ObjectHistory> {
-    const { notes } = this.#dependencies;
+  async #changesWith(
+    key: string,
+    state: RecordState | undefined,
+    page: PageQuery,
+  ): Promise<ObjectHistory> {
+    const { notes, pause } = this.#dependencies;
     const unrecorded = [new NoteTable(notes.pending), ...(await this.#record.looseNotes())];
-    const found: RecordedChange[] = [];
+    const keep = (some: readonly RecordedChange[]): RecordedChange[] =>
+      neededFor(onePerRevision(some), page);
+    let found: RecordedChange[] = [];
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);
-    for (const part of parts)
-      found.push(...(await this.#record.changesIn(part, key)).filter((one) => one.key === key));
-    const { since, last } = await this.#latest(key, recorded);
-    const steps = onePerRevision([...found, ...since]);
+    for (const part of parts) {
+      const own = (await this.#record.changesIn(part, key)).filter((one) => one.key === key);
+      found = keep([...found, ...own]);
+    }
+    const latest = await this.#latest(key, { after: recorded, keep });
+    const { older, steps, newer } = pageOf(onePerRevision([...found, ...latest.since]), page);
+    const last = newer ? newer.before : latest.last;
     const read = (value: RawValue | undefined): Stored | undefined =>
       value && this.#read(key, value);
     const changes: ObjectChange[] = [];
@@ -153,19 +173,22 @@ export class Past {
       if (!before && !after) continue; // One transaction has created and deleted the key.
       const { ms, user } =
         findNote(unrecorded, version) ?? (await this.#record.findNote(parts, version)) ?? {};
+      await pause?.();
       changes.push({ version, ms, user, after: read(after) });
     }
-    return { first: read(steps.length > 0 ? steps[0]?.before : last), changes };
+    const first = read(steps.length > 0 ? steps[0]?.before : last);
+    const isFull = older !== undefined && steps.length < page.limit;
+    return { first, changes, next: older && steps[0]?.version, isFull };
   }
 
-  /** The changes after `revision` that the store still has, and the current state. */
-  async #latest(key: string, revision: number): Promise<LatestSteps> {
+  /** The changes after a revision that the store still has, and the current state. */
+  async #latest(key: string, range: Omit<RevisionRange, "to">): Promise<LatestSteps> {
     const { kvs, header } = await this.#dependencies.store.range({
       key: encodeUtf8(`${STORE_ROOT}${key}`),
     });
     const last = kvs[0] && valueOf(kvs[0]);
     const to = last?.version ?? header?.revision ?? 0;
-    const since = await followChanges({ key }, { after: revision, to }, this.#dependencies);
+    const since = await followChanges({ key }, { ...range, to }, this.#dependencies);
     return { since, last };
   }
 

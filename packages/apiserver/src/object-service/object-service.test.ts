@@ -58,6 +58,22 @@ describe("createObjectService()", () => {
     await cluster.close();
   });
 
+  it("refuses an object and a patch that are nested too deep", async () => {
+    const cluster = await openMemoryCluster({ clock });
+    const client = clientTo({ clientFor: () => cluster.client }, ALICE);
+    const deep: unknown = JSON.parse(`${"[".repeat(1_001)}${"]".repeat(1_001)}`);
+    const object = { metadata: KEY, deep };
+    await expect(client.create(CONFIG_MAPS, object)).rejects.toMatchObject({
+      code: 400,
+      message: "object exceeded max depth: limit is 1000 levels",
+    });
+    await expect(client.patch(CONFIG_MAPS, KEY, deep, { type: "merge" })).rejects.toMatchObject({
+      code: 400,
+      message: "patch exceeded max depth: limit is 1000 levels",
+    });
+    await cluster.close();
+  });
+
   it("acts as the user that the certificate names", async () => {
     const cluster = await openMemoryCluster({ clock });
     const users: string[] = [];

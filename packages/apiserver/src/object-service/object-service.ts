@@ -34,7 +34,7 @@ import type { KubeObject, WatchEvent } from "@sagong/api/resource";
 import { LEASES } from "@sagong/api/resources";
 import type { User } from "@sagong/api/user";
 import { errorText, type Logger } from "@sagong/base";
-import { fromJsonBytes, toJsonBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
+import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
 import { toRpcError } from "@sagong/client/grpc/status-trailer";
 import type { ObjectClient } from "@sagong/client/object-client";
 import {
@@ -47,6 +47,7 @@ import {
 import { listParts } from "./list-parts.js";
 import {
   conditionOf,
+  jsonOf,
   keyOf,
   objectOf,
   patchTypeOf,
@@ -242,7 +243,7 @@ class ObjectServer {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
     const subresource = request.subresource || undefined;
-    const patch = fromJsonBytes(request.patch, "patch");
+    const patch = jsonOf(request.patch, "patch");
     const { kind, force } = request;
     const options = { ...writeOptions(request), subresource, type: patchTypeOf(kind), force };
     return answerOf(await client.patch(resource, key, patch, options));

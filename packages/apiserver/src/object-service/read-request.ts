@@ -1,5 +1,6 @@
 /** Reads the fields of object service requests. Each function throws `ApiError` BadRequest if a field is invalid. */
 import { badRequest } from "@sagong/api/api-status";
+import { checkJsonBytes } from "@sagong/api/codec/check-size";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
 import {
   type DeleteObjectRequest,
@@ -23,9 +24,15 @@ export function keyOf(key: ObjectName | undefined): ObjectKey {
   return { namespace: key.namespace || undefined, name: key.name };
 }
 
+/** Parses a field with JSON. The limits are those of a body in the REST API. */
+export function jsonOf(bytes: Uint8Array, field: string): unknown {
+  checkJsonBytes(bytes, field);
+  return fromJsonBytes(bytes, field);
+}
+
 /** Parses an object and checks its metadata. The back end validates the other fields. */
 export function objectOf(bytes: Uint8Array, field: string): KubeObject {
-  const tree = fromJsonBytes(bytes, field);
+  const tree = jsonOf(bytes, field);
   if (!isTree(tree)) throw badRequest(`${field}: Invalid value: expected an object`);
   const { metadata = {} } = tree;
   if (!isTree(metadata)) throw badRequest(`${field}.metadata: Invalid value: expected an object`);
@@ -52,7 +59,7 @@ export function conditionOf({
   resource,
 }: DeleteObjectRequest): PodCondition | undefined {
   if (condition.length === 0) return undefined;
-  const tree = fromJsonBytes(condition, "condition");
+  const tree = jsonOf(condition, "condition");
   if (resource?.resource !== PODS.resource || resource.group !== PODS.group)
     throw badRequest("condition: Forbidden: only pods are deleted with one");
   if (!isTree(tree) || typeof tree["type"] !== "string" || typeof tree["status"] !== "string")

@@ -30,6 +30,7 @@ import type { AdmissionChain } from "../admission/admission-chain.js";
 import { DryRunAdmission } from "../admission/dry-run-admission.js";
 import { createAdmission } from "../admission/create-admission.js";
 import { RESOURCE_QUOTA } from "../admission/plugin-table.js";
+import { NO_PAUSE, type Pause } from "../limits/turns.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { VersionedStorage } from "../storage/versioned-storage.js";
 import { EncodingCache } from "../storage/encoding-cache.js";
@@ -72,6 +73,8 @@ export interface RegistryDependencies {
   readonly noted?: WriteDependencies["noted"];
   /** Returns the reason if the store refuses writes, for its component status. Default: it accepts them. */
   readonly storeProblem?: () => Promise<string | undefined>;
+  /** Called between the steps of a request. Default: requests do not take turns. */
+  readonly pause?: Pause;
 }
 
 const NONE: readonly never[] = [];
@@ -90,6 +93,7 @@ export class Registry {
   readonly ownership: FieldOwnership;
   /** Used by callers that forward requests of users. The registry itself does not check rights. */
   readonly authorizer: Authorizer;
+  readonly pause: Pause;
   readonly #dependencies: RegistryDependencies;
   readonly #around: Registry | undefined;
   readonly #writes: WriteDependencies;
@@ -111,6 +115,7 @@ export class Registry {
     this.#around = around;
     this.catalogue = dependencies.catalogue ?? new ResourceCatalogue();
     this.authorizer = dependencies.authorizer ?? ALLOW_ALL;
+    this.pause = dependencies.pause ?? NO_PAUSE;
     this.ownership = new FieldOwnership(dependencies.schema, this.catalogue);
     this.#forget = this.catalogue.onChange((change) => this.#closeRemoved(change));
     const steady = new CachedLists((kind) => this.cacheOf(kind));
@@ -121,6 +126,7 @@ export class Registry {
       catalogue: this.catalogue,
       authorizer: this.authorizer,
       ownership: this.ownership,
+      pause: this.pause,
       storageOf: (kind) => this.#storageOf(kind),
       quotas: new QuotaCharges({
         storageOf: (kind) => this.#storageOf(kind),

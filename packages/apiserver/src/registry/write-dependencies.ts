@@ -6,6 +6,7 @@ import { timeText } from "@sagong/api/meta/time-text";
 import type { KubeObject, ObjectKey } from "@sagong/api/resource";
 import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
+import type { Pause } from "../limits/turns.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage, Stored } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
@@ -15,6 +16,7 @@ import type { WriteContext } from "./write-context.js";
 export interface WriteDependencies extends AdmissionReader {
   readonly admission: AdmissionChain;
   readonly ownership: FieldOwnership;
+  readonly pause: Pause;
   readonly storage: Storage;
   /** The storage with all objects of the kind converted to the current form. */
   readonly storageOf: (kind: KindDefinition) => Storage;

@@ -9,15 +9,9 @@ import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { canBeRemoved } from "../registry/finalizers.js";
 import { writeObject } from "../registry/write-object.js";
 import { answerList, answerObject, answerStatus } from "./send-response.js";
-import {
-  bodyOf,
-  checkDryRun,
-  keyOfCall,
-  listQuery,
-  type ResourceCall,
-} from "./resource-request.js";
+import { checkDryRun, keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
 import { noted } from "./handle-write.js";
-import { parseBody } from "./read-body.js";
+import { parseBody, readRequestBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
 
 export async function handleDelete(call: ResourceCall): Promise<void> {
@@ -95,7 +89,7 @@ interface SentOptions extends KubeObject {
 const EXPECTED: ExpectedKind = { group: "", version: "v1", kind: "DeleteOptions" };
 
 async function deletionOf(call: ResourceCall): Promise<Deletion> {
-  const body = await bodyOf(call);
+  const body = await readRequestBody(call.request);
   const options = body.length === 0 ? queryOptions(call.url) : bodyOptions(call, body);
   const { gracePeriodSeconds, propagationPolicy, orphanDependents, dryRun = [] } = options;
   const errors = new FieldErrors();

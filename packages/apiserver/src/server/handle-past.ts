@@ -1,7 +1,6 @@
 /** Reads past states of objects. The required rights are those for reading the present state. */
 import { ApiError, methodNotAllowed, notFound, notServed } from "@sagong/api/api-status";
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { writeJson } from "@sagong/api/codec/json";
 import type { KindDefinition, Verb } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject } from "@sagong/api/resource";
 import type { Clock } from "@sagong/base";
@@ -22,11 +21,10 @@ import {
   type ResourceCall,
   wholeNumber,
 } from "./resource-request.js";
-import { sendText } from "./http-exchange.js";
+import { historyParts, historyQuery } from "./history-answer.js";
+import { sendParts, sendText } from "./http-exchange.js";
 import type { AskedPast } from "./past-url.js";
 
-/** Default limit of changes in the history of an object, latest first. */
-const SHOWN_CHANGES = 500;
 /** Default limit of the deleted objects of a resource. */
 const SHOWN_DELETIONS = 100;
 
@@ -119,12 +117,12 @@ async function answerChanges(call: ResourceCall, past: Past): Promise<void> {
   const { resource: kind, request, url } = call;
   const key = keyOfCall(call);
   const path = objectKey(kind, key);
-  const { first, changes } = await past.changes(path);
-  if (!first && changes.length === 0) throw notFound(kind, key.name);
-  const from = Math.max(0, changes.length - (wholeNumber(url, "limit") || SHOWN_CHANGES));
-  const shown = changes.slice(from);
-  const before = from === 0 ? first : changes[from - 1]?.after;
-  const versions = [before, ...shown.map(({ after }) => after)];
+  const query = historyQuery(url);
+  const history = await past.changes(path, query);
+  const { first, changes } = history;
+  const isWhole = query.before === Infinity && history.next === undefined;
+  if (isWhole && !first && changes.length === 0) throw notFound(kind, key.name);
+  const versions = [first, ...changes.map(({ after }) => after)];
   const all = versions.flatMap((stored) => (stored ? { key: path, ...stored } : []));
   const source = { get: async () => undefined, list: async () => all };
   const { items } = await call.server.registry
@@ -135,16 +133,8 @@ async function answerChanges(call: ResourceCall, past: Past): Promise<void> {
   );
   const objectOf = (stored: Stored | undefined): KubeObject | undefined =>
     stored && objects.get(stored.version);
-  const body = writeJson({
-    first: objectOf(before),
-    changes: shown.map(({ version, ms, user, after }) => ({
-      revision: version,
-      time: ms === undefined ? undefined : secondText(ms),
-      user,
-      object: objectOf(after),
-    })),
-  });
-  await sendText(call.response, { code: 200, body, request });
+  const parts = await historyParts(history, query, { objectOf, pause: call.server.registry.pause });
+  await sendParts(call.response, { code: 200, parts, request });
 }
 
 /** The objects of a resource that were deleted and do not exist now, latest first. */

@@ -10,10 +10,10 @@ import type { ObjectPatch } from "../registry/patch-object.js";
 import type { WriteContext } from "../registry/write-context.js";
 import { type WriteContent, writeObject, type Written } from "../registry/write-object.js";
 import { answerPart } from "./send-response.js";
-import { bodyOf, type ResourceCall, writeContext } from "./resource-request.js";
+import { type ResourceCall, writeContext } from "./resource-request.js";
 import { sendWarnings } from "./http-exchange.js";
 import { parseYaml, YamlSyntaxError } from "./parse-yaml.js";
-import { mediaTypeOf, parseBody, unsupportedMediaType } from "./read-body.js";
+import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
 
 type WriteCall = ResourceCall<ServedDefinition>;
 
@@ -47,7 +47,7 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   const type = types.get(media);
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
   const context = writeContext(call, "PatchOptions");
-  const patch = parsePatch((await bodyOf(call)).toString("utf8"), type);
+  const patch = parsePatch((await readRequestBody(call.request)).toString("utf8"), type);
   call.audit?.sent(patch.patch);
   await write(call, context, { verb: "patch", patch });
 }
@@ -55,7 +55,7 @@ export async function handlePatch(call: WriteCall): Promise<void> {
 async function handleApply(call: WriteCall): Promise<void> {
   const context = writeContext(call, "PatchOptions", true);
   const force = isTrue(call.url.searchParams.get("force"));
-  const source = parseConfiguration((await bodyOf(call)).toString("utf8"));
+  const source = parseConfiguration((await readRequestBody(call.request)).toString("utf8"));
   call.audit?.sent(source.tree);
   await write(call, context, { verb: "apply", source, force });
 }
@@ -83,7 +83,7 @@ export async function noted(
 }
 
 async function parserOf(call: WriteCall): Promise<(expected: ExpectedKind) => ObjectSource> {
-  const body = await bodyOf(call);
+  const body = await readRequestBody(call.request);
   const { schema } = call.server;
   const contentType = call.request.headers["content-type"];
   return (expected) => {

@@ -1,6 +1,7 @@
 /** Sends a response in parts, compressed if it is large, together with its warnings. */
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
+import { writeJson } from "@sagong/api/codec/json";
 import { encodeUtf8 } from "@sagong/base";
 import { headerValue } from "@sagong/client/rest/header-values";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
@@ -50,6 +51,22 @@ export function sendText(
 ): Promise<void> {
   const bytes = typeof body === "string" ? encodeUtf8(body) : body;
   return sendParts(response, { ...rest, parts: [bytes] });
+}
+
+/** The parts of a JSON object that has the fields of `head`, and then a list of encoded items. */
+export function* jsonListParts(
+  head: object,
+  name: string,
+  items: Iterable<Uint8Array>,
+): Generator<Uint8Array> {
+  yield encodeUtf8(writeJson({ ...head, [name]: [] }).slice(0, -"]}".length));
+  let isFirst = true;
+  for (const item of items) {
+    if (!isFirst) yield encodeUtf8(",");
+    isFirst = false;
+    yield item;
+  }
+  yield encodeUtf8("]}");
 }
 
 async function stream(

@@ -11,7 +11,7 @@ import type { SharedKeys } from "@sagong/client/pki/shared-keys";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.js";
 import { sendText } from "./http-exchange.js";
-import { readBody } from "./read-body.js";
+import { readRequestBody } from "./read-body.js";
 
 export const KEYS_PATH = "/join/control-plane";
 
@@ -47,7 +47,7 @@ export async function joinControlPlane(
       `${JSON.stringify(user.name)} may add a node, but not a machine of the control plane: expected a token of \`sagong token create --control-plane\``,
     );
   }
-  const body = await readBody(request.body, request.headers["content-length"]);
+  const body = await readRequestBody(request);
   const content = JSON.stringify(await sharing.secrets());
   let letter: SealedBox;
   try {

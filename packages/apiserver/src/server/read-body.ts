@@ -3,24 +3,38 @@
  * Kubernetes' decoders.
  */
 import { ApiError, badRequest } from "@sagong/api/api-status";
+import { checkJsonBytes } from "@sagong/api/codec/check-size";
 import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
 import { JsonSyntaxError } from "@sagong/api/codec/json-parser";
 import { parseJson } from "@sagong/api/codec/parse-json";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/codec/read-object";
+import { MAX_BODY_BYTES, tooLarge } from "@sagong/api/limits";
 import type { Schema } from "@sagong/api/schema/schema";
 import { errorText } from "@sagong/base";
+import type { HttpRequest } from "@sagong/rpc";
 import { PROTOBUF } from "./media/protobuf-media.js";
 import { parseYaml, YamlSyntaxError } from "./parse-yaml.js";
 
-/** Maximum size of a body, as in kube-apiserver. */
-const MAX_BODY_BYTES = 3_145_728;
+/**
+ * Reads the body of a client's request. Every route gets its body here, so that the limits apply to
+ * all of them. Throws `ApiError` if the body exceeds one.
+ */
+export async function readRequestBody({ body, headers }: HttpRequest): Promise<Buffer> {
+  const bytes = await readBody(body, headers["content-length"]);
+  // The content type does not matter: JSON is also YAML, and some routes ignore the header.
+  const first = bytes.find((byte) => byte > SPACE);
+  if (first === OPEN_BRACE || first === OPEN_BRACKET) checkJsonBytes(bytes, "the body");
+  return bytes;
+}
+
+const [SPACE, OPEN_BRACE, OPEN_BRACKET] = [0x20, 0x7b, 0x5b];
 
 /** Throws `ApiError` RequestEntityTooLarge. If Content-Length is already too large, nothing is read. */
 export async function readBody(
   body: AsyncIterable<Uint8Array>,
   contentLength?: string,
 ): Promise<Buffer> {
-  if (Number(contentLength ?? 0) > MAX_BODY_BYTES) throw tooLarge();
+  if (Number(contentLength ?? 0) > MAX_BODY_BYTES) throw bodyTooLarge();
   const parts: Uint8Array[] = [];
   let bytes = 0;
   try {
@@ -32,15 +46,12 @@ export async function readBody(
   } catch (error) {
     throw badRequest(`the body of the request could not be read: ${errorText(error)}`);
   }
-  if (bytes > MAX_BODY_BYTES) throw tooLarge();
+  if (bytes > MAX_BODY_BYTES) throw bodyTooLarge();
   return Buffer.concat(parts);
 }
 
-function tooLarge(): ApiError {
-  return new ApiError(
-    "RequestEntityTooLarge",
-    `Request entity too large: limit is ${MAX_BODY_BYTES}`,
-  );
+function bodyTooLarge(): ApiError {
+  return tooLarge(`limit is ${MAX_BODY_BYTES}`);
 }
 
 /** The media type of a Content-Type header without its parameters. */
@@ -114,6 +125,6 @@ const SUMMARY_BYTES = 30;
 function summary(body: Buffer): string {
   if (body.length === 0) return "<empty>";
   const start = body.subarray(0, SUMMARY_BYTES);
-  const text = body[0] === 0x7b ? start.toString("utf8") : start.toString("hex");
+  const text = body[0] === OPEN_BRACE ? start.toString("utf8") : start.toString("hex");
   return body.length > SUMMARY_BYTES ? `${text} ...` : text;
 }

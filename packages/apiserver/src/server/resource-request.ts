@@ -12,7 +12,6 @@ import type { WriteContext } from "../registry/write-context.js";
 import type { WriteNotes } from "../registry/warnings-and-audit-annotations.js";
 import { checkFieldManager, managerOfAgent } from "./field-manager.js";
 import type { ServerParts } from "./server-parts.js";
-import { readBody } from "./read-body.js";
 import type { RequestInfo, RequestUrl } from "./request-info.js";
 
 export interface Call {
@@ -118,8 +117,4 @@ export function includeObjectOf({ url }: Call): "Metadata" | "None" | "Object" {
   throw badRequest(
     `includeObject: Invalid value: "${value}": must be 'Metadata', 'Object', 'None', or empty`,
   );
-}
-
-export async function bodyOf(call: Call): Promise<Buffer> {
-  return readBody(call.request.body, call.request.headers["content-length"]);
 }

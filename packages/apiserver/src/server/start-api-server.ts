@@ -14,6 +14,7 @@ import { openAudit } from "../audit/open-audit.js";
 import { openAuthentication } from "../authentication/open-authentication.js";
 import { CustomResources } from "../custom-resources/custom-resources.js";
 import { openFairness } from "../fairness/open-fairness.js";
+import { Turns } from "../limits/turns.js";
 import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
@@ -52,7 +53,9 @@ export async function startApiServer(
   const opened = new Closers();
   try {
     const metrics = new MetricsRegistry();
-    return await openApiServer(options, { ...dependencies, newUid: randomUUID, metrics, opened });
+    const { pause } = new Turns(dependencies.clock);
+    const parts = { ...dependencies, newUid: randomUUID, metrics, opened, pause };
+    return await openApiServer(options, parts);
   } catch (error) {
     await opened.close();
     throw error;

@@ -5,18 +5,43 @@ import { changedFields } from "@sagong/api/patch/changed-fields";
 import { queryText, resourcePath } from "../rest/index.js";
 import type { ApiCalls } from "./api-calls.js";
 import { annotationsOf } from "./controller-annotations.js";
-import type { ObjectDeletion, ObjectHistory, ToldChange } from "./object-history-types.js";
+import type {
+  ObjectChange,
+  ObjectDeletion,
+  ObjectHistory,
+  ToldChange,
+} from "./object-history-types.js";
 import { ofSagong } from "./past-session.js";
 
-/** Rejects with `ApiError` NotFound if the object never existed. */
+/** Default number of changes, as in the server. */
+const DEFAULT_CHANGES = 500;
+
+interface HistoryPage extends ObjectHistory {
+  /** The value of `before` for the page of older changes. Undefined if there are none. */
+  readonly next?: number;
+}
+
+/**
+ * The latest changes of an object, from as many pages as they need. Rejects with `ApiError` NotFound
+ * if the object never existed.
+ */
 export async function historyOf(
   calls: ApiCalls,
   resource: Resource,
   key: ObjectKey,
-  { limit }: { readonly limit?: number | undefined } = {},
+  options: { readonly limit?: number | undefined } = {},
 ): Promise<ObjectHistory> {
-  const path = `/sagong/history${resourcePath(resource, key)}${queryText({ limit })}`;
-  return (await ofSagong(calls.json({ method: "GET", path }))) as ObjectHistory; // The server's response format.
+  const wanted = options.limit || DEFAULT_CHANGES;
+  let changes: readonly ObjectChange[] = [];
+  for (let before = "latest"; ;) {
+    const query = queryText({ limit: wanted - changes.length, before });
+    const path = `/sagong/history${resourcePath(resource, key)}${query}`;
+    const answer = await ofSagong(calls.json({ method: "GET", path }));
+    const { next, ...page } = answer as HistoryPage; // The server's response format.
+    changes = [...page.changes, ...changes];
+    if (next === undefined || changes.length >= wanted) return { ...page, changes };
+    before = String(next);
+  }
 }
 
 /** Objects that were deleted and do not exist now, latest first. Default: of all namespaces. */

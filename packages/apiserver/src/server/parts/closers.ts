@@ -1,4 +1,5 @@
 import type { MetricsRegistry } from "@sagong/base";
+import type { Pause } from "../../limits/turns.js";
 import type { StartApiServerDependencies } from "../api-server-options.js";
 
 /**
@@ -23,5 +24,6 @@ export interface PartDependencies extends StartApiServerDependencies {
   readonly newUid: () => string;
   readonly metrics: MetricsRegistry;
   /** Each part adds the function that closes it. */
+  readonly pause: Pause;
   readonly opened: Closers;
 }

@@ -51,6 +51,7 @@ export async function openRegistry(
     random,
     logger,
     newUid,
+    pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
     noted: (...write) => history.noted(...write),
     storeProblem: () => storeProblem(store),

@@ -25,7 +25,7 @@ const COMPACTION_INTERVAL_MS = 300_000;
 /** Rejects if the encryption settings are invalid. The store need not answer yet. */
 export async function openStorage(
   options: StartApiServerOptions,
-  { clock, logger, newUid, metrics, opened }: PartDependencies,
+  { clock, logger, newUid, metrics, opened, pause }: PartDependencies,
 ): Promise<OpenedStorage> {
   const encrypted =
     options.encryption && (await reloadEncryption(options.encryption, { clock, logger, metrics }));
@@ -51,6 +51,7 @@ export async function openStorage(
     store,
     clock,
     logger,
+    pause,
     server: newUid(),
     read: (kv) => storage.read(kv),
     tellsTrueProgress: () => storage.tellsTrueProgress(),

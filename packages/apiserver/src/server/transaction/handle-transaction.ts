@@ -18,8 +18,11 @@ import {
 import { readJson, writeJson } from "@sagong/api/codec/json";
 import { SERVICE_ACCOUNT } from "@sagong/api/kinds/core/service-account";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
 import { isTree } from "@sagong/api/patch/json-tree";
 import type { KubeObject } from "@sagong/api/resource";
+import { encodeUtf8 } from "@sagong/base";
+import { AnswerBudget, answerTooLarge } from "../../limits/answer-budget.js";
 import { subresourceAccess } from "../../registry/subresource-access.js";
 import type { RequestAudit } from "../../audit/request-audit.js";
 import type { Registry } from "../../registry/registry.js";
@@ -30,16 +33,14 @@ import { type RequestRoute, requestRoute } from "../request-route.js";
 import { beginAudit } from "../begin-audit.js";
 import { authorize } from "../authorize.js";
 import type { ResourceCall } from "../resource-request.js";
-import { sendText, sendWarnings } from "../http-exchange.js";
+import { jsonListParts, sendParts, sendWarnings } from "../http-exchange.js";
 import type { ServerParts } from "../server-parts.js";
-import { readBody } from "../read-body.js";
+import { readRequestBody } from "../read-body.js";
 import { handleResource } from "../resource-handler.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
 export const TRANSACTION_PATH = "/sagong/transaction";
 
-/** Maximum number of requests. Larger than any chart. The store has its own limit for a transaction. */
-const MAX_REQUESTS = 1_000;
 /** Attempts for the whole transaction if other clients change the objects that it has read. */
 const MAX_ATTEMPTS = 5;
 const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
@@ -53,7 +54,7 @@ type Around = Pick<ResourceCall, "request" | "response" | "signal" | "url" | "us
 export async function handleTransaction(call: Around): Promise<void> {
   const { request, response, url, server } = call;
   if (request.method !== "POST") throw methodNotAllowed();
-  const requests = requestsOf(await readBody(request.body, request.headers["content-length"]));
+  const requests = requestsOf(await readRequestBody(request));
   const dryRun = url.searchParams.get("dryRun") ?? "";
   if (dryRun !== "" && dryRun !== "All") {
     throw badRequest(`dryRun: Unsupported value: "${dryRun}": supported values: "All"`);
@@ -75,8 +76,8 @@ export async function handleTransaction(call: Around): Promise<void> {
       // For a dry run, only the audit event of the whole transaction is written.
       if (revision > 0) for (const audit of audits) audit.ended(200);
       sendWarnings(response, notes.warnings);
-      const body = { revision, objects: objects.map((object) => stored(object, revision)) };
-      await sendText(response, { code: 200, body: writeJson(body), request });
+      const parts = jsonListParts({ revision }, "objects", encoded(objects, revision));
+      await sendParts(response, { code: 200, parts, request });
       return;
     } finally {
       await transaction.close();
@@ -112,9 +113,16 @@ async function writeAll(
   call: InnerCall,
 ): Promise<readonly KubeObject[]> {
   const objects: KubeObject[] = [];
+  const budget = new AnswerBudget();
   for (const [index, one] of requests.entries()) {
+    await call.server.registry.pause();
+    // Nobody waits for the answer after a timeout or a disconnect.
+    if (call.signal.aborted) throw new ApiError("Timeout", "the transaction was cancelled");
     try {
-      objects.push(await writeOne(one, call));
+      const response = await writeOne(one, call);
+      if (!budget.take(response.byteLength))
+        throw answerTooLarge("expected fewer or smaller objects in one transaction");
+      objects.push(response.value as KubeObject); // All handlers of writes respond with an object.
     } catch (error) {
       throw placed(error, index);
     }
@@ -122,7 +130,7 @@ async function writeAll(
   return objects;
 }
 
-async function writeOne(one: InnerRequest, call: InnerCall): Promise<KubeObject> {
+async function writeOne(one: InnerRequest, call: InnerCall): Promise<InnerResponse> {
   const { user, server, signal, notes } = call;
   const { registry } = server;
   const request = innerRequest(one, call.request);
@@ -148,7 +156,7 @@ async function writeOne(one: InnerRequest, call: InnerCall): Promise<KubeObject>
     { request, response, url, info, user, resource, server, signal, notes, audit },
     verb,
   );
-  return response.value as KubeObject; // All handlers of writes respond with an object.
+  return response;
 }
 
 /**
@@ -181,9 +189,9 @@ function requestsOf(body: Buffer): readonly InnerRequest[] {
   if (!Array.isArray(requests) || requests.length === 0) {
     throw badRequest('expected {"requests": [{"method", "path", "contentType", "body"}, …]}');
   }
-  if (requests.length > MAX_REQUESTS) {
+  if (requests.length > MAX_TRANSACTION_REQUESTS) {
     throw badRequest(
-      `${requests.length} requests: expected at most ${MAX_REQUESTS} in a transaction`,
+      `${requests.length} requests: expected at most ${MAX_TRANSACTION_REQUESTS} in a transaction`,
     );
   }
   return requests.map((one: unknown, index) => {
@@ -194,6 +202,10 @@ function requestsOf(body: Buffer): readonly InnerRequest[] {
     }
     throw badRequest(`requests[${index}]: expected method and path, and contentType, as texts`);
   });
+}
+
+function* encoded(objects: readonly KubeObject[], revision: number): Generator<Uint8Array> {
+  for (const object of objects) yield encodeUtf8(writeJson(stored(object, revision)));
 }
 
 /**

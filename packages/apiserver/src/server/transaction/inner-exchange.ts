@@ -51,6 +51,10 @@ export class InnerResponse implements HttpResponse {
     return readJson(Buffer.concat(this.#parts).toString("utf8"));
   }
 
+  get byteLength(): number {
+    return this.#parts.reduce((sum, part) => sum + part.length, 0);
+  }
+
   setHeader(name: string, value: string | readonly string[]): void {
     this.#headers.set(name, typeof value === "string" ? [value] : value);
   }

@@ -1,0 +1,38 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { neededFor, pageOf } from "./history-page.js";
+import type { RecordedChange } from "./record-codec.js";
+
+const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
+  sizes.map((size, at): RecordedChange => {
+    const before = { bytes: new Uint8Array(size), version: at };
+    return { key: "/a", version: at + 1, before };
+  }),
+);
+const sizes = fc.record({ limit: fc.integer({ min: 1, max: 9 }), maxBytes: fc.nat(20) });
+
+it("reaches each change once, page by page", () => {
+  fc.assert(
+    fc.property(changes, sizes, (all, size) => {
+      const found: RecordedChange[] = [];
+      for (let before: number | undefined = Infinity; before !== undefined;) {
+        const { older, steps } = pageOf(all, { ...size, before });
+        found.unshift(...steps);
+        before = older && steps[0]?.version;
+      }
+      expect(found).toEqual(all);
+    }),
+  );
+});
+
+it("finds the same page while it keeps only that page and its two neighbours", () => {
+  fc.assert(
+    fc.property(changes, sizes, fc.nat(35), (all, size, before) => {
+      const query = { ...size, before };
+      let kept: RecordedChange[] = [];
+      for (const change of all) kept = neededFor([...kept, change], query);
+      expect(kept.length).toBeLessThanOrEqual(size.limit + 2);
+      expect(pageOf(kept, query)).toEqual(pageOf(all, query));
+    }),
+  );
+});

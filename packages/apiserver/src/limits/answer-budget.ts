@@ -1,0 +1,18 @@
+/** Counts the bytes of an answer that is collected in memory before it is sent. */
+import type { ApiError } from "@sagong/api/api-status";
+import { MAX_ANSWER_BYTES, tooLarge } from "@sagong/api/limits";
+
+export class AnswerBudget {
+  #bytes = 0;
+
+  /** Counts the bytes. Returns false if the answer is then past the limit. */
+  take(bytes: number): boolean {
+    this.#bytes += bytes;
+    return this.#bytes <= MAX_ANSWER_BYTES;
+  }
+}
+
+/** `advice` says how to get a smaller answer. */
+export function answerTooLarge(advice: string): ApiError {
+  return tooLarge(`the answer exceeds its limit of ${MAX_ANSWER_BYTES} bytes: ${advice}`);
+}

@@ -1,0 +1,39 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { expect, it } from "vitest";
+import { Turns } from "./turns.js";
+
+/** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
+async function run(requests: Readonly<Record<string, readonly number[]>>): Promise<string> {
+  let [nowMs, log, isDone] = [0, "", false];
+  const { pause } = new Turns({ monotonicMs: () => nowMs });
+  const mark = (): void => {
+    log += "|";
+    if (!isDone) setImmediate(mark);
+  };
+  await nextTurn();
+  setImmediate(mark);
+  await Promise.all(
+    Object.entries(requests).map(async ([name, steps]) => {
+      for (const ms of steps) {
+        const turn = pause();
+        if (turn) await turn;
+        log += name;
+        nowMs += ms;
+      }
+    }),
+  );
+  isDone = true;
+  return log.replaceAll(/\|+/g, "|");
+}
+
+it("lets short requests run without a pause", async () => {
+  expect(await run({ a: [1, 1, 1], b: [1, 1] })).toBe("aaabb");
+});
+
+it("runs one long step per turn, and the requests alternate", async () => {
+  expect(await run({ a: [50, 50, 50], b: [50, 50] })).toBe("a|a|b|a|b");
+});
+
+it("resumes many short requests in one turn", async () => {
+  expect(await run({ a: [50], b: [1], c: [1], d: [1] })).toBe("a|bcd");
+});

@@ -1,0 +1,75 @@
+/**
+ * The answer to `/sagong/history/…/NAME`: the latest changes of an object that fit into one answer.
+ * With `?before=latest` or `?before=REVISION`, `next` in the answer is the value of `before` for the
+ * page of older changes. Without `before`, an answer that does not fit is refused.
+ */
+import { writeJson } from "@sagong/api/codec/json";
+import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
+import type { KubeObject } from "@sagong/api/resource";
+import { encodeUtf8 } from "@sagong/base";
+import type { PageQuery } from "../history/history-page.js";
+import { secondText } from "../history/moment.js";
+import type { ObjectChange, ObjectHistory } from "../history/past.js";
+import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
+import type { Pause } from "../limits/turns.js";
+import type { Stored } from "../storage/storage.js";
+import { jsonListParts } from "./http-exchange.js";
+import type { RequestUrl } from "./request-info.js";
+import { wholeNumber } from "./resource-request.js";
+
+/** Default limit of changes in the history of an object, latest first. */
+const SHOWN_CHANGES = 500;
+
+export interface HistoryQuery extends PageQuery {
+  /** Whether the client reads further pages. */
+  readonly isPaged: boolean;
+}
+
+/** Throws `ApiError` BadRequest. */
+export function historyQuery(url: RequestUrl): HistoryQuery {
+  const text = url.searchParams.get("before");
+  return {
+    isPaged: text !== null,
+    before: (text === "latest" ? undefined : wholeNumber(url, "before")) ?? Infinity,
+    limit: wholeNumber(url, "limit") || SHOWN_CHANGES,
+    maxBytes: MAX_ANSWER_BYTES,
+  };
+}
+
+interface AnswerDependencies {
+  /** Converts a version of the history to the form that clients see. */
+  readonly objectOf: (stored: Stored | undefined) => KubeObject | undefined;
+  readonly pause: Pause;
+}
+
+/** Rejects with `ApiError` RequestEntityTooLarge. */
+export async function historyParts(
+  { first, changes, next, isFull }: ObjectHistory,
+  { isPaged }: HistoryQuery,
+  { objectOf, pause }: AnswerDependencies,
+): Promise<Iterable<Uint8Array>> {
+  const budget = new AnswerBudget();
+  /** Latest first. */
+  const encoded: Uint8Array[] = [];
+  let start: ObjectChange | undefined;
+  for (const change of changes.toReversed()) {
+    await pause();
+    const { version: revision, ms, user, after } = change;
+    const time = ms === undefined ? undefined : secondText(ms);
+    const bytes = encodeUtf8(writeJson({ revision, time, user, object: objectOf(after) }));
+    if (!budget.take(bytes.length) && start) break;
+    encoded.push(bytes);
+    start = change;
+  }
+  const omitted = changes.at(-1 - encoded.length);
+  if (!isPaged && (omitted || isFull)) {
+    throw answerTooLarge(
+      `expected ?limit=${encoded.length} or less, or pages: ?before=latest, then ?before= with the field "next" of each answer`,
+    );
+  }
+  const head = {
+    first: objectOf(omitted ? omitted.after : first),
+    next: omitted ? start?.version : next,
+  };
+  return jsonListParts(head, "changes", encoded.toReversed());
+}
