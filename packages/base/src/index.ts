@@ -33,6 +33,8 @@ export { parseGoBoolean } from "./go-boolean.js";
 export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
 // Errors of the system
 export { hasCode } from "./error-code.js";
+// Local HTTP ports
+export { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
 // Disks that fill
 export { type DiskReserve, neededBytesOf, reserveBytesOf } from "./disk-reserve.js";
 // Files that people write

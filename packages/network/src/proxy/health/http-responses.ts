@@ -1,7 +1,7 @@
 /** A small HTTP server that answers GET requests by path. Used for health checks and metrics. */
 import { createServer } from "node:http";
 import { isApiError } from "@sagong/api/api-status";
-import { errorText } from "@sagong/base";
+import { errorText, websiteRefusal } from "@sagong/base";
 import {
   type ListenAddress,
   listening,
@@ -24,6 +24,11 @@ export function serveAnswers(
   answer: (path: string, accept: string | undefined) => HttpAnswer | undefined,
 ): Promise<ListeningServer> {
   const server = createServer((request, response) => {
+    const refusal = websiteRefusal(request);
+    if (refusal !== undefined) {
+      response.writeHead(403, { "content-type": "text/plain" }).end(`${refusal}\n`);
+      return;
+    }
     if (request.method !== "GET" && request.method !== "HEAD") {
       response.writeHead(405, { allow: "GET" }).end("method not allowed\n");
       return;

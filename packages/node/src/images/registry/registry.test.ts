@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { get, type IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
@@ -52,6 +54,14 @@ const putManifest = (reference: string, manifest: object): Promise<Response> =>
   });
 
 describe("sagong registry", () => {
+  it("refuses requests of websites", async () => {
+    const headers = { origin: "https://example.com" };
+    expect((await ask("/v2/a/web/blobs/uploads/", { method: "POST", headers })).status).toBe(403);
+    const rebound = get(`${url}/v2/_catalog`, { headers: { host: "example.com:5000" } });
+    const [answer] = (await once(rebound, "response")) as [IncomingMessage]; // node:http's event.
+    expect(answer.resume().statusCode).toBe(403);
+  });
+
   it("takes a blob in pieces, and gives parts of it", async () => {
     const begun = await ask("/v2/a/web/blobs/uploads/", { method: "POST" });
     const place = begun.headers.get("location") ?? "";

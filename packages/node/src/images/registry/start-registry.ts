@@ -5,7 +5,7 @@
  */
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { type Clock, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, websiteRefusal } from "@sagong/base";
 import { isDigest } from "../format/digest.js";
 import { isRepository } from "../format/image-reference.js";
 import { MANIFEST_BYTES_MAX } from "../format/manifest.js";
@@ -98,6 +98,8 @@ class Registry {
   }
 
   async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const refusal = websiteRefusal(request);
+    if (refusal !== undefined) throw new RegistryError(403, "DENIED", refusal);
     const { pathname, searchParams: query } = new URL(request.url ?? "/", "http://registry");
     response.setHeader("docker-distribution-api-version", "registry/2.0");
     if (/^\/v2\/?$/.test(pathname)) return sendJson(response, 200, {});

@@ -1,0 +1,13 @@
+import { describe, expect, it, onTestFinished } from "vitest";
+import { serveAnswers } from "./http-responses.js";
+
+describe("serveAnswers()", () => {
+  it("refuses requests of websites", async () => {
+    const answer = { type: "text/plain", body: "ok" };
+    const server = await serveAnswers({ host: "127.0.0.1", port: 0 }, () => answer);
+    onTestFinished(() => server.close());
+    const url = `http://127.0.0.1:${server.port}/metrics`;
+    expect((await fetch(url)).status).toBe(200);
+    expect((await fetch(url, { headers: { origin: "https://example.com" } })).status).toBe(403);
+  });
+});
