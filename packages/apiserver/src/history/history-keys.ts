@@ -10,7 +10,13 @@ const HISTORY_FOLDER = "history.sagong.dev";
  * Folders that are not recorded. Leases change every few seconds and only show who is alive; the
  * others contain no objects.
  */
-const LEFT_OUT: ReadonlySet<string> = new Set([HISTORY_FOLDER, "leases", "masterleases", "ranges"]);
+const LEFT_OUT: ReadonlySet<string> = new Set([
+  HISTORY_FOLDER,
+  "leases",
+  "masterleases",
+  "ranges",
+  "store.sagong.dev",
+]);
 
 /** Whether changes in the folder are not recorded. */
 export function isLeftOut(folder: string): boolean {

@@ -123,6 +123,13 @@ export class Session {
     return this.clientOf([endpoint], access);
   }
 
+  /** A client for one member, for requests that a cluster's store accepts only with a certificate. */
+  async administratorClient(endpoint: string): Promise<EtcdClient> {
+    const hasCertificate = (this.#flags.cert ?? "") !== "";
+    const access = hasCertificate ? undefined : wholeStoreAccess([endpoint], this.io.env);
+    return access ? this.clientOf(access.endpoints, access) : this.memberClient(endpoint);
+  }
+
   /** Sends any unary request of etcd's services. */
   async call<Request, Response extends HeaderOnly>(
     method: MethodDescriptor<Request, Response, "unary">,

@@ -50,7 +50,7 @@ import type { AlarmsAndDowngrade } from "./alarms-and-downgrade.js";
 import type { KeyOperations } from "./key-operations.js";
 import { grantLease, revokeLease } from "./lease-operations.js";
 import type { ServedRecords } from "./served-records.js";
-import { LEASE_COST_BYTES, putCostBytes, txnCostBytes } from "./space-cost.js";
+import { LEASE_COST_BYTES, putCostBytes, putHeapBytes, txnCostBytes } from "./space-cost.js";
 
 type AnyRequest = NonNullable<InternalRequest["request"]>;
 export type RequestKind = AnyRequest["kind"];
@@ -116,6 +116,8 @@ export interface RequestType<Request, Response> {
   readonly changesData: boolean;
   /** Space that the request needs. If it is more than 0, a full store and the alarm NOSPACE refuse the request. */
   readonly costBytes: (request: Request) => number;
+  /** The part of that space that is on the heap. Default: all of it. */
+  readonly heapBytes?: (request: Request) => number;
   /** Throws `StoreError` before it changes anything if the request is refused. */
   readonly apply: (state: ReplicatedState, request: Request, context: ApplyContext) => Response;
 }
@@ -138,6 +140,7 @@ export const REQUEST_TYPES: {
     authorize: (rights, requester, request) => rights.checkPut(requester, request),
     changesData: true,
     costBytes: putCostBytes,
+    heapBytes: putHeapBytes,
     apply: ({ keys }, request) => keys.put(request),
   },
   deleteRange: {
@@ -158,15 +161,14 @@ export const REQUEST_TYPES: {
     authorize: (rights, requester, request) => rights.checkTxn(requester, request),
     changesData: true,
     costBytes: txnCostBytes,
+    heapBytes: (request) => txnCostBytes(request, putHeapBytes),
     apply: ({ keys }, request) => keys.txn(request),
   },
   compact: {
     field: 6,
     message: CompactionRequest,
     isKnownToAll: true,
-    // A compaction removes old revisions of all keys, but changes no current value. Programs compact
-    // their own old revisions. A client that needs an old revision must read the current one, as
-    // after each compaction.
+    // For callers without access to guarded keys it only sets a mark (member/plain-compaction.ts).
     method: { ...OPEN, needs: "root" },
     authorize: needsRoot,
     changesData: true,

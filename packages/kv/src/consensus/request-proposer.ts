@@ -83,16 +83,26 @@ export class RequestProposer {
   }
 }
 
+interface ClientProposerParts {
+  readonly log: RequestProposer;
+  readonly quota: Pick<Quota, "admit" | "admitPlain">;
+  readonly authenticator: Authenticator;
+  /** Whether guarded keys are closed to the caller. Such callers may fill only a part of the store. */
+  readonly isPlain: (caller: Caller | undefined) => boolean;
+}
+
 /** The same log for requests of clients: only if there is space, and with the caller's permissions. */
 export class ClientProposer {
   readonly #log: RequestProposer;
-  readonly #quota: Pick<Quota, "admit">;
+  readonly #quota: ClientProposerParts["quota"];
   readonly #authenticator: Authenticator;
+  readonly #isPlain: ClientProposerParts["isPlain"];
 
-  constructor(log: RequestProposer, quota: Pick<Quota, "admit">, authenticator: Authenticator) {
+  constructor({ log, quota, authenticator, isPlain }: ClientProposerParts) {
     this.#log = log;
     this.#quota = quota;
     this.#authenticator = authenticator;
+    this.#isPlain = isPlain;
   }
 
   /** Like `RequestProposer.propose`. */
@@ -103,7 +113,9 @@ export class ClientProposer {
     encoded?: Uint8Array,
   ): PromiseLike<Responses[Kind]> {
     const requester = this.#authenticator.requesterIfEnabled(caller);
-    this.#quota.admit(REQUEST_TYPES[kind].costBytes(request));
+    const { costBytes, heapBytes = costBytes } = REQUEST_TYPES[kind];
+    if (this.#isPlain(caller)) this.#quota.admitPlain(costBytes(request), heapBytes(request));
+    else this.#quota.admit(costBytes(request));
     return this.#log.propose(kind, request, requester, encoded);
   }
 }

@@ -2,7 +2,11 @@
  * Restricts browsers at the client port, like etcd's `--host-whitelist` and `--cors`. A changed DNS
  * name can lead a web page to a member (CVE-2018-5702). Such a request is recognised by the host
  * name that it contains.
+ *
+ * etcd's flags only decide who may read a response: any website can still send a write. A store with
+ * guarded keys refuses websites altogether, unless the flags name them.
  */
+import { hostRefusal, originRefusal } from "@sagong/base";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 
 export interface WebAccessOptions {
@@ -10,6 +14,7 @@ export interface WebAccessOptions {
   readonly hostWhitelist?: readonly string[] | undefined;
   /** Origins whose pages may read responses. All are allowed under the same conditions. */
   readonly cors?: readonly string[] | undefined;
+  readonly guardedPrefix?: string | undefined;
 }
 
 const ANY = "*";
@@ -17,10 +22,29 @@ const ANY = "*";
 export class WebAccess {
   readonly #hosts: ReadonlySet<string>;
   readonly #origins: ReadonlySet<string>;
+  readonly #isGuarded: boolean;
 
-  constructor({ hostWhitelist = [], cors = [] }: WebAccessOptions) {
+  constructor({ hostWhitelist = [], cors = [], guardedPrefix }: WebAccessOptions) {
+    this.#isGuarded = guardedPrefix !== undefined;
     this.#hosts = new Set(hostWhitelist.length === 0 ? [ANY] : hostWhitelist);
     this.#origins = new Set(cors.length === 0 ? [ANY] : cors);
+  }
+
+  /** Returns the text of the refusal if a store with guarded keys gets a request of a website. */
+  refusalOfWebsite({ headers, isSecure }: HttpRequest): string | undefined {
+    if (!this.#isGuarded) return undefined;
+    const { origin, host = "" } = headers;
+    const isNamedOrigin = origin !== ANY && this.#origins.has(origin ?? "");
+    const isNamedHost = isSecure || !this.#hosts.has(ANY); // `admit` checks the list.
+    return (
+      (isNamedOrigin ? undefined : originRefusal(origin)) ??
+      (isNamedHost ? undefined : hostRefusal(host))
+    );
+  }
+
+  /** Whether the client may take profiles, which slow the member down. */
+  mayProfile({ peerIdentity }: HttpRequest): boolean {
+    return !this.#isGuarded || peerIdentity !== undefined;
   }
 
   /**

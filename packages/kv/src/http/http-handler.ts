@@ -105,6 +105,8 @@ class Routes {
     const [, first = "", check] = url.pathname.split("/");
     const { client } = this.#options;
     if (client) {
+      const website = client.access.refusalOfWebsite(request);
+      if (website !== undefined) return plain(403, `${website}\n`);
       const refusal = client.access.admit(request, response);
       if (refusal !== undefined) return plain(421, refusal);
       if (request.method === "OPTIONS") return { status: 200, contentType: TEXT, body: "" };
@@ -125,6 +127,9 @@ class Routes {
         return undefined;
       }
       if (client.profiles && url.pathname.startsWith(PROFILES_PATH)) {
+        if (!client.access.mayProfile(request)) {
+          return plain(403, "Profiles of a store with guarded keys need a client certificate\n");
+        }
         return onlyGet(request) ?? (await profile(client.profiles, url));
       }
       if (url.pathname === "/version") {

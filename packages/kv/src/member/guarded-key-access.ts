@@ -4,14 +4,23 @@
  * process forwards requests of others (like a gateway), it must also forward their identity.
  */
 import { GuardedKeys } from "../apply/guarded-keys.js";
+import type { MvccStore } from "../mvcc/mvcc-store.js";
 import type { Caller } from "../rpc/store-api.js";
+import { PlainCompaction } from "./plain-compaction.js";
 
 export class GuardedKeyAccess {
   readonly #keys: GuardedKeys;
+  readonly #compaction: PlainCompaction;
 
   /** `prefix` is the prefix of the guarded keys. */
-  constructor(prefix: string) {
+  constructor(prefix: string, store: MvccStore) {
     this.#keys = new GuardedKeys(prefix);
+    this.#compaction = new PlainCompaction(prefix, store);
+  }
+
+  /** Returns the substitute for compactions, or undefined if the caller may compact the store. */
+  compactionOf(caller: Caller | undefined): PlainCompaction | undefined {
+    return this.closedTo(caller) && this.#compaction;
   }
 
   /**

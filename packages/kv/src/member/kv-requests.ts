@@ -82,6 +82,7 @@ export class KvRequests implements KvApi {
       this.#whenReadable(() => {
         const { auth, authenticator, authorization } = this.#parts.access;
         if (auth.isEnabled) authorization.checkRange(authenticator.requesterOf(caller), request);
+        this.#parts.guard?.compactionOf(caller)?.checkRead(request.revision);
         return this.#timedRange(request, hidden, caller);
       });
     return request.serializable ? read() : this.#linearizably(read);
@@ -188,7 +189,14 @@ export class KvRequests implements KvApi {
 
   /** With `physical`, resolves only after the space has been freed. */
   async compact(request: CompactionRequest, caller?: Caller): Promise<CompactionResponse> {
-    const { log, compaction } = this.#parts;
+    const { log, compaction, guard } = this.#parts;
+    const plain = guard?.compactionOf(caller);
+    if (plain) {
+      const { revision } = request;
+      await this.#linearizably(() => this.#whenReadable(() => plain.checkCompaction(revision)));
+      await plain.setMark(revision, log, caller);
+      return { header: this.#parts.header() };
+    }
     const response = await log.propose("compact", request, caller);
     if (request.physical) await compaction.idle();
     return response;

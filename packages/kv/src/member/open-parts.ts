@@ -58,7 +58,9 @@ export function openParts(context: MemberContext): MemberParts {
   const { access, users } = openUsers({ ...context, ...state, ...consensus, header });
 
   const guard =
-    config.guardedPrefix === undefined ? undefined : new GuardedKeyAccess(config.guardedPrefix);
+    config.guardedPrefix === undefined
+      ? undefined
+      : new GuardedKeyAccess(config.guardedPrefix, state.store);
   const common = { header, consensus, background, upkeep, leases, membership, access, guard };
   const requests = openRequests(context, { ...common, isLearner, isDamaged });
   const { admin } = requests;

@@ -41,7 +41,12 @@ export function openRequests(
   const { machine, applier, membership } = state;
   const { reads } = consensus;
   const chunks = new ChunkPool(clock);
-  const log = new ClientProposer(consensus.log, upkeep.quota, access.authenticator);
+  const log = new ClientProposer({
+    log: consensus.log,
+    quota: upkeep.quota,
+    authenticator: access.authenticator,
+    isPlain: (caller) => parts.guard?.closedTo(caller) !== undefined,
+  });
   const shared = { ...config, ...state, ...parts, log, reads, clock, defer, random, metrics };
   return {
     kv: new KvRequests({

@@ -62,6 +62,9 @@ export interface Services {
  */
 export const GRPC_OVERHEAD_BYTES: number = 512 * 1024;
 
+/** Heap for the watches of callers without access to guarded keys, as a share of the state's limit. */
+const PLAIN_WATCH_SHARE = 1 / 4;
+
 export function openServices(context: MemberContext, parts: ServedParts): Services {
   const { clock, clientUse, isServing } = context;
   const { admin, integrity, leases, guard } = parts;
@@ -117,7 +120,7 @@ function edgeOf(
 
 function watchService(
   { config, state, clientUse, clock, random, metrics }: MemberContext,
-  { header, background, guard, access, consensus }: ServedParts,
+  { header, background, guard, access, consensus, upkeep }: ServedParts,
 ): ServiceImplementation {
   const { watchable, store } = state;
   return createWatchService({
@@ -133,6 +136,8 @@ function watchService(
     progressNotifyIntervalMs: config.watchProgressNotifyIntervalMs,
     fragmentBytes: config.maxRequestBytes + GRPC_OVERHEAD_BYTES,
     closedTo: (call) => guard?.closedTo(call),
+    oldestRevisionOf: (call) => guard?.compactionOf(call)?.revision ?? 0,
+    plainWatchBytesMax: upkeep.quota.heap.limitBytes * PLAIN_WATCH_SHARE,
     access,
   });
 }

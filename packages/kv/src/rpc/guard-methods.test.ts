@@ -95,7 +95,6 @@ describe("guardMethods()", () => {
       "Maintenance/defragment",
       "Maintenance/hash",
       "Maintenance/hashKv",
-      "Maintenance/moveLeader",
       "Auth/authenticate",
       "Lock/lock",
       "Lock/unlock",

@@ -52,8 +52,8 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     memberList: open("none", "damaged member"),
     memberPromote: closed("root"),
   }),
-  // The open methods return sizes, revisions, hashes and alarms, or transfer leadership, but return
-  // no keys. All of them need a login (CVE-2026-33413).
+  // The open methods return sizes, revisions, hashes and alarms, but no keys. `defragment` does
+  // nothing. All of them need a login (CVE-2026-33413).
   ...rowsOf(MaintenanceService, {
     alarm: alarm.method,
     status: open("user", "learner", "damaged member"),
@@ -61,7 +61,7 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     hash: local(open("root")),
     hashKv: local(open("root")),
     snapshot: local(closed("root", "learner")),
-    moveLeader: open("root"),
+    moveLeader: closed("root"), // Each transfer holds up all writes.
     downgrade: downgrade.method,
   }),
   ...rowsOf(AuthService, {

@@ -1,3 +1,7 @@
+import type { KeyRange } from "../mvcc/key-index.js";
+
+/** Heap of a watch without its keys, rounded up. */
+const WATCH_BYTES = 1_024;
 /** Maximum size of the responses that all watch streams of a member together hold for slow clients. */
 const BYTES_MAX = 256 * 1024 * 1024;
 
@@ -8,6 +12,21 @@ const BYTES_MAX = 256 * 1024 * 1024;
  */
 export class WatchBudget {
   #bytes = 0;
+  #watchBytesLeft: number;
+
+  /** `watchBytesMax` limits the heap that the watches themselves use. Default: no limit. */
+  constructor(watchBytesMax: number = Infinity) {
+    this.#watchBytesLeft = watchBytesMax;
+  }
+
+  get hasRoomForWatch(): boolean {
+    return this.#watchBytesLeft > 0;
+  }
+
+  /** Counts a watch that begins (1) or ends (-1). */
+  countWatch({ start, end = "" }: KeyRange, change: 1 | -1): void {
+    this.#watchBytesLeft -= change * (WATCH_BYTES + start.length + end.length);
+  }
 
   get isSpent(): boolean {
     return this.#bytes >= BYTES_MAX;

@@ -20,23 +20,30 @@ import { WatchSession, type WatchSessionDependencies } from "./watch-session.js"
 
 interface WatchServiceDependencies extends Omit<
   WatchSessionDependencies,
-  "responses" | "budget" | "onClosed" | "closed" | "refusalOf"
+  "responses" | "budget" | "onClosed" | "closed" | "refusalOf" | "oldestRevision"
 > {
   /** The open sessions, for metrics. */
   readonly sessions: Set<WatchSession>;
   readonly closedTo: (call: ServerCall) => GuardedKeys | undefined;
+  /** The oldest revision that callers without access to guarded keys may watch. */
+  readonly oldestRevisionOf: (call: ServerCall) => number;
+  /** Heap that the watches of all those callers may use. */
+  readonly plainWatchBytesMax: number;
   readonly access: Access;
   /** Requests are read only when the member has caught up after its start. */
   readonly startup: Pick<StartupGate, "isOpen" | "wait">;
 }
 
 export function createWatchService(dependencies: WatchServiceDependencies): ServiceImplementation {
-  const shared = {
-    responses: new WatchResponses(dependencies.header),
-    budget: new WatchBudget(),
-  };
+  const responses = new WatchResponses(dependencies.header);
+  const usual = new WatchBudget();
+  // Callers without access to guarded keys cannot use up the budget of the others.
+  const plain = new WatchBudget(dependencies.plainWatchBytesMax);
   return implement(WatchService, {
-    watch: (requests, call) => watch(requests, call, { ...dependencies, ...shared }),
+    watch: (requests, call) => {
+      const budget = dependencies.closedTo(call) ? plain : usual;
+      return watch(requests, call, { ...dependencies, responses, budget });
+    },
   });
 }
 
@@ -49,6 +56,7 @@ function watch(
   const session = new WatchSession({
     ...dependencies,
     closed: dependencies.closedTo(call),
+    oldestRevision: () => dependencies.oldestRevisionOf(call),
     refusalOf: (asked) => refusalOf(asked, call, dependencies.access),
     onClosed: () => sessions.delete(session),
   });

@@ -50,6 +50,8 @@ export interface WatchSessionDependencies {
   readonly fragmentBytes: number;
   /** The keys that the client may not access. Undefined if there are none. */
   readonly closed?: GuardedKeys | undefined;
+  /** The oldest revision that the client may watch, if that may be later than the store's. */
+  readonly oldestRevision?: (() => number) | undefined;
   /** Returns the reason why the client may not watch these keys, or undefined if it may. */
   readonly refusalOf?: (range: Pick<WatchCreateRequest, "key" | "rangeEnd">) => string | undefined;
   /** Counts the events that are sent. */
@@ -200,8 +202,15 @@ export class WatchSession implements WatchSink {
   }
 
   onCompacted(watcher: Watcher, compactRevision: number): void {
-    const { id: watchId } = watcher as Watch; // The same applies here.
-    this.#watches.delete(watchId);
+    this.#forget(watcher as Watch); // The same applies here.
+    this.#endCompacted((watcher as Watch).id, compactRevision);
+  }
+
+  #forget({ id, range }: Watch): void {
+    if (this.#watches.delete(id)) this.#dependencies.budget.countWatch(range, -1);
+  }
+
+  #endCompacted(watchId: number, compactRevision: number): void {
     this.#keepTaken(watchId);
     // Clients recognise this case by its compact_revision, its empty reason, and the missing
     // revision in its header.
@@ -221,6 +230,8 @@ export class WatchSession implements WatchSink {
     const id = request.watchId === 0 ? this.#freeId() : request.watchId;
     this.#send(id, { created: true });
     const start = request.startRevision > 0 ? request.startRevision : revision() + 1;
+    const oldest = request.startRevision > 0 ? (this.#dependencies.oldestRevision?.() ?? 0) : 0;
+    if (start < oldest) return this.#endCompacted(id, oldest);
     const { prevKv, progressNotify, fragment, filters, rangeEnd } = request;
     const watch = new Watch({
       id,
@@ -236,6 +247,7 @@ export class WatchSession implements WatchSink {
       fragment,
     });
     this.#watches.set(id, watch);
+    this.#dependencies.budget.countWatch(watch.range, 1);
     watchable.create(watch);
     if (progressNotify) this.#startProgressTimer();
     if (start <= revision()) this.#dependencies.wakeCatchUp();
@@ -263,6 +275,9 @@ export class WatchSession implements WatchSink {
     if (this.#watches.size >= WATCHES_MAX) {
       return `too many watches on this stream, expected at most ${WATCHES_MAX}`;
     }
+    if (!this.#dependencies.budget.hasRoomForWatch) {
+      return "too many watches of clients without a certificate: they fill their share of the heap";
+    }
     return undefined;
   }
 
@@ -289,7 +304,7 @@ export class WatchSession implements WatchSink {
     // The member may have cancelled the watch in the meantime. etcd sends no response in this case,
     // either.
     if (!watch) return;
-    this.#watches.delete(id);
+    this.#forget(watch);
     this.#dependencies.watchable.cancel(watch);
     this.#send(id, { canceled: true });
   }
@@ -358,8 +373,10 @@ export class WatchSession implements WatchSink {
     this.#takenBytes = 0;
     this.#dependencies.budget.add(-this.#countedBytes);
     this.#countedBytes = 0;
-    for (const watch of this.#watches.values()) this.#dependencies.watchable.cancel(watch);
-    this.#watches.clear();
+    for (const watch of this.#watches.values()) {
+      this.#forget(watch);
+      this.#dependencies.watchable.cancel(watch);
+    }
     this.#onRoom?.();
     this.#dependencies.onClosed?.(this);
   }

@@ -21,6 +21,7 @@ import { DataDirError } from "../disk/data-dir-error.js";
 import type { Shortage } from "../errors/space-shortage.js";
 import { StoreError } from "../errors/store-error.js";
 import type { HeapUse } from "./heap-use.js";
+import { PlainShare } from "./plain-share.js";
 
 interface QuotaOptions {
   /** A negative value means that only the disk limits the size. */
@@ -55,6 +56,7 @@ const FREEING_BYTES_MIN = 1024 * 1024;
 
 export class Quota {
   readonly #options: QuotaOptions;
+  readonly #plain: PlainShare;
   #measuredBytes = 0;
   #room: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
   /** Size that may be accepted until the next measurement, and size that was accepted since the last one. */
@@ -75,6 +77,7 @@ export class Quota {
 
   constructor(options: QuotaOptions) {
     this.#options = options;
+    this.#plain = new PlainShare(options.heap);
   }
 
   /** Measures once, and then every second until `close`. */
@@ -153,6 +156,15 @@ export class Quota {
     throw new StoreError("noSpace");
   }
 
+  /** Like `admit`, for a client without access to guarded keys. Never raises the alarm by itself. */
+  admitPlain(costBytes: number, heapBytes: number): void {
+    if (costBytes === 0) return;
+    this.#plain.admit(costBytes, heapBytes);
+    if (this.#plain.wantsMeasurement) void this.#measure();
+    if (this.#admittedBytes + costBytes > this.#leftBytes) throw new StoreError("noSpace");
+    this.admit(costBytes);
+  }
+
   /**
    * Ignores a request that would not even fit into an empty store, because it does not show that
    * this store is full.
@@ -222,8 +234,9 @@ export class Quota {
 
   /** Never rejects: an old measurement is better than none. */
   async #measureNow(): Promise<void> {
-    const { sizeBytes, room, logger } = this.#options;
+    const { sizeBytes, room, quotaBytes, logger } = this.#options;
     const countedBytes = this.#admittedBytes;
+    const updatePlain = this.#plain.beginMeasurement();
     try {
       [this.#measuredBytes, this.#room] = await Promise.all([sizeBytes(), room()]);
     } catch (error) {
@@ -238,6 +251,7 @@ export class Quota {
     // still count.
     this.#admittedBytes -= countedBytes;
     this.#leftBytes = this.#measureLeft();
+    updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room });
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.
     if (this.#leftBytes < 0) this.#raise();

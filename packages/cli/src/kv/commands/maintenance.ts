@@ -147,7 +147,7 @@ async function moveLeader(session: Session, words: readonly string[]): Promise<v
   const print = session.printer("done");
   const endpoints = await session.endpoints();
   for (const endpoint of endpoints) {
-    const client = await session.memberClient(endpoint);
+    const client = await session.administratorClient(endpoint);
     const { header, leader } = await client.status(session.callOptions);
     if (leader !== header?.memberId) continue;
     const request = MoveLeaderRequest.create({ targetId });

@@ -1,0 +1,22 @@
+import { describe, expect, it } from "vitest";
+import { PlainShare } from "./plain-share.js";
+
+const MIB = 1024 * 1024;
+
+describe("PlainShare", () => {
+  it("refuses writes while the disk has four reserves left", () => {
+    const share = new PlainShare({ usedBytes: () => 0, limitBytes: Infinity });
+    const measure = (freeBytes: number): void =>
+      share.beginMeasurement()({
+        sizeBytes: 0,
+        quotaBytes: -1,
+        room: { freeBytes, totalBytes: 10_000 * MIB },
+      });
+    measure(256 * MIB);
+    expect(() => share.admit(1, 1)).toThrow("database space exceeded");
+    measure(264 * MIB);
+    share.admit(MIB, 1);
+    expect(share.wantsMeasurement).toBe(true);
+    expect(() => share.admit(1, 1)).toThrow("database space exceeded");
+  });
+});

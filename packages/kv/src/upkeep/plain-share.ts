@@ -1,0 +1,71 @@
+/**
+ * The part of the quota, the disk and the heap that clients without access to guarded keys may fill.
+ * Their writes are refused before the store is full, and without an alarm. The rest stays free for
+ * the owners of the guarded keys. Deletions are always accepted, so the share leaves room for them.
+ * The decision is made before a request enters the log, and has no effect on apply.
+ */
+import { type DiskReserve, reserveBytesOf } from "@sagong/base";
+import { StoreError } from "../errors/store-error.js";
+import type { HeapUse } from "./heap-use.js";
+
+export interface SpaceMeasurement {
+  readonly sizeBytes: number;
+  /** A negative value means that only the disk limits the size. */
+  readonly quotaBytes: number;
+  readonly room: DiskReserve;
+}
+
+const QUOTA_SHARE = 3 / 4;
+/** A deletion of all keys makes their state on the heap up to 70 % larger. */
+const HEAP_SHARE = 1 / 2;
+/** Free disk space that must remain, in reserves. A member calls its disk nearly full at three. */
+const DISK_RESERVES = 4;
+/**
+ * Part of the remaining share that a member gives away between two measurements. Several members
+ * accept writes at once, and each byte is on disk more than once.
+ */
+const STEP_SHARE = 1 / 8;
+
+export class PlainShare {
+  readonly #heap: HeapUse;
+  #leftBytes = 0;
+  #admittedBytes = 0;
+  #admittedHeapBytes = 0;
+
+  constructor(heap: HeapUse) {
+    this.#heap = heap;
+  }
+
+  /** Whether so much was admitted that the store should be measured again. */
+  get wantsMeasurement(): boolean {
+    return (
+      this.#admittedBytes > this.#leftBytes / 2 || this.#admittedHeapBytes > this.#heapLeftBytes / 2
+    );
+  }
+
+  /** Throws `StoreError` "database space exceeded" if the share has no room for the request. */
+  admit(costBytes: number, heapBytes: number): void {
+    const bytes = this.#admittedBytes + costBytes;
+    const onHeap = this.#admittedHeapBytes + heapBytes;
+    if (bytes > this.#leftBytes || onHeap > this.#heapLeftBytes) throw new StoreError("noSpace");
+    this.#admittedBytes = bytes;
+    this.#admittedHeapBytes = onHeap;
+  }
+
+  /** Returns the function that takes the result. Requests that are admitted until then still count. */
+  beginMeasurement(): (measured: SpaceMeasurement) => void {
+    const [bytes, heapBytes] = [this.#admittedBytes, this.#admittedHeapBytes];
+    return ({ sizeBytes, quotaBytes, room }) => {
+      this.#admittedBytes -= bytes;
+      this.#admittedHeapBytes -= heapBytes;
+      const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes * QUOTA_SHARE - sizeBytes;
+      const ofDisk = room.freeBytes - DISK_RESERVES * reserveBytesOf(room);
+      // A deletion writes its key again. The size of all keys on the heap is an upper bound of that.
+      this.#leftBytes = (Math.min(ofQuota, ofDisk) - this.#heap.usedBytes()) * STEP_SHARE;
+    };
+  }
+
+  get #heapLeftBytes(): number {
+    return (this.#heap.limitBytes * HEAP_SHARE - this.#heap.usedBytes()) * STEP_SHARE;
+  }
+}

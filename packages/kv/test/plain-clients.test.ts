@@ -1,0 +1,157 @@
+/** Clients without a certificate cannot harm the owners of guarded keys, and websites cannot use the store. */
+import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
+import { encodeUtf8 as bytes, silentLogger } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { memoryMemberDisk, startStore, type StoreConfig } from "@sagong/kv";
+import {
+  createEtcdClient,
+  type EtcdClient,
+  MaintenanceService,
+  MoveLeaderRequest,
+} from "@sagong/kv/client";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { clusterConfigs } from "./member-cluster.js";
+
+const MIB = 1024 * 1024;
+const SECRET = bytes("/registry/secrets/default/a");
+const OWN = bytes("own");
+const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+const FULL = "etcdserver: mvcc: database space exceeded";
+
+async function setup(overrides: Partial<StoreConfig> = {}, heapBytes = 1024 * MIB) {
+  const clock = realClock();
+  const guarded = { guardedPrefix: "/registry/", listenPeerUrls: [], ...overrides };
+  const [config] = await clusterConfigs("unused", 1, guarded);
+  if (!config) throw new Error("no config");
+  const around = { clock, logger: silentLogger, randomSeed: 1, heapBytes };
+  const store = await startStore(config, { ...around, disk: memoryMemberDisk() });
+  const [url = ""] = store.clientUrls;
+  const plain = createEtcdClient({ endpoints: [url] }, { clock });
+  const known = createEtcdClient({ channels: [store.memoryChannel()] }, { clock });
+  onTestFinished(async () => {
+    await Promise.all([plain.close(), known.close()]);
+    await store.close();
+  });
+  return { url, plain, known };
+}
+
+/** Repeats a write until it is refused. Resolves with the number of accepted ones. */
+async function fill(write: (index: number) => Promise<unknown>): Promise<number> {
+  for (let index = 0; ; index++) {
+    const error: unknown = await write(index).then(
+      () => undefined,
+      (thrown: unknown) => thrown,
+    );
+    if (error === undefined) continue;
+    expect(error).toMatchObject({ message: FULL });
+    return index;
+  }
+}
+
+async function expectRoomFor(known: EtcdClient): Promise<void> {
+  await known.put({ key: SECRET, value: new Uint8Array(MIB / 2) });
+  expect((await known.alarms()).alarms).toEqual([]);
+}
+
+describe("a client without a certificate", () => {
+  it("compacts only for such clients", async () => {
+    const { plain, known } = await setup();
+    const old = (await known.put({ key: SECRET, value: bytes("old") })).header?.revision ?? 0;
+    await known.put({ key: SECRET, value: bytes("new") });
+    const revision = (await plain.put({ key: OWN })).header?.revision ?? 0;
+    await plain.compact({ revision, physical: true });
+
+    expect((await known.range({ key: SECRET, revision: old })).kvs).toHaveLength(1);
+    await expect(plain.range({ key: OWN, revision: old })).rejects.toThrow("has been compacted");
+    const watch = plain.watch({ key: OWN, startRevision: old })[Symbol.asyncIterator]();
+    await expect(watch.next()).rejects.toMatchObject({ compactRevision: revision });
+    expect((await plain.range({ ...ALL, revision })).kvs).toHaveLength(1);
+    await expect(plain.compact({ revision })).rejects.toThrow("has been compacted");
+    await expect(plain.compact({ revision: revision + 9 })).rejects.toThrow("future revision");
+
+    await known.compact({ revision });
+    await expect(known.range({ key: SECRET, revision: old })).rejects.toThrow("has been compacted");
+  });
+
+  it("cannot move the leader", async () => {
+    const { plain, known } = await setup();
+    const move = MoveLeaderRequest.create({ targetId: (await plain.status()).leader });
+    const { moveLeader } = MaintenanceService.methods;
+    await expect(plain.call(moveLeader, move)).rejects.toThrow("permission denied");
+    await known.call(moveLeader, move);
+  });
+
+  it.each([
+    ["values", (i: number) => ({ key: bytes(`k${i}`), value: new Uint8Array(16_000) })],
+    ["keys", (i: number) => ({ key: bytes(`${i}`.padEnd(16_000, "k")) })],
+  ])("cannot fill the quota with large %s, nor by deleting them", async (_what, putOf) => {
+    const { plain, known } = await setup({ quotaBackendBytes: 4 * MIB });
+    expect(await fill((i) => plain.put(putOf(i)))).toBeGreaterThan(10);
+    const { header } = await plain.deleteRange(ALL);
+    await plain.compact({ revision: header?.revision ?? 0 });
+    await expectRoomFor(known);
+  });
+
+  it("cannot fill the heap with keys or leases", async () => {
+    const { plain, known } = await setup({}, 2 * MIB);
+    expect(await fill((i) => plain.put({ key: bytes(`${i}`.padEnd(999, "k")) }))).toBeGreaterThan(
+      9,
+    );
+    await fill(() => plain.leaseGrant({ ttl: 600 }));
+    await plain.deleteRange(ALL);
+    await expectRoomFor(known);
+  });
+
+  it("cannot fill the heap with watches, and gets the room of ended ones back", async () => {
+    const { plain, known } = await setup({}, 2 * MIB);
+    const key = bytes("k".repeat(50_000));
+    const startRevision = (await known.put({ key })).header?.revision ?? 0;
+    const firstEvent = (client: EtcdClient, signal: AbortSignal) =>
+      client.watch({ key, startRevision, signal })[Symbol.asyncIterator]().next();
+    const [first, later] = [new AbortController(), new AbortController()];
+    await firstEvent(plain, first.signal);
+    await expect(firstEvent(plain, later.signal)).rejects.toThrow("too many watches");
+    expect((await firstEvent(known, later.signal)).done).toBe(false);
+    first.abort();
+    await expect.poll(() => firstEvent(plain, later.signal)).toMatchObject({ done: false });
+    later.abort();
+  });
+});
+
+describe("HTTP on the client port", () => {
+  async function statusOf(url: string, headers: Record<string, string>): Promise<number> {
+    const isWrite = url.includes("/v3/");
+    const sent = request(url, { method: isWrite ? "POST" : "GET", headers, agent: false });
+    sent.end(isWrite ? JSON.stringify({ key: "b3du" }) : undefined);
+    const [response] = (await once(sent, "response")) as [IncomingMessage]; // node:http's event.
+    return response.resume().statusCode ?? 0;
+  }
+  const FOREIGN: readonly Record<string, string>[] = [
+    { origin: "https://example.com" },
+    { origin: "null" },
+    { host: "example.com:2379" },
+    { host: "example.com:2379", origin: "http://example.com:2379" },
+    { origin: "https://example.com", connection: "upgrade", upgrade: "websocket" },
+  ];
+
+  it("refuses websites and profiles if keys are guarded", async () => {
+    const { url, plain } = await setup({ enablePprof: true });
+    for (const path of ["/v3/kv/put", "/metrics", "/version", "/debug/vars", "/health"]) {
+      for (const headers of FOREIGN) expect(await statusOf(url + path, headers)).toBe(403);
+    }
+    expect((await plain.range(ALL)).kvs).toEqual([]);
+    expect(await statusOf(`${url}/debug/pprof/heap`, {})).toBe(403);
+    expect(await statusOf(`${url}/v3/kv/put`, {})).toBe(200);
+    expect(await statusOf(`${url}/v3/kv/put`, { origin: "http://localhost:3000" })).toBe(200);
+  });
+
+  it.each([
+    { cors: ["https://example.com"], hostWhitelist: ["example.com"] },
+    { guardedPrefix: undefined },
+  ])("accepts a website with %j, as etcd does", async (overrides) => {
+    const { url } = await setup(overrides);
+    const headers = { origin: "https://example.com", host: "example.com" };
+    expect(await statusOf(`${url}/v3/kv/put`, headers)).toBe(200);
+  });
+});
