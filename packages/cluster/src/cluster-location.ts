@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { Controller } from "@sagong/operator";
-import type { WantedRuntime } from "@sagong/orchestrator/launcher";
+import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/orchestrator/launcher";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { type OptionNames, unknownOption } from "./known-options.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
@@ -46,6 +46,11 @@ export interface ClusterSettings {
    */
   readonly containers?: "images" | "processes";
   /**
+   * `never`: no pod runs as processes of this machine, not even with the image `host`. Needs
+   * `containers: "images"`. Default: `allow`.
+   */
+  readonly hostProcesses?: "allow" | "never";
+  /**
    * Controllers to install and run in this process, with the rights that `sagong operator manifests` grants. Their kinds
    * are served when the cluster has started.
    */
@@ -61,6 +66,7 @@ const SETTINGS: OptionNames<ClusterSettings> = {
   services: true,
   runtimeConfig: true,
   containers: true,
+  hostProcesses: true,
   controllers: true,
 };
 
@@ -77,7 +83,11 @@ export async function takePlace(
 ): Promise<ClusterLocation> {
   const unknown = unknownOption(settings, SETTINGS);
   if (unknown !== undefined) throw new ClusterError(`Cannot start a cluster: ${unknown}`);
-  const { dataDir, containers = "processes" } = settings;
+  const { dataDir, containers = "processes", hostProcesses = "allow" } = settings;
+  if (!HOST_PROCESS_POLICIES.includes(hostProcesses))
+    throw new ClusterError(`--host-processes ${hostProcesses}: expected allow or never`);
+  if (hostProcesses === "never" && containers !== "images")
+    throw new ClusterError('--host-processes never: expected containers: "images" as well');
   const why = containers === "images" ? imageObstacle({ isSingle: true }) : undefined;
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
   return dataDir === undefined
@@ -95,11 +105,14 @@ async function keptPlace(
     runtimeConfig,
     services = false,
     containers,
+    hostProcesses,
   }: ClusterSettings,
 ): Promise<ClusterLocation> {
   const transport = DEFAULT_TRANSPORT;
   const containerRuntime: WantedRuntime =
-    containers === "images" ? { kind: "oci" } : { kind: "auto", prefersProcesses: true };
+    containers === "images"
+      ? { kind: "oci", hostProcesses }
+      : { kind: "auto", prefersProcesses: true };
   const options = {
     dataDir,
     members,
@@ -128,6 +141,7 @@ async function passingPlace(
     runtimeConfig,
     services = false,
     containers,
+    hostProcesses,
   }: ClusterSettings,
   env: { readonly PATH?: string | undefined },
 ): Promise<ClusterLocation> {
@@ -160,7 +174,12 @@ async function passingPlace(
     taken.push(() => folder.remove());
     // Tests must behave the same everywhere, and need an image registry only if they ask for images.
     const kind = containers === "images" ? "oci" : "process";
-    const options = { podCidrs, runtimeConfig, network, containerRuntime: { kind } } as const;
+    const options = {
+      podCidrs,
+      runtimeConfig,
+      network,
+      containerRuntime: { kind, hostProcesses },
+    } as const;
     return { layout: passingLayout(folder.path, options), leave };
   } catch (error) {
     await leave();

@@ -60,5 +60,9 @@ export { CNI_BIN_DIRS } from "@sagong/node/agent/runtime/network/cni-network";
 export { requirePodNetworks } from "@sagong/node/agent/runtime/network/requirements";
 export { ociObstacle } from "@sagong/node/agent/runtime/oci/requirements";
 export { findRunc } from "@sagong/node/agent/runtime/oci/runc";
-export type { WantedRuntime } from "@sagong/node/agent/runtime/runtime-kind";
+export {
+  HOST_PROCESS_POLICIES,
+  type HostProcessPolicy,
+  type WantedRuntime,
+} from "@sagong/node/agent/runtime/runtime-kind";
 export { loadSchedulerConfiguration } from "@sagong/scheduler/config/load-configuration";

@@ -23,6 +23,8 @@ export { hostEnvironment } from "@sagong/node/agent/host-environment";
 export { openProcessRuntime } from "@sagong/node/agent/runtime/process/process-runtime";
 export { type NodeRuntimeOptions, openNodeRuntime } from "@sagong/node/agent/runtime/open-runtime";
 export {
+  HOST_PROCESS_POLICIES,
+  type HostProcessPolicy,
   RUNTIME_KINDS,
   type RuntimeKind,
   type WantedRuntime,

@@ -3,9 +3,8 @@ import type { PodSpec } from "../gen/core-v1.js";
 import { relativePathErrors } from "../meta/formats.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { formed } from "./checks.js";
+import { MIRROR_ANNOTATION } from "./mirror-pod.js";
 
-/** Marks the API object that represents a static pod, which a node agent runs from a file. */
-const MIRROR = "kubernetes.io/config.mirror";
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 const APP_ARMOR = "container.apparmor.security.beta.kubernetes.io/";
 const SECCOMP = /^(?:seccomp\.security\.alpha\.kubernetes\.io\/pod$|container\.seccomp\.)/;
@@ -25,7 +24,7 @@ export function checkPodAnnotations(
 ): void {
   for (const key in annotations) {
     const value = annotations[key] ?? "";
-    if (key === MIRROR && !spec?.nodeName) {
+    if (key === MIRROR_ANNOTATION && !spec?.nodeName) {
       const why = "must set spec.nodeName if mirror pod annotation is set";
       errors.invalid(`${at}[${key}]`, value, why);
     } else if (key === DELETION_COST && !isInt32(value))
@@ -62,8 +61,8 @@ export function checkPodAnnotationUpdate(
   for (const key of new Set([...Object.keys(before), ...Object.keys(now)])) {
     const isAdded = !Object.hasOwn(before, key);
     const isSame = !isAdded && now[key] === before[key];
-    const what = key === MIRROR ? "mirror pod annotation" : "AppArmor annotations";
-    if (isSame || (key !== MIRROR && !key.startsWith(APP_ARMOR))) continue;
+    const what = key === MIRROR_ANNOTATION ? "mirror pod annotation" : "AppArmor annotations";
+    if (isSame || (key !== MIRROR_ANNOTATION && !key.startsWith(APP_ARMOR))) continue;
     const verb = isAdded ? "add" : "remove or update";
     errors.forbidden(`metadata.annotations[${key}]`, `may not ${verb} ${what}`);
   }

@@ -11,6 +11,8 @@ import type {
   AdmissionRounds,
 } from "./admission.js";
 import { WriteKindCache, type KindOfWrite } from "./write-kind-cache.js";
+import { isHostProcessCheck } from "./pod-security/host-processes.js";
+import { POD_SECURITY } from "./pod-security/pod-security.js";
 import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.js";
 
 interface Concerned {
@@ -21,6 +23,7 @@ interface Concerned {
 export class AdmissionChain {
   readonly #concerned: WriteKindCache<Concerned>;
   readonly #names: readonly string[];
+  readonly #podSecurity: AdmissionPlugin | undefined;
 
   /**
    * `plugins` are in running order. The checks against escalation of rights are always added.
@@ -31,6 +34,7 @@ export class AdmissionChain {
     names: readonly string[] = plugins.map(({ name }) => name),
   ) {
     this.#names = names;
+    this.#podSecurity = plugins.find(({ name }) => name === POD_SECURITY);
     this.#concerned = new WriteKindCache((write) => {
       const all = [...plugins, ROLE_ESCALATION, BINDING_ESCALATION];
       const concerned = all.filter((plugin) => concerns(plugin, write));
@@ -48,7 +52,7 @@ export class AdmissionChain {
   /** Resolves with the object after all changes by plug-ins. Rejects with the first refusal. */
   async admit(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
     const { admitting } = this.#concerned.of(writeOf(request));
-    if (admitting.length === 0) return request.object;
+    if (admitting.length === 0 || isHostProcessCheck(request)) return request.object;
     const kept = new Map<string, unknown>();
     let isAgain = false;
     const again = (): void => {
@@ -68,6 +72,7 @@ export class AdmissionChain {
 
   /** Validates the object to be stored or deleted. Rejects with the first refusal. */
   async validate(request: AdmissionRequest, reader: AdmissionReader): Promise<void> {
+    if (isHostProcessCheck(request)) return this.#podSecurity?.validate?.(request, reader);
     for (const plugin of this.#concerned.of(writeOf(request)).validating) {
       const judged = plugin.validate(request, reader);
       if (judged instanceof Promise) await judged;

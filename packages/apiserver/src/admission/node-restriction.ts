@@ -12,7 +12,8 @@ import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { equalTrees } from "@sagong/api/patch/json-tree";
 import type { KubeObject } from "@sagong/api/resource";
 import { PODS } from "@sagong/api/resources";
-import { MIRROR, podReferences } from "../authorization/node/pod-references.js";
+import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { certificateContent } from "./certificate-subject-restriction.js";
 import { forbiddenLabels } from "./node-labels.js";
@@ -128,8 +129,8 @@ async function evictionError(
 /** Refuses mirror pods that refer to secrets, claims or similar objects: the node would get access to them. */
 function mirrorError(who: string, node: string, pod: Pod): Refusal {
   const { annotations = {}, ownerReferences: owners = [] } = pod.metadata;
-  if (annotations[MIRROR] === undefined)
-    return `pod does not have "${MIRROR}" annotation, ${who} can only create mirror pods`;
+  if (annotations[MIRROR_ANNOTATION] === undefined)
+    return `pod does not have "${MIRROR_ANNOTATION}" annotation, ${who} can only create mirror pods`;
   if (pod.spec?.nodeName !== node)
     return `${who} can only create pods with spec.nodeName set to itself`;
   const [owner, ...others] = owners;
@@ -139,7 +140,7 @@ function mirrorError(who: string, node: string, pod: Pod): Refusal {
     return `${who} can only create pods with a controller owner reference set to itself`;
   if (owner.blockOwnerDeletion)
     return `${who} must not set blockOwnerDeletion on an owner reference`;
-  const { [MIRROR]: _mark, ...rest } = annotations;
+  const { [MIRROR_ANNOTATION]: _mark, ...rest } = annotations;
   const whole = { ...pod, metadata: { ...pod.metadata, annotations: rest } };
   // The server sets the default service account for every pod, so the reference to it is allowed.
   const [used] = podReferences(whole).filter(

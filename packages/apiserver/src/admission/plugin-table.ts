@@ -28,7 +28,7 @@ import { NODE_RESTRICTION } from "./node-restriction.js";
 import { TAINT_NODES_BY_CONDITION } from "./taint-nodes-by-condition.js";
 import { OWNER_REFERENCES } from "./owner-references.js";
 import { podNodeSelector } from "./pod-node-selector.js";
-import { podSecurity } from "./pod-security/pod-security.js";
+import { POD_SECURITY, podSecurity } from "./pod-security/pod-security.js";
 import { podSecuritySettings } from "./pod-security/pod-security-settings.js";
 import { podTolerationRestriction } from "./pod-toleration-restriction.js";
 import { NODE_DECLARED_FEATURE_VALIDATOR, POD_RESIZE_VALIDATOR } from "./pod-resize.js";
@@ -91,7 +91,7 @@ export const PLUGIN_TABLE: readonly PluginEntry[] = [
   onDemand(ALWAYS_PULL_IMAGES),
   { name: "ImagePolicyWebhook", isDefault: false },
   {
-    name: "PodSecurity",
+    name: POD_SECURITY,
     isDefault: true,
     make: (_, configuration) => podSecurity(podSecuritySettings(configuration)),
   },

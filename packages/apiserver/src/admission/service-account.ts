@@ -9,7 +9,8 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { generateName } from "@sagong/api/meta/generate-name";
 import { SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import { MIRROR, podReferences } from "../authorization/node/pod-references.js";
+import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { wantsToken, withToken } from "./automount-token.js";
 import { ephemeralSecretError, limitsSecrets, secretError } from "./mountable-secrets.js";
@@ -56,13 +57,13 @@ async function admitNew(request: AdmissionRequest, reader: AdmissionReader): Pro
 
 /** Whether the object mirrors a pod that the node runs from a file. It must equal that file. */
 function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations?.[MIRROR] !== undefined;
+  return metadata.annotations?.[MIRROR_ANNOTATION] !== undefined;
 }
 
 function admitMirror(request: AdmissionRequest, pod: Pod): Pod {
   if (pod.spec?.serviceAccountName)
     throw admissionForbidden(request, "a mirror pod may not reference service accounts");
-  const { [MIRROR]: _mark, ...annotations } = pod.metadata.annotations ?? {};
+  const { [MIRROR_ANNOTATION]: _mark, ...annotations } = pod.metadata.annotations ?? {};
   const used = podReferences({ ...pod, metadata: { ...pod.metadata, annotations } });
   if (used.some(({ resource }) => resource === "secrets"))
     throw admissionForbidden(request, "a mirror pod may not reference secrets");

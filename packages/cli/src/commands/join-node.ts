@@ -40,6 +40,7 @@ import {
 } from "@sagong/orchestrator/joining";
 import { startProxy } from "@sagong/orchestrator/proxy";
 import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
+import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { Io } from "../terminal.js";
@@ -176,7 +177,7 @@ async function startNode(
     throw error;
   }
   io.out(
-    `Node ${nodeName} (${address}) has joined ${node.endpoint}. Ctrl-C stops it with its pods; \`sagong join\` starts it again.\n`,
+    `Node ${nodeName} (${address}) has joined ${node.endpoint}. Ctrl-C stops it with its pods; \`sagong join\` starts it again.\n${hostProcessesAdvice(runtimeChoice(flags))}`,
   );
   return { close, lost: attendance.removed };
 }
@@ -222,6 +223,7 @@ async function startAgent(
       shutdownGraceMs: POD_SHUTDOWN_MS,
       hostEnv: hostEnvironment(io.env),
       registries: containerRuntime.registries,
+      hostProcesses: containerRuntime.hostProcesses,
       readDockerConfig: () => readDockerConfig(io.env),
     },
     { ...around, client, runtime },

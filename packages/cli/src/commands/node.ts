@@ -273,6 +273,7 @@ async function start(
       imageVerification,
       hostEnv: hostEnvironment(io.env),
       registries: runtimeChoice(flags).registries,
+      hostProcesses: flags.hostProcesses,
       readDockerConfig: () => readDockerConfig(io.env),
     },
     { ...surroundings, client, runtime, metrics },

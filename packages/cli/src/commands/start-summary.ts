@@ -79,9 +79,14 @@ function routesText({ podIps, proxyMode, serviceIps, loadBalancerIps }: ClusterL
 
 /** Names the container runtime, and how to get the other one. */
 function containersText(layout: ClusterLayout, isSingle: boolean): string {
-  const { kind, endpoint } = layout.containerRuntime;
+  const { kind, endpoint, hostProcesses } = layout.containerRuntime;
   if (kind === "cri") return `from their images, by ${endpoint ?? "containerd"}`;
   const obstacle = kind === "process" ? undefined : imageObstacle({ isSingle });
+  if (hostProcesses === "never") {
+    if (obstacle !== undefined)
+      return `none can run (--host-processes=never); to run images: ${obstacle}`;
+    return `only from their images, by ${basename(findRunc() ?? "runc")}${withoutRoot(layout)}`;
+  }
   if (obstacle !== undefined) return `processes of this machine; to run images: ${obstacle}`;
   return kind === "process"
     ? "processes of this machine (from their images: --container-runtime=oci)"

@@ -58,6 +58,7 @@ function runningFlags(dataDir: string): ClusterFlags {
   };
   const known = Object.entries(recorded).filter(([, value]) => value !== undefined);
   return {
+    "--host-processes": "allow", // Earlier versions do not have the flag.
     ...clusterProcess(dataDir)?.flags,
     ...Object.fromEntries(known.map(([flag, value]) => [flag, String(value)])),
   };

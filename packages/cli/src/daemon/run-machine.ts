@@ -18,6 +18,7 @@ import {
 import { InvalidArgumentError, Option } from "commander";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
 import type { Io } from "../terminal.js";
+import { hostProcessesAdvice } from "./host-processes-flag.js";
 import { type RunContext, runCluster } from "./run-cluster.js";
 import { runtimeTexts } from "./runtime-texts.js";
 
@@ -100,7 +101,7 @@ export function machineName(text: string): string {
 }
 
 function summaryOf(
-  { machine, address, apiUrl, kubeconfig, logDir }: ClusterLayout,
+  { machine, address, apiUrl, kubeconfig, logDir, containerRuntime }: ClusterLayout,
   {
     seconds,
     join,
@@ -124,6 +125,6 @@ To add a machine that only runs pods, run this on it within a day:
 
   ${join.node}
 
-Ctrl-C stops this machine with its pods; the same command starts it again.
+${hostProcessesAdvice(containerRuntime)}Ctrl-C stops this machine with its pods; the same command starts it again.
 `;
 }

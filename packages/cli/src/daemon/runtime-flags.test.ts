@@ -2,22 +2,24 @@ import { clusterLayout, partsOf } from "@sagong/cluster/parts";
 import { Command } from "commander";
 import { expect, it } from "vitest";
 import { addRuntimeFlags, runtimeChoice } from "./runtime-flags.js";
+import { runtimeOfTexts, runtimeTexts } from "./runtime-texts.js";
 
 const parse = (args: readonly string[]) =>
   runtimeChoice(
-    addRuntimeFlags(new Command())
+    addRuntimeFlags(new Command().exitOverride().configureOutput({ writeErr: () => {} }))
       .allowUnknownOption()
       .allowExcessArguments()
       .parse(args, { from: "user" })
       .opts(),
   );
 
-it("runtimeChoice() reads mirrors and insecure registries, and a node's process gets the same", () => {
+it("runtimeChoice() reads registries and --host-processes, and a node's process gets the same", () => {
   const containerRuntime = parse([
     "--registry-mirror=docker.io=http://10.0.0.1:5000",
     "--registry-mirror=docker.io=mirror.example",
     "--insecure-registry=a:5000,b",
     "--insecure-registry=c",
+    "--host-processes=never",
   ]);
   expect(containerRuntime.registries).toEqual({
     mirrors: { "docker.io": ["http://10.0.0.1:5000", "mirror.example"] },
@@ -28,4 +30,12 @@ it("runtimeChoice() reads mirrors and insecure registries, and a node's process 
     ({ args }) => args[0] === "node",
   );
   expect(parse(node?.args ?? [])).toEqual(containerRuntime);
+  expect(containerRuntime.hostProcesses).toBe("never");
+  expect(runtimeOfTexts(runtimeTexts(containerRuntime))).toEqual(containerRuntime);
+});
+
+it("--host-processes=never is refused with --container-runtime=process, in both orders", () => {
+  const flags = ["--host-processes=never", "--container-runtime=process"];
+  for (const args of [flags, flags.toReversed()])
+    expect(() => parse(args)).toThrow("expected --container-runtime auto, oci or cri");
 });

@@ -1,5 +1,6 @@
 /** Container runtime flags, shared by all commands that start nodes. */
 import {
+  type HostProcessPolicy,
   RUNTIME_KINDS,
   type RuntimeKind,
   type WantedRuntime,
@@ -11,8 +12,10 @@ import {
   type RegistryFlags,
   registrySettings,
 } from "../images/registry-flags.js";
+import { hostProcessesOption } from "./host-processes-flag.js";
 
 export interface RuntimeFlags {
+  readonly hostProcesses?: HostProcessPolicy;
   readonly containerRuntime?: RuntimeKind;
   readonly containerRuntimeEndpoint?: string;
   readonly registryMirror?: RegistryFlags["mirror"];
@@ -33,7 +36,10 @@ export function addRuntimeFlags(program: Command): Command {
       "--container-runtime-endpoint <socket>",
       "socket of containerd or CRI-O, such as unix:///run/containerd/containerd.sock; implies --container-runtime cri",
       socket,
-    );
+    )
+    .addOption(hostProcessesOption());
+  for (const flag of ["container-runtime", "host-processes"])
+    program.on(`option:${flag}`, () => refuseContradiction(program));
   return addInsecureFlag(addMirrorFlag(program, "--registry-mirror"));
 }
 
@@ -41,12 +47,24 @@ export function addRuntimeFlags(program: Command): Command {
 export function runtimeChoice({
   containerRuntime: kind = "auto",
   containerRuntimeEndpoint: endpoint,
+  hostProcesses,
   registryMirror: mirror = [],
   insecureRegistry = [],
 }: RuntimeFlags): WantedRuntime {
-  const runtime: WantedRuntime = endpoint === undefined ? { kind } : { kind: "cri", endpoint };
+  const runtime: WantedRuntime = {
+    ...(endpoint === undefined ? { kind } : { kind: "cri", endpoint }),
+    ...(hostProcesses === "never" ? { hostProcesses } : {}),
+  };
   if (mirror.length + insecureRegistry.length === 0) return runtime;
   return { ...runtime, registries: registrySettings({ mirror, insecureRegistry }) };
+}
+
+function refuseContradiction(program: Command): void {
+  const { containerRuntime, hostProcesses } = program.opts<RuntimeFlags>();
+  if (containerRuntime !== "process" || hostProcesses !== "never") return;
+  program.error(
+    "error: --host-processes never: expected --container-runtime auto, oci or cri, because no pod could run with process",
+  );
 }
 
 function socket(text: string): string {

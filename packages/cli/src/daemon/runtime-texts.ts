@@ -4,10 +4,15 @@ import type { ClusterFlags } from "./cluster-flags.js";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
 
 /** Has the format of `clusterFlags()`, in which lists are comma-separated. */
-export function runtimeTexts({ kind, registries = {} }: WantedRuntime): ClusterFlags {
+export function runtimeTexts({
+  kind,
+  hostProcesses = "allow",
+  registries = {},
+}: WantedRuntime): ClusterFlags {
   const mirrors = Object.entries(registries.mirrors ?? {});
   return {
     "--container-runtime": kind,
+    "--host-processes": hostProcesses,
     "--registry-mirror": String(mirrors.flatMap(([name, urls]) => urls.map((url) => [name, url]))),
     "--insecure-registry": String(registries.insecure ?? []),
   };
@@ -23,6 +28,7 @@ export function runtimeOfTexts(flags: ClusterFlags): WantedRuntime {
   >;
   return runtimeChoice({
     containerRuntime: kind,
+    hostProcesses: flags["--host-processes"] === "never" ? "never" : "allow",
     ...(endpoint === undefined ? {} : { containerRuntimeEndpoint: endpoint }),
     registryMirror: words.flatMap((url, at) =>
       at % 2 === 1 ? [[words[at - 1] ?? "", url] as const] : [],

@@ -14,6 +14,7 @@ import {
   recordedNetwork,
   stopCluster,
 } from "@sagong/cluster/parts";
+import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import { runInBackground } from "../commands/start-detached.js";
@@ -33,6 +34,7 @@ interface ClusterChoice {
   readonly dataDir: string;
   /** Default: that of the last start, or one with free ports for a new cluster. */
   readonly portOffset?: number | undefined;
+  readonly hostProcesses?: HostProcessPolicy | undefined;
   /** From `chooseNetwork()`. */
   readonly network: NetworkKind;
 }
@@ -87,6 +89,11 @@ export async function openCluster(
   const { dataDir } = choice;
   const kubeconfig = join(dataDir, "kubeconfig");
   if (clusterProcess(dataDir)?.isReady) {
+    // The app must not start without the protection that the user has asked for.
+    const ignored =
+      choice.hostProcesses === "never" &&
+      flagsWithoutEffect(dataDir, { "--host-processes": "never" });
+    if (ignored) throw new ClusterError(ignored);
     return { kubeconfig, isOwn: false, stop: () => Promise.resolve() };
   }
   await startCluster(choice, context);
@@ -112,6 +119,7 @@ async function startCluster(
     `--members=${members}`,
     `--network=${network}`,
     `--port-offset=${portOffset}`,
+    ...(choice.hostProcesses === "never" ? ["--host-processes=never"] : []),
     // Nodes that run images without root need processes of their own.
     ...(imageObstacle({ isSingle: true }) === undefined ? ["--single"] : []),
   ];

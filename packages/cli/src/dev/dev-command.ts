@@ -2,9 +2,11 @@
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { NETWORK_KINDS, type NetworkKind, Progress } from "@sagong/cluster/parts";
+import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
 import { Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, durationMs, parseArguments, wholeNumber } from "../command-line.js";
+import { hostProcessesOption } from "../daemon/host-processes-flag.js";
 import { addContainerFlags, type ContainerFlags } from "../in-container/container-flags.js";
 import { collect, collectWhole } from "../objects/session/kubectl-flags.js";
 import { errorLine } from "../objects/session/errors.js";
@@ -15,6 +17,7 @@ interface Flags extends ContainerFlags {
   readonly dataDir: string;
   readonly portOffset?: number;
   readonly network?: NetworkKind;
+  readonly hostProcesses: HostProcessPolicy;
   readonly profile?: readonly string[];
   readonly logs?: readonly string[];
   readonly test?: string;
@@ -50,6 +53,7 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
         "network of a new cluster: pods: each container has its own, like in Compose (Linux); host: they share this machine's (default: pods if possible)",
       ).choices(NETWORK_KINDS),
     )
+    .addOption(hostProcessesOption())
     .option(
       "--profile <name>",
       "include the services of this profile; may be repeated",

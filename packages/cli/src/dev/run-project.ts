@@ -3,6 +3,7 @@ import { setMaxListeners } from "node:events";
 import { type Clock, errorText } from "@sagong/base";
 import { type NetworkKind, type Progress, removeDataDir, stopCluster } from "@sagong/cluster/parts";
 import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
+import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
 import { containerOpener, removeClusterInContainer } from "../in-container/dev-in-container.js";
@@ -28,6 +29,7 @@ export interface DevOptions extends ProjectChoice, ContainerFlags {
   readonly reset: boolean;
   readonly portOffset?: number | undefined;
   readonly network?: NetworkKind | undefined;
+  readonly hostProcesses?: HostProcessPolicy | undefined;
   /** Services whose logs are shown. Empty: all. */
   readonly shown: readonly string[];
   /** Command to run once when the app is ready. */

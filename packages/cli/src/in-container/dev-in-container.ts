@@ -26,6 +26,7 @@ interface DevChoice extends ContainerFlags {
   readonly dataDir: string;
   readonly portOffset?: number | undefined;
   readonly network?: string | undefined;
+  readonly hostProcesses?: string | undefined;
 }
 
 /** Resolves with the function that opens the cluster. Undefined if it runs on this machine itself. */
@@ -55,6 +56,8 @@ async function openCluster(
   requirePodNetwork(options);
   const cluster = ContainerCluster.open(dataDir, engine, context);
   const isOwn = !(await cluster.isRunning());
+  if (!isOwn && options.hostProcesses === "never")
+    context.progress.say("The cluster already runs, so it keeps --host-processes of its start.");
   const start = async () => {
     const { members } = cluster;
     const portOffset =
@@ -63,7 +66,10 @@ async function openCluster(
     const folders = workloads
       .flatMap(({ mounts }) => mountedPaths(mounts).map(({ source }) => source))
       .filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
-    const startArgs = ["--single"];
+    const startArgs = [
+      "--single",
+      ...(options.hostProcesses === "never" ? ["--host-processes=never"] : []),
+    ];
     return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
   };
   const { kubeconfig } = await (isOwn ? start() : cluster.ready());

@@ -337,6 +337,7 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
   const {
     kind,
     endpoint,
+    hostProcesses,
     registries: { mirrors = {}, insecure = [] } = {},
   } = layout.containerRuntime;
   return [
@@ -351,6 +352,7 @@ function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {
     ...(layout.podDns === undefined ? [] : [`--cluster-dns=${layout.podDns}`]),
     `--shutdown-grace-period=${POD_SHUTDOWN_MS}ms`,
     `--container-runtime=${kind}`,
+    ...(hostProcesses === undefined ? [] : [`--host-processes=${hostProcesses}`]),
     ...(endpoint === undefined ? [] : [`--container-runtime-endpoint=${endpoint}`]),
     ...Object.entries(mirrors).flatMap(([registry, urls]) =>
       urls.map((url) => `--registry-mirror=${registry}=${url}`),

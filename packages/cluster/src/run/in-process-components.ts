@@ -144,6 +144,7 @@ export async function runNode(
       flags: componentFlags(layout, node.name),
       shutdownGraceMs: shutdownMs(layout),
       registries: layout.containerRuntime.registries,
+      hostProcesses: layout.containerRuntime.hostProcesses,
       readDockerConfig: () => readDockerConfig(env),
       hostEnv: { ...hostEnvironment(env), ...(layout.isKept ? {} : homeOf(env)) },
     },

@@ -8,6 +8,7 @@ import type { NodeNetworkOptions } from "./network/node-network.js";
 import type { ImageVerification } from "./pod/images/verification-policy.js";
 import type { EvictionOptions } from "./pressure/eviction-manager.js";
 import type { Signals } from "./pressure/node-pressure.js";
+import type { HostProcessPolicy } from "./runtime/runtime-kind.js";
 import type { ContainerRuntime } from "./runtime/runtime.js";
 import type { AgentServerOptions } from "./server/agent-server.js";
 
@@ -58,6 +59,8 @@ export interface NodeAgentOptions {
   readonly readDockerConfig?: () => Promise<DockerConfig>;
   /** Mirrors and insecure registries, for images that are used as volumes. */
   readonly registries?: RegistrySettings | undefined;
+  /** Whether pods may run as processes of the machine. Default: `allow`. */
+  readonly hostProcesses?: HostProcessPolicy | undefined;
   /** Variables such as PATH, which would come from the image under a container runtime. */
   readonly hostEnv: Readonly<Record<string, string>>;
 }

@@ -215,6 +215,7 @@ class Agent implements NodeAgent {
     if (signal.aborted) return;
     services.onChange(() => pods.servicesChanged());
     await pods.endOrphans();
+    pods.watchHostProcesses();
     this.#podCheck.start();
     this.#tasks.run("devices", () =>
       this.#driverResources.releaseOthers(() => this.#known, signal),

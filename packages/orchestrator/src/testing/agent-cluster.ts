@@ -23,6 +23,7 @@ import type { ObjectClient } from "@sagong/client/object-client";
 import { type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki/pki";
 import { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
 import { type NodeAgent, startNodeAgent } from "@sagong/node/agent/agent";
+import type { NodeAgentOptions } from "@sagong/node/agent/agent-options";
 import type { Signals } from "@sagong/node/agent/pressure/node-pressure";
 import type { NodeRuntimeDependencies } from "@sagong/node/agent/runtime/open-runtime";
 import { openProcessRuntime } from "@sagong/node/agent/runtime/process/process-runtime";
@@ -34,7 +35,7 @@ export interface AgentCluster {
   readonly client: ObjectClient;
   readonly dataDir: string;
   /** Closes the agent and starts another one on the same folder. */
-  restart(between?: () => Promise<void>): Promise<void>;
+  restart(between?: () => Promise<void>, options?: Partial<NodeAgentOptions>): Promise<void>;
   /** Creates a pod on this node. `spec` overrides or adds fields. */
   run(name: string, containers: readonly Container[], spec?: PodSpecParts): Promise<Pod>;
   get(name: string): Promise<Pod>;
@@ -115,7 +116,7 @@ export async function openAgentCluster({
     metadata: { namespace: "default", name: ROOT_CA_NAME },
     data: { "ca.crt": pki.ca },
   });
-  const start = async (): Promise<NodeAgent> => {
+  const start = async (options?: Partial<NodeAgentOptions>): Promise<NodeAgent> => {
     const parts = { clock, random: seededRandom(randomSeed()), logger: silentLogger };
     const runtime = await openRuntime(join(dataDir, "runtime"), parts);
     const find = runtime.findPortHolders?.bind(runtime);
@@ -139,6 +140,7 @@ export async function openAgentCluster({
         cdiFolders: cdiFolder === undefined ? undefined : [join(dataDir, cdiFolder)],
         agentVersion: "test",
         hostEnv: { PATH: "/usr/local/bin:/usr/bin:/bin" },
+        ...options,
       },
       { ...parts, client, runtime, ...(readSignals ? { readSignals } : {}) },
     );
@@ -153,10 +155,10 @@ export async function openAgentCluster({
     client,
     dataDir,
     get,
-    restart: async (between) => {
+    restart: async (between, options) => {
       await agent.close();
       await between?.();
-      agent = await start();
+      agent = await start(options);
     },
     run: async (name, containers, spec = {}) => {
       const key = { namespace: "default", name };

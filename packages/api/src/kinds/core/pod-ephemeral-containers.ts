@@ -6,6 +6,7 @@
 import type { Pod } from "../../gen/core-v1.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { KubeObject } from "../../resource.js";
+import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import type { Subresource } from "../kind-definition.js";
 
@@ -17,9 +18,6 @@ export const EPHEMERAL_CONTAINERS: Subresource<Pod> = {
   verbs: ["get", "patch", "update"],
   access: { type: "part", read: (pod) => pod, write: extended, rules: { update: onlyAdditions } },
 };
-
-/** Marks the API object of a static pod. Only the pod's node agent may change it. */
-export const MIRROR_ANNOTATION = "kubernetes.io/config.mirror";
 
 /** The pod with the ephemeral containers of `given`. Other fields of `given` are ignored. */
 function extended(pod: Pod, given: KubeObject): Pod {

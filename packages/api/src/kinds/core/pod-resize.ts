@@ -7,7 +7,7 @@ import { qosClass } from "../../pod-qos.js";
 import type { KubeObject } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import type { Subresource } from "../kind-definition.js";
-import { MIRROR_ANNOTATION } from "./pod-ephemeral-containers.js";
+import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
 
 export const RESIZE: Subresource<Pod> = {
   name: "resize",

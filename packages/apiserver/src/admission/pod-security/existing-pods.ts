@@ -1,5 +1,10 @@
-/** Warnings about existing pods if their namespace gets a stricter level. The pods continue to run. Pure. */
+/**
+ * Warnings about existing pods if their namespace gets a stricter level. The pods continue to run,
+ * unless they are host processes. Pure.
+ */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import { hasEnded } from "@sagong/api/types/pod-state";
 import { type LevelVersion, textOf } from "./pod-policy.js";
 import { findViolations } from "./find-violations.js";
 
@@ -28,7 +33,21 @@ export function warningsOfPods(
       : []),
     ...(found.size > 0 ? [`existing pods in namespace ${quoted} "${textOf(enforce)}"`] : []),
     ...[...found].map(([why, names]) => `${namesText(names.toSorted())}: ${why}`).toSorted(),
+    ...hostProcessWarnings(pods),
   ];
+}
+
+/** Only the status shows that a node has chosen host processes for a pod. */
+function hostProcessWarnings(pods: readonly Pod[]): readonly string[] {
+  const isOnHost = ({ status }: Pod): boolean =>
+    [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+      ({ containerID }) => containerID?.startsWith(`${PROCESS_HANDLER}://`),
+    );
+  const names = pods
+    .filter((pod) => isOnHost(pod) && !hasEnded(pod))
+    .map(({ metadata }) => metadata.name ?? "");
+  if (names.length === 0) return [];
+  return [`nodes will stop the pods that run as host processes: ${namesText(names.toSorted())}`];
 }
 
 /** Sorts the first pod of each owner to the front, because the other pods of an owner are similar. */

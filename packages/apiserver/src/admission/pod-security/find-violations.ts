@@ -15,6 +15,7 @@ import {
   unlessInUserNamespace,
   windowsHostProcess,
 } from "./baseline-checks.js";
+import { hostProcesses } from "./host-processes.js";
 import type { LevelVersion } from "./pod-policy.js";
 import {
   allowPrivilegeEscalation,
@@ -46,6 +47,7 @@ const BASELINE: ReadonlyMap<string, Forms> = new Map<string, Forms>([
   ["hostPathVolumes", [[0, hostPathVolumes]]],
   ["hostPorts", [[0, hostPorts]]],
   ["hostProbes", [[34, hostProbes]]],
+  ["hostProcesses", [[0, hostProcesses]]],
   ["privileged", [[0, privileged]]],
   [
     "procMount",

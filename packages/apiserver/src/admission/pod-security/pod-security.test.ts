@@ -1,12 +1,14 @@
 import type { KubeObject, Resource } from "@sagong/api/resource";
-import { DEPLOYMENTS, NAMESPACES, PODS } from "@sagong/api/resources";
+import { DEPLOYMENTS, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api/resources";
+import { HOST_PROCESS_CHECK } from "@sagong/api/types/host-processes";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
 import { afterEach, describe, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "../../registry/write-context.js";
+import { SERVER_CONTEXT, type WriteContext } from "../../registry/write-context.js";
 import { WriteNotes } from "../../registry/warnings-and-audit-annotations.js";
 import { createAdmission } from "../create-admission.js";
+import { warningsOfPods } from "./existing-pods.js";
 
 let opened: MemoryCluster | undefined;
 afterEach(() => opened?.close());
@@ -17,11 +19,15 @@ async function cluster(configuration?: unknown) {
   opened = await openMemoryCluster({ clock: realClock(), admission });
   const { client, registry } = opened;
   /** Creates the object and returns the warnings. */
-  const create = async (resource: Resource, object: KubeObject): Promise<readonly string[]> => {
+  const create = async (
+    resource: Resource,
+    object: KubeObject,
+    context?: Partial<WriteContext>,
+  ): Promise<readonly string[]> => {
     const notes = new WriteNotes();
     const kind = registry.catalogue.find(resource);
     if (!kind || !("storage" in kind)) throw new Error("there is no such kind");
-    await registry.create(kind, object, { ...SERVER_CONTEXT, notes });
+    await registry.create(kind, object, { ...SERVER_CONTEXT, ...context, notes });
     return notes.warnings;
   };
   const namespace = (name: string, labels: Record<string, string>) =>
@@ -71,5 +77,77 @@ describe("PodSecurity", () => {
     await expect(namespace("odd", { "pod-security.kubernetes.io/warn": "x" })).rejects.toThrow(
       'metadata.labels[pod-security.kubernetes.io/warn]: Invalid value: "x": must be one of privileged, baseline, restricted',
     );
+  });
+});
+
+describe("PodSecurity and host processes", () => {
+  const BASELINE = { "pod-security.kubernetes.io/enforce": "baseline" };
+  const plain = { name: "a", image: "a" };
+  const host = { name: "h", image: "host:1" };
+  const metadata = { namespace: "strict", name: "p" };
+  const HOST = 'host processes (container "h" must not use the image "host"';
+
+  it("refuses every way to ask for them, in all versions", async () => {
+    const { client, create, namespace } = await cluster();
+    await namespace("strict", {
+      ...BASELINE,
+      "pod-security.kubernetes.io/enforce-version": "v1.0",
+    });
+    await client.create(RUNTIME_CLASSES, { metadata: { name: "bare" }, handler: "process" });
+    const tried = (spec: object) =>
+      create(PODS, { metadata, spec: { containers: [plain], ...spec } } as KubeObject);
+    await expect(tried({ containers: [host] })).rejects.toThrow(HOST);
+    await expect(tried({ initContainers: [host] })).rejects.toThrow(HOST);
+    await expect(tried({ runtimeClassName: "bare" })).rejects.toThrow(
+      'host processes (pod must not use runtime class "bare"',
+    );
+    await tried({});
+    const patched = (spec: object, subresource?: string) =>
+      client.patch(PODS, metadata, { spec }, { type: "strategic-merge", subresource });
+    await expect(patched({ containers: [{ name: "a", image: "host" }] })).rejects.toThrow(
+      "host processes",
+    );
+    await expect(patched({ ephemeralContainers: [host] }, "ephemeralcontainers")).rejects.toThrow(
+      HOST,
+    );
+    const labels = { app: "a" };
+    const template = { metadata: { labels }, spec: { containers: [host] } };
+    const deployment = { metadata, spec: { selector: { matchLabels: labels }, template } };
+    expect(await create(DEPLOYMENTS, deployment as KubeObject)).toEqual([
+      expect.stringContaining(HOST),
+    ]);
+  });
+
+  it("answers a node's dry run alone, also by the cluster's default", async () => {
+    const name = "system:node:a";
+    const { create, namespace } = await cluster({
+      defaults: { enforce: "restricted" },
+      exemptions: { namespaces: ["free"], usernames: [name] },
+    });
+    for (const one of ["free", "strict"]) await namespace(one, {});
+    const user = { name, groups: ["system:nodes"] };
+    const check = (where: string, context: Partial<WriteContext>) => {
+      const spec = { hostPID: true, priorityClassName: "missing", containers: [plain] };
+      const object = { metadata: { namespace: where, generateName: HOST_PROCESS_CHECK }, spec };
+      return create(PODS, object as KubeObject, context);
+    };
+    await expect(check("strict", { user, dryRun: true })).rejects.toThrow(
+      'PodSecurity "restricted:',
+    );
+    expect(await check("free", { user, dryRun: true })).toEqual([]);
+    // Other plug-ins still see real writes, and dry runs of other users.
+    await expect(check("free", { user })).rejects.toThrow("can only create mirror pods");
+    await expect(check("free", { dryRun: true })).rejects.toThrow("no PriorityClass");
+  });
+
+  it("warns that a new level stops the pods that run as host processes", () => {
+    const containerStatuses = [
+      { ...plain, imageID: "", ready: true, restartCount: 0, containerID: "process://1" },
+    ];
+    const running = { metadata, spec: { containers: [plain] }, status: { containerStatuses } };
+    const enforce = { level: "baseline", version: "latest" } as const;
+    expect(warningsOfPods([running], { namespace: "strict", enforce })).toEqual([
+      "nodes will stop the pods that run as host processes: p",
+    ]);
   });
 });

@@ -6,11 +6,12 @@
 import { invalid } from "@sagong/api/api-status";
 import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { KubeObject } from "@sagong/api/resource";
-import { NAMESPACES, PODS } from "@sagong/api/resources";
+import { NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api/resources";
 import { FieldErrors } from "@sagong/api/validation/field-errors";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import { admissionForbidden } from "../admission-forbidden.js";
 import { warningsOfPods } from "./existing-pods.js";
+import { isHostProcessCheck } from "./host-processes.js";
 import { isStricter, MODES, type PodPolicy, policyOf, PREFIX, textOf } from "./pod-policy.js";
 import type { PodSecuritySettings } from "./pod-security-settings.js";
 import type { PodShape } from "./violation.js";
@@ -27,9 +28,11 @@ const TEMPLATES: readonly string[] = [
   "statefulsets.apps",
 ];
 
+export const POD_SECURITY = "PodSecurity";
+
 export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
   return {
-    name: "PodSecurity",
+    name: POD_SECURITY,
     operations: ["create", "update"],
     resources: ["namespaces", "pods", ...TEMPLATES],
     subresources: ["ephemeralcontainers", "resize"],
@@ -52,7 +55,9 @@ async function judgePods(
   const { namespace: name = "" } = object.metadata;
   const tell = (key: string, value: string): void => notes?.annotate(PREFIX + key, value);
   if (exemptions.namespaces.has(name)) return tell("exempt", "namespace");
-  if (exemptions.usernames.has(user.name)) return tell("exempt", "user");
+  // A node asks for the pods of others, so its own exemption does not count.
+  if (exemptions.usernames.has(user.name) && !isHostProcessCheck(request))
+    return tell("exempt", "user");
   const key = { name };
   const namespace =
     (await reader.recall(NAMESPACES, key))?.object ?? (await reader.read(NAMESPACES, key));
@@ -67,7 +72,11 @@ async function judgePods(
     return tell("exempt", "runtimeClass");
   if (errors.causes.length > 0)
     tell("error", `Failed to parse policy: ${errors.causes.map(({ field }) => field).join(", ")}`);
-  judgePod(request, { pod, policy, isPod });
+  const { runtimeClassName } = pod.spec;
+  const runtimeClass = runtimeClassName
+    ? await reader.read(RUNTIME_CLASSES, { name: runtimeClassName })
+    : undefined;
+  judgePod(request, { pod: { ...pod, runtimeHandler: runtimeClass?.handler }, policy, isPod });
 }
 
 function judgePod(

@@ -12,6 +12,8 @@ import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 export interface PodShape {
   readonly metadata?: ObjectMeta | undefined;
   readonly spec: PodSpec;
+  /** Handler of the pod's RuntimeClass. Undefined if it has none, or if that was not read. */
+  readonly runtimeHandler?: string | undefined;
 }
 
 export interface Violation {

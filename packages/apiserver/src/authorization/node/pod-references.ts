@@ -4,6 +4,7 @@
  */
 import { allContainers } from "@sagong/api/all-containers";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";
+import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
 import { claimNameOf } from "@sagong/api/types/pod-resource-claims";
 
 export interface PodReference {
@@ -16,16 +17,13 @@ export interface PodReference {
   readonly name: string;
 }
 
-/** Annotation of pods that a node has created from a local file. */
-export const MIRROR = "kubernetes.io/config.mirror";
-
 /**
  * The pod's references. Empty for pods that were created by their node: it must not gain access by
  * writing references.
  */
 export function podReferences(pod: Pod): readonly PodReference[] {
   const { spec, metadata } = pod;
-  if (!spec || metadata.annotations?.[MIRROR] !== undefined) return [];
+  if (!spec || metadata.annotations?.[MIRROR_ANNOTATION] !== undefined) return [];
   const { imagePullSecrets = [], volumes = [], resourceClaims = [] } = spec;
   const extended = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
   return [

@@ -6,6 +6,7 @@ import type {
   ContainerStatus,
   Pod,
 } from "@sagong/api/gen/core-v1";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
 import { ageOf } from "@sagong/api/printing/duration";
 import { causeLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, trouble, withoutHelp } from "../answer.js";
@@ -18,6 +19,7 @@ import {
   timeOf,
 } from "./container-events.js";
 import { templateHelp } from "../workloads/pod-template.js";
+import { hostProcessHelp, refusedFallback } from "./host-process-help.js";
 import { imageHelp, isUnanswered } from "./image-help.js";
 import { canEndContainer, portHelp } from "./port-help.js";
 import { answerText, probeHelp, probeText } from "./probe-text.js";
@@ -55,6 +57,7 @@ function startHelp(
   pod: Pod,
   { reason, message = "" }: ContainerStateWaiting,
 ): readonly string[] {
+  if (reason === HOST_PROCESS_FORBIDDEN) return hostProcessHelp(facts, pod);
   if (reason === "CommandRequired") return [MISSING_COMMAND];
   const isMissing = ABOUT_COMMAND.test(message) && /not found|no such file/i.test(message);
   return isMissing ? [MISSING_PROGRAM, ...templateHelp(facts, pod)] : [];
@@ -151,6 +154,7 @@ function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answ
   const { container, pod, place } = placed;
   const isNever = container.imagePullPolicy === "Never";
   const image = container.image ?? "";
+  const evidence = [...(message ? [message] : []), ...refusedFallback(facts, pod)];
   const why = isUnanswered(message) ? ": its registry cannot be reached" : "";
   return trouble(
     nameOf("pod", pod),
@@ -159,7 +163,7 @@ function imageTrouble(facts: Facts, placed: PlacedContainer, message = ""): Answ
       : `cannot start ${called(placed)}: the image ${image} cannot be pulled${why}`,
     {
       field: isNever ? `${place}.imagePullPolicy` : `${place}.image`,
-      ...(message ? { evidence: [message] } : {}),
+      ...(evidence.length > 0 ? { evidence } : {}),
       ...changeBefore(facts, placed),
       help: isNever
         ? [`load ${image} on the node, or set imagePullPolicy: IfNotPresent`]

@@ -3,6 +3,7 @@
  */
 import { WAIT_FOR } from "@sagong/api/types/wait-for-annotation";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
 import { ageOf, humanDuration } from "@sagong/api/printing/duration";
 import { NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api/resources";
 import { volumeClaimName } from "@sagong/api/types/volume-claims";
@@ -18,6 +19,7 @@ import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
 import { podTemplate } from "../workloads/pod-template.js";
 import { explainContainer, type PlacedContainer } from "./explain-container.js";
+import { hostProcessHelp } from "./host-process-help.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
 import { missingReferences } from "./missing-references.js";
@@ -265,6 +267,8 @@ function explainFailure(facts: Facts, pod: Pod): Answer {
   const { reason, message } = pod.status ?? {};
   const about = nameOf("pod", pod);
   const text = `has failed${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
+  if (reason === HOST_PROCESS_FORBIDDEN)
+    return trouble(about, text, { help: hostProcessHelp(facts, pod) });
   // The containers of an evicted pod ended because of their node, not by themselves.
   const causes = reason === "Evicted" ? nodePressure(facts, pod) : containerTroubles(facts, pod);
   const [first] = causes;

@@ -5,12 +5,13 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { NODES } from "@sagong/api/resources";
 import { isHostImage } from "@sagong/api/types/host-image";
+import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
 import { type Answer, nameOf, well } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { together } from "../similar-answers.js";
 
 /** Prefix of the ids and versions of Sagong's runtime for processes of the machine. */
-const PROCESS = "process://";
+const PROCESS = `${PROCESS_HANDLER}://`;
 
 /** Adds the pods that run without their image to an answer. Equal additions are merged. */
 export function withMissingImages(facts: Facts, answer: Answer, pods: readonly Pod[]): Answer {

@@ -39,7 +39,7 @@ export function chooseRuntimeHandler({ spec }: Pod, question: HandlerQuestion): 
       (one.command ?? []).length === 0 && !isHostCommand(one, isProgram);
     if (!containers.some((one) => needsImage(one) && !runsOnHost(one)))
       return { handler: undefined };
-    return { handler: handlers.find(([, { features }]) => features.unpacksImages)?.[0] };
+    return { handler: imageHandlerOf(runtime) };
   }
   if (containers.every(runsOnHost)) {
     return { handler: handlers.find(([, { features }]) => !features.unpacksImages)?.[0] };
@@ -49,6 +49,13 @@ export function chooseRuntimeHandler({ spec }: Pod, question: HandlerQuestion): 
     (one) => isHostCommand(one, isProgram) || isProgramOfVolume(one),
   );
   return { handler: undefined, ...(fallback && canFallBack ? { fallback } : {}) };
+}
+
+/** Returns the first named handler that runs images. Undefined if there is none. */
+export function imageHandlerOf({
+  handlers,
+}: Pick<ContainerRuntime, "handlers">): string | undefined {
+  return [...(handlers ?? [])].find(([, { features }]) => features.unpacksImages)?.[0];
 }
 
 const runsOnHost = ({ image = "" }: Container): boolean => isHostImage(image);

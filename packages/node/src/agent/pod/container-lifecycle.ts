@@ -4,6 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import {
@@ -74,6 +75,7 @@ export class ContainerLifecycle {
     let containerId: string | undefined;
     try {
       const context = this.#options.context();
+      await this.#checkHostProcesses();
       if (context.podLimits && !hasPodLimits(context.podLimits, context.pod))
         await this.#makeRoom();
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
@@ -163,6 +165,21 @@ export class ContainerLifecycle {
     const { pod, podLimits: now } = this.#options.context();
     const wanted = podLimits(pod);
     await this.#options.limitPod(now ? roomFor(now, wanted) : wanted);
+  }
+
+  /**
+   * Throws `RuntimeError` if the container would be a host process and may not. Every container of
+   * a pod passes here, whatever has chosen its runtime.
+   */
+  async #checkHostProcesses(): Promise<void> {
+    const { pod, sources, handler } = this.#options.context();
+    if (handler.features.unpacksImages) return;
+    const verdict = await sources.judgeHostProcesses(pod);
+    if (verdict.kind === "allowed") return;
+    const isFinal = verdict.kind === "forbidden";
+    // A configuration error is retried without a growing delay.
+    const reason = isFinal ? HOST_PROCESS_FORBIDDEN : "CreateContainerConfigError";
+    throw new RuntimeError(reason, verdict.message);
   }
 
   /** Returns undefined if the runtime does not unpack images. */

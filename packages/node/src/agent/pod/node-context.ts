@@ -55,9 +55,15 @@ export interface PodSources {
   deviceVariables(pod: Pod, container: Container): Promise<Readonly<Record<string, string>>>;
   /** Returns the runtime handler of a RuntimeClass. Rejects if the class does not exist. */
   runtimeHandler(className: string): Promise<string>;
+  /** Decides whether the pod may run as processes of the machine. Never rejects. */
+  judgeHostProcesses(pod: Pod): Promise<HostProcessVerdict>;
   /** Returns the services of all namespaces, after they were read for the first time. */
   services(): Promise<readonly Service[]>;
 }
+
+export type HostProcessVerdict =
+  | { readonly kind: "allowed" }
+  | { readonly kind: "forbidden" | "unknown"; readonly message: string };
 
 /** Releases devices of pods. */
 export interface PodDevices {

@@ -75,6 +75,7 @@ export function containerSecurity(
     seccomp: seccomp && profileOf(seccomp, (name) => join(profileDir, name)),
     appArmor: appArmor && profileOf(appArmor, (name) => name),
     noNewPrivileges: securityContext.allowPrivilegeEscalation === false,
+    mayGainPrivileges: securityContext.allowPrivilegeEscalation,
     procMount: securityContext.procMount === "Unmasked" ? "Unmasked" : undefined,
   };
 }

@@ -10,6 +10,7 @@ import type {
   RuntimeFeatures,
   RuntimeHandler,
 } from "../runtime/runtime.js";
+import type { HostProcessVerdict } from "./node-context.js";
 import type { PodEvent } from "./pod-event.js";
 import { startPodSandbox } from "./start-pod-sandbox.js";
 import { UserRanges } from "./user-ranges.js";
@@ -43,8 +44,13 @@ async function start(
   {
     pod = POD,
     handlerBefore,
+    verdict = { kind: "allowed" },
     ...more
-  }: Partial<ContainerRuntime> & { readonly pod?: Pod; readonly handlerBefore?: string } = {},
+  }: Partial<ContainerRuntime> & {
+    readonly pod?: Pod;
+    readonly handlerBefore?: string;
+    readonly verdict?: HostProcessVerdict;
+  } = {},
 ): Promise<{ readonly made: readonly PodSandboxConfig[]; readonly events: readonly PodEvent[] }> {
   const made: PodSandboxConfig[] = [];
   const events: PodEvent[] = [];
@@ -63,7 +69,11 @@ async function start(
       podDir: dir,
       logDir: join(dir, "logs"),
       node: NODE,
-      sources: { runtimeHandler: async () => "", secret: async () => undefined },
+      sources: {
+        runtimeHandler: async () => "",
+        secret: async () => undefined,
+        judgeHostProcesses: async () => verdict,
+      },
       handlerBefore,
       users: new UserRanges(runtime),
     },
@@ -130,6 +140,30 @@ describe("startPodSandbox() where images come first", () => {
         message: `The pod runs as a process of its machine, because its image "node:1" is not available: ${missing}. To forbid this, start the node with --container-runtime=oci`,
       },
     ]);
+  });
+
+  it("waits for the image if host processes are forbidden, and says so", async () => {
+    const verdict = { kind: "forbidden", message: "No" } as const;
+    const { made, events } = await start({ hasOwnNames: true }, { ...more(), verdict });
+    expect(made[0]?.runtimeHandler).toBeUndefined();
+    expect(events).toEqual([
+      { type: "Warning", reason: "HostProcessForbidden", message: "No. It waits for its images" },
+    ]);
+  });
+
+  it("chooses no runtime while it is unknown whether host processes are allowed", async () => {
+    const verdict = { kind: "unknown", message: "no answer" } as const;
+    await expect(start({}, { ...more(), verdict })).rejects.toThrow("no answer");
+    expect((await start({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
+  });
+
+  it("uses images on a node that prefers host processes, if these are forbidden", async () => {
+    const oci = { features: { ...processes.features, unpacksImages: true } };
+    const node = { pod, handlers: new Map([["oci", oci]]) };
+    const verdict = { kind: "forbidden", message: "No" } as const;
+    const { made } = await start({ unpacksImages: false }, { ...node, verdict });
+    expect(made[0]?.runtimeHandler).toBe("oci");
+    expect((await start({ unpacksImages: false }, node)).made[0]?.runtimeHandler).toBeUndefined();
   });
 
   it("waits for an image that its registry refuses", async () => {

@@ -1,9 +1,7 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { qosClass } from "@sagong/api/pod-qos";
-import { isProgram } from "../runtime/process/find-program.js";
 import {
-  type ContainerConfig,
   type ContainerRuntime,
   type PodSandboxConfig,
   RuntimeError,
@@ -13,9 +11,8 @@ import { hostPortsOf } from "./host-ports.js";
 import { podDns } from "./names/pod-dns.js";
 import { machineDns } from "./names/machine-dns.js";
 import { handlerOf } from "../runtime/combined-runtime.js";
-import { findImageObstacle } from "./images/image-obstacle.js";
-import type { NodeContext, PodSources } from "./node-context.js";
-import { type HandlerChoice, chooseRuntimeHandler } from "./choose-runtime-handler.js";
+import type { NodeContext } from "./node-context.js";
+import { findHandler, type FoundHandler, type HandlerSources } from "./find-handler.js";
 import type { PodEventSink } from "./pod-event.js";
 import { podHostname } from "./pod-hostname.js";
 import { savePod } from "./pod-record.js";
@@ -27,7 +24,7 @@ export interface SandboxPlace {
   readonly podDir: string;
   readonly logDir: string;
   readonly node: NodeContext;
-  readonly sources: Pick<PodSources, "runtimeHandler" | "secret">;
+  readonly sources: HandlerSources;
   readonly users: UserRanges;
   /** Handler that has run the pod before. Undefined for a new pod. */
   readonly handlerBefore?: string | undefined;
@@ -43,9 +40,9 @@ export async function startPodSandbox(
   savePod(podDir, pod); // Saved before anything starts, so that a later agent can end it.
   const dns = podDns(pod, { cluster: node.names, machine: machineDns() });
   const { securityContext, hostPID, hostIPC, shareProcessNamespace } = pod.spec ?? {};
-  const { handler: runtimeHandler, missingImage } = place.handlerBefore
-    ? { handler: place.handlerBefore, missingImage: undefined }
-    : await findHandler(pod, place, runtime);
+  const { handler: runtimeHandler, warning }: FoundHandler = place.handlerBefore
+    ? { handler: place.handlerBefore }
+    : await findHandler(pod, { ...place, runtime });
   const { features } = handlerOf(runtime, runtimeHandler);
   const hasOwnUsers = wantsOwnUsers(pod, features, runtimeHandler);
   const config: PodSandboxConfig = {
@@ -73,8 +70,8 @@ export async function startPodSandbox(
     await runtime.runPodSandbox(config);
   }
   const { unpacksImages, securityFields, hasOwnNames } = features;
-  if (missingImage !== undefined) {
-    event({ type: "Warning", reason: "ImageNotAvailable", message: missingImage });
+  if (warning) {
+    event(warning);
   } else if (!unpacksImages) {
     event({
       type: "Normal",
@@ -100,41 +97,6 @@ export async function startPodSandbox(
   });
 }
 
-interface FoundHandler {
-  readonly handler: string | undefined;
-  /** Message about the image that is not available, if the pod runs as host processes for this reason. */
-  readonly missingImage: string | undefined;
-}
-
-async function findHandler(
-  pod: Pod,
-  { node, sources }: SandboxPlace,
-  runtime: ContainerRuntime,
-): Promise<FoundHandler> {
-  const { runtimeClassName } = pod.spec ?? {};
-  const ofClass = runtimeClassName && (await sources.runtimeHandler(runtimeClassName));
-  const { handler, fallback } = chooseHandler(pod, { runtime, node, ofClass });
-  const { images } = handlerOf(runtime, handler);
-  const why = fallback && images && (await findImageObstacle(pod, { images, sources }));
-  if (!why) return { handler, missingImage: undefined };
-  const missingImage = `The pod runs as a process of its machine, because its ${why}. To forbid this, start the node with --container-runtime=oci`;
-  return { handler: fallback, missingImage };
-}
-
-/** `ofClass` is the handler of the pod's RuntimeClass, if it has one. */
-export function chooseHandler(
-  pod: Pod,
-  place: {
-    readonly runtime: ContainerRuntime;
-    readonly node: NodeContext;
-    readonly ofClass: string | undefined;
-  },
-): HandlerChoice {
-  const config = { env: hostVariables(place.node) };
-  const isHostProgram = (word: string): boolean => isProgram(word, { config, workingDir: "/" });
-  return chooseRuntimeHandler(pod, { ...place, isProgram: isHostProgram });
-}
-
 /**
  * Whether the pod gets its own user namespace. If it requests one but a runtime with images does
  * not support it, this throws the kubelet's error: otherwise its containers would run as users of
@@ -152,10 +114,6 @@ function wantsOwnUsers(
     "SandboxError",
     `can't set \`spec.hostUsers: false\`, ${who} does not support user namespaces`,
   );
-}
-
-function hostVariables({ hostEnv }: NodeContext): ContainerConfig["env"] {
-  return Object.entries(hostEnv).map(([name, value]) => ({ name, value }));
 }
 
 /** Messages about name settings that are not applied because the pods use the machine's files. */

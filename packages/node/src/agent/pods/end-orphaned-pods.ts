@@ -143,5 +143,7 @@ const NO_SOURCES = {
   requireDevices: async () => {},
   deviceVariables: async () => ({}),
   runtimeHandler: async () => "",
+  judgeHostProcesses: async () =>
+    ({ kind: "forbidden", message: "nothing starts any more" }) as const,
   services: async () => [],
 };

@@ -25,14 +25,16 @@ import { removeMountedFolder } from "../pod/volumes/mounts.js";
 import type { ImageAccess } from "../pod/images/image-access.js";
 import { ImagePuller } from "../pod/images/image-puller.js";
 import { PodWorker } from "../pod/pod-worker.js";
-import { chooseHandler } from "../pod/start-pod-sandbox.js";
+import { chooseHandler } from "../pod/find-handler.js";
 import { UserRanges } from "../pod/user-ranges.js";
 import { PortWatch } from "../pod/ports/port-watch.js";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import type { PodPlace } from "../stats/pod-disks.js";
+import type { HostProcessGate } from "./host-process-gate.js";
 import { PodAdmission } from "./pod-admission.js";
 import type { StatusManager } from "./status-manager.js";
+import { stopForbiddenProcesses } from "./stop-forbidden-processes.js";
 
 export interface NodePodsOptions {
   /** Absolute path. */
@@ -49,6 +51,7 @@ export interface NodePodsDependencies {
   readonly statuses: StatusManager;
   readonly imageAccess: ImageAccess;
   readonly probeCounts: ProbeMetrics;
+  readonly hostProcesses: HostProcessGate;
   readonly metrics?: Pick<AgentMetrics, "followPod" | "forgetPod"> | undefined;
   /** Returns the current Node, including its allocatable resources. */
   readonly node: () => Node;
@@ -170,6 +173,20 @@ export class NodePods {
     }
   }
 
+  /** Called when all pods of this node are known. */
+  watchHostProcesses(): void {
+    const { hostProcesses } = this.#dependencies;
+    const dependencies = {
+      ...this.#dependencies,
+      pods: () => this.#listHostProcesses(),
+      judge: (pod: Pod) => hostProcesses.judge(pod),
+      evict: (pod: Pod, end: PodEnd) => this.evict(pod, end),
+    };
+    this.#tasks.run("host processes", () =>
+      stopForbiddenProcesses(dependencies, this.#closing.signal),
+    );
+  }
+
   /** Stops immediately to start new work. Resolves when running operations have ended. */
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
@@ -178,6 +195,23 @@ export class NodePods {
     const workers = [...this.#workers.values()].map((worker) => worker.close());
     await Promise.all([this.#ports.close(), ...workers]);
     await Promise.all([this.#tasks.settled(), this.#admission.settled()]);
+  }
+
+  /** Returns the pods that have running host processes. */
+  async #listHostProcesses(): Promise<readonly Pod[]> {
+    const { runtime, logger } = this.#dependencies;
+    try {
+      const running = (await runtime.listContainers()).filter(({ phase }) => phase === "running");
+      const busy = new Set(running.map(({ sandboxId }) => sandboxId));
+      return (await runtime.listPodSandboxes()).flatMap(({ id, config }) => {
+        const worker = this.#workers.get(config.uid);
+        const { unpacksImages } = handlerOf(runtime, config.runtimeHandler).features;
+        return busy.has(id) && !unpacksImages && worker?.isActive ? [worker.pod] : [];
+      });
+    } catch (error) {
+      logger.warn("host processes could not be listed", { error: errorText(error) });
+      return [];
+    }
   }
 
   /** Decides whether to refuse a new pod. Pods that already run were accepted before and stay. */
@@ -265,6 +299,7 @@ export class NodePods {
     await this.#workers.get(uid)?.close();
     this.#workers.delete(uid);
     this.#dependencies.probeCounts.forget(uid);
+    this.#dependencies.hostProcesses.forget(uid);
     this.#dependencies.metrics?.forgetPod(uid);
   }
 

@@ -13,6 +13,7 @@ import type { AgentParts } from "../open-parts.js";
 import type { NodeContext } from "../pod/node-context.js";
 import { NO_PRESSURE } from "../pressure/node-pressure.js";
 import type { DriverResources } from "./driver-resources.js";
+import { HostProcessGate } from "./host-process-gate.js";
 import { NodePods } from "./node-pods.js";
 import { podReferences } from "./pod-references.js";
 
@@ -34,6 +35,12 @@ export function openPods(
   const { nodeName, dataDir, readDockerConfig } = options;
   const { nodes, services, evictions, events, statuses, imageAccess, metrics, probeCounts } = parts;
   const status = nodeStatus(facts, { pressure: NO_PRESSURE, before: [], nowMs: 0 });
+  const hostProcesses = new HostProcessGate(options.hostProcesses ?? "allow", {
+    ...dependencies,
+    signal,
+    node: async (call) =>
+      nodes.get(nodeName) ?? dependencies.client.get(NODES, { name: nodeName }, { signal: call }),
+  });
   return new NodePods(
     { dataDir, context: nodeContext(facts, options) },
     {
@@ -43,10 +50,17 @@ export function openPods(
       imageAccess,
       metrics,
       probeCounts,
+      hostProcesses,
       devices: driverResources,
       services: () => services.list(),
       sources: (namespace) =>
-        podReferences(namespace, { ...dependencies, ...parts, signal, readDockerConfig }),
+        podReferences(namespace, {
+          ...dependencies,
+          ...parts,
+          hostProcesses,
+          signal,
+          readDockerConfig,
+        }),
       refusal: (pod) => evictions.refusalOf(pod),
       // Labels and taints come from the API. The agent itself knows the available resources.
       node: () => ({ ...(nodes.get(nodeName) ?? nodeObject(facts)), status }),

@@ -10,6 +10,7 @@ import type { NodeDevices } from "../devices/node-devices.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import { machineCredentials } from "../pod/images/machine-credentials.js";
 import type { PodSources } from "../pod/node-context.js";
+import type { HostProcessGate } from "./host-process-gate.js";
 import { retryMissingObject } from "./retry-missing-object.js";
 import type { TokenManager } from "./token-manager.js";
 
@@ -20,6 +21,7 @@ export interface PodReferencesParts {
   /** Aborted when the agent closes. */
   readonly signal: AbortSignal;
   readonly tokens: TokenManager;
+  readonly hostProcesses: HostProcessGate;
   readonly storage: NodeStorage;
   readonly devices: NodeDevices;
   readonly services: Informer<Service>;
@@ -54,6 +56,7 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),
     runtimeHandler: async (name) =>
       (await client.get(RUNTIME_CLASSES, { name }, { signal })).handler,
+    judgeHostProcesses: (pod) => parts.hostProcesses.judge(pod),
     services: async () => {
       await services.synced();
       return services.list();

@@ -3,6 +3,7 @@
  * the machine. pod/choose-runtime-handler.ts decides which pod uses which runtime.
  */
 import { join, resolve } from "node:path";
+import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
 import type { Clock, Logger, Random } from "@sagong/base";
 import { nodeNetworkList } from "./network/cni-network.js";
 import type { NetworkList } from "./network/cni-config.js";
@@ -41,8 +42,6 @@ export interface NodeRuntimeDependencies {
   readonly logger: Logger;
 }
 
-/** Handler of host processes. */
-const PROCESS = "process";
 const CRI_ENDPOINT = "unix:///run/containerd/containerd.sock";
 
 /**
@@ -69,7 +68,7 @@ export async function openNodeRuntime(
     dependencies,
   );
   dependencies.logger.info("container runtime chosen", reasonOf(options, obstacle));
-  const choices = [{ handler: PROCESS, runtime: processes }];
+  const choices = [{ handler: PROCESS_HANDLER, runtime: processes }];
   // Loaded only if needed.
   if (hasOci) {
     const { openOciRuntime } = await import("./oci/oci-runtime.js");
@@ -97,7 +96,7 @@ export async function openNodeRuntime(
   if (choices.length === 1) return processes;
   if (options.prefersProcesses) return chooseRuntime(choices);
   // The first runtime takes the pods that name no handler.
-  const fallbackHandler = kind === "auto" ? PROCESS : undefined;
+  const fallbackHandler = kind === "auto" ? PROCESS_HANDLER : undefined;
   return chooseRuntime(choices.toReversed(), { fallbackHandler });
 }
 

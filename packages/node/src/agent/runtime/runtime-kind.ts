@@ -5,8 +5,14 @@ import type { RegistrySettings } from "../../images/registry-client/registry-set
 export const RUNTIME_KINDS = ["auto", "process", "oci", "cri"] as const;
 export type RuntimeKind = (typeof RUNTIME_KINDS)[number];
 
+/** Values of `--host-processes`. With `allow`, Pod Security can still forbid them in a namespace. */
+export const HOST_PROCESS_POLICIES = ["allow", "never"] as const;
+export type HostProcessPolicy = (typeof HOST_PROCESS_POLICIES)[number];
+
 export interface WantedRuntime {
   readonly kind: RuntimeKind;
+  /** Whether pods may run as processes of the machine. Default: `allow`. */
+  readonly hostProcesses?: HostProcessPolicy | undefined;
   /** Only for `cri`: the socket of containerd or CRI-O. */
   readonly endpoint?: string | undefined;
   /** Mirrors and insecure registries. containerd and CRI-O use their own configuration instead. */

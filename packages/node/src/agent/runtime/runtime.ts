@@ -305,6 +305,8 @@ export interface ContainerSecurity {
   readonly appArmor?: SecurityProfile | undefined;
   /** Prevents programs from gaining additional permissions (`allowPrivilegeEscalation: false`). */
   readonly noNewPrivileges?: boolean | undefined;
+  /** Whether the spec asks for the opposite (`allowPrivilegeEscalation: true`). */
+  readonly mayGainPrivileges?: boolean | undefined;
   /** `Unmasked` makes all of /proc visible. */
   readonly procMount?: "Default" | "Unmasked" | undefined;
 }

@@ -29,7 +29,13 @@ import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js
 import type { PodNetwork } from "../network/pod-network.js";
 import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
 import { endStrays } from "./end-strays.js";
-import { commandAs, processUser, readIdentityPlace } from "./process-user.js";
+import {
+  checkNoNewPrivileges,
+  commandAs,
+  processUser,
+  readIdentityPlace,
+  withoutNewPrivileges,
+} from "./process-user.js";
 import { PodGuard } from "./pod-guard.js";
 import { POD_USER } from "./pod-user.js";
 import { afterShells } from "./shell-variables.js";
@@ -127,7 +133,11 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     this.features = {
       unpacksImages: false,
       scheme: "process",
-      securityFields: [...USER_FIELDS, ...(this.#canChangeUser ? GROUP_FIELDS : [])],
+      securityFields: [
+        ...USER_FIELDS,
+        "allowPrivilegeEscalation",
+        ...(this.#canChangeUser ? GROUP_FIELDS : []),
+      ],
       hasOwnNames: canOwnFiles(),
       unlimited: typeof groups === "string" ? groups : undefined,
       hasPodUser: this.#canChangeUser && options.secrets !== undefined,
@@ -228,6 +238,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     // A refused user or mount is a configuration error, not a failed start.
     const group = this.sandboxes.get(container.state.sandboxId)?.group;
     const user = this.#guard?.admit(config, group) ?? this.#userOf(container);
+    checkNoNewPrivileges(config.security);
     linkMounts(root, config.mounts);
     if (user) chownSync(root, user.uid, user.gid);
     try {
@@ -245,7 +256,11 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const isOnTerminal = config.tty === true && hasTerminals();
     const program = afterShells(environment, command);
     const { SHELL: shell } = environment;
-    const words = this.#commandAs(user, isOnTerminal ? onTerminal(program, shell) : program);
+    const words = this.#commandAs(
+      config,
+      user,
+      isOnTerminal ? onTerminal(program, shell) : program,
+    );
     await container.start(this.#inPod(container, words, user), {
       workingDir,
       user,
@@ -272,7 +287,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const container = this.containers.get(containerId);
     const { config } = container;
     const program = afterShells(container.environment, command);
-    const words = this.#commandAs(this.#userOf(container), program);
+    const words = this.#commandAs(config, this.#userOf(container), program);
     return runCommand(this.#inPod(container, words), {
       cwd: workingDirOf(container.root, config),
       env: container.shellEnvironment,
@@ -293,7 +308,10 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const { clock } = this.#dependencies;
     const group = readGroup(folder);
     const options = { cwd: workingDir, env, stdin, tty, folder, user, clock, group };
-    const words = this.#inPod(container, this.#commandAs(user, afterShells(environment, command)));
+    const words = this.#inPod(
+      container,
+      this.#commandAs(config, user, afterShells(environment, command)),
+    );
     const process = await startExec(words, options);
     this.containers.commands.add(containerId, process);
     return process;
@@ -346,8 +364,12 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     return processUser(config.user, readIdentityPlace(group, this.#options.hostUser));
   }
 
-  #commandAs(user: ProcessUser | undefined, command: readonly string[]): readonly string[] {
-    return commandAs(user, command, this.#options.hostUser);
+  #commandAs(
+    { security }: ContainerConfig,
+    user: ProcessUser | undefined,
+    command: readonly string[],
+  ): readonly string[] {
+    return commandAs(user, withoutNewPrivileges(command, security, user), this.#options.hostUser);
   }
 
   /** Whether the agent can change the user of a process. */

@@ -4,7 +4,12 @@
  * than the spec says.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { type ContainerUser, type ProcessUser, RuntimeError } from "../runtime.js";
+import {
+  type ContainerSecurity,
+  type ContainerUser,
+  type ProcessUser,
+  RuntimeError,
+} from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
 import { asHostUser } from "../rootless/host-user.js";
 
@@ -68,7 +73,7 @@ export function commandAs(
   hostUser?: ProcessUser,
 ): string[] {
   if (!user) return hostUser ? asHostUser(hostUser, command) : [...command];
-  const setpriv = SETPRIV.find((path) => existsSync(path));
+  const setpriv = findSetpriv();
   if (setpriv === undefined) {
     throw refused(
       `Cannot run container as user ${user.uid}: none of ${SETPRIV.join(", ")} is on this host, expected util-linux's setpriv`,
@@ -83,6 +88,37 @@ export function commandAs(
     "--",
     ...command,
   ];
+}
+
+/**
+ * Returns a command that cannot gain rights by setuid programs or file capabilities (no_new_privs),
+ * if the container asks for this, or if root starts it as another user. Other containers keep
+ * `sudo`: they have the rights of the person who started the node anyway.
+ */
+export function withoutNewPrivileges(
+  command: readonly string[],
+  { noNewPrivileges, mayGainPrivileges, privileged }: ContainerSecurity = {},
+  user?: ProcessUser,
+): readonly string[] {
+  const isOtherUser = user !== undefined && user.uid !== 0;
+  if (!noNewPrivileges && (!isOtherUser || mayGainPrivileges || privileged)) return command;
+  // Without setpriv, `checkNoNewPrivileges()` or `commandAs()` refuses the container.
+  return [findSetpriv() ?? "setpriv", "--no-new-privs", "--", ...command];
+}
+
+/** Throws `RuntimeError` if the container asks for no_new_privs and the machine cannot set it. */
+export function checkNoNewPrivileges(
+  security: ContainerSecurity | undefined,
+  setpriv: string | undefined = findSetpriv(),
+): void {
+  if (!security?.noNewPrivileges || setpriv) return;
+  throw refused(
+    "Cannot apply securityContext.allowPrivilegeEscalation=false to a process of this machine: expected Linux with util-linux's setpriv. Remove the field, or run the container from its image",
+  );
+}
+
+function findSetpriv(): string | undefined {
+  return SETPRIV.find((path) => existsSync(path));
 }
 
 /** Lets pods listen at ports below 1024, as containers from images may. */

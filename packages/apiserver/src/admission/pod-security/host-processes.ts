@@ -1,0 +1,41 @@
+/**
+ * Sagong's addition to the level "baseline": a pod must not run as processes of the machine. Nodes
+ * enforce the same, because they can also choose host processes for a pod that asks for none. Pure.
+ */
+import { nodeNameOf } from "@sagong/api/access/node-user";
+import { isHostImage } from "@sagong/api/types/host-image";
+import { HOST_PROCESS_CHECK, PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import type { AdmissionRequest } from "../admission.js";
+import { type Check, containersText, namesWhere } from "./violation.js";
+
+export const hostProcesses: Check = (pod) => {
+  const reason = "host processes";
+  if (pod.runtimeHandler === PROCESS_HANDLER) {
+    const name = JSON.stringify(pod.spec.runtimeClassName);
+    const detail = `pod must not use runtime class ${name}, which runs programs of the node's machine`;
+    return { reason, detail };
+  }
+  const names = namesWhere(pod, (_, { image = "" }) => isHostImage(image));
+  if (names.length === 0) return undefined;
+  const detail = `${containersText(names)} must not use the image "host", which runs programs of the node's machine`;
+  return { reason, detail };
+};
+
+/**
+ * Whether a node only asks if a namespace allows host processes. Nothing is stored, and only Pod
+ * Security answers: a webhook that is down must not keep its own pod from starting.
+ */
+export function isHostProcessCheck({
+  operation,
+  kind,
+  object,
+  context,
+}: AdmissionRequest): boolean {
+  return (
+    context.dryRun &&
+    operation === "create" &&
+    kind.resource === "pods" &&
+    object.metadata.generateName === HOST_PROCESS_CHECK &&
+    nodeNameOf(context.user) !== undefined
+  );
+}

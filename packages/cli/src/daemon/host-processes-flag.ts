@@ -1,0 +1,18 @@
+/** The flag `--host-processes`, shared by all commands that start nodes. */
+import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/orchestrator/launcher";
+import { Option } from "commander";
+
+export function hostProcessesOption(): Option {
+  return new Option(
+    "--host-processes <policy>",
+    "whether pods may run as processes of this machine, by the image host or in place of a missing image; namespaces that enforce Pod Security baseline or restricted never may",
+  )
+    .choices(HOST_PROCESS_POLICIES)
+    .default("allow");
+}
+
+/** A line for machines of clusters that others may share. Empty if host processes are forbidden. */
+export function hostProcessesAdvice({ hostProcesses }: WantedRuntime): string {
+  if (hostProcesses === "never") return "";
+  return "Pods may run as processes of this machine. If several people share the cluster, add --host-processes=never.\n";
+}

@@ -1,0 +1,40 @@
+import type { KubeObject } from "@sagong/api/resource";
+import { podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { expect, it } from "vitest";
+import { whyPod } from "../testing/why-of.js";
+
+const reason = "HostProcessForbidden";
+const message = "The pod may not run as processes of the machine: its namespace forbids it";
+const node = {
+  kind: "Node",
+  metadata: { name: "a" },
+  status: {
+    conditions: [{ type: "Ready", status: "True" }],
+    nodeInfo: { containerRuntimeVersion: "process://v24.0.0" },
+  },
+};
+
+function waiting(image: string, state: object): KubeObject {
+  const pod = podOf("web", { spec: { nodeName: "a", containers: [{ name: "c", image }] } });
+  const containerStatuses = [{ name: "c", image, restartCount: 0, state: { waiting: state } }];
+  return { ...pod, status: { phase: "Pending", containerStatuses } } as KubeObject;
+}
+
+it("explains a container that may not be a host process", () => {
+  expect(whyPod([waiting("host", { reason, message }), node])).toMatchObject({
+    text: `cannot start its container: ${message}`,
+    help: [
+      "replace the image host by one that contains the program",
+      "node/a cannot run images: to see what it lacks, run sagong doctor on its machine",
+      "or use a namespace and a node that allow host processes",
+    ],
+  });
+});
+
+it("explains why a pod without its image does not run as a host process", () => {
+  const pod = waiting("shop:1", { reason: "ErrImagePull", message: "no such host" });
+  const involvedObject = { kind: "Pod", ...pod.metadata };
+  const metadata = { namespace: "default", name: "e" };
+  const event = { kind: "Event", metadata, involvedObject, reason, message };
+  expect(whyPod([pod, node, event]).evidence).toEqual(["no such host", message]);
+});

@@ -1,0 +1,32 @@
+/** Advice for pods that may not run as processes of their machine. Pure. */
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { NODES } from "@sagong/api/resources";
+import { isHostImage } from "@sagong/api/types/host-image";
+import { HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import type { Facts } from "../facts.js";
+
+/** Advice for a container that waits with the reason HostProcessForbidden. */
+export function hostProcessHelp(facts: Facts, { spec }: Pod): readonly string[] {
+  const name = spec?.nodeName ?? "";
+  const version = facts.get(NODES, { name })?.status?.nodeInfo?.containerRuntimeVersion;
+  const hasHostImage = spec?.containers.some(({ image = "" }) => isHostImage(image));
+  const steps = [
+    ...(hasHostImage ? ["replace the image host by one that contains the program"] : []),
+    ...(spec?.runtimeClassName
+      ? ["remove spec.runtimeClassName, if it selects host processes"]
+      : []),
+    ...(version?.startsWith(`${PROCESS_HANDLER}://`)
+      ? [`node/${name} cannot run images: to see what it lacks, run sagong doctor on its machine`]
+      : []),
+  ];
+  return [
+    ...(steps.length > 0 ? steps : ["delete the pod: a new one runs from its images"]),
+    "or use a namespace and a node that allow host processes",
+  ];
+}
+
+/** The node's reason for not running the pod as host processes in place of a missing image. */
+export function refusedFallback(facts: Facts, pod: Pod): readonly string[] {
+  const event = facts.events(pod).findLast(({ reason }) => reason === HOST_PROCESS_FORBIDDEN);
+  return event?.message === undefined ? [] : [event.message];
+}

@@ -1,0 +1,73 @@
+/**
+ * Finds the runtime for a new pod: the choice of choose-runtime-handler.ts, corrected by the images
+ * that are available and by the permission for host processes.
+ */
+import { allContainers } from "@sagong/api/all-containers";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { isHostImage } from "@sagong/api/types/host-image";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
+import { handlerOf } from "../runtime/combined-runtime.js";
+import { isProgram } from "../runtime/process/find-program.js";
+import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.js";
+import {
+  chooseRuntimeHandler,
+  type HandlerChoice,
+  imageHandlerOf,
+} from "./choose-runtime-handler.js";
+import { findImageObstacle } from "./images/image-obstacle.js";
+import type { NodeContext, PodSources } from "./node-context.js";
+import type { PodEvent } from "./pod-event.js";
+
+export type HandlerSources = Pick<PodSources, "judgeHostProcesses" | "runtimeHandler" | "secret">;
+
+export interface FoundHandler {
+  readonly handler: string | undefined;
+  /** Tells the user about a choice that they may not expect. */
+  readonly warning?: PodEvent;
+}
+
+interface HandlerPlace {
+  readonly runtime: ContainerRuntime;
+  readonly node: NodeContext;
+}
+
+/**
+ * A pod that can only be host processes gets them even if they are forbidden. Its containers then
+ * wait with that reason (container-lifecycle.ts). Rejects while the permission is unknown.
+ */
+export async function findHandler(
+  pod: Pod,
+  { runtime, node, sources }: HandlerPlace & { readonly sources: HandlerSources },
+): Promise<FoundHandler> {
+  const { runtimeClassName } = pod.spec ?? {};
+  const ofClass = runtimeClassName && (await sources.runtimeHandler(runtimeClassName));
+  const { handler, fallback } = chooseHandler(pod, { runtime, node, ofClass });
+  const { images, features } = handlerOf(runtime, handler);
+  const why = fallback && images && (await findImageObstacle(pod, { images, sources }));
+  if (!why && features.unpacksImages) return { handler };
+  const imageHandler = imageHandlerOf(runtime);
+  const asksForHost = ofClass || allContainers(pod).some(({ image = "" }) => isHostImage(image));
+  if (!asksForHost && (why || imageHandler !== undefined)) {
+    const verdict = await sources.judgeHostProcesses(pod);
+    if (verdict.kind === "unknown") throw new RuntimeError("SandboxError", verdict.message);
+    if (verdict.kind === "forbidden") {
+      if (!why) return { handler: imageHandler };
+      const message = `${verdict.message}. It waits for its images`;
+      return { handler, warning: { type: "Warning", reason: HOST_PROCESS_FORBIDDEN, message } };
+    }
+  }
+  if (!why) return { handler };
+  const message = `The pod runs as a process of its machine, because its ${why}. To forbid this, start the node with --container-runtime=oci`;
+  return { handler: fallback, warning: { type: "Warning", reason: "ImageNotAvailable", message } };
+}
+
+/** `ofClass` is the handler of the pod's RuntimeClass, if it has one. */
+export function chooseHandler(
+  pod: Pod,
+  place: HandlerPlace & { readonly ofClass: string | undefined },
+): HandlerChoice {
+  const env = Object.entries(place.node.hostEnv).map(([name, value]) => ({ name, value }));
+  const isHostProgram = (word: string): boolean =>
+    isProgram(word, { config: { env }, workingDir: "/" });
+  return chooseRuntimeHandler(pod, { ...place, isProgram: isHostProgram });
+}

@@ -1,0 +1,53 @@
+/**
+ * The question whether Pod Security allows host processes in a pod's namespace, and how to read its
+ * answer. Pure.
+ *
+ * A node may not read namespaces, and no client can read the cluster's default level. But every node
+ * may create mirror pods, also on kube-apiserver. So it tries one in a dry run that violates
+ * "baseline". Nothing that the author of the real pod writes can make this pod comply.
+ */
+import { isApiError } from "@sagong/api/api-status";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { HOST_PROCESS_CHECK } from "@sagong/api/types/host-processes";
+import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+
+export function checkPod({ metadata, spec }: Pod, node: Node): Pod {
+  const { name = "", uid = "" } = node.metadata;
+  const { containers = [], runtimeClassName } = spec ?? {};
+  return {
+    metadata: {
+      namespace: metadata.namespace ?? "",
+      generateName: HOST_PROCESS_CHECK,
+      annotations: { [MIRROR_ANNOTATION]: "check" },
+      ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid, controller: true }],
+    },
+    spec: {
+      nodeName: name,
+      hostPID: true,
+      // The cluster's administrator can exempt a class from Pod Security.
+      ...(runtimeClassName ? { runtimeClassName } : {}),
+      // Limit ranges are checked before Pod Security, and have accepted these amounts.
+      containers: containers.map(({ resources: { limits = {}, requests = {} } = {} }, i) => ({
+        name: `c${i}`,
+        image: "host",
+        resources: { limits, requests },
+      })),
+    },
+  };
+}
+
+const REFUSED = String.raw`^pods "${HOST_PROCESS_CHECK}\w*" is forbidden: `;
+const VIOLATION = new RegExp(String.raw`${REFUSED}violates PodSecurity "(\w+):`);
+/** Refusals of plug-ins that run only after Pod Security has accepted the pod. */
+const LATER = new RegExp(
+  `${REFUSED}(?:(?:exceeded|failed|status unknown for) quota: |ValidatingAdmissionPolicy ')`,
+);
+
+/**
+ * Returns the level that the namespace enforces, from the error of the dry run. Undefined if the
+ * error does not tell.
+ */
+export function levelOfRefusal(error: unknown): string | undefined {
+  if (!isApiError(error)) return undefined;
+  return LATER.test(error.message) ? "privileged" : VIOLATION.exec(error.message)?.[1];
+}

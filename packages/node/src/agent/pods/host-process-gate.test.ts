@@ -1,0 +1,87 @@
+import { ApiError } from "@sagong/api/api-status";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { silentLogger, VirtualClock } from "@sagong/base";
+import { describe, expect, it, vi } from "vitest";
+import { HostProcessGate } from "./host-process-gate.js";
+import { RECHECK_MS, stopForbiddenProcesses } from "./stop-forbidden-processes.js";
+
+const pod = (uid: string): Pod => ({
+  metadata: { namespace: "shop", name: uid, uid },
+  spec: { containers: [{ name: "main", image: "host" }] },
+});
+const FORBIDDEN = 'pods "sagong-host-process-check-x7k2p" is forbidden: ';
+const VIOLATION = `${FORBIDDEN}violates PodSecurity "restricted:latest": host namespaces (hostPID=true)`;
+
+/** A gate whose dry runs fail with `server.refusal`, if that is set. */
+function open() {
+  const clock = new VirtualClock();
+  const server: { refusal?: string; calls: number } = { calls: 0 };
+  const gate = new HostProcessGate("allow", {
+    clock,
+    signal: new AbortController().signal,
+    node: async () => ({ metadata: { name: "node-1", uid: "1" } }),
+    client: {
+      create: async (_, object) => {
+        server.calls++;
+        if (server.refusal !== undefined) throw new ApiError("Forbidden", server.refusal);
+        return object;
+      },
+    },
+  });
+  return { clock, server, gate };
+}
+
+describe("HostProcessGate", () => {
+  it.each([
+    [VIOLATION, "forbidden"],
+    [
+      `${FORBIDDEN}exceeded quota: all, requested: pods=1, used: pods=1, limited: pods=1`,
+      "allowed",
+    ],
+    [`${FORBIDDEN}ValidatingAdmissionPolicy 'a' with binding 'a' denied request: no`, "allowed"],
+    [`${FORBIDDEN}maximum cpu usage per Pod is 1, but limit is 2`, "unknown"],
+    [`admission webhook "a.example" denied the request: ${FORBIDDEN}exceeded quota: a`, "unknown"],
+    ['pods is forbidden: User "ada" cannot create resource "pods"', "unknown"],
+  ])("reads the answer %s as %s", async (refusal, kind) => {
+    const { server, gate } = open();
+    server.refusal = refusal;
+    expect(await gate.judge(pod("a"))).toMatchObject({ kind });
+  });
+
+  it("allows without an answer only a pod whose last answer was yes", async () => {
+    const { server, gate } = open();
+    const kinds = async (refusal: string, uid: string) => {
+      server.refusal = refusal;
+      return (await gate.judge(pod(uid))).kind;
+    };
+    await gate.judge(pod("a"));
+    expect([await kinds("down", "a"), await kinds("down", "b")]).toEqual(["allowed", "unknown"]);
+    expect([await kinds(VIOLATION, "a"), await kinds("down", "a")]).toEqual([
+      "forbidden",
+      "unknown",
+    ]);
+  });
+});
+
+it("stopForbiddenProcesses() asks once per namespace, and stops pods after it got its label", async () => {
+  const { clock, server, gate } = open();
+  const closing = new AbortController();
+  const stopped: (string | undefined)[] = [];
+  const ended = stopForbiddenProcesses(
+    {
+      clock,
+      logger: silentLogger,
+      pods: async () => [pod("a"), pod("b")],
+      judge: (one) => gate.judge(one),
+      evict: ({ metadata }) => stopped.push(metadata.name),
+    },
+    closing.signal,
+  );
+  await vi.waitFor(() => expect(clock.nextAtMs()).toBe(RECHECK_MS));
+  expect([server.calls, stopped]).toEqual([1, []]);
+  server.refusal = VIOLATION;
+  clock.advance(RECHECK_MS);
+  await vi.waitFor(() => expect(stopped).toEqual(["a", "b"]));
+  closing.abort();
+  await ended;
+});

@@ -1,0 +1,83 @@
+/**
+ * Decides whether a pod may run as processes of the machine. The node's flag or the Pod Security
+ * level of the pod's namespace can forbid it. Without an answer of the API server, nothing new is allowed.
+ */
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { PODS } from "@sagong/api/resources";
+import { type Clock, errorText } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client/object-client";
+import type { HostProcessVerdict } from "../pod/node-context.js";
+import type { HostProcessPolicy } from "../runtime/runtime-kind.js";
+import { checkPod, levelOfRefusal } from "./host-process-check.js";
+
+export interface HostProcessGateDependencies {
+  readonly client: Pick<ObjectClient, "create">;
+  readonly clock: Clock;
+  /** Returns this agent's Node, as the API server has it. */
+  readonly node: (signal: AbortSignal) => Promise<Node>;
+  /** Aborted when the agent closes. */
+  readonly signal: AbortSignal;
+}
+
+const CHECK_TIMEOUT_MS = 5_000;
+const ALLOWED: HostProcessVerdict = { kind: "allowed" };
+
+export class HostProcessGate {
+  readonly #policy: HostProcessPolicy;
+  readonly #dependencies: HostProcessGateDependencies;
+  /** Uids of pods whose last answer was "allowed". They restart also while the API server is away. */
+  readonly #allowed = new Set<string>();
+
+  constructor(policy: HostProcessPolicy, dependencies: HostProcessGateDependencies) {
+    this.#policy = policy;
+    this.#dependencies = dependencies;
+  }
+
+  /** Asks anew each time, because a namespace can get its label at any moment. Never rejects. */
+  async judge(pod: Pod): Promise<HostProcessVerdict> {
+    if (this.#policy === "never") return forbidden("its node runs with --host-processes=never");
+    const { uid = "", namespace } = pod.metadata;
+    try {
+      const level = await this.#readLevel(pod);
+      if (level === "privileged") {
+        this.#allowed.add(uid);
+        return ALLOWED;
+      }
+      this.forget(uid);
+      return forbidden(`namespace "${namespace}" enforces Pod Security "${level}"`);
+    } catch (error) {
+      if (this.#allowed.has(uid)) return ALLOWED;
+      const message = `Cannot find out whether namespace "${namespace}" allows host processes: ${errorText(error)}`;
+      return { kind: "unknown", message };
+    }
+  }
+
+  forget(uid: string): void {
+    this.#allowed.delete(uid);
+  }
+
+  async #readLevel(pod: Pod): Promise<string> {
+    const { client, clock, node, signal: closing } = this.#dependencies;
+    closing.throwIfAborted();
+    const call = new AbortController();
+    const abort = (): void => call.abort(new Error(`no answer within ${CHECK_TIMEOUT_MS} ms`));
+    const timer = clock.schedule(CHECK_TIMEOUT_MS, abort);
+    closing.addEventListener("abort", abort);
+    try {
+      const { signal } = call;
+      await client.create(PODS, checkPod(pod, await node(signal)), { dryRun: true, signal });
+      return "privileged";
+    } catch (error) {
+      const level = levelOfRefusal(error);
+      if (level === undefined) throw error;
+      return level;
+    } finally {
+      timer.cancel();
+      closing.removeEventListener("abort", abort);
+    }
+  }
+}
+
+function forbidden(why: string): HostProcessVerdict {
+  return { kind: "forbidden", message: `The pod may not run as processes of the machine: ${why}` };
+}

@@ -1,0 +1,50 @@
+/**
+ * Stops host processes that are no longer allowed. They may have started before their namespace got
+ * its label, or under an agent with other flags or of an older version.
+ */
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
+import { type Clock, delay, type Logger } from "@sagong/base";
+import type { HostProcessVerdict } from "../pod/node-context.js";
+import type { PodEnd } from "../pod/pod-observation.js";
+
+export interface ForbiddenProcessesDependencies {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Returns the pods that have running host processes. */
+  readonly pods: () => Promise<readonly Pod[]>;
+  readonly judge: (pod: Pod) => Promise<HostProcessVerdict>;
+  readonly evict: (pod: Pod, end: PodEnd) => void;
+}
+
+export const RECHECK_MS = 60_000;
+
+/** Checks now, and then periodically until `signal` is aborted. */
+export async function stopForbiddenProcesses(
+  dependencies: ForbiddenProcessesDependencies,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    await checkOnce(dependencies, signal);
+    await delay(dependencies.clock, RECHECK_MS, signal).catch(() => {}); // The loop ends.
+  }
+}
+
+async function checkOnce(
+  { pods, judge, evict, logger }: ForbiddenProcessesDependencies,
+  signal: AbortSignal,
+): Promise<void> {
+  /** The answer depends only on the namespace and the runtime class. */
+  const verdicts = new Map<string, HostProcessVerdict>();
+  for (const pod of await pods()) {
+    const key = `${pod.metadata.namespace}/${pod.spec?.runtimeClassName ?? ""}`;
+    const known = verdicts.get(key);
+    const verdict = known ?? (await judge(pod));
+    if (signal.aborted) return;
+    verdicts.set(key, verdict);
+    if (verdict.kind === "forbidden")
+      evict(pod, { reason: HOST_PROCESS_FORBIDDEN, message: verdict.message });
+    else if (verdict.kind === "unknown" && !known)
+      logger.warn("host processes could not be checked", { error: verdict.message });
+  }
+}

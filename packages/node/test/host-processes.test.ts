@@ -1,0 +1,99 @@
+import { existsSync } from "node:fs";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { CONFIG_MAPS, NAMESPACES } from "@sagong/api/resources";
+import {
+  type AgentCluster,
+  FOREVER,
+  openAgentCluster,
+  PROCESS_TEST_TIMEOUT_MS,
+  sh,
+  statusOf,
+} from "@sagong/orchestrator/testing/agent-cluster";
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
+
+vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
+
+let cluster: AgentCluster;
+beforeAll(async () => {
+  cluster = await openAgentCluster({ podCidr: "127.137.0.0/16" });
+});
+afterAll(() => cluster.close());
+afterEach(() => enforce(null));
+
+async function enforce(level: string | null): Promise<void> {
+  const metadata = { labels: { "pod-security.kubernetes.io/enforce": level } };
+  await cluster.client.patch(NAMESPACES, { name: "default" }, { metadata }, { type: "merge" });
+}
+
+const refusal = (why: string) => ({
+  reason: "HostProcessForbidden",
+  message: `The pod may not run as processes of the machine: ${why}`,
+});
+const BASELINE = refusal('namespace "default" enforces Pod Security "baseline"');
+const waitsWith = (state: object) => (pod: Pod) =>
+  expect(statusOf(pod, "main").state?.waiting).toMatchObject(state);
+const runs = (pod: Pod) => expect(pod.status?.phase).toBe("Running");
+
+describe("host processes in a namespace that enforces Pod Security", () => {
+  it("do not start on a node that cannot run images", async () => {
+    await enforce("baseline");
+    await cluster.run("new", [sh("main", FOREVER)]);
+    await cluster.until("new", waitsWith(BASELINE));
+  });
+
+  it("do not start for a pod that is older than the label and already has its sandbox", async () => {
+    const envFrom = [{ configMapRef: { name: "late" } }];
+    await cluster.run("old", [sh("main", FOREVER, { image: "host", envFrom })]);
+    await cluster.until("old", waitsWith({ reason: "CreateContainerConfigError" }));
+    await enforce("baseline");
+    await cluster.client.create(CONFIG_MAPS, { metadata: { namespace: "default", name: "late" } });
+    await cluster.restart(); // The new agent tries at once.
+    await cluster.until("old", waitsWith(BASELINE));
+    for (const name of ["new", "old"]) await cluster.remove(name, 0);
+  });
+
+  it("are stopped if they already run", async () => {
+    await cluster.run("running", [sh("main", FOREVER)]);
+    await cluster.until("running", runs);
+    await cluster.restart(() => enforce("baseline"));
+    await cluster.until("running", ({ status }) =>
+      expect(status).toMatchObject({ phase: "Failed", ...BASELINE }),
+    );
+  });
+});
+
+it("a node with hostProcesses: never stops host processes and starts none", async () => {
+  const never = refusal("its node runs with --host-processes=never");
+  await cluster.run("before", [sh("main", FOREVER)]);
+  await cluster.until("before", runs);
+  await cluster.restart(undefined, { hostProcesses: "never" });
+  await cluster.run("after", [sh("main", FOREVER, { image: "host" })]);
+  await cluster.until("after", waitsWith(never));
+  await cluster.until("before", ({ status }) =>
+    expect(status).toMatchObject({ phase: "Failed", ...never }),
+  );
+  await cluster.restart();
+});
+
+const canTry = process.getuid?.() === 0 && existsSync("/usr/bin/setpriv");
+
+it.skipIf(!canTry)(
+  `no_new_privs is set on request, and for other users than root${canTry ? "" : " (skipped: needs root and setpriv)"}`,
+  async () => {
+    const cases = [
+      [{}, 0],
+      [{ allowPrivilegeEscalation: false }, 1],
+      [{ runAsUser: 4711 }, 1],
+      [{ runAsUser: 4711, allowPrivilegeEscalation: true }, 0],
+    ] as const;
+    const containers = cases.map(([securityContext, flag], i) => {
+      const check = `grep -q 'NoNewPrivs:.${flag}' /proc/self/status`;
+      const readinessProbe = { exec: { command: ["sh", "-c", check] }, periodSeconds: 1 };
+      return sh(`c${i}`, `${check} && exec sleep 1000`, { securityContext, readinessProbe });
+    });
+    await cluster.run("flags", containers);
+    await cluster.until("flags", ({ status }) =>
+      expect(status?.containerStatuses?.map(({ ready }) => ready)).toEqual(cases.map(() => true)),
+    );
+  },
+);
