@@ -41,6 +41,13 @@ describe("containerEnvironment()", () => {
     });
   });
 
+  it("refuses a value with a NUL byte, without quoting it", () => {
+    const secrets = new Map([["s", { metadata: {}, data: { KEY: base64("sesame\0") } }]]);
+    expect(() => environment({ envFrom: [{ secretRef: { name: "s" } }] }, { secrets })).toThrow(
+      /^environment variable KEY contains a NUL byte, expected text$/,
+    );
+  });
+
   it("expands references to what stands before, and to nothing that comes after", () => {
     const env = [
       { name: "A", value: "$(PATH)/$(B)" },

@@ -44,7 +44,11 @@ export function containerEnvironment(input: EnvironmentInput): EnvironmentVariab
       : expandVariables(value ?? "", variables);
     if (text !== undefined) variables.set(name, text);
   }
-  return [...variables].map(([name, value]) => ({ name, value }));
+  return [...variables].map(([name, value]) => {
+    if (!value.includes("\0")) return { name, value };
+    // The errors of Node.js and of runtimes quote the value, which may be a secret, in the pod's status.
+    throw configError(`environment variable ${name} contains a NUL byte, expected text`);
+  });
 }
 
 /** Names of the config maps and secrets that a pod's environment refers to. */
