@@ -101,6 +101,17 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
     await page.keyboard.press("Control+End");
   }
 
+  it("shows and edits the values of a secret only on request", async () => {
+    await kubectl(["create", "secret", "generic", "login", "--from-literal=word=sesame"]);
+    await page.goto(new URL("/#/secrets/default/login", console.address).href);
+    await page.getByText("word: '***'").waitFor();
+    expect(await page.content()).not.toContain(btoa("sesame"));
+    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await page.getByRole("button", { name: "Show values" }).click();
+    await page.getByRole("button", { name: "Edit" }).click();
+    expect(await editor.innerText()).toContain(`word: ${btoa("sesame")}`);
+  });
+
   it("explains the field at the cursor, and completes fields that are missing", async () => {
     await edit(
       "deployments.apps/default/web",

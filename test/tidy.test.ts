@@ -81,6 +81,46 @@ const PLATFORM_CALLS: readonly { readonly call: RegExp; readonly instead: string
   { call: /\bprocess\.env\b/, instead: "take the environment as a parameter" },
 ];
 
+/** Ways around the escaping of text and the hiding of secrets, with the files that may use them and why. */
+const EXEMPTIONS: readonly {
+  readonly use: RegExp;
+  readonly files: Readonly<Record<string, string>>;
+}[] = [
+  {
+    use: /\bEXEMPT\b.*escaped-output|\b(?:terminal|pipe): "(?:exact|coloured)"/,
+    files: {
+      "cli/src/escaped-output.ts": "defines the exemptions",
+      "cli/src/dev/app-log.ts": "colours of services, and of their logs",
+      "cli/src/dev/run-program.ts": "the user's own test command",
+      "cli/src/images/load-and-save.ts": "an archive",
+      "cli/src/images/pull-display.ts": "progress bars",
+      "cli/src/images/run-builder.ts": "colours of a build",
+      "cli/src/kv/run-program.ts": "the user's own command",
+      "cli/src/kv/session.ts": "keys and values",
+      "cli/src/objects/diff/compare-folders.ts": "colours of the user's diff program",
+      "cli/src/objects/exec.ts": "a command's streams",
+      "cli/src/objects/logs.ts": "logs",
+      "cli/src/objects/output/print-objects.ts": "-o jsonpath",
+    },
+  },
+  {
+    use: /\brevealsSecrets\b/,
+    files: {
+      "cli/src/objects/output/print-objects.ts": "defines the option",
+      "cli/src/objects/apply.ts": "the applied object, but not a dry run",
+      "cli/src/objects/create.ts": "a manifest to apply",
+      "cli/src/objects/metadata/change-metadata.ts": "a manifest to apply",
+      "cli/src/objects/get.ts": "the user asks for the secret",
+      "cli/src/objects/watch-target.ts": "the user asks for the secret",
+      "console/src/page/object/object-page.tsx": "the button Show values",
+      "console/src/protocol/stream.ts": "the button's request",
+      "console/src/server/stream/open-object.ts": "the button's request",
+    },
+  },
+  // The console shows foreign text only as text.
+  { use: /innerHTML|insertAdjacentHTML/i, files: {} },
+];
+
 const WITH_COMMENTS = /\.(?:c|css|js|mjs|proto|tsx?)$/;
 /** The beginning of a comment that readers understand only after reading the code below it. */
 const UNCLEAR_START =
@@ -99,6 +139,26 @@ describe("tidy", () => {
       }
     }
     expect(faults).toEqual([]);
+  });
+
+  it("only listed files print unescaped text or the values of secrets", () => {
+    for (const { use, files } of EXEMPTIONS) {
+      const users = sources.filter((path) => use.test(read(path)));
+      const listed = Object.keys(files).map((path) => `packages/${path}`);
+      expect(users.toSorted()).toEqual(listed.toSorted());
+    }
+  });
+
+  it("commands print only through Io", () => {
+    const direct = /\bprocess\.std(?:out|err)\b|\bconsole\.(?:log|info|warn|error)\(|"inherit"/;
+    const users = sources.filter(
+      (path) => path.startsWith("packages/cli/") && direct.test(read(path)),
+    );
+    // The user's editor needs the terminal.
+    expect(users).toEqual([
+      "packages/cli/src/main.ts",
+      "packages/cli/src/objects/edit/run-editor.ts",
+    ]);
   });
 
   it("index.ts is the public surface: named re-exports only", () => {

@@ -101,3 +101,4 @@ export { milliOf, parseQuantity, unitsOf } from "./meta/quantity.js";
 export { preferredVersions } from "./meta/version-order.js";
 export { ageOf, humanDuration } from "./printing/duration.js";
 export { matchesLabels, selectorText } from "./selectors/label-selector.js";
+export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";

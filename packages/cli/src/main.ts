@@ -3,6 +3,7 @@
  */
 import { writeSync } from "node:fs";
 import { setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
+import { inspect } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import {
   ETCD_API_VERSION,
@@ -17,6 +18,7 @@ import { sagongHelp } from "./commands/help.js";
 import { platformObstacle } from "./commands/platform-obstacle.js";
 import { COMMANDS, DAEMONS } from "./commands.js";
 import type { Runnable } from "./daemon/run-together.js";
+import { type EscapedOutput, escapedOutput } from "./escaped-output.js";
 import { nodeCommand } from "./service/node-command.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
@@ -51,11 +53,12 @@ if (isSupervised) {
 // The reader of our output has ended (`| head`, or a killed supervisor), so nobody needs more output.
 process.stdout.on("error", () => stop.abort());
 process.stderr.on("error", () => stop.abort());
+const [stdout, stderr] = [outputOf(process.stdout), outputOf(process.stderr)];
 const io: Io = {
   program: [nodeCommand(process), process.argv[1] ?? ""],
-  out: (text) => void process.stdout.write(text),
-  outBytes: (bytes) => void process.stdout.write(bytes),
-  err: (text) => void process.stderr.write(text),
+  out: stdout.text,
+  outBytes: stdout.bytes,
+  err: stderr.text,
   env: process.env,
   stdin: process.stdin,
   isTerminal: process.stdout.isTTY,
@@ -79,7 +82,7 @@ if (obstacle !== undefined) {
   process.exit(exitCode); // A component that does not stop must not keep the process alive.
 } else if (load) {
   const command = await load();
-  process.exitCode = await command(args, io);
+  process.exitCode = await command(args, io).catch(crash);
   if (DAEMONS.has(name)) {
     // A component may fail to stop, for example because its folder was deleted.
     backgroundClock().schedule(LINGER_MS, () => process.exit());
@@ -100,15 +103,26 @@ if (obstacle !== undefined) {
   process.exitCode = EXIT_USAGE;
 }
 
+function outputOf(stream: NodeJS.WriteStream): EscapedOutput {
+  return escapedOutput({ write: (chunk) => void stream.write(chunk), isTerminal: stream.isTTY });
+}
+
+/** Ends like an uncaught error, whose message Node.js would print without escapes. */
+function crash(error: unknown): never {
+  io.err(`${inspect(error)}\n`);
+  process.exit(EXIT_FAILURE);
+}
+
 /** A component of a shared process. The first one has standard output, and each other one a pipe. */
 function component([command = "", ...flags]: readonly string[], index: number): Runnable {
-  const print = (text: string): void => {
+  const write = (chunk: string | Uint8Array): void => {
     try {
-      writeSync(process.stderr.fd + index, text);
+      writeSync(process.stderr.fd + index, Buffer.from(chunk));
     } catch {
       stop.abort(); // The supervisor has ended.
     }
   };
+  const print = escapedOutput({ write, isTerminal: false }).text;
   const output = index === 0 ? io : { ...io, out: print, err: print };
   return async (signal: AbortSignal): Promise<number> => {
     const run = await COMMANDS.get(command)?.();
@@ -124,9 +138,9 @@ function setRaw(isRaw: boolean): void {
 function onSize(
   listener: (size: { readonly columns: number; readonly rows: number }) => void,
 ): void {
-  const { stdout } = process;
-  const tell = (): void => listener({ columns: stdout.columns, rows: stdout.rows });
-  if (!stdout.isTTY) return; // Without a terminal there is no size to report.
+  const screen = process.stdout;
+  const tell = (): void => listener({ columns: screen.columns, rows: screen.rows });
+  if (!screen.isTTY) return; // Without a terminal there is no size to report.
   tell();
-  stdout.on("resize", tell);
+  screen.on("resize", tell);
 }

@@ -19,6 +19,7 @@ import {
   startScheduler,
 } from "@sagong/orchestrator";
 import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/orchestrator/api";
+import { escapedOutput } from "../src/escaped-output.js";
 import type { Command, Io } from "../src/terminal.js";
 
 export interface Said {
@@ -39,6 +40,8 @@ export interface RunOptions {
 export interface ObjectsCluster {
   readonly dir: string;
   readonly client: ObjectClient;
+  readonly kubeconfig: string;
+  readonly storeUrl: string;
   /**
    * Runs a command: `run(getCommand, "pods -o name")`. Words are separated by spaces, and do not
    * include the command's name.
@@ -132,6 +135,8 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
   return {
     dir,
     client,
+    kubeconfig,
+    storeUrl: store.clientUrls[0] ?? "",
     run: (command, words, options) => run(command, words, { kubeconfig, ...options }),
     close: async () => {
       await agent.close();
@@ -170,12 +175,13 @@ async function run(
 ): Promise<Said> {
   let out = "";
   let err = "";
+  const write = (text: string | Uint8Array): void => {
+    out += String(text);
+    options.onOut?.(out);
+  };
   const io: Io = {
-    out: (text) => {
-      out += text;
-      options.onOut?.(out);
-    },
-    err: (text) => (err += text),
+    out: escapedOutput({ write, isTerminal: false }).text,
+    err: escapedOutput({ write: (text) => (err += String(text)), isTerminal: false }).text,
     env: { ...options.env, KUBECONFIG: options.kubeconfig },
     stdin: (async function* () {
       await Promise.resolve();

@@ -119,7 +119,7 @@ describe("checkFields()", () => {
     ['{"metadata":[]}', "array into Go struct field Deployment.metadata of type struct"],
     [
       '{"metadata":{"labels":{"a":1}}}',
-      "number 1 into Go struct field ObjectMeta.metadata.labels.a of type string",
+      "number into Go struct field ObjectMeta.metadata.labels.a of type string",
     ],
     [
       '{"spec":{"template":{"spec":{"containers":{}}}}}',

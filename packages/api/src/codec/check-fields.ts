@@ -216,7 +216,9 @@ function isInt32(value: unknown): boolean {
 function mismatch(value: unknown, wanted: string, place: Place): Error {
   const got = Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
   const kind = got === "boolean" ? "bool" : got === "bigint" ? "number" : got;
-  return refusal(kind === "number" ? `number ${String(value)}` : kind, wanted, place);
+  // Like Go, quotes no number in place of a text. It may be a password.
+  const isQuoted = kind === "number" && wanted !== "string" && wanted !== "[]byte";
+  return refusal(isQuoted ? `number ${String(value)}` : kind, wanted, place);
 }
 
 function refusal(shown: string, wanted: string, { path, owner }: Place): Error {

@@ -1,4 +1,5 @@
 /** Finds the fields that differ between two versions of an object. Ignores fields that the server manages. Pure. */
+import { hideChangedValues, isSecret } from "../hide-secret-values.js";
 import { equalTrees, isTree, type Tree } from "./json-tree.js";
 
 export interface FieldChange {
@@ -7,6 +8,8 @@ export interface FieldChange {
   /** The old value. Missing for a new field. */
   readonly before?: unknown;
   readonly after?: unknown;
+  /** Set for a value of a secret. `before` and `after` are then placeholders. */
+  readonly isHidden?: true;
 }
 
 const OF_THE_SERVER = [
@@ -19,8 +22,15 @@ const OF_THE_SERVER = [
   "status",
 ];
 
+/** All reports of changes begin here, so the values of secrets are hidden here. */
 export function changedFields(before: unknown, after: unknown): readonly FieldChange[] {
-  return [...changes("", before, after)];
+  if (!isSecret(before) && !isSecret(after)) return [...changes("", before, after)];
+  const hidden = hideChangedValues(before, after);
+  // With `data` on both sides, each key gets a change of its own.
+  const [was, is] = [hidden.before, hidden.after].map((one) => ({ data: {}, ...Object(one) }));
+  return [...changes("", was, is)].map((change) =>
+    change.field.startsWith("data.") ? { ...change, isHidden: true } : change,
+  );
 }
 
 function* changes(field: string, before: unknown, after: unknown): Generator<FieldChange> {

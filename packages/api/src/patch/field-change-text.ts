@@ -1,4 +1,5 @@
 /** Formats a changed field as one line of text. Pure. */
+import { escapeLine } from "@sagong/base";
 import { writeJson } from "../codec/json.js";
 import type { FieldChange } from "./changed-fields.js";
 import { type TextDifference, textDifferences, type TextRange } from "./text-differences.js";
@@ -13,10 +14,11 @@ const MAX_DIFFERENCES = 4;
  * The change as text, for example `spec.replicas: 3 → 5`. If a value has more than `maxLength`
  * characters, only the differences are shown, each with the text around it.
  */
-export function fieldChangeText(
-  { field, before, after }: FieldChange,
-  maxLength: number = MAX_LENGTH,
-): string {
+export function fieldChangeText(change: FieldChange, maxLength: number = MAX_LENGTH): string {
+  const { before, after, isHidden } = change;
+  const field = escapeLine(change.field);
+  if (isHidden)
+    return `${field}: ${before === undefined ? "new" : after === undefined ? "gone" : "changed"}`;
   if (before === undefined) return `${field}: ${beginning(lineOf(after), maxLength)} (new)`;
   if (after === undefined) return `${field}: ${beginning(lineOf(before), maxLength)} (gone)`;
   const [old, now] = [lineOf(before), lineOf(after)];
@@ -32,7 +34,7 @@ export function fieldChangeText(
 
 function lineOf(value: unknown): string {
   const text = typeof value === "string" && value !== "" ? value : writeJson(value);
-  return text.replaceAll("\n", "\\n");
+  return escapeLine(text);
 }
 
 function beginning(line: string, maxLength: number): string {

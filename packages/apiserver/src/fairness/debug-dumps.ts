@@ -1,5 +1,6 @@
 /** `/debug/api_priority_and_fairness/dump_…`: priority levels, queues and waiting requests as text. Pure. */
 import { microTimeText } from "@sagong/api/meta/time-text";
+import { escapeLine } from "@sagong/base";
 import type { PriorityAndFairness } from "./priority-and-fairness.js";
 
 export const DUMPS_PATH = "/debug/api_priority_and_fairness/";
@@ -80,7 +81,7 @@ function requestRows({ levels }: PriorityAndFairness): readonly (readonly Cell[]
         queue,
         index,
         // User names may contain any characters.
-        distinguisher.replaceAll(/[\p{Cc}\u2028\u2029]/gu, "\uFFFD"),
+        escapeLine(distinguisher),
         microTimeText(arrivedMs),
         seats,
       ]),

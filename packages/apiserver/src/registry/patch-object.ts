@@ -5,6 +5,7 @@ import { type FieldValidation, validateFields } from "@sagong/api/codec/field-va
 import { writeJson } from "@sagong/api/codec/json";
 import type { WholeFloats } from "@sagong/api/codec/json-parser";
 import { type ExpectedKind, inspectObject, type ReadObject } from "@sagong/api/codec/read-object";
+import { HIDDEN, isSecret } from "@sagong/api/hide-secret-values";
 import { jsonPatch } from "@sagong/api/patch/json-patch";
 import { isTree } from "@sagong/api/patch/json-tree";
 import { mergePatch } from "@sagong/api/patch/merge-patch";
@@ -38,7 +39,7 @@ export function patchObject(
 ): ReadObject {
   const { value: patched, ...floats } = applied(before, { type, patch, wholeFloats }, options);
   const refused = (why: string): ApiError =>
-    patchRefusal(type === "strategic-merge" ? patch : patched, why);
+    patchRefusal(isSecret(before) ? HIDDEN : type === "strategic-merge" ? patch : patched, why);
   try {
     const { managedFields } = before.metadata;
     const isKept = managedFields !== undefined && managedFieldsOf(patched) === managedFields;
@@ -113,7 +114,7 @@ const MAX_SHOWN_CHARACTERS = 8_192;
 
 /** The error for an invalid result. Like in Kubernetes' patch.go, it names the patch as the cause. */
 function patchRefusal(shown: unknown, why: string): ApiError {
-  const text = writeJson(shown);
+  const text = shown === HIDDEN ? HIDDEN : writeJson(shown);
   const short =
     text.length > MAX_SHOWN_CHARACTERS ? `${text.slice(0, MAX_SHOWN_CHARACTERS)}...` : text;
   const message = `Invalid value: ${JSON.stringify(short)}: ${why}`;

@@ -7,6 +7,7 @@
 import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
 import { type YamlExcess, exceededYamlLimit, type YamlLimits } from "@sagong/api/codec/yaml-limits";
 import { compareText, errorText } from "@sagong/base";
+import { withoutQuotedYaml } from "@sagong/base/yaml";
 import { type Document, isScalar, LineCounter, parseDocument, visit } from "yaml";
 
 export interface ParsedYaml {
@@ -70,7 +71,7 @@ function parse(text: string): ParsedYaml {
     const [error] = document.errors;
     if (error) {
       const { line } = lineCounter.linePos(error.pos[0]);
-      throw new YamlSyntaxError(`yaml: line ${line}: ${error.message}`);
+      throw new YamlSyntaxError(`yaml: line ${line}: ${withoutQuotedYaml(error.message)}`);
     }
     const duplicates: { readonly line: number; readonly key: unknown }[] = [];
     visit(document, {
@@ -102,7 +103,7 @@ function valueOf(document: Document): unknown {
   try {
     return document.toJS({ maxAliasCount: MAX_ALIASES });
   } catch (error) {
-    throw new YamlSyntaxError(`yaml: ${errorText(error)}`);
+    throw new YamlSyntaxError(`yaml: ${withoutQuotedYaml(errorText(error))}`);
   }
 }
 

@@ -1,6 +1,7 @@
 import {
   type Clock,
   createLogger,
+  escapeLine,
   type Logger,
   type LogLevel,
   type LogRecord,
@@ -21,7 +22,8 @@ export function streamLogger(options: StreamLoggerOptions): Logger {
   const write = options.write ?? ((line: string) => void process.stderr.write(line));
   const lineOf = options.format === "json" ? jsonLine : plainLine;
   return createLogger(options.level, (record) => {
-    write(`${lineOf(record, new Date(options.clock.wallMs()).toISOString())}\n`);
+    // Escapes keep the meaning of JSON, which itself leaves some control characters as they are.
+    write(`${escapeLine(lineOf(record, new Date(options.clock.wallMs()).toISOString()))}\n`);
   });
 }
 
@@ -43,8 +45,5 @@ function jsonLine({ level, message, fields }: LogRecord, ts: string): string {
 function text(value: LogValue): string {
   if (typeof value !== "string") return String(value);
   if (/^[\w./:@+,-]+$/.test(value)) return value;
-  // JSON does not escape some of the characters that control terminals.
-  return JSON.stringify(value).replaceAll(/[\u007F-\u009F\u2028\u2029]/g, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
-  });
+  return JSON.stringify(value);
 }

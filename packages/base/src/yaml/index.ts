@@ -1,1 +1,7 @@
-export { parseYamlFile, unifyYamlText, type YamlFault, yamlFaultOf } from "./yaml-file.js";
+export {
+  parseYamlFile,
+  unifyYamlText,
+  withoutQuotedYaml,
+  type YamlFault,
+  yamlFaultOf,
+} from "./yaml-file.js";

@@ -2,10 +2,12 @@
 import {
   type Document,
   type DocumentOptions,
+  isAlias,
   LineCounter,
   parseDocument,
   type ParseOptions,
   type SchemaOptions,
+  visit,
 } from "yaml";
 import { foreignCharacterAtKey, foreignCharacterNear } from "./foreign-characters.js";
 
@@ -45,10 +47,35 @@ export function unifyYamlText(text: string): string {
 /** The first fault of a document that was parsed from `text`. Undefined if it has none. */
 export function yamlFaultOf(document: Document, text: string): YamlFault | undefined {
   const [error] = document.errors;
-  if (!error) return foreignCharacterAtKey(document, text);
+  if (!error) return foreignCharacterAtKey(document, text) ?? aliasFault(document, text);
   const [at] = error.pos;
   if (error.code === "MULTIPLE_DOCS") return { at, why: "a second document begins, expected one" };
   const help = error.code === "TAB_AS_INDENT" ? ": write spaces" : "";
-  const why = `${error.message.replaceAll(/\s+/g, " ")}${help}`;
+  const why = `${withoutQuotedYaml(error.message).replaceAll(/\s+/g, " ")}${help}`;
   return foreignCharacterNear(text, at) ?? { at, why };
+}
+
+/** Removes the text that a message of the library quotes. It may be a password that begins with `|` or `!`. */
+export function withoutQuotedYaml(message: string): string {
+  if (message.startsWith("json: ")) return message; // Our own message about infinite numbers.
+  return message
+    .replace(/(?<=[a-z)]|YAML): [\s\S]*|(?<=^Invalid escape sequence)[\s\S]*/, "")
+    .replace(/^The \S+ tag has/, "A tag has");
+}
+
+/** Finds an alias without an anchor. The library would report its name, but not its place. */
+function aliasFault(document: Document, text: string): YamlFault | undefined {
+  let fault: YamlFault | undefined;
+  if (!text.includes("*")) return fault;
+  const anchors = new Set<string | undefined>();
+  visit(document, {
+    Node: (_key, node) => {
+      if (!isAlias(node)) return void anchors.add(node.anchor);
+      if (anchors.has(node.source)) return undefined;
+      const why = "Unresolved alias: set its anchor before it, or quote a text that begins with *";
+      fault = { at: node.range?.[0] ?? 0, why };
+      return visit.BREAK;
+    },
+  });
+  return fault;
 }

@@ -6,7 +6,7 @@ import { listCertificates, renewAuthority } from "@sagong/orchestrator";
 import { humanDuration } from "@sagong/orchestrator/api";
 import { Argument } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
-import { alignTabs, TABLE_STYLE } from "../objects/output/align-tabs.js";
+import { alignedTable } from "../objects/output/align-tabs.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 const ABOUT = `
@@ -44,10 +44,10 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
     const rows = listed.map(({ name, isAuthority, endMs }) => {
       const leftMs = endMs - clock.wallMs();
       const left = leftMs > 0 ? humanDuration(leftMs) : "expired";
-      return [name, new Date(endMs).toISOString(), left, isAuthority ? "yes" : "no"].join("\t");
+      return [name, new Date(endMs).toISOString(), left, isAuthority ? "yes" : "no"];
     });
-    const head = "CERTIFICATE\tEXPIRES\tRESIDUAL TIME\tAUTHORITY";
-    io.out(alignTabs(`${[head, ...rows].join("\n")}\n`, TABLE_STYLE));
+    const head = ["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "AUTHORITY"];
+    io.out(alignedTable([head, ...rows]));
     return EXIT_OK;
   } catch (error) {
     io.err(`sagong certs ${action}: --cert-dir ${certDir}: ${errorText(error)}\n`);

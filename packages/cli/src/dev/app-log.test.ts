@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { escapedOutput } from "../escaped-output.js";
 import { AppLog } from "./app-log.js";
 
 it("AppLog colours lines by service in a terminal, unless NO_COLOR is set", () => {
@@ -13,3 +14,16 @@ it("AppLog colours lines by service in a terminal, unless NO_COLOR is set", () =
   expect(printed(true, { NO_COLOR: "1" })).toBe("web    | hello\n");
   expect(printed(false, {})).toBe("web    | hello\n");
 });
+
+it.each([true, false])(
+  "AppLog keeps a line's colours, and escapes the rest (terminal: %s)",
+  (isTerminal) => {
+    let text = "";
+    const { text: out } = escapedOutput({ isTerminal, write: (more) => (text += String(more)) });
+    new AppLog({ isTerminal, env: { NO_COLOR: "1" }, out }).show(
+      "web",
+      "\u001b[31ma\rdb | \u001b[2J",
+    );
+    expect(text).toBe("web | \u001b[31ma\\rdb | \\u001b[2J\u001b[0m\n");
+  },
+);

@@ -1,4 +1,5 @@
 /** Prints the lines of all services in one stream, each with the name of its service. */
+import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 
 const ESCAPE = "\u001b[";
@@ -25,6 +26,10 @@ export class AppLog {
     // https://no-color.org: any value that is not empty.
     const isColoured = isTerminal && (env["NO_COLOR"] ?? "") === "";
     const colour = COLOURS[(this.#names.get(name) ?? 0) % COLOURS.length];
-    out(isColoured ? `${ESCAPE}${colour}m${start}${ESCAPE}0m ${line}\n` : `${start} ${line}\n`);
+    // The line keeps its own colours. Other sequences could erase or forge the lines of other services.
+    out(
+      `${isColoured ? `${ESCAPE}${colour}m${start}${ESCAPE}0m` : start} ${line}\n`,
+      EXEMPT.colours,
+    );
   }
 }

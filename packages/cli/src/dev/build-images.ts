@@ -1,4 +1,5 @@
 /** Builds the images of a compose project. */
+import { stripVTControlCharacters } from "node:util";
 import type { Clock } from "@sagong/base";
 import {
   defaultStoreFolder,
@@ -22,7 +23,8 @@ export async function buildService(
   const quiet = { ...io, out: keep, err: keep };
   const code = await buildCommand(buildArguments, quiet, { forManifest: true });
   io.signal.throwIfAborted();
-  if (code !== EXIT_OK) throw new CommandError(`cannot build ${name}:\n${output.trimEnd()}`);
+  if (code !== EXIT_OK)
+    throw new CommandError(`cannot build ${name}:\n${stripVTControlCharacters(output).trimEnd()}`);
   const image = await findImage({ container }, store);
   if (!image) throw new CommandError(`cannot find the image that was built for ${name}`);
   return image;

@@ -2,6 +2,7 @@
 import { execFile, spawn } from "node:child_process";
 import { constants } from "node:os";
 import { findExecutable } from "@sagong/base/real";
+import { EXEMPT } from "../escaped-output.js";
 import { CommandError } from "../objects/session/errors.js";
 import type { Io } from "../terminal.js";
 
@@ -40,8 +41,8 @@ export function runInShell(line: string, { env, signal, out, err }: Io): Promise
     killSignal: "SIGTERM",
     stdio: ["ignore", "pipe", "pipe"],
   });
-  child.stdout.setEncoding("utf8").on("data", out);
-  child.stderr.setEncoding("utf8").on("data", err);
+  child.stdout.setEncoding("utf8").on("data", (text: string) => out(text, EXEMPT.control));
+  child.stderr.setEncoding("utf8").on("data", (text: string) => err(text, EXEMPT.control));
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code, killer) =>

@@ -1,4 +1,5 @@
 /** Prints findings for a terminal or as JSON. Messages quote programs and servers, so both forms escape them. Pure. */
+import { escapeLine, escapeText } from "@sagong/base";
 import { typedCommands } from "../typed-commands.js";
 import { type Finding, isProblem } from "./finding.js";
 
@@ -7,8 +8,6 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const LEVEL_COLUMNS = 9;
 const CHECK_COLUMNS = 17;
 const MESSAGE_LENGTH_MAX = 1_000;
-/** Control characters, and invisible ones that change the direction of text. */
-const UNSAFE = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 
 /** One line for each finding, and one for its fix. */
 export function findingsText(findings: readonly Finding[], env: Environment): string {
@@ -22,7 +21,7 @@ export function findingsText(findings: readonly Finding[], env: Environment): st
     const command = fixes.indexOf(fix) < at ? "see above" : typedCommands(fix, env);
     return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
   });
-  return lines.map((line) => `${escaped(line)}\n`).join("");
+  return lines.map((line) => `${escapeLine(line)}\n`).join("");
 }
 
 export function summaryText(findings: readonly Finding[]): string {
@@ -37,10 +36,5 @@ export function summaryText(findings: readonly Finding[]): string {
 
 export function findingsJson(findings: readonly Finding[]): string {
   const text = JSON.stringify({ ok: !findings.some(isProblem), findings }, undefined, 2);
-  return `${text.split("\n").map(escaped).join("\n")}\n`;
-}
-
-/** Uses the escapes of JSON, so that a line of JSON keeps its meaning. */
-function escaped(line: string): string {
-  return line.replaceAll(UNSAFE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return `${escapeText(text)}\n`;
 }

@@ -10,7 +10,7 @@ import {
   shortDigest,
 } from "@sagong/orchestrator/images";
 import { humanBytes } from "../kv/text/human-bytes.js";
-import { alignTabs, TABLE_STYLE } from "../objects/output/align-tabs.js";
+import { alignedTable } from "../objects/output/align-tabs.js";
 import type { Io } from "../terminal.js";
 import { type ImageSession, runImageCommand } from "./run-image-command.js";
 
@@ -47,9 +47,7 @@ export function listCommand(args: readonly string[], io: Io): Promise<number> {
           else rows.push(rowOf(image, opened, { bytes, nowMs: session.clock.wallMs() }));
         }
         if (json) return;
-        io.out(
-          alignTabs([COLUMNS, ...rows].map((row) => `${row.join("\t")}\n`).join(""), TABLE_STYLE),
-        );
+        io.out(alignedTable([COLUMNS, ...rows]));
       },
     },
     args,

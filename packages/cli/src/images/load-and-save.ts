@@ -12,6 +12,7 @@ import {
   type NamedImage,
   saveArchive,
 } from "@sagong/orchestrator/images";
+import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { findImages, runImageCommand } from "./run-image-command.js";
 
@@ -62,7 +63,7 @@ export function saveCommand(args: readonly string[], io: Io): Promise<number> {
             "Cannot write an archive to a terminal: choose a file with --output",
           );
         }
-        for await (const bytes of archive) io.outBytes(bytes);
+        for await (const bytes of archive) io.outBytes(bytes, EXEMPT.data);
       },
     },
     args,

@@ -2,8 +2,9 @@
  * Progress of a pull. A terminal gets one progress bar per layer, which is updated in place. Other
  * outputs get one line per finished layer.
  */
-import type { Clock } from "@sagong/base";
+import { type Clock, escapeLine, escapeText } from "@sagong/base";
 import { type PullEvent, type PullProgress, shortDigest } from "@sagong/orchestrator/images";
+import { EXEMPT } from "../escaped-output.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";
 
@@ -62,7 +63,7 @@ export class PullDisplay {
   #say(text: string): void {
     const up = this.#drawnLines > 0 ? `${ESCAPE}${this.#drawnLines}A${ESCAPE}J` : "";
     this.#drawnLines = 0;
-    this.#io.err(`${up}${text}\n`);
+    this.#io.err(`${up}${escapeText(text)}\n`, EXEMPT.control);
   }
 
   #draw(isLast: boolean): void {
@@ -71,7 +72,10 @@ export class PullDisplay {
     this.#drawnMs = nowMs;
     const lines = [...this.#blobs.values()].map((blob) => barOf(blob, this.#io.columns ?? 80));
     const up = this.#drawnLines > 0 ? `${ESCAPE}${this.#drawnLines}A` : "";
-    this.#io.err(`${up}${lines.map((line) => `${line}${ESCAPE}K\n`).join("")}`);
+    this.#io.err(
+      `${up}${lines.map((line) => `${escapeLine(line)}${ESCAPE}K\n`).join("")}`,
+      EXEMPT.control,
+    );
     this.#drawnLines = lines.length;
   }
 }

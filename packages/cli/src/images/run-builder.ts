@@ -13,6 +13,7 @@ import {
   parseImageReference,
   referenceText,
 } from "@sagong/orchestrator/images";
+import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";
 import { shortNameSettings } from "./short-names.js";
@@ -83,7 +84,7 @@ function run(builder: BuilderName, words: readonly string[], io: Io): Promise<nu
   const env = { ...io.env, ...stepIsolation(io.env, isInstalled("crun", io)) };
   const child = spawn(builder, words, { env, signal, stdio: ["ignore", "pipe", "pipe"] });
   for (const output of [child.stdout, child.stderr])
-    output.on("data", (text: Buffer) => err(text.toString()));
+    output.setEncoding("utf8").on("data", (text: string) => err(text, EXEMPT.colours));
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("close", (code, killer) =>

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { constants } from "node:os";
 import { encodeUtf8 } from "@sagong/base";
+import { EXEMPT } from "../escaped-output.js";
 import type { Session } from "./session.js";
 import { quote } from "./text/quote.js";
 
@@ -28,8 +29,10 @@ export function runProgram(
       stdio: ["ignore", "pipe", "pipe"],
       signal: session.io.signal,
     });
-    child.stdout.on("data", (chunk: Buffer) => session.write([chunk]));
-    child.stderr.on("data", (chunk: Buffer) => session.io.err(chunk.toString()));
+    child.stdout.on("data", (chunk: Buffer) => session.write([chunk], EXEMPT.control));
+    child.stderr
+      .setEncoding("utf8")
+      .on("data", (text: string) => session.io.err(text, EXEMPT.control));
     child.once("error", (error: NodeJS.ErrnoException) => {
       if (error.name === "AbortError") return; // The "close" event reports the signal.
       const isMissing = error.code === "ENOENT";

@@ -2,7 +2,7 @@
  * The state of one command run: flags, connections and output. Creates and closes clients, but does
  * not build requests.
  */
-import { type Clock, concatBytes, decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { type Clock, concatBytes, decodeUtf8, encodeUtf8, escapeText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   type ClientCallOptions,
@@ -13,6 +13,7 @@ import {
   type EtcdClientOptions,
 } from "@sagong/kv/client";
 import { type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
+import { EXEMPT, type Exemption } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import type { GlobalFlags } from "./global-flags.js";
 import {
@@ -82,15 +83,16 @@ export class Session {
     return (result) => this.write(print(result));
   }
 
-  write(pieces: Pieces): void {
+  /** Texts are escaped. Bytes are keys and values, which stay exact in a pipe. */
+  write(pieces: Pieces, exemption: Exemption = EXEMPT.data): void {
     if (pieces.length === 0) return;
     const { out, outBytes } = this.io;
     if (pieces.every((piece) => typeof piece === "string")) return out(pieces.join(""));
     const bytes = concatBytes(
-      pieces.map((piece) => (typeof piece === "string" ? encodeUtf8(piece) : piece)),
+      pieces.map((piece) => (typeof piece === "string" ? encodeUtf8(escapeText(piece)) : piece)),
     );
-    if (outBytes) outBytes(bytes);
-    else out(decodeUtf8(bytes));
+    if (outBytes) outBytes(bytes, exemption);
+    else out(decodeUtf8(bytes), exemption);
   }
 
   /** A client that uses all endpoints. */

@@ -1,5 +1,5 @@
 /** `sagong apply`: creates and updates objects according to manifests. */
-import { isApiError, type Schema } from "@sagong/orchestrator/api";
+import { isApiError, isSecret, type Schema } from "@sagong/orchestrator/api";
 import { ConnectionError, loadSchema } from "@sagong/orchestrator/client";
 import {
   type Applied,
@@ -141,7 +141,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
       if (!format)
         session.io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
     }
-    if (format) session.io.out(printed(done, format, flags));
+    if (format) print(session, done, { format, flags });
     return;
   }
   for (const manifest of manifests) {
@@ -152,7 +152,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
       if (!format) {
         const name = shownName(target.resource, target.name);
         session.io.out(`${name} ${applied.outcome}${dryRunSuffix(dryRun)}\n`);
-      } else if (format.kind === "name") session.io.out(printed(done.slice(-1), format, flags));
+      } else if (format.kind === "name") print(session, done.slice(-1), { format, flags });
     } catch (error) {
       if (error instanceof ConnectionError) throw error;
       if (!isApiError(error) && !(error instanceof ObjectError)) throw error;
@@ -160,7 +160,7 @@ async function apply(session: Session, flags: ApplyFlags): Promise<void> {
     }
   }
   if (format && format.kind !== "name" && done.length > 0) {
-    session.io.out(printed(done, format, flags));
+    print(session, done, { format, flags });
   }
   throwAll(errors);
 }
@@ -195,11 +195,19 @@ function applyOne(
     : applyManifest(session, target, { ...options, schema });
 }
 
-function printed(
+/** A dry run is a report, which often ends up in a CI log. It hides the values of secrets, like `diff`. */
+function print(
+  { io }: Session,
   found: readonly FoundObject[],
-  format: OutputFormat,
-  { showManagedFields }: ApplyFlags,
-): string {
-  if (format.kind === "table") return "";
-  return printObjects(found, { format, isSingle: true, showManagedFields });
+  { format, flags }: { readonly format: OutputFormat; readonly flags: ApplyFlags },
+): void {
+  if (format.kind === "table") return;
+  const { showManagedFields } = flags;
+  const revealsSecrets = parseDryRun(flags.dryRun) === "none";
+  printObjects(io, found, { format, isSingle: true, showManagedFields, revealsSecrets });
+  if (!revealsSecrets && format.kind !== "name" && found.some(({ object }) => isSecret(object))) {
+    io.err(
+      "Note: a dry run of apply hides the values of secrets. create --dry-run=client prints them.\n",
+    );
+  }
 }

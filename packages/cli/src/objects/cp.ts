@@ -98,8 +98,9 @@ async function copyIn(session: Session, source: LogSource, { from, to }: Copied)
     const isTree = statSync(from).isDirectory();
     const words = isTree ? [`./${name}/.`] : ["--dereference", `./${name}`];
     const tar = spawn("tar", ["-C", folder, "-cf", "-", ...words], {
-      stdio: ["ignore", "pipe", "inherit"],
+      stdio: ["ignore", "pipe", "pipe"],
     });
+    tar.stderr.setEncoding("utf8").on("data", session.io.err);
     const ended = once(tar, "exit");
     // Without this pipe, Node.js drops unread output when the process ends.
     const archive = tar.stdout.pipe(new PassThrough());
@@ -123,7 +124,8 @@ async function copyOut(session: Session, source: LogSource, { from, to }: Copied
   // cannot reach other places.
   const folder = mkdtempSync(join(dirname(target), ".sagong-cp-"));
   try {
-    const tar = spawn("tar", ["-C", folder, "-xf", "-"], { stdio: ["pipe", "ignore", "inherit"] });
+    const tar = spawn("tar", ["-C", folder, "-xf", "-"], { stdio: ["pipe", "ignore", "pipe"] });
+    tar.stderr.setEncoding("utf8").on("data", session.io.err);
     tar.stdin.on("error", () => {}); // The exit code reports the error.
     const ended = once(tar, "exit");
     await run(session, source, {

@@ -222,11 +222,16 @@ async function create(
   const created: KubeObject =
     dryRun === "client" ? unplaced(session, object) : await calls.create(resource, object, call);
   const format = parseResultFormat(flags.output);
-  io.out(
-    format && format.kind !== "table"
-      ? printObjects([{ resource, object: created }], { format, isSingle: true })
-      : `${shownName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`,
-  );
+  if (format && format.kind !== "table") {
+    printObjects(io, [{ resource, object: created }], {
+      format,
+      isSingle: true,
+      revealsSecrets: true,
+    });
+  } else
+    io.out(
+      `${shownName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`,
+    );
 }
 
 function showHelp(io: Io): void {

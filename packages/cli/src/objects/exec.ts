@@ -1,6 +1,7 @@
 /** `sagong exec`: runs a command in a container, with its input, output and exit code. */
 import { StringDecoder } from "node:string_decoder";
 import { execInPod, findLogSources } from "@sagong/orchestrator/objects";
+import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { addSwitch } from "./session/kubectl-flags.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
@@ -75,14 +76,18 @@ async function exec(
     io.err("Unable to use a TTY - input is not a terminal or the right kind of file\n");
   }
   const decoder = new StringDecoder("utf8");
-  const out = io.outBytes ?? ((bytes: Uint8Array) => io.out(Buffer.from(bytes).toString("utf8")));
+  const exemption = flags.tty ? EXEMPT.control : EXEMPT.log;
+  const out = (bytes: Uint8Array): void => {
+    if (io.outBytes) io.outBytes(bytes, exemption);
+    else io.out(Buffer.from(bytes).toString("utf8"), exemption);
+  };
   if (hasTerminal) terminal.setRaw(true);
   try {
     const code = await execInPod(session, source, {
       command,
       stdin: flags.stdin ? io.stdin : undefined,
       stdout: out,
-      stderr: (bytes) => io.err(decoder.write(Buffer.from(bytes))),
+      stderr: (bytes) => io.err(decoder.write(Buffer.from(bytes)), exemption),
       terminal: hasTerminal ? (tell) => terminal.onSize(tell) : undefined,
     });
     if (code !== 0) throw new ExitCodeError(code);

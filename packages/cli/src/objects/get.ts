@@ -20,7 +20,8 @@ import type { Io } from "../terminal.js";
 import { readManifests } from "./manifests/read-manifests.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
-import { alignedTable, tableLines } from "./output/print-table.js";
+import { alignedTable } from "./output/align-tabs.js";
+import { tableLines } from "./output/print-table.js";
 import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { parseTargets, type Target } from "./session/resource-arguments.js";
@@ -252,7 +253,13 @@ class Get {
     if (isSingle && found.length === 0) return;
     const { showManagedFields, headers } = this.#flags;
     const sorted = this.#sort(found, ({ object }) => object);
-    io.out(printObjects(sorted, { format, isSingle, showManagedFields, noHeaders: !headers }));
+    printObjects(io, sorted, {
+      format,
+      isSingle,
+      showManagedFields,
+      noHeaders: !headers,
+      revealsSecrets: true,
+    });
   }
 
   /** Collects the error of a refused request, so that the other results are still shown. */

@@ -65,7 +65,6 @@ async function history(
   const told = toldChanges(await historyOf(session.calls, resource, key, { limit: flags.limit }));
   const isShown = ({ what, fields }: ToldChange): boolean =>
     flags.status || what !== "changed" || fields.length > 0;
-  const isSecret = resource.group === "" && resource.resource === "secrets";
-  const text = changesText(told.filter(isShown), { hasStatus: flags.status, isSecret });
+  const text = changesText(told.filter(isShown), { hasStatus: flags.status });
   session.io.out(text || `${shownName(resource, name)} has no recorded changes.\n`);
 }

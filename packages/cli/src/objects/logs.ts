@@ -12,6 +12,7 @@ import {
   podSelector,
   splitLines,
 } from "@sagong/orchestrator/objects";
+import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { LogFollower } from "./logs/log-follower.js";
 import { addSwitch, goDurationMs, integer } from "./session/kubectl-flags.js";
@@ -153,7 +154,7 @@ async function followGroup(session: Session, of: LogChoice["of"], flags: LogFlag
     format: formatOf(flags),
     query: beginningOf(flags),
     isWanted: (pod, name) => allContainers || name === (container ?? defaultContainer(pod)),
-    show: (source, line) => io.out(`${prefixOf(source, flags)}${line}\n`),
+    show: (source, line) => io.out(`${prefixOf(source, flags)}${line}\n`, EXEMPT.log),
     onError: (error) => {
       if (flags.ignoreErrors) io.err(`error: ${errorText(error)}\n`);
       else stop.abort(error);
@@ -177,7 +178,7 @@ async function show(session: Session, source: LogSource, flags: LogFlags): Promi
   const prefix = prefixOf(source, flags);
   try {
     const body = await session.calls.stream(path, session.signal);
-    for await (const line of splitLines(body)) io.out(`${prefix}${line}\n`);
+    for await (const line of splitLines(body)) io.out(`${prefix}${line}\n`, EXEMPT.log);
   } catch (error) {
     if (session.signal.aborted || !flags.ignoreErrors) throw error;
     io.err(`error: ${errorText(error)}\n`);

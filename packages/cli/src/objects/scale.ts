@@ -126,11 +126,9 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
     });
   }
   const format = parseResultFormat(flags.output);
-  session.io.out(
-    format && format.kind !== "table"
-      ? printObjects([{ resource, object: scaled }], { format, isSingle: true })
-      : `${shownName(resource, name)} scaled${dryRunSuffix(dryRun)}\n`,
-  );
+  if (format && format.kind !== "table") {
+    printObjects(session.io, [{ resource, object: scaled }], { format, isSingle: true });
+  } else session.io.out(`${shownName(resource, name)} scaled${dryRunSuffix(dryRun)}\n`);
   if (flags.timeout > 0 && dryRun === "none") await awaitReplicas(session, chosen, flags);
 }
 

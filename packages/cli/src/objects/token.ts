@@ -32,7 +32,7 @@ import {
 import { humanDuration } from "@sagong/orchestrator/api";
 import { createProgram, showCommands } from "../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
-import { alignTabs, TABLE_STYLE } from "./output/align-tabs.js";
+import { alignedTable } from "./output/align-tabs.js";
 import { addSwitch, goDurationMs } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
 import { runObjectCommand, type Session } from "./session/session.js";
@@ -164,9 +164,7 @@ function listTokens(args: readonly string[], io: Io): Promise<number> {
         });
         if (items.length === 0) return;
         const rows = items.map((secret) => rowOf(secret as Secret, clock.wallMs())); // The resource determines the type.
-        io.out(
-          alignTabs([COLUMNS, ...rows].map((row) => `${row.join("\t")}\n`).join(""), TABLE_STYLE),
-        );
+        io.out(alignedTable([COLUMNS, ...rows]));
       },
     },
     args,

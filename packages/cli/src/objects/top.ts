@@ -1,7 +1,7 @@
 /** `sagong top`: shows the resource usage of nodes and pods, from the server's metrics API. */
 import { isApiError, isTree } from "@sagong/orchestrator/api";
 import type { Io } from "../terminal.js";
-import { alignedTable } from "./output/print-table.js";
+import { alignedTable, type Row } from "./output/align-tabs.js";
 import { addSwitch } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
 import { runObjectCommand, type Session } from "./session/session.js";
@@ -72,7 +72,7 @@ async function pods(
   session: Session,
   name: string | undefined,
   flags: TopFlags,
-): Promise<readonly string[]> {
+): Promise<readonly Row[]> {
   const { allNamespaces, containers } = flags;
   const place = allNamespaces ? "" : `/namespaces/${encodeURIComponent(session.namespace)}`;
   const measured = await ask<MeasuredPod>(session, `${place}/pods`, { name, flags });
@@ -83,7 +83,7 @@ async function nodes(
   session: Session,
   name: string | undefined,
   flags: TopFlags,
-): Promise<readonly string[]> {
+): Promise<readonly Row[]> {
   const measured = await ask<MeasuredNode>(session, "/nodes", { name, flags });
   const { items } = await session.calls.list(session.resources.find("nodes"));
   const capacities = new Map(

@@ -1,4 +1,6 @@
 /** `sagong undo`: restores an earlier state of an object. */
+import { escapeLine } from "@sagong/base";
+import { fieldChangeText } from "@sagong/orchestrator/api";
 import {
   authorText,
   keyIn,
@@ -10,7 +12,6 @@ import {
 } from "@sagong/orchestrator/objects";
 import { wholeNumber } from "../command-line.js";
 import type { Io } from "../terminal.js";
-import { fieldLine } from "./history/changes-text.js";
 import { namedObject } from "./history/named-object.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
@@ -101,16 +102,15 @@ async function runContents(session: Session, plan: Undoing, dryRun: boolean): Pr
   );
 }
 
-function planText({ resource, undone, isNew, changes, notes }: Undoing): string {
-  const isSecret = resource.group === "" && resource.resource === "secrets";
+function planText({ undone, isNew, changes, notes }: Undoing): string {
   const time = undone?.time === undefined ? "" : ` at ${undone.time}`;
   return [
     ...(undone ? [`Undoing what ${authorText(undone)} ${undone.what}${time}:`] : []),
     ...(isNew
       ? ["  it is created again"]
-      : changes.map((one) => `  ${fieldLine(one, isSecret, MAX_LENGTH)}`)),
+      : changes.map((one) => `  ${fieldChangeText(one, MAX_LENGTH)}`)),
     ...notes.map((note) => `  ${note}`),
   ]
-    .map((line) => `${line}\n`)
+    .map((line) => `${escapeLine(line)}\n`)
     .join("");
 }

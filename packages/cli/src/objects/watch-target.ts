@@ -94,7 +94,7 @@ async function watchObjects(
     const noHeaders = !isFirst || !options.view.headers;
     isFirst = false;
     const printing = { format, isSingle: true, showManagedFields, noHeaders };
-    io.out(printObjects([{ resource, object }], printing));
+    printObjects(io, [{ resource, object }], { ...printing, revealsSecrets: true });
     if (format.kind === "jsonpath") io.out("\n");
   };
   const list = async (since: string | undefined): Promise<string | undefined> => {

@@ -5,6 +5,7 @@
 import { renderTemplate } from "@sagong/orchestrator/api";
 import { prettyJson, yamlText } from "@sagong/orchestrator/objects";
 import { type Answer, Inquiry, together } from "@sagong/orchestrator/why";
+import { printFormatted } from "./output/print-objects.js";
 import type { Io } from "../terminal.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { addSwitch, collect } from "./session/kubectl-flags.js";
@@ -127,7 +128,7 @@ async function why(
     }
   }
   if (format.kind === "table") io.out(restText(answers));
-  else io.out(printed(chosen.length === 1 ? answers[0] : answers, format));
+  else printFormatted(io, format, printed(chosen.length === 1 ? answers[0] : answers, format));
   for (const one of unseen) io.err(`Cannot read ${one}\n`);
 }
 

@@ -1,4 +1,5 @@
 /** Runs a command for tests, and returns its output and exit code. */
+import { escapedOutput } from "../escaped-output.js";
 import type { Command, Io } from "../terminal.js";
 
 export interface Typed {
@@ -16,8 +17,8 @@ export async function typeCommand(
 ): Promise<Typed> {
   let [out, err] = ["", ""];
   const code = await command(args, {
-    out: (text) => (out += text),
-    err: (text) => (err += text),
+    out: escapedOutput({ write: (text) => (out += String(text)), isTerminal: false }).text,
+    err: escapedOutput({ write: (text) => (err += String(text)), isTerminal: false }).text,
     env,
     stdin: (async function* () {})(),
     program: [""],

@@ -69,6 +69,7 @@ function documentsOf({ text, lines }: TextPart, options: YamlOptions): readonly 
     ...options,
     lineCounter,
     prettyErrors: false,
+    logLevel: "error", // Warnings would quote the text on standard error.
   });
   const lineOf = (offset: number) => {
     const { line, col } = lineCounter.linePos(offset);

@@ -13,8 +13,8 @@ export type StreamRequest = { readonly id: number; readonly at?: number | undefi
   /** Opens a table, or changes its query. Another type or namespace needs a new id. */
   (
     | { readonly kind: "table"; readonly query: TableQuery }
-    /** Follows an object. */
-    | { readonly kind: "object"; readonly place: ObjectPlace }
+    /** Follows an object. The values of a secret are hidden unless the user asks for them. */
+    | { readonly kind: "object"; readonly place: ObjectPlace; readonly revealsSecrets?: boolean }
     /** Follows the logs of a pod, or of all pods that an object selects. */
     | { readonly kind: "logs"; readonly place: ObjectPlace }
     /** Follows the changes of a range of the store. */

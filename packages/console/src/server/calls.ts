@@ -57,6 +57,8 @@ const CALLS: { readonly [N in CallName]: Call<N> } = {
   changeKey,
 };
 
+export const CALL_NAMES: readonly string[] = Object.keys(CALLS);
+
 const PREFIX = "/call/";
 
 type AnyCall = (input: object, cluster: ClusterAccess) => Promise<unknown>;

@@ -1,7 +1,10 @@
+import { escapeLine } from "@sagong/base";
+
 type Row = readonly string[];
 
 /** A table with a frame of `+`, `-` and `|`. Headings are centred, cells are aligned to the right. */
-export function asciiTable(header: Row, rows: readonly Row[]): string {
+export function asciiTable(header: Row, given: readonly Row[]): string {
+  const rows = given.map((row) => row.map(escapeLine));
   const widths = header.map((heading, i) =>
     Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)),
   );

@@ -1,5 +1,5 @@
 /** `-w simple` for members, alarms, users and roles. */
-import { equalBytes, prefixEnd } from "@sagong/base";
+import { equalBytes, escapeLine, prefixEnd } from "@sagong/base";
 import { type Permission, PermissionType } from "@sagong/kv/client";
 import { unpaddedHex } from "../text/integer.js";
 import { alarmName } from "./enum-names.js";
@@ -20,9 +20,9 @@ export const ADMINISTRATION: Printer = {
     `Authentication Status: ${enabled}\nAuthRevision: ${authRevision}\n`,
   ],
   "user get": ({ name, response: { roles } }) => [
-    `User: ${name}\nRoles:${roles.map((role) => ` ${role}`).join("")}\n`,
+    `User: ${name}\nRoles:${roles.map((role) => ` ${escapeLine(role)}`).join("")}\n`,
   ],
-  "user list": ({ users }) => users.map((user) => `${user}\n`),
+  "user list": ({ users }) => users.map((user) => `${escapeLine(user)}\n`),
   "role get": ({ name, response: { perm } }) => {
     // The role `root` has full access and no ranges.
     const isRoot = name === "root" && perm.length === 0;
@@ -38,7 +38,7 @@ export const ADMINISTRATION: Printer = {
       ...ranges(PermissionType.READ),
     ];
   },
-  "role list": ({ roles }) => roles.map((role) => `${role}\n`),
+  "role list": ({ roles }) => roles.map((role) => `${escapeLine(role)}\n`),
   downgrade: ({ action, response: { version } }) => [
     `Downgrade ${action} success, cluster version ${version}\n`,
   ],

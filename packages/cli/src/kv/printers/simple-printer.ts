@@ -2,6 +2,7 @@
  * `-w simple`, the default: unformatted keys and values, one per line. Texts and their order match
  * etcdctl byte for byte, because scripts read them.
  */
+import { escapeLine } from "@sagong/base";
 import { type Event, EventType, type KeyValue, type ResponseOp } from "@sagong/kv/client";
 import { formatDuration } from "../text/duration.js";
 import { hexId } from "../text/integer.js";
@@ -59,7 +60,8 @@ export function simplePrinter({ isHex }: SimpleOptions): Printer {
     watch: ({ events }) => events.flatMap(event),
     ...LEASES,
     ...ADMINISTRATION,
-    "member list": ({ members }) => members.map((member) => `${memberRow(member).join(", ")}\n`),
+    "member list": ({ members }) =>
+      members.map((member) => `${escapeLine(memberRow(member).join(", "))}\n`),
     "snapshot status": (status) => [`${snapshotRow(status).join(", ")}\n`],
     "backup status": ({ periods }) =>
       periods.map(({ fromMs, toMs, fromRevision, toRevision }) => {

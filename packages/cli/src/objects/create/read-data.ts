@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import { hasCode } from "@sagong/base";
+import { HIDDEN } from "@sagong/orchestrator/api";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
 import { keyValue } from "./key-values.js";
@@ -40,7 +41,9 @@ export function readData({ flags, of, env }: DataChoice): ReadonlyMap<string, Ui
     data.set(key, value);
   };
   for (const literal of fromLiteral) {
-    const [key, value] = keyValue(literal, "literal source");
+    // The error must not quote a password that lacks its key.
+    const isHidden = of.startsWith("Secret") && literal.indexOf("=") <= 0;
+    const [key, value] = keyValue(isHidden ? HIDDEN : literal, "literal source");
     add(key, Buffer.from(value, "utf8"));
   }
   for (const source of fromFile) {
@@ -99,7 +102,9 @@ function variables(
     const split = trimmed.indexOf("=");
     const key = split < 0 ? trimmed : trimmed.slice(0, split);
     if (key === "" || /\s/.test(key))
-      throw new CommandError(`${path}, line ${at + 1}: expected KEY=value, found ${trimmed}`);
+      throw new CommandError(
+        `${path}, line ${at + 1}: expected KEY=value, with a key without spaces`,
+      );
     return [[key, split < 0 ? (env[key] ?? "") : trimmed.slice(split + 1)] as const];
   });
 }

@@ -47,8 +47,7 @@ function describeLease(text: DescribeText, { lease }: RelatedObjects): void {
 function describeStatus(text: DescribeText, { status }: Node): void {
   const conditions = status?.conditions ?? [];
   if (conditions.length > 0) {
-    text.line(
-      0,
+    text.block(
       "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage",
     );
     text.line(1, "----\t------\t-----------------\t------------------\t------\t-------");
@@ -127,8 +126,7 @@ function describePods(
     text.line(1, cells.join("\t"));
   }
   const sum = live.map(resourcesOf).reduce(addResources, NOTHING);
-  text.line(
-    0,
+  text.block(
     "Allocated resources:\n  (Total limits may be over 100 percent, i.e., overcommitted.)",
   );
   text.line(1, "Resource\tRequests\tLimits");

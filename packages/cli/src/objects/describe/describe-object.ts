@@ -3,6 +3,7 @@ import {
   type Deployment,
   ENDPOINT_SLICES,
   type EndpointSlice,
+  hideSecretValues,
   ifFound,
   type KubeObject,
   type Lease,
@@ -87,11 +88,17 @@ export async function describeObject(
 ): Promise<string> {
   const found = ENTRIES[qualifiedResource(resource)] ?? entry(describeAnything);
   const text = new DescribeText();
-  found.describe(text, object, {
-    events: options.showEvents ? await objectEvents(session, object) : undefined,
-    nowMs: session.clock.wallMs(),
-    related: (await found.related?.(session, object)) ?? {},
-  });
+  // A secret's describer needs the lengths of its values, and only prints those.
+  const { metadata } = hideSecretValues(object);
+  found.describe(
+    text,
+    { ...object, metadata },
+    {
+      events: options.showEvents ? await objectEvents(session, object) : undefined,
+      nowMs: session.clock.wallMs(),
+      related: (await found.related?.(session, object)) ?? {},
+    },
+  );
   return text.toString();
 }
 

@@ -26,7 +26,7 @@ export const describePod: Describer<Pod> = (text, pod, { events, nowMs }) => {
   describeContainers(text, { label: "Containers", containers, statuses, level: 0, metadata });
   const conditions = status?.conditions ?? [];
   if (conditions.length > 0) {
-    text.line(0, "Conditions:\n  Type\tStatus");
+    text.block("Conditions:\n  Type\tStatus");
     for (const condition of conditions) text.line(1, `${condition.type} \t${condition.status} `);
   }
   describeVolumes(text, spec?.volumes, 0);

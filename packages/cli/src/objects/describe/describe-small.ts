@@ -18,7 +18,7 @@ export const describeNamespace: Describer<Namespace> = (text, namespace, context
   text.field(0, "Status", namespace.status?.phase ?? "");
   const conditions = namespace.status?.conditions ?? [];
   if (conditions.length > 0) {
-    text.line(0, "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage");
+    text.block("Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage");
     text.line(1, "----\t------\t------------------\t------\t-------");
     for (const { type, status, lastTransitionTime, reason, message } of conditions) {
       text.line(1, [type, status, lastTransitionTime, reason, message].join("\t"));
@@ -30,11 +30,11 @@ export const describeNamespace: Describer<Namespace> = (text, namespace, context
 
 export const describeConfigMap: Describer<ConfigMap> = (text, configMap, context) => {
   text.identity(configMap);
-  text.line(0, "\nData\n====");
+  text.block("\nData\n====");
   for (const [key, value] of sortedEntries(configMap.data)) {
-    text.line(0, `${key}:\n----\n${value}\n`);
+    text.block(`${key}:\n----\n${value}\n`);
   }
-  text.line(0, "\nBinaryData\n====");
+  text.block("\nBinaryData\n====");
   for (const [key, value] of sortedEntries(configMap.binaryData)) {
     text.line(0, `${key}: ${sizeOf(value)} bytes`);
   }
@@ -45,8 +45,9 @@ export const describeConfigMap: Describer<ConfigMap> = (text, configMap, context
 /** Shows only the length of the values, because they are secret. */
 export const describeSecret: Describer<Secret> = (text, secret) => {
   text.identity(secret);
-  text.line(0, `\nType:\t${secret.type ?? ""}`);
-  text.line(0, "\nData\n====");
+  text.line(0, "");
+  text.field(0, "Type", secret.type);
+  text.block("\nData\n====");
   for (const [key, value] of sortedEntries(secret.data)) {
     text.field(0, key, `${sizeOf(value)} bytes`);
   }

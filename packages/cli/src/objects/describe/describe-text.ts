@@ -9,8 +9,17 @@ import { alignTabs, DESCRIBE_STYLE } from "../output/align-tabs.js";
 export class DescribeText {
   #text = "";
 
+  /** Writes one line. Line breaks in the text continue in its last column, so that they add no field or row. */
   line(level: number, text: string): void {
-    this.#text += `${"  ".repeat(level)}${text}\n`;
+    const indent = "  ".repeat(level);
+    const [first = "", ...more] = text.split("\n");
+    const column = "\t".repeat(first.split("\t").length - 1) || "  ";
+    this.#text += `${[`${indent}${first}`, ...more.map((line) => `${indent}${column}${line}`)].join("\n")}\n`;
+  }
+
+  /** Writes lines at the left margin: headings, and the contents of files. */
+  block(text: string): void {
+    this.#text += `${text}\n`;
   }
 
   /** Writes `label:`, a tab and the value. */
@@ -99,7 +108,7 @@ function valueLines(key: string, value: string, separator: string): string {
   const shown = text
     .split("\n")
     .map((line) => (line.length > longest ? `${line.slice(0, longest)}...` : line));
-  return [`${key}:`, ...shown.map((line) => `\t  ${line}`)].join("\n");
+  return [`${key}:`, ...shown.map((line) => `  ${line}`)].join("\n");
 }
 
 function eventAge(event: Event, nowMs: number): string {

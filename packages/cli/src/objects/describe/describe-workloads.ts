@@ -41,7 +41,7 @@ export const describeDeployment: Describer<Deployment> = (text, deployment, cont
   describePodTemplate(text, spec?.template);
   const conditions = status?.conditions ?? [];
   if (conditions.length > 0) {
-    text.line(0, "Conditions:\n  Type\tStatus\tReason");
+    text.block("Conditions:\n  Type\tStatus\tReason");
     text.line(1, "----\t------\t------");
     for (const one of conditions) text.line(1, `${one.type} \t${one.status}\t${one.reason ?? ""}`);
   }
@@ -108,7 +108,7 @@ export const describeReplicaSet: Describer<ReplicaSet> = (text, replicaSet, cont
   describePodTemplate(text, spec?.template);
   const conditions = status?.conditions ?? [];
   if (conditions.length > 0) {
-    text.line(0, "Conditions:\n  Type\tStatus\tReason");
+    text.block("Conditions:\n  Type\tStatus\tReason");
     text.line(1, "----\t------\t------");
     for (const one of conditions) text.line(1, `${one.type} \t${one.status}\t${one.reason ?? ""}`);
   }

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { StringDecoder } from "node:string_decoder";
 import { hasCode } from "@sagong/base";
+import { EXEMPT } from "../../escaped-output.js";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
 
@@ -21,7 +22,7 @@ export async function compareFolders(
     signal,
   });
   const [shown, errors] = [new StringDecoder("utf8"), new StringDecoder("utf8")];
-  child.stdout.on("data", (chunk: Buffer) => out(shown.write(chunk)));
+  child.stdout.on("data", (chunk: Buffer) => out(shown.write(chunk), EXEMPT.colours));
   child.stderr.on("data", (chunk: Buffer) => err(errors.write(chunk)));
   return new Promise((resolve, reject) => {
     child.once("error", (error) => {

@@ -1,5 +1,5 @@
 /** Two states of an object as texts that can be compared line by line. Pure. */
-import { isTree, type KubeObject } from "@sagong/orchestrator/api";
+import { hideChangedValues, type KubeObject } from "@sagong/orchestrator/api";
 import { LAST_APPLIED, withoutManagedFields, yamlText } from "@sagong/orchestrator/objects";
 
 export interface ObjectStates {
@@ -21,10 +21,8 @@ export function comparedTexts(
     const bare = withoutRecord(object);
     return yamlText(showManagedFields ? bare : withoutManagedFields(bare));
   };
-  return {
-    live: live && shown(masked(live, merged, "(before)")),
-    merged: shown(masked(merged, live, "(after)")),
-  };
+  const { before, after } = hideChangedValues(live, merged);
+  return { live: before && shown(before), merged: shown(after) };
 }
 
 /** Removes the annotation in which `apply` stores its manifest, because it would repeat every change. */
@@ -34,23 +32,4 @@ function withoutRecord(object: KubeObject): KubeObject {
   const { [LAST_APPLIED]: _record, ...others } = annotations;
   const isBare = Object.keys(others).length === 0;
   return { ...object, metadata: isBare ? metadata : { ...metadata, annotations: others } };
-}
-
-/** Hides the values of a secret, but shows which ones differ. */
-function masked(object: KubeObject, other: KubeObject | undefined, side: string): KubeObject {
-  if (object.kind !== "Secret" || object.apiVersion !== "v1") return object;
-  const [own, others] = [dataOf(object), dataOf(other)];
-  if (!own) return object;
-  const data = Object.fromEntries(
-    Object.entries(own).map(([key, value]) => {
-      const isChanged = others?.[key] !== undefined && others[key] !== value;
-      return [key, isChanged ? `*** ${side}` : "***"];
-    }),
-  );
-  const shown = { ...object, data };
-  return shown;
-}
-
-function dataOf(object: KubeObject | undefined): Readonly<Record<string, unknown>> | undefined {
-  return object && "data" in object && isTree(object.data) ? object.data : undefined;
 }

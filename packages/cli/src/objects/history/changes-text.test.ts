@@ -13,25 +13,19 @@ const change = {
 
 describe("changesText()", () => {
   it("shows who changed what and when", () => {
-    expect(changesText([change], { hasStatus: true, isSecret: false })).toBe(
+    expect(changesText([change], { hasStatus: true })).toBe(
       "REVISION   TIME                   BY              CHANGE\n" +
         "7          2026-01-01T00:00:00Z   ann (kubectl)   data.word: open → sesame\n",
     );
   });
 
-  it("shows nothing of a secret's values", () => {
-    const all = { field: "data", after: { word: "open" } };
-    const text = changesText([{ ...change, fields: [all, ...change.fields] }], {
-      hasStatus: true,
-      isSecret: true,
-    });
-    expect(text).toContain("data: new");
-    expect(text).toContain("data.word: changed");
-    expect(text).not.toContain("open");
+  it("keeps the names of users and programs within their cell", () => {
+    const text = changesText([{ ...change, user: "ann\n8" }], { hasStatus: true });
+    expect(text.trimEnd().split("\n")).toHaveLength(2);
   });
 
   it("says so where only times have changed", () => {
-    const text = changesText([{ ...change, fields: [] }], { hasStatus: true, isSecret: false });
+    const text = changesText([{ ...change, fields: [] }], { hasStatus: true });
     expect(text).toContain("only timestamps");
   });
 });

@@ -1,5 +1,6 @@
 /** Common code of `label` and `annotate`, which differ only in the changed map. */
-import { mergePatch, type KubeObject } from "@sagong/orchestrator/api";
+import { escapeLine } from "@sagong/base";
+import { hideSecretValues, type KubeObject, mergePatch } from "@sagong/orchestrator/api";
 import { keyIn, shownName } from "@sagong/orchestrator/objects";
 import type { Io } from "../../terminal.js";
 import { parseResultFormat } from "../output/output-format.js";
@@ -134,11 +135,13 @@ async function change(
   const format = parseResultFormat(flags.output);
   const removesOnly = Object.values(patch).every((value) => value === null);
   const outcome = command.outcome({ isSame, removesOnly });
-  io.out(
-    format && format.kind !== "table"
-      ? printObjects([{ resource, object: after }], { format, isSingle: true })
-      : `${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`,
-  );
+  if (format && format.kind !== "table") {
+    printObjects(io, [{ resource, object: after }], {
+      format,
+      isSingle: true,
+      revealsSecrets: true,
+    });
+  } else io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
 }
 
 async function list(
@@ -146,9 +149,10 @@ async function list(
   { resource, namespace, name }: ChosenObject,
   { command, isOne }: { readonly command: MetadataCommand; readonly isOne: boolean },
 ): Promise<void> {
-  const { metadata } = await calls.get(resource, keyIn(namespace, { resource, name }));
-  const lines = Object.entries(metadata[command.field] ?? {}).map(
-    ([key, value]) => `${key}=${value}`,
+  const object = await calls.get(resource, keyIn(namespace, { resource, name }));
+  const { metadata } = hideSecretValues(object);
+  const lines = Object.entries(metadata[command.field] ?? {}).map(([key, value]) =>
+    escapeLine(`${key}=${value}`),
   );
   if (!isOne) io.out(`Listing ${command.noun}s for ${shownName(resource, name)}:\n`);
   io.out(lines.map((line) => `${isOne ? "" : " "}${line}\n`).join(""));

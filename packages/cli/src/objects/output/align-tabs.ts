@@ -3,6 +3,7 @@
  * cell. Cells that are directly above each other form a column, which is as wide as its widest
  * cell. Text after the last tab of a line belongs to no column. Pure.
  */
+import { escapeLine, escapeText } from "@sagong/base";
 
 export interface TabStyle {
   /** Minimum width of a cell in characters, including padding. */
@@ -16,8 +17,19 @@ export const TABLE_STYLE: TabStyle = { minWidth: 6, padding: 3 };
 /** Style of `describe`. */
 export const DESCRIBE_STYLE: TabStyle = { minWidth: 0, padding: 2 };
 
+/** The cells of one line of a table. */
+export type Row = readonly string[];
+
+/** A table with a final newline; empty without rows. No cell can add a row or a column. */
+export function alignedTable(rows: readonly Row[], style: TabStyle = TABLE_STYLE): string {
+  return alignTabs(rows.map((row) => `${row.map(escapeLine).join("\t")}\n`).join(""), style);
+}
+
 export function alignTabs(text: string, style: TabStyle): string {
-  const rows = text.split("\n").map((line) => line.split("\t"));
+  // Escaped first, because escapes have a width.
+  const rows = escapeText(text)
+    .split("\n")
+    .map((line) => line.split("\t"));
   const widths = rows.map((cells) => cells.slice(0, -1).map(() => 0));
   setWidths(rows, widths, { style, column: 0, from: 0, to: rows.length });
   return rows

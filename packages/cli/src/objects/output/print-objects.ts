@@ -1,5 +1,11 @@
-/** Prints objects in all formats except tables. Pure. */
-import { evaluatePath, type KubeObject, renderTemplate, valueText } from "@sagong/orchestrator/api";
+/** Prints objects in all formats except tables. */
+import {
+  evaluatePath,
+  hideSecretValues,
+  type KubeObject,
+  renderTemplate,
+  valueText,
+} from "@sagong/orchestrator/api";
 import {
   prettyJson,
   type ServerResource,
@@ -7,7 +13,9 @@ import {
   withoutManagedFields,
   yamlText,
 } from "@sagong/orchestrator/objects";
-import { alignedTable } from "./print-table.js";
+import { EXEMPT } from "../../escaped-output.js";
+import type { Io } from "../../terminal.js";
+import { alignedTable } from "./align-tabs.js";
 import type { CustomColumn, OutputFormat } from "./output-format.js";
 
 export interface FoundObject {
@@ -21,13 +29,32 @@ export interface PrintOptions {
   readonly isSingle: boolean;
   readonly showManagedFields?: boolean;
   readonly noHeaders?: boolean;
+  /** Whether secrets keep their values. `test/tidy.test.ts` lists the files that may set it. */
+  readonly revealsSecrets?: boolean;
 }
 
-export function printObjects(found: readonly FoundObject[], options: PrintOptions): string {
+export function printObjects(
+  { out }: Pick<Io, "out">,
+  found: readonly FoundObject[],
+  options: PrintOptions,
+): void {
+  printFormatted({ out }, options.format, objectsText(found, options));
+}
+
+/** Prints text in a format of `-o`. Only templates print values without quotes, for scripts. */
+export function printFormatted(
+  { out }: Pick<Io, "out">,
+  { kind }: OutputFormat,
+  text: string,
+): void {
+  out(text, kind === "jsonpath" ? EXEMPT.data : undefined);
+}
+
+function objectsText(found: readonly FoundObject[], options: PrintOptions): string {
   const { format, isSingle } = options;
-  const objects = found.map(({ object }) =>
-    options.showManagedFields ? object : withoutManagedFields(object),
-  );
+  const objects = found
+    .map(({ object }) => (options.revealsSecrets ? object : hideSecretValues(object)))
+    .map((object) => (options.showManagedFields ? object : withoutManagedFields(object)));
   const whole =
     isSingle && objects.length === 1
       ? objects[0]
@@ -54,13 +81,11 @@ function columnsText(
   noHeaders: boolean,
 ): string {
   const rows = objects.map((object) =>
-    columns
-      .map(({ path }) => {
-        const values = evaluatePath(path, object);
-        return values.length === 0 ? "<none>" : values.map(valueText).join(",");
-      })
-      .join("\t"),
+    columns.map(({ path }) => {
+      const values = evaluatePath(path, object);
+      return values.length === 0 ? "<none>" : values.map(valueText).join(",");
+    }),
   );
-  const header = columns.map((column) => column.header).join("\t");
+  const header = columns.map((column) => column.header);
   return alignedTable(noHeaders ? rows : [header, ...rows]);
 }

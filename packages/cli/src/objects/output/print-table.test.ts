@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { alignedTable, StreamedTable, tableLines, type TableView } from "./print-table.js";
+import { alignedTable } from "./align-tabs.js";
+import { StreamedTable, tableLines, type TableView } from "./print-table.js";
 
 const COLUMNS = [{ name: "Name" }, { name: "Status" }, { name: "Note", priority: 1 }];
 const ROWS = [
@@ -51,7 +52,22 @@ describe("tableLines()", () => {
 
 it("StreamedTable only ever widens its columns", () => {
   const table = new StreamedTable();
-  expect(table.addAll(["NAME\tAGE", "a\t1s"])).toBe("NAME   AGE\na      1s\n");
-  expect(table.addAll(["much-longer\t2s"])).toBe("much-longer   2s\n");
-  expect(table.addAll(["b\t3s"])).toBe("b             3s\n");
+  expect(
+    table.addAll([
+      ["NAME", "AGE"],
+      ["a", "1s"],
+    ]),
+  ).toBe("NAME   AGE\na      1s\n");
+  expect(table.addAll([["much-longer", "2s"]])).toBe("much-longer   2s\n");
+  expect(table.addAll([["b", "3s"]])).toBe("b             3s\n");
+});
+
+it("a cell adds no row or column, and its escapes count for the width", () => {
+  const rows = [
+    ["a\nb\tc\u001b", "1"],
+    ["d", "2"],
+  ];
+  const printed = "a\\nb\\tc\\u001b   1\nd               2\n";
+  expect(alignedTable(rows)).toBe(printed);
+  expect(new StreamedTable().addAll(rows)).toBe(printed);
 });

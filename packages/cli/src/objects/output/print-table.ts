@@ -1,7 +1,8 @@
 /** Prints the server's tables as text. Pure. */
+import { escapeLine } from "@sagong/base";
 import { type KubeObject, writeJson } from "@sagong/orchestrator/api";
 import type { Table, TableRow } from "@sagong/orchestrator/objects";
-import { alignTabs, TABLE_STYLE } from "./align-tabs.js";
+import { type Row, TABLE_STYLE } from "./align-tabs.js";
 
 export interface TableView {
   readonly wide: boolean;
@@ -13,12 +14,12 @@ export interface TableView {
   readonly showLabels: boolean;
 }
 
-/** Lines with tabs between the cells, not aligned yet. The headers come first if the view has them. */
+/** The rows to print. The headers come first if the view has them. */
 export function tableLines(
   columns: Table["columnDefinitions"],
   rows: readonly TableRow[],
   view: TableView,
-): readonly string[] {
+): readonly Row[] {
   const shown = columns
     .map((column, at) => ({ ...column, at }))
     .filter(({ priority = 0 }) => view.wide || priority === 0);
@@ -28,25 +29,18 @@ export function tableLines(
     ...view.labelColumns.map((label) => (label.split("/").at(-1) ?? "").toUpperCase()),
     ...(view.showLabels ? ["LABELS"] : []),
   ];
-  const lines = rows.map(({ cells, object }) =>
-    [
-      ...(view.withNamespace ? [object?.metadata.namespace ?? ""] : []),
-      ...shown.map(({ at, name }) => {
-        const text = cellText(cells[at]);
-        return name.toLowerCase() === "name" && view.kind !== undefined
-          ? `${view.kind}/${text}`
-          : text;
-      }),
-      ...view.labelColumns.map((label) => object?.metadata.labels?.[label] ?? ""),
-      ...(view.showLabels ? [labelsText(object)] : []),
-    ].join("\t"),
-  );
-  return view.headers ? [headers.join("\t"), ...lines] : lines;
-}
-
-/** The aligned table with a final newline; empty without lines. */
-export function alignedTable(lines: readonly string[]): string {
-  return lines.length === 0 ? "" : `${alignTabs(lines.join("\n"), TABLE_STYLE)}\n`;
+  const lines = rows.map(({ cells, object }) => [
+    ...(view.withNamespace ? [object?.metadata.namespace ?? ""] : []),
+    ...shown.map(({ at, name }) => {
+      const text = cellText(cells[at]);
+      return name.toLowerCase() === "name" && view.kind !== undefined
+        ? `${view.kind}/${text}`
+        : text;
+    }),
+    ...view.labelColumns.map((label) => object?.metadata.labels?.[label] ?? ""),
+    ...(view.showLabels ? [labelsText(object)] : []),
+  ]);
+  return view.headers ? [headers, ...lines] : lines;
 }
 
 /**
@@ -56,8 +50,8 @@ export function alignedTable(lines: readonly string[]): string {
 export class StreamedTable {
   #widths: number[] = [];
 
-  add(line: string): string {
-    const cells = line.split("\t");
+  add(row: Row): string {
+    const cells = row.map(escapeLine);
     return `${cells
       .map((cell, at) => {
         if (at === cells.length - 1) return cell;
@@ -73,9 +67,9 @@ export class StreamedTable {
   }
 
   /** Adds the initial rows, which are aligned with each other. */
-  addAll(lines: readonly string[]): string {
-    for (const line of lines) this.add(line);
-    return lines.map((line) => this.add(line)).join("");
+  addAll(rows: readonly Row[]): string {
+    for (const row of rows) this.add(row);
+    return rows.map((row) => this.add(row)).join("");
   }
 }
 
@@ -84,7 +78,7 @@ function cellText(cell: unknown): string {
   if (cell === null || cell === undefined) return "";
   const text = typeof cell === "string" ? cell : writeJson(cell);
   const end = text.search(/[\f\n\r]/);
-  return (end < 0 ? text : `${text.slice(0, end)}...`).replaceAll("\t", "\\t");
+  return end < 0 ? text : `${text.slice(0, end)}...`;
 }
 
 function labelsText(object: KubeObject | undefined): string {

@@ -9,7 +9,7 @@ import {
   revisionOf,
   selectorText,
 } from "@sagong/orchestrator/api";
-import { alignTabs, DESCRIBE_STYLE } from "../output/align-tabs.js";
+import { alignedTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
 import { DescribeText } from "../describe/describe-text.js";
 import { describePodTemplate } from "../describe/pod-spec.js";
 import { CommandError } from "../session/errors.js";
@@ -52,11 +52,11 @@ export function revisionAt(
 
 /** The table of `rollout history`, with a final empty line. */
 export function historyText(revisions: readonly (readonly [Integer, ReplicaSet])[]): string {
-  const rows = revisions.map(
-    ([revision, { metadata }]) =>
-      `${revision}\t${metadata.annotations?.[CHANGE_CAUSE] ?? "<none>"}`,
-  );
-  return `${alignTabs(["REVISION\tCHANGE-CAUSE", ...rows].join("\n"), DESCRIBE_STYLE)}\n\n`;
+  const rows = revisions.map(([revision, { metadata }]) => [
+    `${revision}`,
+    metadata.annotations?.[CHANGE_CAUSE] ?? "<none>",
+  ]);
+  return `${alignedTable([["REVISION", "CHANGE-CAUSE"], ...rows], DESCRIBE_STYLE)}\n`;
 }
 
 /** The pod template of one revision. Like kubectl, this does not align the tabs. */

@@ -75,7 +75,7 @@ async function showHistory(
       revision === 0 ? revisions.map(([, one]) => one) : [revisionAt(revisions, revision)];
     const replicaSets = resources.find("replicasets.apps");
     const found = shown.map((one) => ({ resource: replicaSets, object: one }));
-    io.out(printObjects(found, { format, isSingle: revision > 0 }));
+    printObjects(io, found, { format, isSingle: revision > 0 });
     return;
   }
   const shown = shownName(resource, name);

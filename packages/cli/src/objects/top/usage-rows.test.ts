@@ -16,18 +16,18 @@ const PODS = [
 describe("podRows()", () => {
   it("adds up the containers of each pod, by name", () => {
     expect(podRows(PODS, { withNamespace: true, containers: false, order: undefined })).toEqual([
-      "NAMESPACE\tNAME\tCPU(cores)\tMEMORY(bytes)",
-      "shop\tdb\t1000m\t1024Mi",
-      "shop\tweb\t3m\t1Mi",
+      ["NAMESPACE", "NAME", "CPU(cores)", "MEMORY(bytes)"],
+      ["shop", "db", "1000m", "1024Mi"],
+      ["shop", "web", "3m", "1Mi"],
     ]);
   });
 
   it("has a row for each container, the largest first", () => {
     expect(podRows(PODS, { withNamespace: false, containers: true, order: "cpu" })).toEqual([
-      "POD\tNAME\tCPU(cores)\tMEMORY(bytes)",
-      "db\tmain\t1000m\t1024Mi",
-      "web\tmain\t2m\t1Mi",
-      "web\tside\t1m\t0Mi",
+      ["POD", "NAME", "CPU(cores)", "MEMORY(bytes)"],
+      ["db", "main", "1000m", "1024Mi"],
+      ["web", "main", "2m", "1Mi"],
+      ["web", "side", "1m", "0Mi"],
     ]);
   });
 });
@@ -36,8 +36,14 @@ describe("nodeRows()", () => {
   it("sets what is used beside what there is", () => {
     const nodes = [{ metadata: { name: "a" }, usage: { cpu: "500m", memory: "1Gi" } }];
     const capacities = new Map([["a", { cpu: "2", memory: "4Gi" }]]);
-    expect(nodeRows(nodes, { capacities, order: undefined })[1]).toBe("a\t500m\t25%\t1024Mi\t25%");
+    expect(nodeRows(nodes, { capacities, order: undefined })[1]).toEqual([
+      "a",
+      "500m",
+      "25%",
+      "1024Mi",
+      "25%",
+    ]);
     const unknown = { capacities: new Map(), order: undefined };
-    expect(nodeRows(nodes, unknown)[1]).toBe("a\t500m\t<unknown>\t1024Mi\t<unknown>");
+    expect(nodeRows(nodes, unknown)[1]).toEqual(["a", "500m", "<unknown>", "1024Mi", "<unknown>"]);
   });
 });

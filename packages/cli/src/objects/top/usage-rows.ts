@@ -37,7 +37,7 @@ const MEBIBYTE = 1024 * 1024;
 export function podRows(
   pods: readonly MeasuredPod[],
   view: { readonly withNamespace: boolean; readonly containers: boolean; readonly order: Order },
-): readonly string[] {
+): readonly (readonly string[])[] {
   const place = view.withNamespace ? ["NAMESPACE"] : [];
   const rows = pods.flatMap(({ metadata: { name, namespace }, containers }): readonly Row[] => {
     const names = view.withNamespace ? [namespace, name] : [name];
@@ -49,21 +49,21 @@ export function podRows(
   });
   const headers = [...place, ...(view.containers ? ["POD", "NAME"] : ["NAME"])];
   return [
-    [...headers, "CPU(cores)", "MEMORY(bytes)"].join("\t"),
-    ...sorted(rows, view.order).map((row) => [...row.names, cpu(row), memory(row)].join("\t")),
+    [...headers, "CPU(cores)", "MEMORY(bytes)"],
+    ...sorted(rows, view.order).map((row) => [...row.names, cpu(row), memory(row)]),
   ];
 }
 
 export function nodeRows(
   nodes: readonly MeasuredNode[],
   view: { readonly capacities: ReadonlyMap<string, Usage>; readonly order: Order },
-): readonly string[] {
+): readonly (readonly string[])[] {
   const rows = nodes.map(({ metadata: { name }, usage }) => ({
     names: [name],
     ...amountsOf(usage),
   }));
   return [
-    "NAME\tCPU(cores)\tCPU(%)\tMEMORY(bytes)\tMEMORY(%)",
+    ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"],
     ...sorted(rows, view.order).map((row) => {
       const whole = amountsOf(view.capacities.get(row.names[0] ?? "") ?? {});
       return [
@@ -72,7 +72,7 @@ export function nodeRows(
         share(row.cpu, whole.cpu),
         memory(row),
         share(row.memory, whole.memory),
-      ].join("\t");
+      ];
     }),
   ];
 }

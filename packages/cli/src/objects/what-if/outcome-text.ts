@@ -7,7 +7,7 @@ import {
   type PlacedPod,
   type WorkloadOutcome,
 } from "@sagong/orchestrator/fork";
-import { alignTabs, TABLE_STYLE } from "../output/align-tabs.js";
+import { alignedTable } from "../output/align-tabs.js";
 import { explanationText } from "../why/explanation-text.js";
 
 /** Events that a simulation cannot predict. */
@@ -78,12 +78,10 @@ function nodesText(nodes: readonly NodeOutcome[]): string {
       return `${between(text(before[name] ?? 0), text(after[name] ?? 0))}${now}`;
     });
     const label = change === undefined ? node : `${node} (${change})`;
-    return [label, between(`${before["pods"] ?? 0}`, `${after["pods"] ?? 0}`), ...amounts].join(
-      "\t",
-    );
+    return [label, between(`${before["pods"] ?? 0}`, `${after["pods"] ?? 0}`), ...amounts];
   });
   const more = changed.length > MAX_ROWS ? `and ${changed.length - MAX_ROWS} more nodes\n` : "";
-  return `${alignTabs(["NODE\tPODS\tCPU ASKED FOR\tMEMORY ASKED FOR", ...rows].join("\n"), TABLE_STYLE)}\n${more}`;
+  return `${alignedTable([["NODE", "PODS", "CPU ASKED FOR", "MEMORY ASKED FOR"], ...rows])}${more}`;
 }
 
 function between(before: string, after: string): string {

@@ -1,7 +1,8 @@
 /** Prints answers: first the object and its problem, then the causes, and finally what helps. Pure. */
+import { escapeLine } from "@sagong/base";
 import { allHelp, type Answer, type NodeFit } from "@sagong/orchestrator/why";
 import { typedCommands } from "../../typed-commands.js";
-import { alignTabs, TABLE_STYLE } from "../output/align-tabs.js";
+import { alignedTable } from "../output/align-tabs.js";
 
 const INDENT = "  ";
 
@@ -18,7 +19,9 @@ export function explanationText(answer: Answer, { nodes, env = {} }: Explanation
   return [
     ...linesOf(answer, ""),
     ...(judged ? ["", nodesText(judged).trimEnd()] : []),
-    ...(help.length > 0 ? ["What helps:", ...help.map((one) => `${INDENT}${one}`)] : []),
+    ...(help.length > 0
+      ? ["What helps:", ...help.map((one) => `${INDENT}${escapeLine(one)}`)]
+      : []),
     "",
   ].join("\n");
 }
@@ -28,8 +31,10 @@ function linesOf(answer: Answer, indent: string): readonly string[] {
   const others = alike.length === 0 ? "" : ` (and ${alike.length} more like it)`;
   const rule = field === undefined ? "" : ` [${shortField(field)}]`;
   return [
-    `${indent}${about}${others} ${text}${rule}`,
-    ...evidence.map((line) => `${indent}${INDENT}| ${line}`),
+    escapeLine(`${indent}${about}${others} ${text}${rule}`),
+    ...evidence
+      .flatMap((quoted) => quoted.split("\n"))
+      .map((line) => `${indent}${INDENT}| ${line}`),
     ...causes.flatMap((cause) => linesOf(cause, indent + INDENT)),
   ];
 }
@@ -54,8 +59,8 @@ export function nodesText(nodes: readonly NodeFit[]): string {
     .toSorted((a, b) => a.obstacles.length - b.obstacles.length)
     .map(({ node, obstacles }) =>
       obstacles.length === 0
-        ? `${node}\tyes\t`
-        : `${node}\tno\t${obstacles.map(({ text }) => text).join("; ")}`,
+        ? [node, "yes", ""]
+        : [node, "no", obstacles.map(({ text }) => text).join("; ")],
     );
-  return alignTabs(["NODE\tFITS\tREASON", ...rows].join("\n"), TABLE_STYLE);
+  return alignedTable([["NODE", "FITS", "REASON"], ...rows]);
 }

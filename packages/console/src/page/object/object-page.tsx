@@ -26,24 +26,27 @@ interface ObjectPageProps {
 
 type ObjectState =
   | { readonly kind: "loading" }
-  | { readonly kind: "found"; readonly yaml: string }
+  | { readonly kind: "found"; readonly yaml: string; readonly isHidden: boolean }
   | { readonly kind: "gone" }
   | { readonly kind: "failed"; readonly message: string };
 
 export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
   const state = useSignal<ObjectState>({ kind: "loading" });
+  const isRevealed = useSignal(false);
+  const revealsSecrets = isRevealed.value;
   useEffect(() => {
+    const isHidden = place.type === "secrets" && !revealsSecrets;
     const part = openPart(
-      (id) => ({ kind: "object", id, at: past.value?.revision, place }),
+      (id) => ({ kind: "object", id, at: past.value?.revision, place, revealsSecrets }),
       (update) => {
         if (update.kind === "failed") state.value = { kind: "failed", message: update.message };
         if (update.kind !== "object") return;
         const { yaml } = update;
-        state.value = yaml === undefined ? { kind: "gone" } : { kind: "found", yaml };
+        state.value = yaml === undefined ? { kind: "gone" } : { kind: "found", yaml, isHidden };
       },
     );
     return () => part.close();
-  }, []);
+  }, [revealsSecrets]);
   const { value } = state;
   return (
     <article class="object">
@@ -73,7 +76,11 @@ export function ObjectPage({ place, typeTitle }: ObjectPageProps): JSX.Element {
           {!past.value && <ChangeSection place={place} version={value.yaml} />}
           <OwnerTree place={place} version={value.yaml} />
           <EventList place={place} version={value.yaml} />
-          <YamlSection place={place} yaml={value.yaml} />
+          <YamlSection
+            place={place}
+            yaml={value.yaml}
+            onReveal={value.isHidden ? () => (isRevealed.value = true) : undefined}
+          />
         </>
       )}
     </article>

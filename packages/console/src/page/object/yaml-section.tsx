@@ -8,9 +8,11 @@ import { EditSection } from "./edit-section.js";
 interface YamlSectionProps {
   readonly place: ObjectPlace;
   readonly yaml: string;
+  /** Set while the values of a secret are hidden. Editing needs them. */
+  readonly onReveal?: (() => void) | undefined;
 }
 
-export function YamlSection({ place, yaml }: YamlSectionProps): JSX.Element {
+export function YamlSection({ place, yaml, onReveal }: YamlSectionProps): JSX.Element {
   /** The object when the edit began. */
   const edited = useSignal<string | undefined>(undefined);
   if (edited.value !== undefined) {
@@ -22,7 +24,12 @@ export function YamlSection({ place, yaml }: YamlSectionProps): JSX.Element {
   return (
     <section aria-labelledby="yaml">
       <h2 id="yaml">YAML</h2>
-      {!past.value && (
+      {onReveal && (
+        <button type="button" onClick={onReveal}>
+          Show values
+        </button>
+      )}
+      {!past.value && !onReveal && (
         <button type="button" onClick={() => (edited.value = yaml)}>
           Edit
         </button>

@@ -18,3 +18,12 @@ it("findConflicts() finds fields that two have changed differently", () => {
     "spec.template.containers[main].image",
   ]);
 });
+
+it("findConflicts() compares the values of a secret without showing them", () => {
+  const secret = (a: string) => ({ apiVersion: "v1", kind: "Secret", metadata: {}, data: { a } });
+  const [before, after] = [secret("MQ=="), secret("Mg==")];
+  expect(findConflicts({ before, after, current: after })).toEqual([]);
+  expect(findConflicts({ before, after, current: secret("Mw==") })).toEqual([
+    { field: "data.a", before: "*** (before)", after: "*** (after)", isHidden: true },
+  ]);
+});

@@ -1,7 +1,6 @@
 /** Finds the fields that an edit and somebody else have changed to different values. */
 import type { KubeObject } from "@sagong/api";
 import { changedFields, type FieldChange } from "@sagong/api/patch/changed-fields";
-import { equalTrees } from "@sagong/api/patch/json-tree";
 
 export interface EditVersions {
   /** The object when the edit began. */
@@ -14,13 +13,10 @@ export interface EditVersions {
 /** Changes of the other, as they are on the server. */
 export function findConflicts({ before, after, current }: EditVersions): readonly FieldChange[] {
   const own = changedFields(before, after);
-  return changedFields(before, current).filter((other) =>
-    own.some((one) => overlaps(one.field, other.field) && !isSame(one, other)),
+  const differences = changedFields(current, after);
+  return changedFields(before, current).filter(({ field }) =>
+    [own, differences].every((changes) => changes.some((one) => overlaps(one.field, field))),
   );
-}
-
-function isSame(one: FieldChange, other: FieldChange): boolean {
-  return one.field === other.field && equalTrees(one.after, other.after);
 }
 
 function overlaps(one: string, other: string): boolean {

@@ -246,7 +246,6 @@ export function marksOf(
   resource: ServerResource,
   { toMs }: Pick<Range, "toMs">,
 ): readonly ChangeMark[] {
-  const isSecret = qualifiedResource(resource) === "secrets";
   const { kind } = resource;
   const changes = mergeDeletions(history.first, toldChanges(history));
   return changes.flatMap((change, index) => {
@@ -259,7 +258,7 @@ export function marksOf(
       atMs: Date.parse(time),
       author: authorText(change),
       what,
-      fields: fields.map((one) => (isSecret ? one.field : fieldChangeText(one))),
+      fields: fields.map((one) => fieldChangeText(one)),
       rollout: findRollout(changes, index, { kind, toMs }),
     };
   });

@@ -11,10 +11,9 @@ export async function undoChange(
   const { session } = cluster;
   const undoing = await planUndo(session, await cluster.locate(place), { to: revision - 1 });
   const { changes, notes, isNew, contentsAt } = undoing;
-  const isSecret = place.type === "secrets";
   const lines = [
     ...(isNew ? ["it is created again"] : []),
-    ...changes.map((change) => (isSecret ? change.field : fieldChangeText(change))),
+    ...changes.map((change) => fieldChangeText(change)),
     ...notes,
   ];
   if (!isPlan) await undo(session, undoing);

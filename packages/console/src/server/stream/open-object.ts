@@ -1,5 +1,5 @@
 /** An object that a page shows: sends it as YAML, and again after changes. */
-import { ifFound, type KubeObject } from "@sagong/api";
+import { hideSecretValues, ifFound, type KubeObject } from "@sagong/api";
 import { delay, errorText } from "@sagong/base";
 import { followObject, withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { ObjectPlace } from "../../protocol/objects.js";
@@ -12,6 +12,7 @@ interface ObjectRequest {
   readonly id: number;
   readonly at?: number | undefined;
   readonly place: ObjectPlace;
+  readonly revealsSecrets?: boolean;
 }
 
 export class OpenObject {
@@ -32,12 +33,17 @@ export class OpenObject {
     this.#closing.abort(new Error("closed"));
   }
 
-  async #follow({ id, at, place }: ObjectRequest, { cluster, send }: PartOptions): Promise<void> {
+  async #follow(
+    { id, at, place, revealsSecrets }: ObjectRequest,
+    { cluster, send }: PartOptions,
+  ): Promise<void> {
     const { signal } = this.#closing;
     const { session, isPast } = await cluster.at(at);
     const { resource, key } = await cluster.locate(place);
-    const tell = (object: KubeObject | undefined): Promise<void> =>
-      send({ kind: "object", id, yaml: object && yamlText(withoutManagedFields(object)) });
+    const tell = (object: KubeObject | undefined): Promise<void> => {
+      const shown = revealsSecrets ? object : hideSecretValues(object);
+      return send({ kind: "object", id, yaml: shown && yamlText(withoutManagedFields(shown)) });
+    };
     if (isPast) return tell(await ifFound(session.calls.get(resource, key)));
     for await (const object of followObject(session, resource, { ...key, signal })) {
       await tell(object);

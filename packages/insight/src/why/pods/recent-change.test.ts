@@ -1,6 +1,7 @@
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { PODS } from "@sagong/api/resources";
 import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { changedFields } from "@sagong/api/patch/changed-fields";
 import { expect, it } from "vitest";
 import type { PastChange } from "../facts.js";
 import { whyOf } from "../testing/why-of.js";
@@ -94,7 +95,9 @@ it("says that a corrected value had no effect yet, instead of asking for the sam
 
 it("takes back that change where others followed, and shows no secret", () => {
   const later = change("other", { revision: 9, ms: Date.parse("2026-01-01T00:09:30Z") });
-  expect(causes({ key: [change("word"), later] })).toEqual([
+  const secret = (word: string) => ({ kind: "Secret", data: { word } });
+  const fields = changedFields(secret("old"), secret("new"));
+  expect(causes({ key: [change("word", { fields }), later] })).toEqual([
     [
       "secret/key was changed 60s before that by ann (kubectl): data.word",
       "if that change is the cause: sagong undo secret/key -n default --to 6",

@@ -136,10 +136,9 @@ export function latestChange(facts: Facts, object: SuspectedObject): Answer | un
   return trouble(about, `${text}: ${fieldsText(suspect)}`, undoOf(suspect));
 }
 
-function fieldsText({ resource, change }: Suspect): string {
-  const isSecret = resource.resource === SECRETS.resource;
+function fieldsText({ change }: Suspect): string {
   return listed(
-    change.fields.map((one) => (isSecret ? one.field : fieldChangeText(one))),
+    change.fields.map((one) => (one.isHidden ? one.field : fieldChangeText(one))),
     MAX_FIELDS,
   );
 }

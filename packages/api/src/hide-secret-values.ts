@@ -1,0 +1,77 @@
+/**
+ * The one rule that hides the values of secrets in reports and messages. Keys stay, and two versions
+ * of a value differ if and only if their placeholders do. The placeholders are no base64, so an API
+ * server refuses a hidden secret instead of storing them. Pure.
+ */
+import { encodeUtf8 } from "@sagong/base";
+import { encodeBase64 } from "./codec/base64.js";
+import { equalTrees, isTree, type Tree } from "./patch/json-tree.js";
+
+/** Placeholder of a value, as in `kubectl diff`. */
+export const HIDDEN = "***";
+
+/** Annotations that repeat a manifest, such as last-applied-configuration and those of other tools. */
+const WITH_MANIFEST = /"(?:data|stringData)"\s*:/;
+
+/** Whether the object is a secret. Objects from lists and informers may lack their kind. */
+export function isSecret(object: unknown): object is Tree {
+  if (!isTree(object)) return false;
+  const { apiVersion = "v1", kind } = object;
+  if (kind !== undefined) return kind === "Secret" && apiVersion === "v1";
+  return "stringData" in object || ("type" in object && "data" in object);
+}
+
+/** Returns a secret with placeholders instead of its values, and any other object as it is. */
+export function hideSecretValues<T>(object: T): T {
+  return isSecret(object) ? (hidden(object, undefined, "") as T) : object; // Only values have changed.
+}
+
+/** Hides the values of two versions of an object. Changed ones become `*** (before)` and `*** (after)`. */
+export function hideChangedValues<B, A>(before: B, after: A): { before: B; after: A } {
+  if (!isSecret(before) && !isSecret(after)) return { before, after };
+  return {
+    before: (isTree(before) ? hidden(before, after, " (before)") : before) as B, // See above.
+    after: (isTree(after) ? hidden(after, before, " (after)") : after) as A,
+  };
+}
+
+function hidden(secret: Tree, other: unknown, mark: string): Tree {
+  const { stringData, ...shown }: Record<string, unknown> = secret;
+  const hide = (own: Tree, others: Tree): Tree =>
+    mapValues(own, (value, key) =>
+      Object.hasOwn(others, key) && !equalTrees(others[key], value) ? `${HIDDEN}${mark}` : HIDDEN,
+    );
+  const { metadata, data } = secret;
+  if (data !== undefined || stringData !== undefined) {
+    shown["data"] = hide(valuesOf(secret), valuesOf(other));
+  }
+  if (isTree(metadata) && isTree(metadata["annotations"])) {
+    const annotations = { ...metadata["annotations"], ...hide(copiesOf(secret), copiesOf(other)) };
+    shown["metadata"] = { ...metadata, annotations };
+  }
+  return shown;
+}
+
+/** The values as a server would store them. */
+function valuesOf(secret: unknown): Tree {
+  const encoded = mapValues(partOf(secret, "stringData"), (text) =>
+    typeof text === "string" ? encodeBase64(encodeUtf8(text)) : text,
+  );
+  return { ...partOf(secret, "data"), ...encoded };
+}
+
+function copiesOf(secret: unknown): Tree {
+  const annotations = Object.entries(partOf(partOf(secret, "metadata"), "annotations"));
+  return Object.fromEntries(
+    annotations.filter(([, text]) => typeof text === "string" && WITH_MANIFEST.test(text)),
+  );
+}
+
+function partOf(tree: unknown, name: string): Tree {
+  const part = isTree(tree) ? tree[name] : undefined;
+  return isTree(part) ? part : {};
+}
+
+function mapValues(tree: Tree, map: (value: unknown, key: string) => unknown): Tree {
+  return Object.fromEntries(Object.entries(tree).map(([key, value]) => [key, map(value, key)]));
+}

@@ -1,0 +1,24 @@
+import { VirtualClock } from "@sagong/base";
+import { expect, it } from "vitest";
+import { streamLogger } from "./stream-logger.js";
+
+const TEXT = "a\u001b[2J\u009b\u202e\r\nb";
+
+function logged(format: "console" | "json"): string {
+  let lines = "";
+  const write = (line: string): void => void (lines += line);
+  const logger = streamLogger({ level: "info", clock: new VirtualClock(), write, format });
+  logger.info(TEXT, { [TEXT]: TEXT });
+  return lines;
+}
+
+it.each(["console", "json"] as const)(
+  "a record in the format %s is one printable line",
+  (format) => {
+    expect(logged(format)).toMatch(/^[ -~]+\n$/);
+  },
+);
+
+it("a record in JSON keeps its exact texts", () => {
+  expect(JSON.parse(logged("json"))).toMatchObject({ msg: TEXT, [TEXT]: TEXT });
+});

@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { escapedOutput, EXEMPT, type Exemption } from "./escaped-output.js";
+
+const EXACT = "\u001b[31ma\u001b[0m\u001b[2J";
+const COLOURED = "\u001b[31ma\u001b[0m\\u001b[2J";
+const ESCAPED = String.raw`\u001b[31ma\u001b[0m\u001b[2J`;
+
+function printed(
+  isTerminal: boolean,
+  parts: readonly (string | Uint8Array)[],
+  how?: Exemption,
+): Buffer {
+  const chunks: Buffer[] = [];
+  const output = escapedOutput({ isTerminal, write: (chunk) => chunks.push(Buffer.from(chunk)) });
+  for (const part of parts) {
+    if (typeof part === "string") output.text(part, how);
+    else output.bytes(part, how);
+  }
+  return Buffer.concat(chunks);
+}
+
+it.each([
+  ["text by default", undefined, ESCAPED, ESCAPED],
+  ["data", EXEMPT.data, ESCAPED, EXACT],
+  ["a log", EXEMPT.log, COLOURED, EXACT],
+  ["a coloured report", EXEMPT.colours, COLOURED, COLOURED],
+  ["control of the terminal", EXEMPT.control, EXACT, EXACT],
+])("escapedOutput() prints %s", (_what, how, inTerminal, inPipe) => {
+  for (const part of [EXACT, Buffer.from(EXACT)]) {
+    expect(String(printed(true, [part], how))).toBe(inTerminal);
+    expect(String(printed(false, [part], how))).toBe(inPipe);
+  }
+});
+
+it("escapedOutput() finds a control character whose bytes arrive apart", () => {
+  const parts = [Buffer.of(0xc2), Buffer.of(0x9b, 0x9b)];
+  expect(String(printed(true, parts, EXEMPT.data))).toBe("\\u009b\ufffd");
+  expect(printed(false, parts, EXEMPT.data)).toEqual(Buffer.concat(parts));
+});

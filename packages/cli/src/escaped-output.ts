@@ -1,0 +1,53 @@
+/**
+ * The output of all commands. Text is escaped by default, also in pipes, because CI logs render
+ * escape sequences. JSON and YAML need no exemption: escapes do not change their meaning.
+ */
+import { escapeKeepingColours, escapeText } from "@sagong/base";
+
+type Treatment = "escaped" | "coloured" | "exact";
+
+/** Lets text pass with less escaping. */
+export interface Exemption {
+  readonly terminal: Treatment;
+  readonly pipe: Treatment;
+}
+
+/** All exemptions. `test/tidy.test.ts` lists the files that may use them, each with a reason. */
+export const EXEMPT: Readonly<Record<"data" | "log" | "colours" | "control", Exemption>> = {
+  /** Values that programs read. */
+  data: { terminal: "escaped", pipe: "exact" },
+  /** Output of a container, which programs and people read. */
+  log: { terminal: "coloured", pipe: "exact" },
+  /** Reports with colours. */
+  colours: { terminal: "coloured", pipe: "coloured" },
+  /** Our own cursor moves, and programs to which the user gives the terminal. */
+  control: { terminal: "exact", pipe: "exact" },
+};
+
+export interface OutputStream {
+  readonly write: (chunk: string | Uint8Array) => void;
+  readonly isTerminal: boolean;
+}
+
+export interface EscapedOutput {
+  readonly text: (text: string, exemption?: Exemption) => void;
+  readonly bytes: (bytes: Uint8Array, exemption?: Exemption) => void;
+}
+
+export function escapedOutput({ write, isTerminal }: OutputStream): EscapedOutput {
+  const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+  const treatmentOf = (exemption: Exemption | undefined): Treatment =>
+    exemption?.[isTerminal ? "terminal" : "pipe"] ?? "escaped";
+  const text: EscapedOutput["text"] = (chunk, exemption) => {
+    const treatment = treatmentOf(exemption);
+    if (treatment === "exact") write(chunk);
+    else write(treatment === "coloured" ? escapeKeepingColours(chunk) : escapeText(chunk));
+  };
+  return {
+    text,
+    bytes: (chunk, exemption) => {
+      if (treatmentOf(exemption) === "exact") write(chunk);
+      else text(decoder.decode(chunk, { stream: true }), exemption);
+    },
+  };
+}
