@@ -4,15 +4,16 @@ import { compareIntegers, isNumber } from "../codec/integer.js";
 import { compactJson } from "../codec/json-text.js";
 import { isTree } from "../patch/json-tree.js";
 import type { Filter, JsonPath, Operand, Step, TemplateNode } from "./parse-json-path.js";
+import { VisitBudget } from "./visit-budget.js";
 
-/** The output of a template for `document`. A path without a match prints nothing. */
+/** The output of a template for `document`. A path without a match prints nothing. Throws `JsonPathError`. */
 export function renderTemplate(nodes: readonly TemplateNode[], document: unknown): string {
-  return render(nodes, { document, current: document });
+  return render(nodes, { document, current: document, budget: new VisitBudget(document) });
 }
 
-/** The values at `path`, in order. Empty if nothing matches. */
+/** The values at `path`, in order. Empty if nothing matches. Throws `JsonPathError` if the path visits too many values. */
 export function evaluatePath(path: JsonPath, document: unknown): readonly unknown[] {
-  return walk(path, { document, current: document });
+  return walk(path, { document, current: document, budget: new VisitBudget(document) });
 }
 
 /** Strings as they are, everything else as JSON. */
@@ -24,6 +25,7 @@ interface Scope {
   readonly document: unknown;
   /** The current item of the innermost range or of the filter. */
   readonly current: unknown;
+  readonly budget: VisitBudget;
 }
 
 function render(nodes: readonly TemplateNode[], scope: Scope): string {
@@ -45,14 +47,23 @@ function render(nodes: readonly TemplateNode[], scope: Scope): string {
 
 function walk(path: JsonPath, scope: Scope): readonly unknown[] {
   let values: readonly unknown[] = [path.fromRoot ? scope.document : scope.current];
-  for (const step of path.steps) values = values.flatMap((value) => take(step, value, scope));
+  scope.budget.spend(1);
+  for (const step of path.steps) values = values.flatMap((value) => visit(step, value, scope));
   return values;
+}
+
+function visit(step: Step, value: unknown, scope: Scope): readonly unknown[] {
+  const found = take(step, value, scope);
+  scope.budget.spend(1 + found.length);
+  return found;
 }
 
 function take(step: Step, value: unknown, scope: Scope): readonly unknown[] {
   switch (step.kind) {
     case "field":
-      return isTree(value) && value[step.name] !== undefined ? [value[step.name]] : [];
+      return isTree(value) && Object.hasOwn(value, step.name) && value[step.name] !== undefined
+        ? [value[step.name]]
+        : [];
     case "wildcard":
       return childrenOf(value);
     case "descent":
@@ -68,7 +79,7 @@ function take(step: Step, value: unknown, scope: Scope): readonly unknown[] {
         ? value.slice(step.from, step.to).filter((_item, at) => at % step.by === 0)
         : [];
     case "union":
-      return step.of.flatMap((one) => take(one, value, scope));
+      return step.of.flatMap((one) => visit(one, value, scope));
     case "filter":
       return childrenOf(value).filter((current) => holds(step.filter, { ...scope, current }));
   }
@@ -79,8 +90,10 @@ function childrenOf(value: unknown): readonly unknown[] {
   return isTree(value) ? Object.values(value) : [];
 }
 
-function descendants(value: unknown): readonly unknown[] {
-  return [value, ...childrenOf(value).flatMap(descendants)];
+function descendants(value: unknown, found: unknown[] = []): readonly unknown[] {
+  found.push(value);
+  for (const child of childrenOf(value)) descendants(child, found);
+  return found;
 }
 
 function holds({ left, operator, right }: Filter, scope: Scope): boolean {

@@ -34,6 +34,7 @@ describe("renderTemplate()", () => {
     ["{.items[-1:].metadata.name}", "b"],
     ["{.items[5].metadata.name}", ""],
     ["{.nothing.at.all}", ""],
+    ["{.constructor}{.items[0].toString}", ""],
     ["{..name}", "a b"],
     ["{.items[0]['metadata'].name}", "a"],
     ["{.items[0].metadata.labels.app\\.kubernetes\\.io/name}", "web"],
@@ -53,6 +54,19 @@ describe("renderTemplate()", () => {
   ])("%s prints %j", (template, expected) => {
     expect(render(template)).toBe(expected);
   });
+
+  it.each([
+    ["unions", `{.items[${"0,".repeat(200)}0].spec.ports[${"0,".repeat(200)}0]}`],
+    ["ranges", `${"{range $.items[*]}".repeat(40)}{.kind}${"{end}".repeat(40)}`],
+    ["filters", `{${"$.items[?(".repeat(40)}@${")]".repeat(40)}}`],
+  ])("stops %s that multiply the work", (_, template) => {
+    expect(() => render(template)).toThrow("expected at most 100 visits for each value");
+  });
+
+  it("searches a large document several times", () => {
+    const items = Array.from({ length: 20_000 }, () => ({ a: 1 }));
+    expect(renderTemplate(parseJsonPath("{..a}{..a}{..a}"), { items })).toHaveLength(3 * 39_999);
+  });
 });
 
 describe("parseJsonPath()", () => {
@@ -65,10 +79,19 @@ describe("parseJsonPath()", () => {
     ["{.a[?(@.b==1]}", "unterminated filter"],
     ["{'a}", "unterminated quoted string"],
     ["{=}", "unrecognized character in action: ="],
+    ["{.{", "unrecognized character in action: {"],
+    ["{.a.=}", "unrecognized character in action: ="],
     ["{.a[1:2:0]}", "greater than zero"],
   ])("refuses %s and names the error", (template, error) => {
     expect(() => parseJsonPath(template)).toThrow(JsonPathError);
     expect(() => parseJsonPath(template)).toThrow(error);
+  });
+
+  it.each([
+    ["ranges", "{range @}".repeat(20_000)],
+    ["filters", `{${"[?(@".repeat(20_000)}`],
+  ])("refuses %s that are nested too deeply", (what, template) => {
+    expect(() => parseJsonPath(template)).toThrow(`${what} nested over 100 deep`);
   });
 });
 

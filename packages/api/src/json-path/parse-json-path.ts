@@ -35,7 +35,7 @@ export type TemplateNode =
   | { readonly kind: "path"; readonly path: JsonPath }
   | { readonly kind: "range"; readonly path: JsonPath; readonly body: readonly TemplateNode[] };
 
-/** An invalid template. The message contains the template and the error. */
+/** A template that is invalid, or that needs too much work for a document. */
 export class JsonPathError extends Error {
   override readonly name: string = "JsonPathError";
 }
@@ -65,6 +65,8 @@ const NUMBER = /^[-+]?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/;
 class Parser {
   readonly #text: string;
   #at = 0;
+  /** Number of filters around the current position. */
+  #filters = 0;
 
   constructor(text: string) {
     this.#text = text;
@@ -78,6 +80,7 @@ class Parser {
 
   /** Parses nodes up to the end of the text, or up to and including the `end` of the enclosing range. */
   #nodes(depth: number): TemplateNode[] {
+    if (depth > MAX_NESTING) throw this.#error(`ranges nested over ${MAX_NESTING} deep`);
     const nodes: TemplateNode[] = [];
     while (this.#at < this.#text.length) {
       const open = this.#text.indexOf("{", this.#at);
@@ -125,8 +128,9 @@ class Parser {
   }
 
   #path(): JsonPath {
+    const start = this.#at;
     const fromRoot = this.#take("$");
-    const isCurrent = !fromRoot && this.#take("@");
+    if (!fromRoot) this.#take("@");
     const steps: Step[] = [];
     for (;;) {
       if (this.#take("..")) {
@@ -141,8 +145,7 @@ class Parser {
       } else break;
       if (steps.length > MAX_STEPS) throw this.#error(`a path of over ${MAX_STEPS} steps`);
     }
-    const started = fromRoot || isCurrent || steps.length > 0 || this.#text[this.#at - 1] === ".";
-    if (!started) throw this.#error(`unrecognized character in action: ${this.#peek()}`);
+    if (this.#at === start) throw this.#error(`unrecognized character in action: ${this.#peek()}`);
     return { fromRoot, steps };
   }
 
@@ -162,7 +165,10 @@ class Parser {
   #bracket(): Step {
     this.#blanks();
     if (this.#take("?(")) {
+      if (++this.#filters > MAX_NESTING)
+        throw this.#error(`filters nested over ${MAX_NESTING} deep`);
       const filter = this.#filter();
+      this.#filters--;
       if (!this.#take(")")) throw this.#error("unterminated filter: expected )");
       this.#close();
       return { kind: "filter", filter };
@@ -283,4 +289,6 @@ class Parser {
 
 /** Maximum number of steps in a path. Enough for any object, and it limits the cost of a hostile template. */
 const MAX_STEPS = 1_000;
+/** Maximum depth of ranges in ranges, and of filters in filters. Both are read recursively. */
+const MAX_NESTING = 100;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
