@@ -16,7 +16,7 @@ export interface Token {
 const SPACE = /(?:[\t \r\n\f]+|\/\/[^\n]*)+/y;
 const WORD = /[A-Za-z_]\w*/y;
 const QUOTED_WORD = /`[\w.\-/ ]+`/y;
-const NUMBER = /(?:0x[0-9a-fA-F]+|\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|\.\d+(?:[eE][+-]?\d+)?)[uU]?/y;
+const NUMBER = /0x[0-9a-fA-F]+[uU]?|\d+[uU]|(?:\d+(?:\.\d+)?|\.\d+)(?:[eE][+-]?\d+)?/y;
 const TEXT = /([bB]?[rR]?|[rR][bB])("""|'''|"|')/y;
 const OPERATOR = /==|!=|<=|>=|&&|\|\||[<>[\]{}().,\-!?:+*/%]/y;
 const KEYWORDS = new Set(["false", "in", "null", "true"]);

@@ -15,10 +15,29 @@ describe("compile()", () => {
   it.each([
     ["a sum of thousands", "1+".repeat(20_000) + "1", "nested too deep"],
     ["brackets in brackets", "(".repeat(5_000), "recursion limit exceeded"],
+    ["types that double", `[1]${".map(x, {x: x})".repeat(40)}`, "types that are too large"],
+    [
+      "types that deepen",
+      `[1]${`.map(x, ${"[".repeat(99)}x${"]".repeat(99)})`.repeat(99)}`,
+      "types that are too large",
+    ],
+    ["an unsigned fraction", "1.5u", "Syntax error"],
+    ["an unsigned power", "1e3u", "Syntax error"],
     ["a text without an end", `"${"a".repeat(200_000)}"`, "code point size exceeds limit"],
   ])("refuses %s", (_, text, error) => {
     expect(resultOf(text)).toContain(error);
   });
+
+  it.each(["[x, x]", "{1: x, 2: x}"])(
+    "charges for the comparison of values that double as %s",
+    (pair) => {
+      const doubled = `[1]${`.map(x, ${pair})`.repeat(40)}`;
+      const compiled = compile(`${doubled} == ${doubled}`, kubernetesEnvironment());
+      expect(() => "program" in compiled && compiled.program.evaluate({}, 10_000)).toThrow(
+        "cost limit exceeded",
+      );
+    },
+  );
 
   it("a chain of optionals is no longer than it is written", () => {
     const chain = `optional.of(1)${".optMap(x, x + 1)".repeat(100)}.value()`;

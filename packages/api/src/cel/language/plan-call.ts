@@ -1,5 +1,6 @@
 /** Plans function calls. The values at run time choose the overload if the checker could not. */
 import { type Extent, ONE, type Overload } from "./functions.js";
+import { spendOnItems } from "./nested-cost.js";
 import type { Step } from "./run.js";
 import { isOfType } from "./type-of.js";
 import { CelError, isList, MapValue, NO_OVERLOAD, Optional, type Value } from "./values.js";
@@ -20,11 +21,18 @@ export function planCall(
     }
     const overload = fitting.find((one) => takes(one, values));
     if (!overload) return NO_OVERLOAD;
-    run.spend(
-      overload.cost === ONE ? 1 : overload.cost(...values.map((value) => new ValueExtent(value))),
-    );
+    if (overload.cost === ONE) run.spend(1);
+    else {
+      const spent = values.some(isObject) ? spendOnItems(run, values) : 0;
+      const cost = overload.cost(...values.map((value) => new ValueExtent(value)));
+      run.spend(Math.max(0, cost - spent));
+    }
     return overload.call(...values);
   };
+}
+
+function isObject(value: Value): boolean {
+  return typeof value === "object";
 }
 
 function takes({ params }: Overload, values: readonly Value[]): boolean {

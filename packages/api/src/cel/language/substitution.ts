@@ -2,10 +2,12 @@
  * Type inference: what the checker knows about open types, for example the items of an empty list
  * or a function's type parameters (cel-go, checker/types.go).
  */
+import { TypeBudget } from "./type-budget.js";
 import { type CelType, DYN, isDyn, isSameType } from "./types.js";
 
 export class Substitution {
   readonly #known = new Map<string, CelType>();
+  readonly #budget = new TypeBudget();
   #fresh = 0;
 
   /** Creates a type parameter about which nothing is known yet. */
@@ -32,11 +34,19 @@ export class Substitution {
    * still unknown becomes `dyn`.
    */
   resolve(type: CelType, isFinal: boolean = false): CelType {
+    return this.#resolve(type, isFinal, 0);
+  }
+
+  #resolve(type: CelType, isFinal: boolean, depth: number): CelType {
+    this.#budget.visit(type, depth);
     const known = type.kind === "param" ? this.#known.get(type.name) : undefined;
-    if (known) return this.resolve(known, isFinal);
+    if (known) return this.#resolve(known, isFinal, depth + 1);
     if (type.kind === "param") return isFinal ? DYN : type;
     if (type.params.length === 0) return type;
-    return { ...type, params: type.params.map((param) => this.resolve(param, isFinal)) };
+    return {
+      ...type,
+      params: type.params.map((param) => this.#resolve(param, isFinal, depth + 1)),
+    };
   }
 
   /** Whether a value of type `from` can be used as `to`. If so, keeps what this says about unknown types. */
@@ -45,7 +55,7 @@ export class Substitution {
   }
 
   acceptsAll(to: readonly CelType[], from: readonly CelType[]): boolean {
-    const trial = new Trial(this.#known);
+    const trial = new Trial(this.#known, this.#budget);
     const fits = trial.fitsAll(to, from);
     if (!fits) trial.undo();
     return fits;
@@ -57,8 +67,11 @@ class Trial {
   readonly #known: Map<string, CelType>;
   readonly #before: (readonly [string, CelType | undefined])[] = [];
 
-  constructor(known: Map<string, CelType>) {
+  readonly #budget: TypeBudget;
+
+  constructor(known: Map<string, CelType>, budget: TypeBudget) {
     this.#known = known;
+    this.#budget = budget;
   }
 
   undo(): void {
@@ -78,6 +91,7 @@ class Trial {
   }
 
   #fits(to: CelType, from: CelType): boolean {
+    this.#budget.visit(from, 0);
     if (from.kind === "param") {
       const isKnown = this.#known.has(from.name);
       if (this.#becomes(from, to)) return true;
@@ -108,11 +122,12 @@ class Trial {
     return true;
   }
 
-  #isWithin(unknown: CelType, type: CelType): boolean {
+  #isWithin(unknown: CelType, type: CelType, depth: number = 0): boolean {
+    this.#budget.visit(type, depth);
     if (isSameType(unknown, type)) return true;
     const known = type.kind === "param" ? this.#known.get(type.name) : undefined;
-    if (known) return this.#isWithin(unknown, known);
-    return type.params.some((param) => this.#isWithin(unknown, param));
+    if (known) return this.#isWithin(unknown, known, depth + 1);
+    return type.params.some((param) => this.#isWithin(unknown, param, depth + 1));
   }
 }
 
