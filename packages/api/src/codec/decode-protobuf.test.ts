@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { ApiError } from "../api-status.js";
 import { decodeProtobuf } from "./decode-protobuf.js";
+import { envelopeHead } from "./encode-protobuf.js";
 
 const schema = loadSchema();
 
@@ -19,7 +20,28 @@ function recorded(name: string): Buffer {
   return found[1];
 }
 
+function decodeHex(kind: string, hex: string): unknown {
+  const bytes = Buffer.from(hex, "hex");
+  const head = envelopeHead({ apiVersion: "v1", kind }, bytes.length);
+  return decodeProtobuf(schema, Buffer.concat([head, bytes])).value;
+}
+
 describe("decodeProtobuf()", () => {
+  it.each([
+    ["a name that is longer than its metadata", "0a020a0161", "passes its message's end"],
+    ["a key that is longer than its entry", "12020a0161", "passes its message's end"],
+    ["a number in place of a map", "1000", "wire type 0 for a map"],
+    ["a length of 2^32", "0a8080808010", "more than 32 bits"],
+  ])("refuses %s", (_, hex, error) => {
+    expect(() => decodeHex("ConfigMap", hex)).toThrow(error);
+  });
+
+  it("gives an entry without a value the zero of its type, as Go does", () => {
+    expect(decodeHex("ResourceQuota", "12050a030a0161")).toMatchObject({
+      spec: { hard: { a: "0" } },
+    });
+  });
+
   it("gives the tree that the JSON of the object would", () => {
     expect(decodeProtobuf(schema, recorded("configmaps")).value).toMatchObject({
       apiVersion: "v1",

@@ -129,10 +129,11 @@ class Decoder {
       const inner = dissolved.get(tag >>> 3);
       if (known) this.#field(tree, known, tag);
       else if (inner && (tag & 7) === 2) {
-        const length = reader.uint32();
+        const length = reader.length();
         this.#fields(tree, this.#bounded(length, end), inner);
       } else reader.skip(tag);
     }
+    this.#close(end);
   }
 
   #field(tree: Tree, { name, facts }: LaidField, tag: number): void {
@@ -151,38 +152,46 @@ class Decoder {
     } else {
       const map = (tree[name] as Tree | undefined) ?? {}; // Only this branch sets it.
       tree[name] = map;
-      const [key, value] = this.#mapEntry(type["*"]);
+      const [key, value] = this.#mapEntry(type["*"], tag);
       if (key === "__proto__") throw new MessageDecodeError(`the key "__proto__" is not accepted`);
       map[key] = value;
     }
   }
 
-  #mapEntry(type: TypeRef): [string, unknown] {
+  #mapEntry(type: TypeRef, entryTag: number): [string, unknown] {
+    expectWireType(entryTag, 2, "a map");
     const end = this.#open();
     let key = "";
-    let value: unknown = typeof type === "string" && type.startsWith("string") ? "" : undefined;
+    let value: unknown;
     this.#each(end, (number, tag) => {
       if (tag === 10) key = this.#reader.string();
       else if (number === 2) value = this.#value(type, tag);
       else return false;
       return true;
     });
-    return [key, value];
+    return [key, value ?? this.#zero(type) ?? null];
+  }
+
+  /** The value of a map's entry that has none. One zero byte is both the number 0 and an empty message. */
+  #zero(type: TypeRef): unknown {
+    return new Decoder(this.#schema, new Reader(Uint8Array.of(0))).#value(
+      type,
+      isVarint(type) ? 0 : 2,
+    );
   }
 
   #value(type: TypeRef, tag: number): unknown {
     const reader = this.#reader;
     if (typeof type !== "string") {
       // A list inside a map is wrapped in its own message, as field 1 (`extra` in authentication).
+      expectWireType(tag, 2, "a list");
       const end = this.#open();
       const items: unknown[] = [];
       const item = isListType(type) ? type[0] : "string";
       this.#each(end, (number, inner) => number === 1 && items.push(this.#value(item, inner)) > 0);
       return items;
     }
-    const wireType = wireTypeOf(type);
-    if ((tag & 7) !== wireType)
-      throw new MessageDecodeError(`wire type ${tag & 7} for ${type}, expected ${wireType}`);
+    expectWireType(tag, wireTypeOf(type), type);
     switch (type) {
       case "string":
         return reader.string();
@@ -275,10 +284,16 @@ class Decoder {
       const tag = reader.tag();
       if (!take(tag >>> 3, tag)) reader.skip(tag);
     }
+    this.#close(end);
+  }
+
+  #close(end: number): void {
+    if (this.#reader.position > end)
+      throw new MessageDecodeError("a field passes its message's end");
   }
 
   #open(): number {
-    const length = this.#reader.uint32();
+    const length = this.#reader.length();
     return this.#bounded(length, this.#reader.position + this.#reader.remaining);
   }
 
@@ -288,6 +303,11 @@ class Decoder {
       throw new MessageDecodeError(`a field of ${length} bytes passes its message's end`);
     return own;
   }
+}
+
+function expectWireType(tag: number, wireType: number, what: string): void {
+  if ((tag & 7) !== wireType)
+    throw new MessageDecodeError(`wire type ${tag & 7} for ${what}, expected ${wireType}`);
 }
 
 /** Protobuf's wire types: 0 a varint, 1 eight bytes, 2 a length followed by that many bytes. */

@@ -42,19 +42,26 @@ export class Reader {
 
   /** Reads the field number and the wire type, as `(field << 3) | type`. */
   tag(): number {
-    const tag = this.uint32();
+    const tag = this.length();
     if (tag >>> 3 === 0) throw new MessageDecodeError("field number 0");
     return tag;
   }
 
   uint32(): number {
-    // One byte is by far the most frequent case: tags, small lengths, booleans.
+    this.#varint();
+    return this.#low;
+  }
+
+  /** Reads a length or a tag. Unlike a field's value, these are not cut to 32 bits. */
+  length(): number {
+    // One byte is by far the most frequent case.
     const first = this.#bytes[this.position];
     if (first !== undefined && first < 0x80 && this.position < this.#end) {
       this.position++;
       return first;
     }
     this.#varint();
+    if (this.#high !== 0) throw new MessageDecodeError("a length or tag of more than 32 bits");
     return this.#low;
   }
 
@@ -106,7 +113,7 @@ export class Reader {
 
   /** Reads bytes. The result is a view, not a copy. */
   bytes(): Uint8Array {
-    const start = this.#take(this.uint32());
+    const start = this.#take(this.length());
     return this.#bytes.subarray(start, this.position);
   }
 
@@ -143,7 +150,7 @@ export class Reader {
         this.#take(8);
         return;
       case 2:
-        this.#take(this.uint32());
+        this.#take(this.length());
         return;
       case 5:
         this.#take(4);
@@ -158,7 +165,7 @@ export class Reader {
   }
 
   #open(): number {
-    const length = this.uint32();
+    const length = this.length();
     if (length > this.#end - this.position) {
       throw new MessageDecodeError(
         `a field of ${length} bytes, but only ${this.#end - this.position} are left`,

@@ -111,7 +111,8 @@ export class Writer {
 
   uint64(value: number): void {
     if (value < TWO_32) return this.uint32(value);
-    const high = Math.min(Math.floor(value / TWO_32), 0xffffffff);
+    if (value >= 2 * TWO_63) return this.#varint64(0xffffffff, 0xffffffff);
+    const high = Math.floor(value / TWO_32);
     this.#varint64((value - high * TWO_32) >>> 0, high);
   }
 
