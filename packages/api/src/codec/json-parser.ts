@@ -171,6 +171,11 @@ export class JsonParser {
     }
     const text = this.#text.slice(start, this.#at);
     const value = numberOf(text);
+    // An infinite number would be written back as null.
+    if (value === Infinity || value === -Infinity)
+      throw new JsonSyntaxError(
+        `json: cannot unmarshal number ${text} into Go value of type float64`,
+      );
     if (/[.eE]/.test(text) && Number.isInteger(value))
       this.#wholeFloats.set(fieldPath(this.#path), text);
     return value;

@@ -61,3 +61,8 @@ describe("readJson() and writeJson()", () => {
     expect(() => readJson(`{"a": ${LARGE}`)).toThrow(SyntaxError);
   });
 });
+
+it("writes a large integer beside a field named toJSON", () => {
+  const text = '{"toJSON":1,"a":9007199254740993}';
+  expect(writeJson(readJson(text))).toBe(text);
+});

@@ -35,8 +35,7 @@ interface Layout {
 /** The JSON text, or undefined for values that JSON omits. */
 function exactText(value: unknown, { step, line }: Layout): string | undefined {
   if (typeof value === "bigint") return String(value);
-  if (typeof value !== "object" || value === null || "toJSON" in value)
-    return JSON.stringify(value);
+  if (typeof value !== "object" || value === null || hasToJson(value)) return JSON.stringify(value);
   const inner = { step, line: line + step };
   const parts = Array.isArray(value)
     ? value.map((item) => exactText(item, inner) ?? "null")
@@ -47,4 +46,9 @@ function exactText(value: unknown, { step, line }: Layout): string | undefined {
   const [open, close] = Array.isArray(value) ? "[]" : "{}";
   if (parts.length === 0 || step === "") return `${open}${parts.join(",")}${close}`;
   return `${open}\n${inner.line}${parts.join(`,\n${inner.line}`)}\n${line}${close}`;
+}
+
+/** An object of a user may have a field `toJSON` that is not a function. */
+function hasToJson(value: object): boolean {
+  return "toJSON" in value && typeof value.toJSON === "function";
 }

@@ -6,6 +6,13 @@ import { JsonSyntaxError } from "./json-parser.js";
 import { duplicateFields, parseJson } from "./parse-json.js";
 
 describe("parseJson()", () => {
+  it.each(["1e999", "-1e999", "9".repeat(400)])(
+    "refuses a number that no double can hold",
+    (text) => {
+      expect(() => parseJson(`{"a":${text}}`)).toThrow(`cannot unmarshal number ${text} into`);
+    },
+  );
+
   it("gives what readJson() gives, and no occurrences, for any value written once", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
