@@ -28,7 +28,8 @@ export class HeadReader {
     const before = this.#begun.length;
     const all = before === 0 ? bytes : Buffer.concat([this.#begun, bytes]);
     const end = all.indexOf(HEAD_END, Math.max(0, before - HEAD_END.length));
-    if ((end === -1 ? all.length : end) > this.#bytesMax)
+    // The last bytes of an incomplete head may be the beginning of its end.
+    if ((end === -1 ? all.length - (HEAD_END.length - 1) : end) > this.#bytesMax)
       throw new MessageError("the header fields are too long", 431);
     if (end === -1) {
       // Without this check, the sender of wrong line ends would wait for a response in vain.

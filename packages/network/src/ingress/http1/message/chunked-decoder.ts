@@ -3,7 +3,11 @@ import { RESPONSE_ROLES } from "./field-roles.js";
 import { scanFields } from "./field-lines.js";
 import { MessageError } from "./message-error.js";
 
-const SIZE = /^([\da-f]{1,12})(?:[\t ]*;[\t\x20-\x7e\x80-\xff]*)?$/i;
+const TOKEN = /[\w!#$%&'*+.^`|~-]+/.source;
+const QUOTED = /"(?:[\t !#-[\]-~\x80-\xff]|\\[\t -~\x80-\xff])*"/.source;
+/** Extensions are checked, because another proxy may read an open quote beyond the end of the line. */
+const EXTENSION = `[\\t ]*;[\\t ]*${TOKEN}(?:[\\t ]*=[\\t ]*(?:${TOKEN}|${QUOTED}))?`;
+const SIZE = new RegExp(`^([\\da-f]{1,12})(?:${EXTENSION})*$`, "i");
 /** Maximum length of a chunk's size line, and of all trailer fields together. */
 const LINE_BYTES = 16 * 1024;
 const CRLF = "\r\n";
@@ -66,7 +70,10 @@ export class ChunkedDecoder {
       return;
     }
     const size = SIZE.exec(line.slice(0, -CRLF.length))?.[1];
-    if (size === undefined) throw new MessageError("the message has a chunk without a size");
+    if (size === undefined)
+      throw new MessageError(
+        "the message has a chunk without a size, or with an invalid extension",
+      );
     const length = Number.parseInt(size, 16);
     if (length === 0) this.#trailers = "";
     else this.#left = length + CRLF.length;

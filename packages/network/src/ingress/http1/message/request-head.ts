@@ -15,6 +15,8 @@ export interface Http1RequestHead {
 }
 
 const REQUEST_LINE = /([\w!#$%&'*+.^`|~-]{1,32}) ([\x21-\x7e]+) HTTP\/1\.([01])\r\n/y;
+const KEEP_ALIVE = /(?:^|,)[\t ]*keep-alive[\t ]*(?:,|$)/;
+const CLOSE = /(?:^|,)[\t ]*close[\t ]*(?:,|$)/;
 
 /** Parses a head. `text` contains all its lines without the final empty one. */
 export function parseRequestHead(text: string, scanner: FieldScanner): Http1RequestHead {
@@ -37,5 +39,5 @@ export function parseRequestHead(text: string, scanner: FieldScanner): Http1Requ
 export function isConnectionKept(connection: string, isHttp10: boolean): boolean {
   if (connection === "") return !isHttp10;
   if (connection === "keep-alive") return true; // The most common value.
-  return isHttp10 ? /\bkeep-alive\b/.test(connection) : !/\bclose\b/.test(connection);
+  return isHttp10 ? KEEP_ALIVE.test(connection) : !CLOSE.test(connection);
 }

@@ -1,0 +1,33 @@
+import { expect, it } from "vitest";
+import { HeadReader } from "./head-reader.js";
+import { ChunkedDecoder } from "./message/chunked-decoder.js";
+import { isConnectionKept } from "./message/request-head.js";
+
+const readChunks = (extension: string): number =>
+  new ChunkedDecoder().read(Buffer.from(`1${extension}\r\na\r\n0\r\n\r\n`), () => {});
+
+it.each([";a", " ; a = b;c", ';a="b;\\"c"'])("accepts the chunk extension %s", (extension) => {
+  expect(readChunks(extension)).toBe(11 + extension.length);
+});
+
+it.each([';a="b', ';a="b\\"', ";", ";a b", ";a="])(
+  "refuses the chunk extension %s",
+  (extension) => {
+    expect(() => readChunks(extension)).toThrow("invalid extension");
+  },
+);
+
+it.each([
+  ["no-keep-alive", true, false],
+  ["a, keep-alive", true, true],
+  ["x-close", false, true],
+  ["a ,close", false, false],
+])("reads the options in Connection: %s as whole words", (value, isHttp10, isKept) => {
+  expect(isConnectionKept(value, isHttp10)).toBe(isKept);
+});
+
+it("accepts a head at the limit whose end arrives in two parts", () => {
+  const reader = new HeadReader(4);
+  expect(reader.read(Buffer.from("head\r\n\r"))).toBeUndefined();
+  expect(reader.read(Buffer.from("\n"))).toBe("head\r\n");
+});
