@@ -41,6 +41,9 @@ export interface TarItem {
 export const TAR_BLOCK = 512;
 /** Same limit as in Go's archive/tar. */
 const DESCRIPTION_BYTES_MAX = 1024 * 1024;
+/** Maximum number of records that apply to all entries. `git archive` writes one. */
+const GLOBAL_RECORDS_MAX = 100;
+const ID_MAX = 2 ** 32 - 1;
 const XATTR = "SCHILY.xattr.";
 
 const TYPES: Readonly<Record<string, TarEntryType>> = {
@@ -61,27 +64,36 @@ export async function* readTar(
   archive: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<TarItem, void, undefined> {
   const source = new ByteSource(archive);
-  let global: Records = new Map();
+  const global = new Map<string, Uint8Array>();
   let own = new Map<string, Uint8Array>();
+  const described = { globalBytes: 0, ownBytes: 0 };
   try {
     for (;;) {
       const block = await source.read(TAR_BLOCK);
       // Some programs omit the two empty blocks at the end.
-      if (block.length === 0) return;
-      if (block.length < TAR_BLOCK) throw damaged("it ends in the middle of a header");
-      if (block.every((byte) => byte === 0)) break;
+      if (block.length % TAR_BLOCK !== 0) throw damaged("it ends in the middle of a header");
+      if (block.every((byte) => byte === 0)) {
+        if (own.size > 0) throw damaged("it ends before the entry of an extended header");
+        break;
+      }
       checkSum(block);
       const type = String.fromCharCode(block[156] ?? 0);
       const size = numberAt(block, 124, 12);
       if ("xgLK".includes(type)) {
-        const text = await readDescription(source, size);
-        if (type === "g") global = new Map([...global, ...paxRecords(text)]);
-        else if (type === "x") own = new Map([...own, ...paxRecords(text)]);
-        else own.set(type === "L" ? "path" : "linkpath", untilZero(text));
+        const total = type === "g" ? (described.globalBytes += size) : (described.ownBytes += size);
+        const text = await readDescription(source, size, total);
+        if (type === "L" || type === "K")
+          own.set(type === "L" ? "path" : "linkpath", untilZero(text));
+        else
+          for (const [key, value] of paxRecords(text))
+            (type === "g" ? global : own).set(key, value);
+        if (global.size > GLOBAL_RECORDS_MAX)
+          throw damaged(`it has more than ${GLOBAL_RECORDS_MAX} global records`);
         continue;
       }
       const entry = entryOf(block, type, new Map([...global, ...own]));
       own = new Map();
+      described.ownBytes = 0;
       const content = contentOf(source, entry);
       yield { entry, content };
       // Skip the content that the reader left, and the padding after it.
@@ -114,11 +126,17 @@ function contentOf(source: ByteSource, { size, name }: TarEntry): AsyncIterable<
 
 const CHUNK_BYTES = 1024 * 1024;
 
-async function readDescription(source: ByteSource, size: number): Promise<Uint8Array> {
-  if (size > DESCRIPTION_BYTES_MAX) {
+/** `total` includes the earlier headers that describe the same entry. */
+async function readDescription(
+  source: ByteSource,
+  size: number,
+  total: number,
+): Promise<Uint8Array> {
+  if (size < 0) throw damaged(`an extended header has ${size} bytes`);
+  if (total > DESCRIPTION_BYTES_MAX) {
     throw new ImageError(
       "refused",
-      `Cannot read the archive: ${size} bytes describe one entry, expected at most ${DESCRIPTION_BYTES_MAX}`,
+      `Cannot read the archive: ${total} bytes describe one entry, expected at most ${DESCRIPTION_BYTES_MAX}`,
     );
   }
   const padded = Math.ceil(size / TAR_BLOCK) * TAR_BLOCK;
@@ -135,12 +153,16 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
   const number = (key: string, other: number): number => {
     const value = text(key);
     if (value === undefined) return other;
-    const found = Number(value);
-    if (value !== "" && Number.isFinite(found)) return found;
+    if ((key === "mtime" ? /^-?\d{1,19}(?:\.\d*)?$/ : /^-?\d{1,19}$/).test(value))
+      return Number(value);
     throw damaged(`${key} is ${JSON.stringify(value)}, expected a number`);
   };
   // The header also contains a long name, possibly cut in the middle of a character.
-  const fileName = (key: string): string => decodeFileName(records.get(key) ?? new Uint8Array());
+  const fileName = (key: string): string => {
+    const bytes = records.get(key) ?? new Uint8Array();
+    if (bytes.includes(0)) throw damaged(`${key} contains a zero byte`);
+    return decodeFileName(bytes);
+  };
   const name = fileName("path") || nameAt(block);
   const type = TYPES[flag];
   if (!type || [...records.keys()].some((key) => key.startsWith("GNU.sparse."))) {
@@ -157,19 +179,25 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
     type: type === "file" && name.endsWith("/") ? "directory" : type,
     linkName: fileName("linkpath") || fileNameAt(block, 157, 100),
     mode: numberAt(block, 100, 8) & 0o7777,
-    uid: number("uid", numberAt(block, 108, 8)),
-    gid: number("gid", numberAt(block, 116, 8)),
+    uid: checkedId("uid", number("uid", numberAt(block, 108, 8))),
+    gid: checkedId("gid", number("gid", numberAt(block, 116, 8))),
     mtimeSeconds: number("mtime", numberAt(block, 136, 12)),
     // Only files have content. Old programs give links the size of their target.
     size: type === "file" ? size : 0,
-    major: numberAt(block, 329, 8),
-    minor: numberAt(block, 337, 8),
+    major: checkedId("major", numberAt(block, 329, 8)),
+    minor: checkedId("minor", numberAt(block, 337, 8)),
     xattrs: new Map(
       [...records]
         .filter(([key]) => key.startsWith(XATTR))
         .map(([key, value]) => [key.slice(XATTR.length), value]),
     ),
   };
+}
+
+/** A negative id becomes -1, with which chown changes nothing. */
+function checkedId(key: string, id: number): number {
+  if (id > ID_MAX) throw damaged(`${key} is ${id}, expected at most ${ID_MAX}`);
+  return Math.max(id, -1);
 }
 
 /** Returns the name from the header. POSIX headers store the parent folders in a separate field. */
@@ -196,7 +224,7 @@ function paxRecords(bytes: Uint8Array): Map<string, Uint8Array> {
       !Number.isInteger(length) ||
       equals < 0 ||
       equals >= end ||
-      end > bytes.length
+      bytes[end - 1] !== 0x0a
     ) {
       throw damaged("an extended header is none");
     }

@@ -42,7 +42,41 @@ function archive(...files: (NewTarEntry & { readonly text?: string })[]): Buffer
   ]);
 }
 
+/** An extended header of the type `flag` with these records. */
+function extended(flag: string, ...records: string[]): Buffer {
+  const text = records.map((one) => `${String(one.length + 9).padStart(7, "0")} ${one}\n`).join("");
+  const header = tarHeader({ name: "h", type: "file", size: text.length });
+  header.write(flag, 156);
+  const sum = header.fill(" ", 148, 156).reduce((total, byte) => total + byte, 0);
+  header.write(sum.toString(8).padStart(7, "0"), 148);
+  return Buffer.concat([header, Buffer.from(text), tarPadding(text.length)]);
+}
+
 describe("readTar()", () => {
+  const large = extended("x", `a=${"b".repeat(600_000)}`);
+
+  it.each([
+    ["a size that is not decimal", [extended("x", "size=0x10")], 'size is "0x10"'],
+    ["an id with a fraction", [extended("x", "gid=1.5")], 'gid is "1.5"'],
+    [
+      "an id of more than 32 bits",
+      [extended("x", "uid=4294967296")],
+      "expected at most 4294967295",
+    ],
+    ["a name with a zero byte", [extended("x", "path=a\0b")], "path contains a zero byte"],
+    ["several headers that are too large together", [large, large], "bytes describe one entry"],
+    [
+      "many global records",
+      Array.from({ length: 101 }, (_, i) => extended("g", `${i}=a`)),
+      "more than 100 global",
+    ],
+    ["a header without its entry", [extended("x", "path=a"), TAR_END], "ends before the entry"],
+  ])("refuses %s", async (_, headers, error) => {
+    await expect(
+      read(Buffer.concat([...headers, archive({ name: "a", type: "file" })])),
+    ).rejects.toThrow(error);
+  });
+
   it.each(["gnu", "posix", "ustar"])(
     "reads what tar writes as %s, in chunks of any size",
     async (format) => {
