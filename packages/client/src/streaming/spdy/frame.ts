@@ -5,6 +5,7 @@
  *   control  1 version(15) type(16)  flags(8) length(24)  …
  *   data     0 stream(31)            flags(8) length(24)  …
  */
+import { SpdyError } from "./spdy-error.js";
 
 export type Frame =
   | {
@@ -54,7 +55,7 @@ export class FrameReader {
   /** The data frame whose header was already read. */
   #data: OpenData | undefined;
 
-  /** Throws `RangeError` if the data is not SPDY/3. The connection is unusable then. */
+  /** Throws `SpdyError` if the data is not SPDY/3. The connection is unusable then. */
   *read(chunk: Buffer): Generator<Frame> {
     this.#rest = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     for (;;) {
@@ -89,12 +90,10 @@ export class FrameReader {
     }
     const version = (first >>> 16) & 0x7fff;
     if (version !== VERSION) {
-      throw new RangeError(
-        `Cannot read SPDY frame: its version is ${version}, expected ${VERSION}`,
-      );
+      throw new SpdyError(`Cannot read SPDY frame: its version is ${version}, expected ${VERSION}`);
     }
     if (length > CONTROL_BYTES_MAX) {
-      throw new RangeError(
+      throw new SpdyError(
         `Cannot read SPDY frame: it has ${length} bytes, expected ${CONTROL_BYTES_MAX} at most`,
       );
     }
@@ -115,7 +114,7 @@ function controlFrame(type: number, body: Buffer, isLast: boolean): Frame | "ski
   // All other frames begin with the id of a stream or a ping.
   const [least, what] = type === OPEN ? [10, "open"] : [4, "control"];
   if (body.length < least) {
-    throw new RangeError(`Cannot read SPDY ${what} frame: it has ${body.length} bytes`);
+    throw new SpdyError(`Cannot read SPDY ${what} frame: it has ${body.length} bytes`);
   }
   const streamId = body.readUInt32BE(0) & 0x7fff_ffff;
   switch (type) {

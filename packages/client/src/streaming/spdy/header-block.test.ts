@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HeaderReader, HeaderWriter } from "./header-block.js";
 import { HEADER_DICTIONARY } from "./header-dictionary.js";
+import { SpdyError } from "./spdy-error.js";
 
 const headers = fc
   .dictionary(fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/), fc.stringMatching(/^[ -~]{0,60}$/), {
@@ -11,6 +12,13 @@ const headers = fc
   .map((entries) => new Map(Object.entries(entries)));
 
 describe("HeaderReader", () => {
+  it.each(["7801", "7801ff", "7801000400fbff00000001"])(
+    "throws its own error for the block %s",
+    (hex) => {
+      expect(() => new HeaderReader().read(Buffer.from(hex, "hex"))).toThrow(SpdyError);
+    },
+  );
+
   it("reads what HeaderWriter writes, block after block", () => {
     fc.assert(
       fc.property(fc.array(headers, { maxLength: 6 }), (blocks) => {

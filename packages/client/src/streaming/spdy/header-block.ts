@@ -7,7 +7,9 @@
  * synchronous.
  */
 import { constants, inflateRawSync } from "node:zlib";
+import { errorText } from "@sagong/base";
 import { HEADER_DICTIONARY } from "./header-dictionary.js";
+import { SpdyError } from "./spdy-error.js";
 
 export type Headers = ReadonlyMap<string, string>;
 
@@ -22,7 +24,7 @@ export class HeaderReader {
   #window: Buffer = HEADER_DICTIONARY;
   #isBegun = false;
 
-  /** Throws if the block is invalid. The connection is unusable then. */
+  /** Throws `SpdyError` if the block is invalid. The connection is unusable then. */
   read(block: Buffer): Headers {
     const bytes = this.#inflate(block);
     this.#window = Buffer.concat([this.#window, bytes]).subarray(-WINDOW_BYTES);
@@ -37,11 +39,15 @@ export class HeaderReader {
       body = block.subarray(hasDictionary ? 6 : 2);
       this.#isBegun = true;
     }
-    return inflateRawSync(body, {
-      ...(this.#window.length > 0 ? { dictionary: this.#window } : {}),
-      finishFlush: constants.Z_SYNC_FLUSH,
-      maxOutputLength: BLOCK_BYTES_MAX,
-    });
+    try {
+      return inflateRawSync(body, {
+        ...(this.#window.length > 0 ? { dictionary: this.#window } : {}),
+        finishFlush: constants.Z_SYNC_FLUSH,
+        maxOutputLength: BLOCK_BYTES_MAX,
+      });
+    } catch (cause) {
+      throw new SpdyError(`Cannot decompress SPDY headers: ${errorText(cause)}`, { cause });
+    }
   }
 }
 
@@ -89,16 +95,14 @@ function uint32(value: number): Buffer {
 
 function parse(bytes: Buffer): Headers {
   const headers = new Map<string, string>();
-  let at = 4;
-  const next = (): string => {
-    const length = bytes.readUInt32BE(at);
-    const end = at + 4 + length;
-    if (end > bytes.length) throw new RangeError("Cannot read SPDY headers: the block is cut off");
-    const text = bytes.toString("latin1", at + 4, end);
-    at = end;
-    return text;
+  let at = 0;
+  const take = (length: number): Buffer => {
+    at += length;
+    if (at > bytes.length) throw new SpdyError("Cannot read SPDY headers: the block is cut off");
+    return bytes.subarray(at - length, at);
   };
-  for (let left = bytes.readUInt32BE(0); left > 0; left--) {
+  const next = (): string => take(take(4).readUInt32BE()).toString("latin1");
+  for (let left = take(4).readUInt32BE(); left > 0; left--) {
     const name = next().toLowerCase();
     headers.set(name, next());
   }
