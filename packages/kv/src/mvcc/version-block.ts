@@ -70,10 +70,13 @@ export class VersionBlock implements VersionSource {
     if (bytes.length < TRAILER_BYTES + ENTRY_BYTES) {
       throw damaged(first, `it has ${bytes.length} bytes`);
     }
+    // The count is checked first, because the constructor allocates a byte for each version.
+    const count = u32(bytes, bytes.length - TRAILER_BYTES);
+    if (TRAILER_BYTES + ENTRY_BYTES * count > bytes.length) {
+      throw damaged(first, `it says that it holds ${count} versions`);
+    }
     const block = new VersionBlock(bytes, first, false);
-    const entries = block.#entries;
-    if (entries < 0) throw damaged(first, `it says that it holds ${block.count} versions`);
-    const actual = trailerChecksum(bytes, entries, first);
+    const actual = trailerChecksum(bytes, block.#entries, first);
     if (block.checksum !== actual) throw damaged(first, checksumText(actual, block.checksum));
     return block;
   }

@@ -41,6 +41,17 @@ function written(backend: MemoryBackend): number[][] {
 
 const mainOf = (bytes: Uint8Array): number => KeyValue.decode(bytes).modRevision;
 
+describe("VersionBlock.read()", () => {
+  it("refuses a damaged count before it allocates memory for it", () => {
+    const bytes = new Uint8Array(100).fill(0xff);
+    const before = process.memoryUsage().arrayBuffers;
+    expect(() => VersionBlock.read(bytes, { main: 2, sub: 0 })).toThrow(
+      "holds 4294967295 versions",
+    );
+    expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(2 ** 30);
+  });
+});
+
 describe("writeVersion()", () => {
   it("writes what the generated codec writes, whatever the numbers", () => {
     for (const number of [1, 127, 128, 2 ** 28 - 1, 2 ** 28, 2 ** 31, 2 ** 32 + 5, 2 ** 53 - 1]) {

@@ -1,4 +1,5 @@
 /** Rebuilds the log from the records of its segments. */
+import { MessageDecodeError } from "@sagong/rpc/message";
 import type { Entry, HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
 import { LogRecord } from "../gen/raft.js";
 import { ENTRY_FORMAT } from "./entry-format.js";
@@ -30,6 +31,18 @@ export class SegmentReplay {
 
   /** Adds a record. Returns its highest entry index, or 0 if it has no entries. `path` is used in errors. */
   add(payload: Uint8Array, path: string): LogIndex {
+    try {
+      return this.#add(payload, path);
+    } catch (cause) {
+      if (!(cause instanceof MessageDecodeError || cause instanceof RangeError)) throw cause;
+      throw new LogStorageError(
+        `Cannot open the raft log: ${path} has an invalid record (${cause.message}); restore this member from its peers`,
+        { cause },
+      );
+    }
+  }
+
+  #add(payload: Uint8Array, path: string): LogIndex {
     const record = LogRecord.decode(payload);
     if (record.identity) this.#checkIdentity(record.identity, path);
     if (record.hardState) this.#hardState = hardStateFromMessage(record.hardState);

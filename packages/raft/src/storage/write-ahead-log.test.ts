@@ -48,6 +48,15 @@ describe("WriteAheadLog after a crash", () => {
   });
   afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
+  it.each(["0f", "12021863"])(
+    "names the file of the invalid record %s with a correct checksum",
+    async (hex) => {
+      const payload = Buffer.from(hex, "hex");
+      writeFileSync(path(), Buffer.concat([recordHead([payload]), payload]));
+      await expect(open()).rejects.toThrow(`${path()} has an invalid record`);
+    },
+  );
+
   it("cuts a torn last record at every byte of it, and goes on", async () => {
     const whole = readFileSync(path());
     const lastRecord = 12 + 20; // At least so many bytes belong to the last record.

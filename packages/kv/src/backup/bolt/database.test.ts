@@ -1,7 +1,7 @@
 import { bytesOf, concatBytes, crc32c, decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { fnv1a } from "./meta-page.js";
-import { PAGE_BYTES } from "./page-format.js";
+import { PAGE_BRANCH, PAGE_BYTES, PAGE_LEAF, viewOf, writePageHead } from "./page-format.js";
 import { BoltDatabase, type FileBytes, type FoundPair } from "./read-database.js";
 import { type BucketSource, type Pair, planDatabase, writeDatabase } from "./write-database.js";
 
@@ -41,6 +41,25 @@ describe("writeDatabase()", () => {
 });
 
 describe("BoltDatabase", () => {
+  it("refuses branches that lead to the same empty page again and again", async () => {
+    const bytes = Buffer.from(
+      await written([
+        bucket(
+          "a",
+          numbered(40, () => new Uint8Array(2_000)),
+        ),
+      ]),
+    );
+    // Pages 3 and up belong to the bucket. The last one of them is its root.
+    for (let id = 3; id < bytes.length / PAGE_BYTES - 1; id++) {
+      const page = bytes.subarray(id * PAGE_BYTES, (id + 1) * PAGE_BYTES).fill(0);
+      const [flags, count] = id === 3 ? [PAGE_LEAF, 0] : [PAGE_BRANCH, 200];
+      writePageHead(viewOf(page), { id, flags, count, overflow: 0 });
+      for (let child = 0; child < count; child++) page.writeUInt32LE(id - 1, 16 * child + 24);
+    }
+    expect(() => [...new BoltDatabase(fileOf(bytes)).pairs("a")]).toThrow("uses pages twice");
+  });
+
   it("refuses a file that was cut short, with the offset", async () => {
     const bytes = await written([
       bucket(

@@ -87,6 +87,7 @@ export class BoltDatabase {
 
   *#elements(root: Page | number): Generator<LeafElement> {
     let last: Uint8Array | undefined;
+    let pagesLeft = this.#meta.pages;
     // A stack of the pages that remain to be visited. The next page is the last one.
     const waiting: { readonly page: Page | number; readonly depth: number }[] = [
       { page: root, depth: 1 },
@@ -94,6 +95,9 @@ export class BoltDatabase {
     for (let next = waiting.pop(); next; next = waiting.pop()) {
       const { depth } = next;
       const page = typeof next.page === "number" ? this.#page(next.page) : next.page;
+      // Empty pages have no keys whose order would reveal that a page is visited again and again.
+      if (typeof next.page === "number") pagesLeft -= 1 + page.head.overflow;
+      if (pagesLeft < 0) throw new DamagedFileError(page.offset, "its tree uses pages twice");
       if (page.head.flags === PAGE_BRANCH) {
         if (depth >= DEPTH_MAX) {
           throw new DamagedFileError(page.offset, `its tree is deeper than ${DEPTH_MAX} pages`);
