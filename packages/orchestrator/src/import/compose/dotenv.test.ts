@@ -42,6 +42,19 @@ describe("parseDotenv()", () => {
     expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual(found);
   });
 
+  it("begins a comment only after a value and a space, as Compose does", () => {
+    expect(parse("A=#a1\nB= # b\nC=c\t#d\nD=d #e")).toEqual({
+      A: "#a1",
+      B: "# b",
+      C: "c\t#d",
+      D: "d",
+    });
+  });
+
+  it("keeps a value if its name comes again without one", () => {
+    expect(parse("A=1\nA\n")).toEqual({ A: "1" });
+  });
+
   it.each(["$V$V", '"${V:-x}${V:?}"', "${V:+$V$V}"])(
     "refuses values that double as %s",
     (value) => {

@@ -14,7 +14,7 @@ export interface DotenvOptions {
   readonly isRaw?: boolean;
 }
 
-/** Values may refer to earlier variables and to those in `around`. A name without a value results in null. */
+/** Values may refer to earlier variables and to those in `around`. A name that never has a value results in null. */
 export function parseDotenv(
   file: string,
   { source, around, isRaw = false }: DotenvOptions,
@@ -37,7 +37,7 @@ export function parseDotenv(
     at = ENTRY.lastIndex;
     line += entry.split("\n").length - 1;
     const value = isRaw || raw === undefined ? raw : valueOf(raw, variables, { place, inserted });
-    found.set(name, value ?? null);
+    found.set(name, value ?? found.get(name) ?? null);
     if (value !== undefined && !Object.hasOwn(around, name)) variables[name] = value;
   }
   return Object.fromEntries(found);
@@ -53,7 +53,7 @@ function valueOf(
   const [, quote, inner = ""] = /^(["'])([\s\S]*)\1$/.exec(raw) ?? [];
   if (quote === "'") return inner.replaceAll(String.raw`\'`, "'");
   if (quote === undefined) {
-    return interpolate(raw.replace(/(?:^|\s)#.*$/, "").trim(), variables, context);
+    return interpolate(raw.replace(/ #.*$/, "").trim(), variables, context);
   }
   const text = inner.replaceAll(/\\([\s\S])/g, (all, char: string) => {
     if (char === "$") return "$$";
