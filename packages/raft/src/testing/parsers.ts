@@ -1,0 +1,3 @@
+/** The parsers that `npm run fuzz` tests, with their writers. */
+export * as raftMessages from "../gen/raft.js";
+export { recordHead, scanRecords } from "../storage/segment-format.js";

@@ -1,0 +1,85 @@
+/** Compares our results of CEL expressions with those of kube-apiserver. */
+import { kubernetesEnvironment } from "@sagong/api/cel/kubernetes-environment";
+import { compile } from "@sagong/api/cel/language/compile";
+import { CostExceeded } from "@sagong/api/cel/language/run";
+import { CelError, isList, Uint, type Value } from "@sagong/api/cel/language/values";
+import { judgeRules } from "./cel-judge.js";
+import { type Comparison, Fault, unlessRefused } from "./target.js";
+
+type Outcome = "is refused" | "fails" | "has our value" | "has another value";
+
+interface Question {
+  readonly input: Buffer;
+  readonly rule: string;
+  readonly ours: Outcome;
+  readonly detail: string;
+}
+
+const COST_MAX = 1_000;
+const TEXT_BYTES_MAX = 400;
+/** Go walks a map in random order. */
+const UNORDERED = /\{.*\.map\(/s;
+/** Sizes for which kube-apiserver has no limit. It would run out of time or memory. */
+const HUGE = /[.e]9{6}|lists\.range.*\d{7}/s;
+
+export async function compareExpressions(inputs: readonly Buffer[]): Promise<Comparison> {
+  const questions = inputs.flatMap((input) => questionOf(input) ?? []);
+  const verdicts = await judgeRules(questions.map(({ rule }) => rule));
+  const judged = questions.filter(
+    ({ rule }) => !/cost|^unjudged$/.test(verdicts.get(rule) ?? "unjudged"),
+  );
+  const differences = judged.flatMap(({ input, rule, ours, detail }) => {
+    const verdict = verdicts.get(rule) ?? "";
+    const theirs = outcomeOf(verdict);
+    if (theirs === ours) return [];
+    const fault = new Fault(
+      `${theirs} in kube-apiserver, but ${ours} here`,
+      detail,
+      verdict.replace(/^.*"[},]: /, ""),
+    );
+    return [{ input, fault }];
+  });
+  return { compared: judged.length, differences };
+}
+
+function outcomeOf(verdict: string): Outcome {
+  if (verdict === "") return "has our value";
+  if (/compilation failed|instantiation failed|Required value/.test(verdict)) return "is refused";
+  return /does not hold|must evaluate to a bool/.test(verdict) ? "has another value" : "fails";
+}
+
+/** Makes a rule that holds if the expression has our value. */
+function questionOf(input: Buffer): Question | undefined {
+  const text = input.toString();
+  if (input.length > TEXT_BYTES_MAX || UNORDERED.test(text) || HUGE.test(text)) return undefined;
+  const compiled = compile(text, kubernetesEnvironment());
+  if ("error" in compiled) return { input, rule: text, ours: "is refused", detail: compiled.error };
+  const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
+  if (!result) return undefined;
+  const { value } = result;
+  const detail = value instanceof CelError ? value.message : literalOf(value);
+  const hasLiteral = !(value instanceof CelError) && detail !== undefined;
+  const rule = hasLiteral ? `dyn(${text}\n) == ${detail}` : `size([${text}\n]) == 1`;
+  return {
+    input,
+    rule,
+    ours: value instanceof CelError ? "fails" : "has our value",
+    detail: detail ?? "",
+  };
+}
+
+/** Undefined for values without a literal. Only their lack of an error is compared. */
+function literalOf(value: Value): string | undefined {
+  const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, "0");
+  if (typeof value === "boolean" || typeof value === "bigint") return String(value);
+  if (typeof value === "number") return Number.isFinite(value) ? value.toExponential() : undefined;
+  if (value instanceof Uint) return `${value.value}u`;
+  if (value instanceof Uint8Array)
+    return `b'${Array.from(value, (byte) => `\\x${hex(byte, 2)}`).join("")}'`;
+  if (typeof value === "string")
+    return `'${value.replaceAll(/[^ -&(-[\]-~]/gu, (char) => `\\U${hex(char.codePointAt(0) ?? 0, 8)}`)}'`;
+  const items = isList(value) ? value.map(literalOf) : [undefined];
+  return items.includes(undefined)
+    ? undefined
+    : `[${items.map((item) => `dyn(${item})`).join(", ")}]`;
+}

@@ -1,0 +1,110 @@
+/**
+ * Has a real kube-apiserver compile and evaluate CEL rules. It evaluates the rules of a custom resource
+ * definition for the defaults of its fields, so a dry run of the definition is enough.
+ */
+import { once } from "node:events";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request, type RequestOptions } from "node:https";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { pathToFileURL } from "node:url";
+import { hasCode } from "@sagong/base";
+import { EtcdProcess } from "../support/etcd-process.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool } from "../support/tools.js";
+
+interface Server {
+  readonly url: string;
+  readonly options: RequestOptions;
+  readonly headers: Readonly<Record<string, string>>;
+  start(options: { readonly binary: string; readonly endpoints: readonly string[] }): Promise<void>;
+  stop(): Promise<void>;
+}
+
+interface Status {
+  readonly message?: string;
+  readonly details?: {
+    readonly causes?: readonly { readonly field: string; readonly message: string }[];
+  };
+}
+
+const RULES_PER_REQUEST = 40;
+const BINARY = join(repositoryRoot(), ".tools/kube-apiserver");
+const STARTER = pathToFileURL(join(repositoryRoot(), "scripts/compare/kube-apiserver.mjs")).href;
+
+/** Returns the error of each rule, or "" if it holds. Rules that were not judged are missing. */
+export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<string, string>> {
+  const verdicts = new Map<string, string>();
+  const program = findTool("etcd");
+  if (!existsSync(BINARY)) console.log("skipped: the comparison needs kube-apiserver");
+  if (!program || !existsSync(BINARY)) return verdicts;
+  const { KubeApiServer } = (await import(STARTER)) as {
+    KubeApiServer: new (folder: string) => Server;
+  }; // Our script.
+  const folder = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
+  const [etcd, server] = [new EtcdProcess(), new KubeApiServer(folder)];
+  try {
+    await etcd.start(program);
+    await server.start({ binary: BINARY, endpoints: [`http://${etcd.endpoint}`] });
+    for (let at = 0; at < rules.length; at += RULES_PER_REQUEST) {
+      // Rules are only evaluated when all of them compile, so the refused ones are taken out.
+      for (let rest = rules.slice(at, at + RULES_PER_REQUEST); rest.length > 0;) {
+        const errors = await errorsOf(server, rest).catch(unlessHungUp);
+        if (!errors) break;
+        for (const rule of errors.size > 0 ? errors.keys() : rest)
+          verdicts.set(rule, errors.get(rule) ?? "");
+        rest = rest.filter((rule) => !verdicts.has(rule));
+      }
+    }
+    return verdicts;
+  } finally {
+    await server.stop();
+    await etcd.stop("SIGKILL");
+    rmSync(folder, { recursive: true });
+  }
+}
+
+/** kube-apiserver closes the connection if a rule makes it panic. Those rules stay without a verdict. */
+function unlessHungUp(error: unknown): undefined {
+  if (!hasCode(error, "ECONNRESET")) throw error;
+  return undefined;
+}
+
+/** Undefined if the definition is refused for a reason that belongs to no rule. */
+async function errorsOf(
+  server: Server,
+  rules: readonly string[],
+): Promise<Map<string, string> | undefined> {
+  const field = (rule: string): object => ({
+    type: "integer",
+    default: 0,
+    "x-kubernetes-validations": [{ rule, message: "does not hold" }],
+  });
+  const properties = Object.fromEntries(rules.map((rule, index) => [`rule${index}`, field(rule)]));
+  const version = {
+    name: "v1",
+    served: true,
+    storage: true,
+    schema: { openAPIV3Schema: { type: "object", properties } },
+  };
+  const spec = {
+    group: "example.com",
+    scope: "Cluster",
+    names: { plural: "rules", kind: "Rule" },
+    versions: [version],
+  };
+  const url = `${server.url}/apis/apiextensions.k8s.io/v1/customresourcedefinitions?dryRun=All`;
+  const headers = { ...server.headers, "content-type": "application/json" };
+  const sent = request(url, { ...server.options, headers, method: "POST" });
+  sent.end(JSON.stringify({ metadata: { name: "rules.example.com" }, spec }));
+  const [response] = (await once(sent, "response")) as [IncomingMessage]; // Node's event.
+  const status = (await json(response)) as Status; // Or the definition, which has no causes.
+  const errors = new Map<string, string>();
+  for (const { field: path, message } of status.details?.causes ?? []) {
+    const rule = rules[Number(/\[rule(\d+)\]/.exec(path)?.[1])];
+    if (rule !== undefined) errors.set(rule, message);
+  }
+  return errors.size > 0 || response.statusCode === 201 ? errors : undefined;
+}

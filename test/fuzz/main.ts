@@ -1,0 +1,62 @@
+/** The main program of `npm run fuzz`. Exit codes: 0 no finding, 1 findings, 2 it could not run. */
+import { randomInt } from "node:crypto";
+import { parseArgs } from "node:util";
+import { errorText } from "@sagong/base";
+import { SHORT_CASES } from "./all-targets.js";
+import { findingText, HEADING, resultRow } from "./report.js";
+import { type Finding, runTarget, targetModule } from "./run-target.js";
+
+const NAMES = Object.keys(SHORT_CASES);
+
+const HELP = `npm run fuzz -- [flags] [TARGET …]
+
+  Sends generated and damaged input to our parsers, one target after another. Default: all of
+  ${NAMES.join(", ")}.
+
+  --minutes N  wall time for each target (default 1 without --cases)
+  --cases N    number of cases for each target
+  --seed N     seed of the first case; each further case has the next one (default: random)`;
+
+async function main(): Promise<number> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      minutes: { type: "string" },
+      cases: { type: "string" },
+      seed: { type: "string" },
+      help: { type: "boolean", short: "h", default: false },
+    },
+  });
+  if (values.help) {
+    console.log(HELP);
+    return 0;
+  }
+  const unknown = positionals.find((name) => !NAMES.includes(name));
+  if (unknown)
+    throw new Error(`there is no target ${unknown}, expected one of ${NAMES.join(", ")}`);
+  const number = (flag: "minutes" | "cases" | "seed"): number | undefined => {
+    const [text, isWhole] = [values[flag], flag !== "minutes"];
+    if (text === undefined) return undefined;
+    if ((isWhole ? /^\d{1,15}$/ : /^\d*\.?\d+$/).test(text)) return Number(text);
+    throw new Error(`--${flag} is ${text}, expected a ${isWhole ? "whole " : ""}number from 0`);
+  };
+  const [seed, cases] = [number("seed") ?? randomInt(2 ** 40), number("cases")];
+  const minutes = number("minutes") ?? (cases === undefined ? 1 : undefined);
+  console.log(`Cases from seed ${seed}\n${HEADING}`);
+  let findings = 0;
+  for (const name of positionals.length > 0 ? positionals : NAMES) {
+    const onFinding = (finding: Finding): void => console.log(findingText(name, finding));
+    const options = { seed, cases, minutes, isLong: true, onFinding };
+    const result = await runTarget(targetModule(name), options);
+    console.log(resultRow(name, result));
+    findings += result.findings.length;
+  }
+  return findings === 0 ? 0 : 1;
+}
+
+try {
+  process.exitCode = await main();
+} catch (error) {
+  console.error(`fuzz: ${errorText(error)}`);
+  process.exitCode = 2;
+}

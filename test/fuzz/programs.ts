@@ -1,0 +1,77 @@
+/** Runs the programs with which long runs compare our parsers. */
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { repositoryRoot } from "../support/repository-root.js";
+import { type Comparison, type Difference, Fault } from "./target.js";
+
+export interface Answer {
+  readonly isOk: boolean;
+  readonly output: string;
+  readonly error: string;
+}
+
+/** Runs the program in an empty folder that has these files. */
+export type RunProgram = (
+  args: readonly string[],
+  files: Readonly<Record<string, Uint8Array | string>>,
+) => Answer;
+
+const TIMEOUT_MS = 60_000;
+const PATH = `${join(repositoryRoot(), ".tools")}:${process.env["PATH"]}`;
+
+/**
+ * Makes the `compare` of a target. `check` throws a `Fault` for a difference. Without the program,
+ * the comparison says so and compares nothing.
+ */
+export function compareWith(
+  program: string,
+  check: (input: Buffer, run: RunProgram) => void | Promise<void>,
+): (inputs: readonly Buffer[]) => Promise<Comparison> {
+  let isMissing: boolean | undefined;
+  return async (inputs) => {
+    isMissing ??= !isInstalled(program);
+    const differences: Difference[] = [];
+    let compared = 0;
+    const run: RunProgram = (args, files) => {
+      compared++;
+      return runInFolder([program, ...args], files);
+    };
+    for (const input of isMissing ? [] : inputs) {
+      try {
+        await check(input, run);
+      } catch (error) {
+        if (!(error instanceof Fault)) throw error;
+        differences.push({ input, fault: error });
+      }
+    }
+    return { compared, differences };
+  };
+}
+
+function isInstalled(program: string): boolean {
+  const isFound = spawnSync(program, ["--help"], { env: { PATH } }).error === undefined;
+  if (!isFound) console.log(`skipped: the comparison needs ${program}`);
+  return isFound;
+}
+
+function runInFolder(
+  [program = "", ...args]: readonly string[],
+  files: Parameters<RunProgram>[1],
+): Answer {
+  const cwd = mkdtempSync(join(tmpdir(), "sagong-fuzz-"));
+  try {
+    for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
+    const env = { PATH, HOME: cwd, LC_ALL: "C", TZ: "UTC" };
+    const { status, stdout, stderr } = spawnSync(program, args, {
+      cwd,
+      env,
+      encoding: "utf8",
+      timeout: TIMEOUT_MS,
+    });
+    return { isOk: status === 0, output: stdout, error: stderr };
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+}

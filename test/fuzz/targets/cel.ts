@@ -1,0 +1,95 @@
+/** CEL as Kubernetes has it: parser, type checker, cost estimate and all functions. */
+import { kubernetesEnvironment } from "@sagong/api/cel/kubernetes-environment";
+import { compile } from "@sagong/api/cel/language/compile";
+import { estimateCost } from "@sagong/api/cel/language/estimate";
+import { CostExceeded } from "@sagong/api/cel/language/run";
+import { typeText } from "@sagong/api/cel/language/types";
+import { CelError, Uint, type Value } from "@sagong/api/cel/language/values";
+import { compareExpressions } from "../cel-comparison.js";
+import { CEL_TYPES, expression } from "../cel-expressions.js";
+import type { Dice } from "../dice.js";
+import { mutate, nest } from "../mutate.js";
+import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+
+/** A tenth of Kubernetes' limit for one expression. */
+const COST_MAX = 100_000;
+const WORDS = [
+  ..."()[]{}.,:?!-+*/%<>'\"\\`ux0".split(""),
+  "&&",
+  "||",
+  " in ",
+  "has(",
+  "null",
+  "//",
+  "\\U",
+  "\n",
+  ".?",
+  "e9",
+];
+const NESTINGS = [
+  ["", ".map(x, [x, x])"],
+  ["", ".map(x, [1, 2, 3].map(y, x))"],
+  ["(", ")"],
+  ["[", "]"],
+  ["{1: ", "}"],
+  ["!", ""],
+  ["-", ""],
+  ["dyn(", ")"],
+  ["", ".a"],
+  ["", "[0]"],
+  ["1 + ", ""],
+  ["true ? 1 : ", ""],
+  ["true && ", ""],
+  ["[1, 2].map(x, ", ")"],
+  ["[", "].map(x, [x, x])"],
+  ["[", "].map(x, {x: x})[0]"],
+  ["[", "].map(x, x + x)[0]"],
+  ["optional.of(", ")"],
+] as const;
+const JS_TYPES: Readonly<Record<string, string>> = {
+  bool: "boolean",
+  int: "bigint",
+  double: "number",
+  string: "string",
+};
+
+export const target: Target = {
+  makeCase(dice) {
+    const text = expression(dice, dice.pick(CEL_TYPES), 1 + dice.below(3));
+    const valid = dice.oneIn(100) ? deepExpression(dice, text) : text;
+    const input = dice.oneIn(3) ? mutate(dice, valid, WORDS) : Buffer.from(valid);
+    return { input, check: (bytes) => check(bytes.toString()) };
+  },
+  compare: compareExpressions,
+  // Each comparison starts a server.
+  batchCases: 5_000,
+};
+
+function deepExpression(dice: Dice, text: string): string {
+  const deep = nest(dice, dice.pick(NESTINGS), dice.pick([text, `[${text}]`]));
+  return dice.pick([deep, `${deep} == ${deep}`, `(${deep}).flatten(99)`, `'%s'.format([${deep}])`]);
+}
+
+function check(text: string): boolean {
+  const compiled = compile(text, kubernetesEnvironment());
+  if ("error" in compiled) return false;
+  const { program } = compiled;
+  const estimate = estimateCost(program.checked, kubernetesEnvironment(), { unknownSize: 1_000 });
+  if (!(estimate >= 0)) throw new Fault("has no estimate", estimate);
+  const result = unlessRefused(CostExceeded, () => program.evaluate({}, COST_MAX));
+  if (!result) return true;
+  if (!(result.cost <= COST_MAX)) throw new Fault("passes its cost limit", result.cost);
+  // A value of type dyn may be anything, also where the checker has assumed a type.
+  if (!text.includes("dyn")) checkType(result.value, typeText(program.checked.type));
+  expectSame("has another cost the second time", program.evaluate({}, COST_MAX).cost, result.cost);
+  return true;
+}
+
+function checkType(value: Value, type: string): void {
+  if (value instanceof CelError) return;
+  const isWrong =
+    (type in JS_TYPES && JS_TYPES[type] !== typeof value) ||
+    (typeof value === "bigint" && value !== BigInt.asIntN(64, value)) ||
+    (value instanceof Uint && value.value !== BigInt.asUintN(64, value.value));
+  if (isWrong) throw new Fault("returns a value outside its type", type, value);
+}

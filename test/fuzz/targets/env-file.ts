@@ -1,0 +1,89 @@
+/** Files with variables (`.env`, `env_file`). Long runs compare with `docker-compose config`. */
+import { ImportError } from "@sagong/orchestrator/import";
+import { parseDotenv } from "@sagong/orchestrator/testing/parsers";
+import type { Dice } from "../dice.js";
+import { mutate, nest } from "../mutate.js";
+import { compareWith } from "../programs.js";
+import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+
+const NAMES = ["A", "B", "C", "a.b", "constructor", "__proto__"];
+const WORDS = [..."\"'\\$#={}: \t\n\r".split(""), "export ", "${", ":-", "\ufeff", "$A"];
+/** We refuse an invalid name even in an unused default, and end a default at its first closing brace. */
+const KNOWN_DIFFERENCES = /\$\{a\.b|[-+]\{\}/;
+const COMPOSE = "services: { a: { image: a, env_file: [vars] } }";
+/** Maximum size of all values, as a multiple of the file's size plus this many characters. */
+const GROWTH = { factor: 100, characters: 64 * 1024 * 1024 };
+
+export const target: Target = {
+  makeCase(dice) {
+    const literal = dice
+      .list(0, 6, () => dice.pick([...WORDS, "a", "é"]))
+      .join("")
+      .replaceAll("\r", "");
+    const quoted = `LAST="${literal.replaceAll(/["\\$]/g, "\\$&")}"\n`;
+    const valid = Buffer.from(
+      dice.list(0, 4, () => `${line(dice)}${dice.pick(["\n", "\n", "\r\n"])}`).join("") + quoted,
+    );
+    const mutated = mutate(dice, valid, WORDS);
+    return {
+      input: mutated,
+      isComparable: mutated.equals(valid) && !KNOWN_DIFFERENCES.test(valid.toString()),
+      check(input) {
+        const values = read(input);
+        unlessRefused(ImportError, () =>
+          parseDotenv(input.toString(), { source: "vars", around: {}, isRaw: true }),
+        );
+        if (!values) return false;
+        if (input.equals(valid))
+          expectSame("does not read a quoted value", values["LAST"], literal);
+        const size = Object.values(values).reduce((sum, value) => sum + (value?.length ?? 0), 0);
+        if (size > GROWTH.factor * input.length + GROWTH.characters)
+          throw new Fault("grows without limit", size);
+        return true;
+      },
+    };
+  },
+  compare: compareWith("docker-compose", (input, run) => {
+    const ours = read(input);
+    const { isOk, output } = run(["--project-name=a", "config", "--format=json"], {
+      "compose.yaml": COMPOSE,
+      vars: input,
+    });
+    if (!isOk) return;
+    const { services } = JSON.parse(output) as {
+      services: { a: { environment?: Record<string, string | null> } };
+    }; // Compose's format.
+    // Compose writes each dollar sign twice, and leaves out names without a value.
+    const theirs = Object.entries(services.a.environment ?? {}).map(
+      ([name, value]) => [name.replaceAll("$$", "$"), value?.replaceAll("$$", "$")] as const,
+    );
+    if (!ours) throw new Fault("refuses a file that Compose accepts", theirs);
+    const set = (all: readonly (readonly [string, unknown])[]): unknown =>
+      new Map(all.filter(([, value]) => typeof value === "string"));
+    expectSame("reads other values than Compose", set(Object.entries(ours)), set(theirs));
+  }),
+};
+
+function read(input: Buffer): Readonly<Record<string, string | null>> | undefined {
+  return unlessRefused(ImportError, () =>
+    parseDotenv(input.toString(), { source: "vars", around: {} }),
+  );
+}
+
+function line(dice: Dice): string {
+  const name = (): string => dice.pick(dice.oneIn(8) ? NAMES : NAMES.slice(0, 3));
+  const part = (): string =>
+    dice.choose(
+      () => dice.pick(["a", "b c", "1", "é", "#", " #", "\\n", "\\t", "\\\\a", "$$", "=", "{}"]),
+      () => dice.pick([`$${name()}`, `\${${name()}}`]),
+      () => `\${${name()}${dice.pick([":-", "-", ":+", "+"])}${dice.oneIn(3) ? part() : "x"}}`,
+    );
+  if (dice.oneIn(300))
+    return dice.oneIn(2)
+      ? `A=${nest(dice, ["${A:-", "}"], "x")}`
+      : `A=x${nest(dice, ["\nA=$A$A", ""], "")}`;
+  if (dice.oneIn(6)) return dice.pick(["", "# comment", " ", name()]);
+  const quote = dice.pick(["", "", '"', "'"]);
+  const start = `${dice.pick(["", "", "export ", " "])}${name()}${dice.pick(["=", "=", " = ", ": "])}`;
+  return `${start}${quote}${dice.list(0, 3, part).join("")}${quote}${dice.pick(["", "", " ", " # comment"])}`;
+}

@@ -1,0 +1,66 @@
+/** HPACK: a damaged header block after valid ones, which have filled the table. Compared with nghttp2. */
+import { CLIENT_PREFACE, HpackDecoder, HpackEncoder, HpackError } from "@sagong/rpc/parsers";
+import { flatFields, plainFields, randomFields, REQUEST } from "../header-lists.js";
+import { mutate } from "../mutate.js";
+import { FLAG, FRAME, frame, readWithNghttp2 } from "../nghttp2.js";
+import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+
+const LIST_BYTES = 16 * 1024;
+const FRAME_BYTES = 16 * 1024;
+const TABLE_BYTES = 4_096;
+const COMPRESSION_ERROR = 9;
+
+export const target: Target = {
+  makeCase(dice) {
+    const encoder = new HpackEncoder();
+    const lists = dice.list(1, 4, () => [...REQUEST, ...randomFields(dice)]);
+    const blocks = lists.map((list) => {
+      if (dice.oneIn(5)) encoder.limitTable(dice.pick([0, 100, 1_000, TABLE_BYTES]));
+      return Buffer.from(encoder.encode(list));
+    });
+    const valid = blocks.pop() ?? Buffer.alloc(0);
+    return {
+      input: mutate(dice, valid),
+      async check(input) {
+        const decoder = new HpackDecoder({ listBytesMax: LIST_BYTES });
+        // The block comes twice, because the decoder remembers blocks.
+        const all = [...blocks, input, input];
+        const decoded: (readonly string[] | undefined)[] = [];
+        unlessRefused(HpackError, () => {
+          for (const block of all) {
+            const { fields, isTooLarge } = decoder.decode(block);
+            decoded.push(isTooLarge ? undefined : flatFields(fields));
+            if (decoder.table.bytes > TABLE_BYTES) throw new Fault("has a table above its limit");
+          }
+        });
+        const written = lists.slice(0, input.equals(valid) ? undefined : -1).map(flatFields);
+        expectSame("does not read what it wrote", decoded.slice(0, written.length), written);
+        if (input.length <= FRAME_BYTES) await compare(all, decoded);
+        return decoded.length > blocks.length;
+      },
+    };
+  },
+};
+
+async function compare(
+  blocks: readonly Buffer[],
+  decoded: readonly (readonly string[] | undefined)[],
+): Promise<void> {
+  const flags = FLAG.endHeaders | FLAG.endStream;
+  const { requests, errorCode } = await readWithNghttp2(
+    Buffer.concat([
+      Buffer.from(CLIENT_PREFACE),
+      frame([FRAME.settings, 0, 0], Buffer.alloc(0)),
+      ...blocks.map((block, index) => frame([FRAME.headers, flags, 2 * index + 1], block)),
+    ]),
+  );
+  if (errorCode === COMPRESSION_ERROR && decoded.length === blocks.length)
+    throw new Fault("accepts a block that nghttp2 refuses", decoded.at(-1));
+  if (blocks.length > 2 && !requests.has(1)) throw new Fault("writes a block that nghttp2 refuses");
+  for (const [id, { fields }] of requests) {
+    const index = (id - 1) / 2;
+    if (index >= decoded.length) throw new Fault("refuses a block that nghttp2 accepts", fields);
+    const own = decoded[index];
+    if (own) expectSame("reads other fields than nghttp2", plainFields(own), plainFields(fields));
+  }
+}

@@ -1,0 +1,85 @@
+/** JSON of the API server and its clients. Compared with `JSON.parse`, and the fast path with the slow one. */
+import { readJson, writeJson } from "@sagong/api/codec/json";
+import { JsonParser, JsonSyntaxError } from "@sagong/api/codec/json-parser";
+import { compactJson } from "@sagong/api/codec/json-text";
+import { duplicateFields, parseJson } from "@sagong/api/codec/parse-json";
+import { splitJsonStream } from "@sagong/client/objects/json-stream";
+import { jsonText } from "../json-texts.js";
+import { mutate, nest } from "../mutate.js";
+import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+
+const WORDS = [
+  ...'{}[],:"\\ .e-+0\n\u2028\ufeff'.split(""),
+  "\\u",
+  "null",
+  "1234567890123456789",
+  '"a":1,',
+];
+const NESTINGS = [
+  ["[", "]"],
+  ['{"a":', "}"],
+  ['{"a":1,"a":[1.0,', "]}"],
+] as const;
+/** Valid JSON that we refuse on purpose. */
+const OWN_RULES = /max depth|__proto__|cannot unmarshal number/;
+
+export const target: Target = {
+  makeCase(dice) {
+    const text = jsonText(dice, 3);
+    const valid = dice.oneIn(200) ? nest(dice, dice.pick(NESTINGS), text) : text;
+    return { input: mutate(dice, valid, WORDS), check: (input) => check(input.toString()) };
+  },
+};
+
+function check(text: string): boolean {
+  const theirs = unlessRefused(SyntaxError, () => ({ value: JSON.parse(text) as unknown }));
+  const [fast, slow] = [
+    attempt(() => parseJson(text)),
+    attempt(() => new JsonParser(text).document()),
+  ];
+  const read = unlessRefused(SyntaxError, () => ({ value: readJson(text) }));
+  expectSame(
+    "loses text of a stream",
+    splitJsonStream(text)
+      .map((part) => part.text)
+      .join("")
+      .trim(),
+    text.trim(),
+  );
+  if (typeof fast === "string" || typeof slow === "string") {
+    expectSame("refuses on one of its paths", typeof fast, typeof slow);
+    if (theirs && !OWN_RULES.test(slow as string)) throw new Fault("refuses valid JSON", slow);
+    return false;
+  }
+  if (!theirs) throw new Fault("accepts invalid JSON", fast.value);
+  expectSame("reads another value than JSON.parse", rounded(fast.value), rounded(theirs.value));
+  const written = writeJson(fast.value);
+  expectSame(
+    "reads other values on its paths",
+    [writeJson(slow.value), writeJson(read?.value)],
+    [written, written],
+  );
+  expectSame("misses whole floats on its fast path", fast.wholeFloats, slow.wholeFloats);
+  expectSame("misses duplicates on its fast path", duplicateFields(fast), duplicateFields(slow));
+  expectSame("does not write what it read", rounded(parseJson(written).value), rounded(fast.value));
+  const compact = compactJson(fast.value);
+  expectSame("does not read what it wrote", compactJson(readJson(compact)), compact);
+  return true;
+}
+
+/** Returns the message if the text is refused. */
+function attempt<T>(parse: () => T): T | string {
+  try {
+    return parse();
+  } catch (error) {
+    if (error instanceof JsonSyntaxError) return error.message;
+    throw error;
+  }
+}
+
+/** A text of the value with all numbers as doubles. Unlike JSON, it keeps an infinite number. */
+function rounded(value: unknown): string {
+  return JSON.stringify(value, (_key, item: unknown) =>
+    typeof item === "bigint" || typeof item === "number" ? `number ${Number(item)}` : item,
+  );
+}

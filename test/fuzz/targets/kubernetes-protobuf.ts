@@ -1,0 +1,115 @@
+/** The protobuf codec of Kubernetes' objects. protobufjs reads the same bytes, with types from our schema. */
+import { ApiError } from "@sagong/api/api-status";
+import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
+import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
+import { readJson, writeJson } from "@sagong/api/codec/json";
+import { layoutOf, type MessageLayout, shortName } from "@sagong/api/codec/message-layout";
+import { loadSchema } from "@sagong/api/load-schema";
+import { isListType, type TypeRef } from "@sagong/api/schema/schema";
+import protobuf from "protobufjs";
+import type { Dice } from "../dice.js";
+import { mutate } from "../mutate.js";
+import { expectSame, Fault, type Target, unlessRefused } from "../target.js";
+import { mutateMessage } from "../wire-format.js";
+
+const schema = loadSchema();
+const KINDS = Object.entries(schema.facts.types).flatMap(([typeName, facts]) => {
+  const gvk = facts.gvk?.[0];
+  if (!gvk || !layoutOf(schema, typeName)?.numbers.has("metadata")) return [];
+  return [{ typeName, apiVersion: gvk.slice(0, 2).filter(Boolean).join("/"), kind: gvk[2] }];
+});
+
+/** Values of the types that are not objects in JSON. */
+const SCALARS: Readonly<Record<string, readonly unknown[]>> = {
+  string: ["a", "é漢😀", "constructor"],
+  "string:byte": ["AP8=", "YWJj"],
+  boolean: [true, false],
+  integer: [0, 1, -1],
+  "integer:int32": [0, 300, -(2 ** 31)],
+  "integer:int64": [0, -1, 2 ** 40, 2n ** 63n - 1n],
+  "number:double": [0, 1.5],
+  Quantity: ["1", "100Mi"],
+  IntOrString: [0, -1, "50%"],
+  Time: ["1969-12-31T23:59:59Z", "2030-01-02T03:04:05Z"],
+  MicroTime: ["2030-01-02T03:04:05.000006Z"],
+  FieldsV1: [{ "f:a": {} }],
+  JSON: [1, "a", [{ b: true }]],
+  RawExtension: [{ a: 2n ** 60n }],
+  JSONSchemaPropsOrArray: [{ type: "a" }, [{ type: "b" }]],
+  JSONSchemaPropsOrBool: [{ type: "a" }, true, false],
+  JSONSchemaPropsOrStringArray: [{ type: "a" }, ["b"]],
+};
+
+export const target: Target = {
+  makeCase(dice) {
+    const type = dice.pick(KINDS);
+    const object = value(dice, type.typeName, 6) as object; // A kind is a message.
+    const valid = Buffer.from(encodeMessage(schema, type.typeName, object));
+    const body = (bytes: Uint8Array): Buffer =>
+      Buffer.concat([envelopeHead(type, bytes.length), bytes]);
+    const decode = (bytes: Uint8Array): object | undefined =>
+      unlessRefused(ApiError, () => decodeProtobuf(schema, body(bytes)).value);
+    return {
+      input: dice.oneIn(5) ? valid : mutateMessage(dice, valid),
+      check(input, damage) {
+        unlessRefused(ApiError, () => decodeProtobuf(schema, mutate(damage, body(input))));
+        const ours = decode(input);
+        if (input.equals(valid))
+          expectSame("does not read what it wrote", ours, {
+            ...object,
+            apiVersion: type.apiVersion,
+            kind: type.kind,
+          });
+        if (!ours) return false;
+        const again = decode(encodeMessage(schema, type.typeName, ours));
+        if (!again) throw new Fault("cannot read what it wrote", writeJson(ours));
+        expectSame("reads a value that JSON cannot hold", readJson(writeJson(ours)), ours);
+        const other = otherType(type.typeName);
+        if (!unlessRefused(Error, () => other.decode(input)))
+          throw new Fault("accepts a message that protobufjs refuses", type.kind);
+        return true;
+      },
+    };
+  },
+};
+
+function value(dice: Dice, type: TypeRef, depth: number): unknown {
+  if (typeof type !== "string") {
+    if (isListType(type)) return dice.list(1, 2, () => value(dice, type[0], depth));
+    return Object.fromEntries(
+      dice.list(1, 2, () => [dice.pick(["a", "", "toString"]), value(dice, type["*"], depth)]),
+    );
+  }
+  const scalars = SCALARS[shortName(type)];
+  if (scalars) return dice.pick(scalars);
+  const fields = Object.entries(schema.typeOf(type)?.fields ?? {}).filter(
+    ([, { proto }]) => proto !== undefined,
+  );
+  const chosen = fields.filter(() => depth > 0 && dice.below(fields.length + 1) < 3);
+  return Object.fromEntries(
+    chosen.map(([name, field]) => [name, value(dice, field.type, depth - 1)]),
+  );
+}
+
+const root = new protobuf.Root();
+const otherTypes = new Map<MessageLayout | undefined, protobuf.Type>();
+
+/** A type of protobufjs with only the nested messages. It skips all other fields, and checks their lengths. */
+function otherType(from: string | MessageLayout): protobuf.Type {
+  const layout = typeof from === "string" ? layoutOf(schema, from) : from;
+  const known = otherTypes.get(layout);
+  if (known) return known;
+  const type = new protobuf.Type(`Type${otherTypes.size}`);
+  otherTypes.set(layout, type);
+  root.add(type);
+  const add = (number: number, inner: string | MessageLayout): void =>
+    void type.add(new protobuf.Field(`field${number}`, number, otherType(inner).name, "repeated"));
+  for (const [number, inner] of layout?.dissolved ?? []) add(number, inner);
+  for (const [number, { facts }] of layout?.byNumber ?? []) {
+    const item = isListType(facts.type) ? facts.type[0] : facts.type;
+    // Entries of maps are messages, too.
+    if (typeof item !== "string") add(number, "");
+    else if (item.includes(".")) add(number, item);
+  }
+  return type;
+}

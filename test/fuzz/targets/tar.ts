@@ -1,0 +1,175 @@
+/** Tar archives of images and backups. Long runs compare the entries with GNU tar. */
+import { ImageError } from "@sagong/node/images/image-error";
+import { encodeFileName } from "@sagong/node/images/tar/file-name";
+import { readTar, TAR_BLOCK, type TarEntry } from "@sagong/node/images/tar/read-tar";
+import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images/tar/write-tar";
+import type { Dice } from "../dice.js";
+import { mutate, overwrite } from "../mutate.js";
+import { compareWith } from "../programs.js";
+import { expectSame, Fault, type Target, unlessRejected } from "../target.js";
+
+type Item = TarEntry & { readonly content: Buffer };
+
+const NAMES = ["a", "a/b", "../c", "/d", "é漢", "caf\udce9", "x/".repeat(70) + "y", "a b=c"];
+const RECORDS = [
+  "path=p",
+  "path=",
+  "linkpath=l",
+  "size=3",
+  "size=0x10",
+  "size=1e1",
+  "size=",
+  "uid=7",
+  "uid=-1",
+  "gid=1.5",
+
+  "mtime=1.5",
+  "mtime=-1",
+  "comment=c",
+  "SCHILY.xattr.user.a=\0",
+  "GNU.sparse.major=1",
+  "path=a\0b",
+];
+/** Offsets of the mode, owner, size, time, type, magic and prefix in a header. */
+const FIELDS = [0, 100, 108, 124, 133, 134, 136, 156, 156, 257, 263, 329, 345];
+
+export const target: Target = {
+  makeCase(dice) {
+    const items = dice.list(1, 4, () => item(dice));
+    const parts = items.flatMap((one) => [tarHeader(one), one.content, tarPadding(one.size)]);
+    const valid = Buffer.concat([...parts, TAR_END]);
+    if (dice.oneIn(3))
+      parts.splice(3 * dice.below(items.length), 0, ...dice.list(1, 2, () => description(dice)));
+    const bytes = Buffer.concat([...parts, TAR_END]);
+    return {
+      input: dice.oneIn(3) ? mutate(dice, bytes) : damageHeaders(dice, bytes),
+      async check(input, cuts) {
+        const ours = await read([input]);
+        expectSame("depends on chunk borders", await read(cuts.chunks(input)), ours);
+        if (input.equals(valid)) expectSame("does not read what it wrote", ours, items);
+        for (const one of ours ?? []) {
+          const isValid = [one.uid, one.gid, one.major, one.minor].every(
+            (id) => Number.isInteger(id) && id >= -1 && id < 2 ** 32,
+          );
+          if (!isValid) throw new Fault("returns an id that chown refuses", one);
+          if (`${one.name}${one.linkName}`.includes("\0"))
+            throw new Fault("returns a name with a zero byte", one);
+        }
+        return ours !== undefined;
+      },
+    };
+  },
+  compare: compareWith("tar", async (input, run) => {
+    const ours = await read([input]);
+    if (!ours) return;
+    const { isOk, output } = run(
+      [
+        "--list",
+        "--verbose",
+        "--numeric-owner",
+        "--absolute-names",
+        "--quoting-style=c",
+        "--file=a",
+      ],
+      { a: input },
+    );
+    if (!isOk) return;
+    const lines = output.matchAll(/^(.)\S+ (\d+\/\d+) +([\d,]+) [^"]*"((?:[^"\\]|\\.)*)"/gm);
+    const theirs = Array.from(lines, ([, type = "", owner, size, name = ""]) => [
+      unquoted(name),
+      owner,
+      "-C".includes(type) ? Number(size) : 0,
+    ]);
+    const own = ours.map(({ name, uid, gid, size }) => [
+      encodeFileName(name).toString("latin1"),
+      `${uid}/${gid}`,
+      size,
+    ]);
+    expectSame("reads other entries than GNU tar", own, theirs);
+  }),
+};
+
+function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
+  async function* source(): AsyncGenerator<Buffer> {
+    yield* chunks;
+  }
+  const all = async (): Promise<Item[]> => {
+    const items: Item[] = [];
+    for await (const { entry, content } of readTar(source())) {
+      const parts: Uint8Array[] = [];
+      for await (const part of content) parts.push(part);
+      items.push({ ...entry, content: Buffer.concat(parts) });
+    }
+    return items;
+  };
+  return unlessRejected(ImageError, all());
+}
+
+function item(dice: Dice): Item {
+  const type = dice.pick([
+    "file",
+    "file",
+    "file",
+    "link",
+    "symlink",
+    "directory",
+    "fifo",
+    "character-device",
+  ] as const);
+  const content = dice.bytes(type === "file" ? dice.size(1_100) : 0);
+  return {
+    name: dice.pick(NAMES),
+    type,
+    linkName: type.endsWith("link") ? dice.pick(NAMES) : "",
+    mode: dice.below(0o10000),
+    uid: dice.pick([0, 1_000, 2 ** 31]),
+    gid: dice.below(3),
+    mtimeSeconds: dice.below(2 ** 32),
+    size: content.length,
+    major: dice.below(3),
+    minor: dice.below(3),
+    xattrs: new Map(
+      dice.list(0, Number(dice.oneIn(4)), () => ["user.a", new Uint8Array(dice.bytes(9))]),
+    ),
+    content,
+  };
+}
+
+/** An extended header of POSIX, or a long name of GNU. */
+function description(dice: Dice): Buffer {
+  const flag = dice.pick("xxgLK".split(""));
+  const record = (text: string): string => `${text.length + (text.length < 7 ? 3 : 4)} ${text}\n`;
+  const text = "LK".includes(flag)
+    ? `${dice.pick(NAMES)}\0`
+    : dice.list(1, 3, () => record(dice.pick(RECORDS))).join("");
+  const content = dice.oneIn(3) ? mutate(dice, text) : Buffer.from(text);
+  const header = tarHeader({ name: "h", type: "file", size: content.length });
+  header.write(flag, 156);
+  return Buffer.concat([withChecksum(header), content, tarPadding(content.length)]);
+}
+
+/** Changes fields of headers and corrects the checksums, so that the reader looks at the fields. */
+function damageHeaders(dice: Dice, bytes: Buffer): Buffer {
+  for (let at = 0; at < bytes.length; at += TAR_BLOCK) {
+    const header = bytes.subarray(at, at + TAR_BLOCK);
+    if (header.toString("latin1", 257, 262) !== "ustar" || !dice.oneIn(4)) continue;
+    if (dice.oneIn(2)) overwrite(dice, header, dice.pick(FIELDS));
+    else header.write(dice.pick("01257/ xgLS".split("")), dice.pick(FIELDS));
+    withChecksum(header);
+  }
+  return bytes;
+}
+
+function withChecksum(header: Buffer): Buffer {
+  const sum = header.fill(" ", 148, 156).reduce((total, byte) => total + byte, 0);
+  header.write(`${sum.toString(8).padStart(6, "0")}\0`, 148, "latin1");
+  return header;
+}
+
+function unquoted(text: string): string {
+  const letters = "abtnvfr";
+  return text.replaceAll(/\\([0-7]{3}|.)/g, (_all, code: string) => {
+    if (code.length === 3) return String.fromCharCode(Number.parseInt(code, 8));
+    return letters.includes(code) ? String.fromCharCode(7 + letters.indexOf(code)) : code;
+  });
+}

@@ -1,0 +1,95 @@
+/** Runs the cases of one target in a thread that can be stopped, and posts each kind of finding once. */
+import { getHeapStatistics } from "node:v8";
+import { parentPort, workerData } from "node:worker_threads";
+import { Dice } from "./dice.js";
+import { Progress } from "./progress.js";
+import { cpuMs, type Finding, type WorkerData } from "./run-target.js";
+import { shrink } from "./shrink.js";
+import { type Case, Fault, type Target } from "./target.js";
+
+/** Buffers that one case may allocate, for both implementations and all checks. */
+const BUFFER_BYTES_MAX = 128 * 1024 * 1024;
+/** CPU time that one case may take in a long run: a fixed part, and a part for each byte. */
+const SLOW_MS = 500;
+const SLOW_MS_PER_BYTE = 0.005;
+/** CPU time for shrinking one input. */
+const SHRINK_MS = 5_000;
+/** Cases are also compared with a program, in small batches and for a share of the wall time. */
+const COMPARED = { cases: 10, share: 0.3, bytesMax: 100_000 };
+
+const { module, seed: first, endSeed, endMs, isLong, known, memory } = workerData as WorkerData; // From `runTarget`.
+const { target } = (await import(module)) as { readonly target: Target }; // Every target file has it.
+const progress = new Progress(memory);
+const kinds = new Set(known);
+const batch = new Map<Buffer, number>();
+const beganMs = performance.now();
+let comparedMs = 0;
+
+for (let seed = first; seed < endSeed && Date.now() < endMs; seed++) {
+  progress.begin(seed, Buffer.alloc(0));
+  const one = await target.makeCase(new Dice(seed));
+  const result = await attempt(one, seed, one.input);
+  progress.countCase(result === true);
+  if (result instanceof Fault) await shrinkAndPost(one, seed, result);
+  else if (isCompared(one)) batch.set(one.input, seed);
+  if (batch.size === (target.batchCases ?? COMPARED.cases)) await compareBatch();
+}
+if (batch.size > 0) await compareBatch();
+parentPort?.postMessage("done");
+
+function isCompared({ input, isComparable = true }: Case): boolean {
+  const isDue = comparedMs <= COMPARED.share * (performance.now() - beganMs);
+  return (
+    isLong && "compare" in target && isComparable && isDue && input.length <= COMPARED.bytesMax
+  );
+}
+
+async function compareBatch(): Promise<void> {
+  const startMs = performance.now();
+  progress.pause();
+  const { compared = 0, differences = [] } = (await target.compare?.([...batch.keys()])) ?? {};
+  for (const { input, fault } of differences) post(fault, batch.get(input) ?? first, input);
+  progress.countCompared(compared);
+  batch.clear();
+  comparedMs += performance.now() - startMs;
+}
+
+async function attempt(one: Case, seed: number, input: Buffer): Promise<boolean | Fault> {
+  progress.begin(seed, input);
+  const [startMs, bytes] = [cpuMs(), getHeapStatistics().external_memory];
+  try {
+    const isAccepted = await one.check(input, new Dice(seed + 1));
+    const [ms, grown] = [cpuMs() - startMs, getHeapStatistics().external_memory - bytes];
+    if (grown > BUFFER_BYTES_MAX) return new Fault("allocates too much", { bytes: grown });
+    const isSlow = isLong && ms > SLOW_MS + SLOW_MS_PER_BYTE * input.length;
+    return isSlow ? new Fault("is too slow", { ms, bytes: input.length }) : isAccepted;
+  } catch (error) {
+    return error instanceof Fault ? error : foreignError(error);
+  }
+}
+
+/** Errors are of one kind if they have the same type and come from the same file. */
+function foreignError(error: unknown): Fault {
+  const { name, message, stack = "" } = error instanceof Error ? error : new Error(String(error));
+  const [, file = "", line = ""] = /((?:packages|test)\/[\w./-]+):(\d+)/.exec(stack) ?? [];
+  return new Fault(`throws ${name} in ${file}`, `line ${line}: ${message}`);
+}
+
+async function shrinkAndPost(one: Case, seed: number, first: Fault): Promise<void> {
+  if (kinds.has(first.kind)) return;
+  const deadlineMs = cpuMs() + SHRINK_MS;
+  let fault = first;
+  const input = await shrink(one.input, async (shorter) => {
+    const result = cpuMs() < deadlineMs && (await attempt(one, seed, shorter));
+    if (!(result instanceof Fault) || result.kind !== first.kind) return false;
+    fault = result;
+    return true;
+  });
+  post(fault, seed, input);
+}
+
+function post({ kind, message }: Fault, seed: number, input: Buffer): void {
+  if (kinds.has(kind)) return;
+  kinds.add(kind);
+  parentPort?.postMessage({ kind, message, seed, input } satisfies Finding);
+}
