@@ -54,6 +54,15 @@ export async function checkLimits({ user, report }: Stage): Promise<void> {
   );
 }
 
+/** Debian's AppArmor profile stops pasta. The doctor says so while slirp4netns is missing. */
+export async function checkConfinedPasta({ root, user, report }: Stage): Promise<void> {
+  report("doctor without slirp4netns");
+  await root.must("mv /usr/bin/slirp4netns /root");
+  const { stdout } = await user.run(`sagong doctor --registry=${REGISTRY}`);
+  assert.match(stdout, /AppArmor .* keeps pasta out.*\n.*Fix: .*install slirp4netns/);
+  await root.must("mv /root/slirp4netns /usr/bin");
+}
+
 /** The doctor finds no problem on a machine on which everything works. */
 export async function checkDoctor({ user, report }: Stage): Promise<void> {
   report("doctor");

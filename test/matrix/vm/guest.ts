@@ -11,6 +11,7 @@ import { IMAGE, runScenario, type Stage } from "../scenario.js";
 import { Shell } from "../shell.js";
 import { checkService } from "./check-service.js";
 import {
+  checkConfinedPasta,
   checkDoctor,
   checkLimits,
   checkResolved,
@@ -44,6 +45,7 @@ async function runChecks(name: string): Promise<void> {
   const user = (await logIn(row.user === "root" ? "root" : USER)).with(variablesOf(KIT, row));
   const stage: Stage = { row, root, user, report };
   assert.doesNotMatch(await root.must("cat /proc/modules"), /^(?:overlay|bridge|br_netfilter) /m);
+  if (name === "user") await checkConfinedPasta(stage);
   if (name === "service") await checkService(stage, outside.machine);
   else {
     await runScenario(stage, {

@@ -47,6 +47,7 @@ describe("judgeContainers()", () => {
       has: () => true,
       setting: (name) => (name.includes("apparmor") ? "1" : undefined),
       refuses: "namespace",
+      isPastaConfined: () => false,
       tun: "usable",
       hasManyIds: false,
       install,

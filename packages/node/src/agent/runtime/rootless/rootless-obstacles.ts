@@ -27,6 +27,8 @@ export interface RootlessMachine {
   readonly setting: (name: string) => string | undefined;
   /** The first kind of object that the user cannot create. Undefined if all work. */
   readonly refuses: "namespace" | "bridge" | undefined;
+  /** Whether pasta is refused the namespaces of other processes. Only asked if it is installed. */
+  readonly isPastaConfined: () => boolean;
   readonly tun: "usable" | "forbidden" | "missing";
   readonly hasManyIds: boolean;
   /** Returns the command that installs packages. */
@@ -54,6 +56,7 @@ const SETTINGS = [
 ] as const;
 
 const TUN = "/dev/net/tun";
+const TRIAL_TIMEOUT_MS = 2_000;
 
 /** Returns all obstacles for the user of this process, the worst first. Only for Linux. */
 export function rootlessObstacles(
@@ -102,9 +105,12 @@ function refusal({ refuses, setting, has }: RootlessMachine): Finding {
   };
 }
 
-function missingUplink({ has, install }: RootlessMachine): Finding {
-  if (has("pasta") || has("slirp4netns")) return undefined;
-  return { cause: "neither pasta nor slirp4netns is installed", fix: install("slirp4netns") };
+function missingUplink({ has, isPastaConfined, install }: RootlessMachine): Finding {
+  if (has("slirp4netns")) return undefined;
+  const fix = install("slirp4netns");
+  if (!has("pasta")) return { cause: "neither pasta nor slirp4netns is installed", fix };
+  const cause = "AppArmor or SELinux keeps pasta out of the cluster's namespace";
+  return isPastaConfined() ? { cause, fix } : undefined;
 }
 
 function missingTun({ tun }: RootlessMachine): Finding {
@@ -142,10 +148,21 @@ function examineMachine(): RootlessMachine {
       return existsSync(path) ? readFileSync(path, "utf8").trim() : undefined;
     },
     refuses: findRefusal(),
+    isPastaConfined: tryPasta,
     tun: examineTun(),
     hasManyIds: hasManyIds(),
     install: (packages) => installCommand(packages) ?? `sudo apt-get install ${packages}`,
   };
+}
+
+/**
+ * Gives pasta the namespaces of this process. It always fails, because it is already in them. But
+ * with Debian 12's AppArmor profile, it cannot even open them.
+ */
+function tryPasta(): boolean {
+  const words = `--foreground --quiet -t none -u none -T none -U none ${process.pid}`.split(" ");
+  const options = { env: withToolPath(), encoding: "utf8", timeout: TRIAL_TIMEOUT_MS } as const;
+  return /open \w+ namespace .*Permission denied/.test(spawnSync("pasta", words, options).stderr);
 }
 
 /** The state of the device that pasta and slirp4netns need. */
