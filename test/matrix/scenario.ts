@@ -48,6 +48,7 @@ export async function runScenario(stage: Stage, options: ScenarioOptions = {}): 
       await usePods(stage, IMAGE, options.objects);
       await assertRowApplies(row, root, user);
       await options.whileRunning?.();
+      assert.doesNotMatch(await user.must("cat .sagong/log/*.log"), /needs the program/);
       await noteTraces();
     } catch (cause) {
       const state = await describeCluster(user);

@@ -9,7 +9,8 @@ const LISTS = {
   // Zombies and the kernel's threads have no memory. The listing itself is in the shell's session.
   process: `ps -ewwo pid=,sid=,vsz=,args= |
     awk -v own=$$ -v parent=$PPID '$2 != own && $1 != parent && $3 > 0 { $2 = $3 = ""; print }'`,
-  mount: "findmnt --raw --noheadings --output TARGET,FSTYPE",
+  // The folder of network namespaces stays a mount, as after `ip netns add`: other programs share it.
+  mount: "findmnt --raw --noheadings --output TARGET,FSTYPE | grep -vx '/run/netns tmpfs'",
   link: "ip -oneline link | cut -d ' ' -f 2",
   address: "ip -oneline address show scope global | awk '{ print $2, $4 }'",
   route: "ip -4 route show table all; ip -6 route",

@@ -5,6 +5,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
+import { withToolPath } from "@sagong/base/real";
 import type { IpFamily, ServiceRule } from "../service-rule.js";
 
 const execute = promisify(execFile);
@@ -132,7 +133,8 @@ export class UdpFlows {
     const run = async (action: string, ...flow: readonly string[]): Promise<string> => {
       const udp = ["-f", family === "IPv4" ? "ipv4" : "ipv6", "-p", "udp"]; // Needed to get port numbers.
       const args = [...first, action, ...udp, ...flow];
-      return (await execute(program, args, { maxBuffer: LIST_BYTES_MAX })).stdout;
+      return (await execute(program, args, { maxBuffer: LIST_BYTES_MAX, env: withToolPath() }))
+        .stdout;
     };
     const list = await run("-L");
     // Uses the current rules, because there may have been another change in the meantime.
