@@ -40,6 +40,8 @@ export interface StartApiServerOptions {
    */
   readonly advertiseAddress?: string | undefined;
   readonly securePort: number;
+  /** A second port for the same API. The server works without it if another program uses it. */
+  readonly extraSecurePort?: number | undefined;
   /** Port of the gRPC object service for components in other processes. Undefined: it is not served. */
   readonly objectPort?: number | undefined;
   /** Default: `bindAddress`. */

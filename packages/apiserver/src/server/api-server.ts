@@ -63,6 +63,8 @@ export interface ApiServerListenOptions {
   /** Address at which clients elsewhere reach the server. Default: `host`. */
   readonly advertised?: string | undefined;
   readonly port: number;
+  /** A second port on `host`. The server works without it if another program uses it. */
+  readonly extraPort?: number | undefined;
   /** `current` returns the certificate for each handshake, so that renewed ones are used. */
   readonly tls: KeyPair & { readonly ca: string; readonly current?: () => KeyPair };
   readonly version: string;
@@ -146,7 +148,7 @@ export class ApiServer {
     options: ApiServerListenOptions,
     dependencies: ApiServerDependencies,
   ): Promise<ApiServer> {
-    const { host, secondHost, port, tls, transport } = options;
+    const { host, secondHost, port, extraPort, tls, transport } = options;
     // Set before the server can accept its first connection.
     let self: ApiServer | undefined;
     const create = (): RpcServer =>
@@ -175,6 +177,14 @@ export class ApiServer {
         throw error;
       });
       servers.push(second);
+    }
+    if (extraPort !== undefined) {
+      const extra = create();
+      await extra.listen({ host, port: extraPort }).then(
+        () => servers.push(extra),
+        (error: unknown) =>
+          dependencies.logger.warn("cannot listen on the extra port", { error: errorText(error) }),
+      );
     }
     self = new ApiServer(servers, { ...options, port: bound?.port ?? port }, dependencies);
     return self;

@@ -45,6 +45,7 @@ interface Flags extends StoreTlsFlags {
   readonly bindAddress: string;
   readonly advertiseAddress?: string;
   readonly securePort: number;
+  readonly extraSecurePort?: number;
   readonly objectPort: number;
   readonly objectAddress?: string;
   readonly etcdCompactionInterval: number;
@@ -107,6 +108,7 @@ export async function apiserverCommand(args: readonly string[], io: Io): Promise
             bindAddress: flags.bindAddress,
             advertiseAddress: flags.advertiseAddress,
             securePort: flags.securePort,
+            extraSecurePort: flags.extraSecurePort,
             objectPort: flags.objectPort,
             objectHost: flags.objectAddress,
             compactionIntervalMs: flags.etcdCompactionInterval,
@@ -158,6 +160,7 @@ function declareFlags(io: Io): Program {
       ipAddress,
     )
     .option("--secure-port <port>", "port of the Kubernetes API (HTTPS)", portNumber, 6443)
+    .option("--extra-secure-port <port>", "second port of the same API, if it is free", portNumber)
     .option(
       "--object-port <port>",
       "port of the gRPC service for Sagong's components (mTLS)",

@@ -88,6 +88,7 @@ export function partsOf(layout: ClusterLayout): readonly Part[] {
       ]),
       ...serverAddressArgs(layout),
       `--secure-port=${layout.apiPort}`,
+      ...(layout.extraApiPort === undefined ? [] : [`--extra-secure-port=${layout.extraApiPort}`]),
       `--object-port=${layout.objectPort}`,
       `--service-cluster-ip-range=${layout.serviceIps}`,
       `--cert-dir=${layout.pkiDir}`,
@@ -329,7 +330,7 @@ function rangeArgs({ podIps, serviceIps }: ClusterLayout): readonly string[] {
   return ["--allocate-node-cidrs", `--cluster-cidr=${podIps}`, services];
 }
 
-function hostText(address: string): string {
+export function hostText(address: string): string {
   return address.includes(":") ? `[${address}]` : address;
 }
 

@@ -68,6 +68,8 @@ export interface ClusterLayout {
   /** `name=peerUrl,…`, the format of etcd's --initial-cluster. */
   readonly initialCluster: string;
   readonly apiPort: number;
+  /** 6443 plus the offset, if that is not `apiPort`. The API server also listens there if it is free. */
+  readonly extraApiPort?: number | undefined;
   readonly objectPort: number;
   /** HTTPS ports for health and metrics of the controller manager and the scheduler. */
   readonly controllerManagerPort: number;

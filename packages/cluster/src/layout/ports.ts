@@ -46,6 +46,7 @@ export function componentPorts({
 }): Pick<
   ClusterLayout,
   | "apiPort"
+  | "extraApiPort"
   | "objectPort"
   | "controllerManagerPort"
   | "schedulerPort"
@@ -54,8 +55,10 @@ export function componentPorts({
   | "ingressPorts"
   | "proxyPort"
 > {
+  const isMoved = isSpread && portOffset > 0;
   return {
-    apiPort: (isSpread && portOffset > 0 ? MOVED_API_PORT : API_PORT) + portOffset,
+    apiPort: (isMoved ? MOVED_API_PORT : API_PORT) + portOffset,
+    extraApiPort: isMoved ? API_PORT + portOffset : undefined,
     objectPort: OBJECT_PORT + portOffset,
     controllerManagerPort: CONTROLLER_MANAGER_PORT + portOffset,
     schedulerPort: SCHEDULER_PORT + portOffset,

@@ -94,6 +94,7 @@ export async function runApiServer(
       objectHost: HOST,
       advertiseAddress: layout.podIps === undefined ? undefined : layout.address,
       securePort: layout.apiPort,
+      extraSecurePort: layout.extraApiPort,
       objectPort: layout.isKept ? layout.objectPort : undefined,
       version: SAGONG_VERSION,
       flags: componentFlags(layout, "apiserver"),

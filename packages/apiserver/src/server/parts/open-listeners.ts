@@ -47,6 +47,7 @@ export async function openListeners(
       secondHost: network.second,
       advertised: network.advertised,
       port: options.securePort,
+      extraPort: options.extraSecurePort,
       tls: { ...pki.apiServer, ca: trustedCa, current: trusting(trustedCa, certificates) },
       version: options.version,
       flags: options.flags,
