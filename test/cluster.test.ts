@@ -4,6 +4,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { connect } from "node:net";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster, processes } from "./support/local-cluster.js";
@@ -201,6 +202,18 @@ describe.skipIf(!hasTools)("sagong start", () => {
     });
     await cluster.start();
     expect((await json(["get", "configmap", "kept"])).data).toEqual({ a: "b" });
+  });
+
+  it("is ready after a crash only when the node's new agent listens", async () => {
+    // The node's status stays Ready, as after a power loss.
+    for (const pid of [cluster.pidOf("node"), cluster.pid]) process.kill(pid, "SIGKILL");
+    await until("every component has ended", 40_000, async () => {
+      expect(cluster.leftovers().filter((line) => line.includes("sagong.mjs"))).toEqual([]);
+    });
+    await cluster.start();
+    const agent = connect({ host: "127.0.0.1", port: 12_250 });
+    await expect(once(agent, "connect")).resolves.toEqual([]);
+    agent.destroy();
   });
 
   it("refuses a second start on its folder, and a taken port, with what to do", async () => {

@@ -10,9 +10,10 @@ import {
 } from "@sagong/orchestrator/launcher";
 import type { RunningApiServer } from "@sagong/orchestrator";
 import { type Node, NODES, SERVICES } from "@sagong/orchestrator/api";
+import { awaitListener } from "../await-listener.js";
 import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
-import { ownKubeconfig } from "../layout/component-commands.js";
+import { hostText, ownKubeconfig } from "../layout/component-commands.js";
 import { startTimeout } from "./start-timeout.js";
 
 export interface ReadinessDependencies {
@@ -96,6 +97,19 @@ export async function nodesReady(
   });
 }
 
+/** After a crash, a node's status says Ready before its new agent runs. */
+export async function agentsListen(
+  layout: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  for (const { name, port } of layout.nodes) {
+    const address = `${hostText(addressOnMachine(layout))}:${port}`;
+    await until(`the agent of ${name}`, dependencies, () =>
+      awaitListener(address, { ...dependencies, timeoutMs: 0 }),
+    );
+  }
+}
+
 function isReady({ status }: Node): boolean {
   return (
     status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ?? false
@@ -109,7 +123,7 @@ export async function dnsReady(
 ): Promise<void> {
   const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
   const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
-  resolver.setServers([`${address.includes(":") ? `[${address}]` : address}:${dnsPort}`]);
+  resolver.setServers([`${hostText(address)}:${dnsPort}`]);
   await until("DNS", dependencies, async () => {
     const versions = await resolver.resolveTxt("dns-version.cluster.local");
     return versions.length > 0;

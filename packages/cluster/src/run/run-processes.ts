@@ -12,6 +12,7 @@ import { recordedMachine, recordRun } from "../layout/cluster-record.js";
 import { type Part, partsOf, processesOf, stopOrder } from "../layout/component-commands.js";
 import { ownAuthorityOnly } from "./own-authority.js";
 import {
+  agentsListen,
   apiServerReady,
   dnsReady,
   hasLeader,
@@ -107,7 +108,9 @@ export async function runProcesses(
     const nodes = layout.nodes.length;
     await progress.step(`Controllers, scheduler, ${nodes} node${nodes === 1 ? "" : "s"}`, () =>
       Promise.all([
-        nodesReady(layout, { clock, signal, client }),
+        nodesReady(layout, { clock, signal, client }).then(() =>
+          agentsListen(layout, { clock, signal }),
+        ),
         publishJoinInfo(layout, { client, ca: pki.ca }),
       ]),
     );
