@@ -1107,6 +1107,7 @@ export interface PodSpec {
   readonly tolerations?: readonly (Toleration)[] | undefined;
   readonly topologySpreadConstraints?: readonly (TopologySpreadConstraint)[] | undefined;
   readonly volumes?: readonly (Volume)[] | undefined;
+  readonly workloadRef?: WorkloadReference | undefined;
 }
 
 export interface PodStatus {
@@ -1666,4 +1667,10 @@ export interface WindowsSecurityContextOptions {
   readonly gmsaCredentialSpecName?: string | undefined;
   readonly hostProcess?: boolean | undefined;
   readonly runAsUserName?: string | undefined;
+}
+
+export interface WorkloadReference {
+  readonly name: string;
+  readonly podGroup: string;
+  readonly podGroupReplicaKey?: string | undefined;
 }

@@ -30,6 +30,9 @@ export function podWarnings({ metadata, spec }: PodParts, prefix = ""): string[]
     ),
     ...portWarnings(spec, at),
     ...selectorWarnings(spec, at),
+    ...(spec.workloadRef
+      ? [`${at}.workloadRef: has no effect, and is unknown to Kubernetes 1.36`]
+      : []),
   ];
 }
 

@@ -86,6 +86,7 @@ export const ETCD_ERRORS = {
   invalidDowngradeTarget: ["invalidArgument", "invalid downgrade target version"],
   clusterVersionUnavailable: ["failedPrecondition", "cluster version not found during downgrade"],
   downgradeInProgress: ["failedPrecondition", "cluster has a downgrade job in progress"],
+  noDowngrade: ["failedPrecondition", "no inflight downgrade job"],
 } as const;
 
 export type EtcdErrorCode = keyof typeof ETCD_ERRORS;
