@@ -64,8 +64,8 @@ function hasCommit(commit) {
   }
 }
 
-/** Unpacks the commit, and bundles it with its own scripts. @param {string} commit @param {string} folder */
-async function bundle(commit, folder) {
+/** Writes the sources of a commit into a folder below the clone. @param {string} commit @param {string} folder */
+export function unpackCommit(commit, folder) {
   const archive = execFileSync("git", ["archive", commit], {
     cwd: root,
     maxBuffer: Number.POSITIVE_INFINITY,
@@ -77,6 +77,11 @@ async function bundle(commit, folder) {
   for (const name of readdirSync(join(folder, "packages"))) {
     symlinkSync(join(folder, "packages", name), join(scope, name));
   }
+}
+
+/** Bundles the commit with its own scripts. @param {string} commit @param {string} folder */
+async function bundle(commit, folder) {
+  unpackCommit(commit, folder);
   /** @param {string} path */
   const load = (path) => import(pathToFileURL(join(folder, path)).href);
   // Only later releases have a web console. Its page reads a style sheet from this folder.

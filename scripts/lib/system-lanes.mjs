@@ -22,6 +22,7 @@ const SECONDS = new Map([
   ["test/docs.test.ts", 85],
   ["test/pod-network.test.ts", 85],
   ["test/cluster.test.ts", 75],
+  ["test/compatibility.test.ts", 30],
   ["test/console-oncall.test.ts", 70],
   ["test/upgrade-machines.test.ts", 65],
   ["test/single.test.ts", 65],

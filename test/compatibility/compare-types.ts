@@ -1,0 +1,161 @@
+/** Finds the changes of types that can stop a program of an older version from compiling. Pure. */
+import {
+  COMPUTED,
+  type Shape,
+  type SignatureNode,
+  type TypeGraph,
+  type TypeNode,
+} from "./type-graph.js";
+
+/**
+ * `gives`: the program gives such values to Sagong. `gets`: it gets them.
+ * `names`: it only names the type. The functions that use the type decide about the rest.
+ */
+type Use = "gives" | "gets" | "names";
+
+const REVERSED = { gives: "gets", gets: "gives", names: "gives" } as const;
+const ACCEPTS_ALL = new Set<TypeNode>(["unknown", "any"]);
+
+/** One sentence for each change. */
+export function brokenTypes(old: TypeGraph, now: TypeGraph): readonly string[] {
+  const comparison = new Comparison(old, now);
+  const breaks = Object.entries(old.exports).flatMap(([name, type]) => {
+    const current = now.exports[name];
+    if (current === undefined) return `${name} is gone`;
+    return comparison.compare(type, current, name.includes(" value ") ? "gets" : "names", name);
+  });
+  return [...new Set(breaks)];
+}
+
+class Comparison {
+  readonly #old: TypeGraph;
+  readonly #now: TypeGraph;
+  readonly #results = new Map<string, readonly string[]>();
+
+  constructor(old: TypeGraph, now: TypeGraph) {
+    this.#old = old;
+    this.#now = now;
+  }
+
+  compare(old: TypeNode, now: TypeNode, use: Use, place: string): readonly string[] {
+    if (old === COMPUTED || now === COMPUTED || old === "never") return [];
+    if (ACCEPTS_ALL.has(use === "gets" ? old : now) || (old === "void" && use === "gets"))
+      return [];
+    const [olds, nows] = [casesOf(old), casesOf(now)];
+    const kept = olds.flatMap((one) => {
+      if (use === "gets" && isAbsent(one)) return [];
+      const lost = [`${place} has lost ${textOf(one)}`];
+      return shortest(
+        nows.map((other) => this.#case(one, other, use, place) ?? lost),
+        lost,
+      );
+    });
+    // A program must expect new literals, such as further reasons of errors, but no other new cases.
+    const added = nows.filter((one) => !olds.some((other) => familyOf(other) === familyOf(one)));
+    const surprises = use === "gets" ? added : [];
+    return [...kept, ...surprises.map((one) => `${place} can also be ${textOf(one)}`)];
+  }
+
+  /** Undefined if the two cases are not of one kind. */
+  #case(old: TypeNode, now: TypeNode, use: Use, place: string): readonly string[] | undefined {
+    if (typeof old === "string" && typeof now === "string") {
+      if (old.startsWith("#") && now.startsWith("#")) return this.#shapes(old, now, use);
+      return old === now || familyOf(old) === now ? [] : undefined;
+    }
+    if (typeof old === "string" || typeof now === "string" || "union" in old || "union" in now)
+      return undefined;
+    if (old.generic !== now.generic) return undefined;
+    return old.of.flatMap((one, at) => this.compare(one, now.of[at] ?? "never", use, place));
+  }
+
+  #shapes(oldName: string, nowName: string, use: Use): readonly string[] {
+    const key = `${oldName} ${nowName} ${use}`;
+    const known = this.#results.get(key);
+    if (known) return known;
+    this.#results.set(key, []); // A member may lead back to this pair.
+    const place = oldName.slice(1);
+    const old = this.#old.shapes[place] ?? {};
+    const now = this.#now.shapes[nowName.slice(1)] ?? {};
+    const signatures = (["calls", "constructs"] as const).flatMap((kind) =>
+      (old[kind] ?? []).flatMap((one) =>
+        shortest(
+          (now[kind] ?? []).map((other) => this.#signatures(one, other, use, place)),
+          [`${place} cannot be called`],
+        ),
+      ),
+    );
+    const breaks = [...new Set([...this.#members(old, now, use, place), ...signatures])];
+    this.#results.set(key, breaks);
+    return breaks;
+  }
+
+  #members(old: Shape, now: Shape, use: Use, place: string): readonly string[] {
+    const [olds, nows] = [membersOf(old), membersOf(now)];
+    const changed = [...olds].flatMap(([name, { type, isOptional }]) => {
+      const current = nows.get(name);
+      if (!current) return `${place}.${name} is gone`;
+      if (use === "gets" && !isOptional && current.isOptional)
+        return `${place}.${name} is optional`;
+      return this.compare(type, current.type, use, `${place}.${name}`);
+    });
+    const demanded = [...nows].filter(
+      ([name, { isOptional }]) =>
+        use === "gives" && !isOptional && (olds.get(name)?.isOptional ?? true),
+    );
+    return [...changed, ...demanded.map(([name]) => `${place}.${name} is required`)];
+  }
+
+  #signatures(old: SignatureNode, now: SignatureNode, use: Use, place: string): readonly string[] {
+    const parameters = old.parameters.flatMap((one, at) => {
+      const [other, name] = [now.parameters[at], `argument ${at + 1} of ${place}`];
+      return other === undefined
+        ? `${name} is gone`
+        : this.compare(one, other, REVERSED[use], name);
+    });
+    const needsMore = use !== "gives" && now.required > old.required;
+    return [
+      ...parameters,
+      ...(needsMore ? [`${place} needs ${now.required} arguments`] : []),
+      ...this.compare(old.result, now.result, use, `the result of ${place}`),
+    ];
+  }
+}
+
+function membersOf({ members = {} }: Shape): Map<string, { type: TypeNode; isOptional: boolean }> {
+  return new Map(
+    Object.entries(members).map(([name, type]) => [
+      name.replace(/\?$/, ""),
+      { type, isOptional: name.endsWith("?") || name === "[string]" },
+    ]),
+  );
+}
+
+function casesOf(type: TypeNode): readonly TypeNode[] {
+  return typeof type === "object" && "union" in type ? type.union.flatMap(casesOf) : [type];
+}
+
+function isAbsent(type: TypeNode): boolean {
+  return type === "undefined" || type === "null";
+}
+
+/** The primitive of a literal, `#` for all shapes, and otherwise the type's name. */
+function familyOf(type: TypeNode): string {
+  const text = textOf(type);
+  if (text.startsWith('"')) return "string";
+  if (/^-?\d+$/.test(text)) return "number";
+  if (text === "true" || text === "false") return "boolean";
+  return text.startsWith("#") ? "#" : text;
+}
+
+function textOf(type: TypeNode): string {
+  if (typeof type === "string") return type;
+  return "union" in type ? type.union.map(textOf).join(" | ") : type.generic;
+}
+
+/** The breaks of the candidate that fits best. A changed candidate goes before one of another kind. */
+function shortest(
+  lists: readonly (readonly string[])[],
+  none: readonly string[],
+): readonly string[] {
+  return lists.filter((one) => one !== none).toSorted((a, b) => a.length - b.length)[0] ?? none;
+}
