@@ -2,6 +2,7 @@
  * Finds deleted objects that do not exist now. Reads the record twice: first which objects are gone,
  * then only the changes of the latest of them, because the record of a day may be large.
  */
+import type { KubeObject } from "@sagong/api/resource";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { Stored } from "../storage/storage.js";
@@ -26,6 +27,10 @@ export interface DeletionQuery {
   readonly prefix: string;
   /** Maximum number of deletions. */
   readonly limit: number;
+  /** Earlier deletions are left out. Default: none is. */
+  readonly since?: number;
+  /** Selects objects by their last state. Default: all. */
+  readonly matches?: ((object: KubeObject) => boolean) | undefined;
 }
 
 /** The changes that were moved out of the store. */
@@ -45,11 +50,11 @@ const KEYS_AT_ONCE = 1_000;
 
 /** Latest first, and by key within one revision. */
 export async function findDeletions(
-  { prefix, limit }: DeletionQuery,
+  { prefix, limit, since = 0, matches }: DeletionQuery,
   record: HistoryRecord,
   dependencies: FindDependencies,
 ): Promise<readonly Deletion[]> {
-  const { store } = dependencies;
+  const { store, decode, pause } = dependencies;
   const key = encodeUtf8(`${STORE_ROOT}${prefix}`);
   const { header } = await store.range({ key, countOnly: true });
   const now = header?.revision ?? 0;
@@ -61,19 +66,25 @@ export async function findDeletions(
   );
   /** Revision of the last change of each object that is gone. */
   const ends = new Map<string, number>();
-  const add = ({ key: one, version, before }: RecordedChange): void => {
+  const add = async (changes: readonly RecordedChange[]): Promise<void> => {
     // A key that one transaction has created and deleted never existed.
-    if (before && before.version < version && !existing.has(one)) ends.set(one, version);
+    const ofGone = changes.filter(
+      ({ key: one, version, before }) =>
+        before && before.version < version && version >= since && !existing.has(one),
+    );
+    for (const [one, { version, before }] of new Map(ofGone.map((last) => [last.key, last]))) {
+      if (matches) await pause?.();
+      if (matches && before && !matches(decode(one, before).object)) ends.delete(one);
+      else ends.set(one, version);
+    }
   };
-  for (const part of record.parts) {
-    for (const change of await record.reader.changesIn(part, prefix)) add(change);
-  }
+  for (const part of record.parts) await add(await record.reader.changesIn(part, prefix));
   const recent = await followChanges(
     { deletedBelow: prefix },
     { after: record.recorded, to: now },
     dependencies,
   );
-  for (const change of recent) add(change);
+  await add(recent);
   const latest = [...ends]
     .toSorted(([keyA, a], [keyB, b]) => b - a || (keyA < keyB ? -1 : 1))
     .slice(0, limit);

@@ -4,6 +4,8 @@ import type { RecordedChange } from "./record-codec.js";
 export interface PageQuery {
   /** The page has only changes with lower revisions. */
   readonly before: number;
+  /** The history begins with this revision. Default: with its oldest change. */
+  readonly since?: number;
   /** Maximum number of changes. */
   readonly limit: number;
   /** Maximum size of the stored objects. A page has at least one change, whatever its size. */

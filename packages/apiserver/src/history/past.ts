@@ -116,6 +116,12 @@ export class Past {
     return kvs[0] && read(kvs[0]);
   }
 
+  /** The revision at which the present object was created. Undefined if there is none. */
+  async createdAt(key: string): Promise<number | undefined> {
+    const range = { key: encodeUtf8(`${STORE_ROOT}${key}`), keysOnly: true };
+    return (await this.#dependencies.store.range(range)).kvs[0]?.createRevision;
+  }
+
   /** The recorded changes of one object. Only those of the page are kept in memory. */
   async changes(key: string, page: PageQuery = ALL_CHANGES): Promise<ObjectHistory> {
     for (let attempt = 1; ; attempt++) {
@@ -152,8 +158,10 @@ export class Past {
   ): Promise<ObjectHistory> {
     const { notes, pause } = this.#dependencies;
     const unrecorded = [new NoteTable(notes.pending), ...(await this.#record.looseNotes())];
+    const visible = (some: readonly RecordedChange[]): readonly RecordedChange[] =>
+      onePerRevision(some.filter(({ version }) => version >= (page.since ?? 0)));
     const keep = (some: readonly RecordedChange[]): RecordedChange[] =>
-      neededFor(onePerRevision(some), page);
+      neededFor(visible(some), page);
     let found: RecordedChange[] = [];
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);
@@ -162,7 +170,7 @@ export class Past {
       found = keep([...found, ...own]);
     }
     const latest = await this.#latest(key, { after: recorded, keep });
-    const { older, steps, newer } = pageOf(onePerRevision([...found, ...latest.since]), page);
+    const { older, steps, newer } = pageOf(visible([...found, ...latest.since]), page);
     const last = newer ? newer.before : latest.last;
     const read = (value: RawValue | undefined): Stored | undefined =>
       value && this.#read(key, value);

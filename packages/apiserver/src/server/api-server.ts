@@ -42,9 +42,10 @@ import { DiscoveryDocuments } from "./discovery-documents.js";
 import { handleDocument, handlePublicDocument } from "./handle-document.js";
 import { hostAndPort } from "./host-and-port.js";
 import { sendParts } from "./http-exchange.js";
-import { answerMoment, handlePast } from "./handle-past.js";
+import { answerMoment, handlePast, noHistoryOf } from "./handle-past.js";
 import { DEFAULT_LIMITS, FAIR_LIMITS, InFlight, type InFlightLimits } from "./in-flight.js";
 import { RequestMetrics } from "./metrics/request-metrics.js";
+import { OWN_PATHS } from "./own-paths.js";
 import { type RequestRoute, requestRoute, metricsOf } from "./request-route.js";
 import { RequestContext } from "./request-context.js";
 import { REQUEST_TIMEOUT_MS, requestTimeoutMs, withDeadline } from "./request-deadline.js";
@@ -52,9 +53,9 @@ import { RequestSignal } from "./request-signal.js";
 import type { ApiServerDependencies, ServerParts } from "./server-parts.js";
 import { SharedDelay } from "./shared-delay.js";
 import { handleResource } from "./resource-handler.js";
-import { handleTransaction, TRANSACTION_PATH } from "./transaction/handle-transaction.js";
+import { handleTransaction } from "./transaction/handle-transaction.js";
 import { takeSeat } from "./take-seat.js";
-import { KEYS_PATH, joinControlPlane } from "./join-control-plane.js";
+import { joinControlPlane } from "./join-control-plane.js";
 
 export interface ApiServerListenOptions {
   readonly host: string;
@@ -317,7 +318,7 @@ export class ApiServer {
     const { audit, auditId } = exchange;
     const { version } = this.#options;
     if (!info && (await handlePublicDocument(exchange, version, this.#dependencies))) return;
-    if (url.path === KEYS_PATH) {
+    if (url.path === OWN_PATHS.join && !route.past) {
       return joinControlPlane(this.#dependencies.keySharing, { request, response, user: sender });
     }
     const { authorizer } = this.#dependencies.registry;
@@ -340,7 +341,7 @@ export class ApiServer {
     if (route.past && url.path === "" && user !== ANONYMOUS) {
       return answerMoment(route.past, { request, response, past: this.#dependencies.past });
     }
-    if (url.path === TRANSACTION_PATH && user !== ANONYMOUS) {
+    if (url.path === OWN_PATHS.transaction && !route.past && user !== ANONYMOUS) {
       const server = this.#dependencies;
       const { signal } = end;
       return handleTransaction({ request, response, url, user, server, signal, auditId });
@@ -350,6 +351,7 @@ export class ApiServer {
     const { aggregation } = this.#dependencies;
     const remote = aggregation?.apis.findAt(url.path);
     if (remote) {
+      if (route.past && info) throw noHistoryOf(info.resource);
       const { signal } = end;
       return aggregation?.forward({ request, response, url, user, signal }, remote);
     }

@@ -1,4 +1,7 @@
-/** Reads past states of objects. The required rights are those for reading the present state. */
+/**
+ * Reads past states of objects. The required rights are those for reading the present state, as far
+ * back as the namespace exists (visible-past.ts).
+ */
 import { ApiError, methodNotAllowed, notFound, notServed } from "@sagong/api/api-status";
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
 import type { KindDefinition, Verb } from "@sagong/api/kinds/kind-definition";
@@ -24,6 +27,7 @@ import {
 import { historyParts, historyQuery } from "./history-answer.js";
 import { sendParts, sendText } from "./http-exchange.js";
 import type { AskedPast } from "./past-url.js";
+import { refuseEarlierNamespace, visibleSince } from "./visible-past.js";
 
 /** Default limit of the deleted objects of a resource. */
 const SHOWN_DELETIONS = 100;
@@ -37,18 +41,24 @@ export async function handlePast(
   const { past } = call.server;
   if (!past) throw new ApiError("NotImplemented", "this server keeps no history");
   if (!isOfObjects(call) || call.resource.storage.isComputed) {
-    throw refusal(`no history is kept of ${call.resource.resource}`);
+    throw noHistoryOf(call.resource.resource);
   }
   if (call.request.method === "HEAD") throw methodNotAllowed();
   if (verb !== "get" && verb !== "list") {
     throw refusal(`earlier states can only be read, by get and list; ${verb} is not possible`);
   }
+  const since = await visibleSince(call, verb, past);
   if (asked.kind === "changes") {
-    return verb === "get" ? answerChanges(call, past) : answerDeletions(call, past);
+    return verb === "get" ? answerChanges(call, past, since) : answerDeletions(call, past, since);
   }
   formOf(call); // An unsupported format is refused before anything is read.
   const { revision, ms } = await past.moment(asked.when);
   const then = callAt(call, ms);
+  if (revision < since) {
+    await refuseEarlierNamespace(call, past, revision);
+    if (verb === "get") throw notFound(call.resource, keyOfCall(call).name);
+    return answerList(then, [], { resourceVersion: String(revision) });
+  }
   return verb === "get" ? answerOne(then, past, revision) : answerAll(then, past, revision);
 }
 
@@ -86,7 +96,7 @@ export async function answerMoment(
 async function answerOne(call: ResourceCall, past: Past, revision: number): Promise<void> {
   const { resource: kind, info } = call;
   const { access } = subresourceAccess(kind, info.subresource, "get");
-  if (access.type !== "part") throw refusal(`no history is kept of ${info.subresource}`);
+  if (access.type !== "part") throw noHistoryOf(info.subresource ?? "");
   const key = keyOfCall(call);
   const found = await storedAt(call, past, revision).get(objectKey(kind, key));
   if (!found) {
@@ -113,12 +123,16 @@ async function answerAll(call: ResourceCall, past: Past, revision: number): Prom
   return answerList(call, items, { resourceVersion: String(revision) });
 }
 
-async function answerChanges(call: ResourceCall, past: Past): Promise<void> {
-  const { resource: kind, request, url } = call;
+async function answerChanges(call: ResourceCall, past: Past, since: number): Promise<void> {
+  const { resource: kind, info, request, url } = call;
+  // The answer has whole objects. Of all subresources, only the right to `status` includes them.
+  if (info.subresource !== undefined && info.subresource !== "status") {
+    throw noHistoryOf(info.subresource);
+  }
   const key = keyOfCall(call);
   const path = objectKey(kind, key);
   const query = historyQuery(url);
-  const history = await past.changes(path, query);
+  const history = await past.changes(path, { ...query, since });
   const { first, changes } = history;
   const isWhole = query.before === Infinity && history.next === undefined;
   if (isWhole && !first && changes.length === 0) throw notFound(kind, key.name);
@@ -138,16 +152,22 @@ async function answerChanges(call: ResourceCall, past: Past): Promise<void> {
 }
 
 /** The objects of a resource that were deleted and do not exist now, latest first. */
-async function answerDeletions(call: ResourceCall, past: Past): Promise<void> {
+async function answerDeletions(call: ResourceCall, past: Past, since: number): Promise<void> {
   const { resource: kind, info, request, url } = call;
   const limit = wholeNumber(url, "limit") || SHOWN_DELETIONS;
   const prefix = resourcePrefix(kind, kind.namespaced ? info.namespace : undefined);
   const root = resourcePrefix(kind);
-  const deletions = (await past.deletions({ prefix, limit })).map(({ key, version, ms, user }) => {
-    const [name, namespace] = key.slice(root.length).split("/").toReversed();
-    const time = ms === undefined ? undefined : secondText(ms);
-    return { namespace, name, revision: version, time, user };
-  });
+  // The selectors may be the reason why the user is allowed to list.
+  const query = listQuery(call);
+  const isSelected = Boolean(query.labelSelector) || Boolean(query.fieldSelector);
+  const matches = isSelected ? selectionPredicate(kind, query) : undefined;
+  const deletions = (await past.deletions({ prefix, limit, since, matches })).map(
+    ({ key, version, ms, user }) => {
+      const [name, namespace] = key.slice(root.length).split("/").toReversed();
+      const time = ms === undefined ? undefined : secondText(ms);
+      return { namespace, name, revision: version, time, user };
+    },
+  );
   await sendText(call.response, { code: 200, body: JSON.stringify({ deletions }), request });
 }
 
@@ -163,6 +183,10 @@ async function checkKind(kind: KindDefinition, past: Past, revision: number): Pr
   const definition = `/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
   const [then, now] = await Promise.all([past.get(definition, revision), past.now(definition)]);
   if (!then && now) throw refusal(`there was no kind ${resource}.${group} yet`, "NotFound");
+}
+
+export function noHistoryOf(what: string): ApiError {
+  return refusal(`no history is kept of ${what}`);
 }
 
 function refusal(

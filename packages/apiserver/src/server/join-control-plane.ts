@@ -11,9 +11,10 @@ import type { SharedKeys } from "@sagong/client/pki/shared-keys";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.js";
 import { sendText } from "./http-exchange.js";
+import { OWN_PATHS } from "./own-paths.js";
 import { readRequestBody } from "./read-body.js";
 
-export const KEYS_PATH = "/join/control-plane";
+export const KEYS_PATH: string = OWN_PATHS.join;
 
 /** The decrypted content, as JSON. */
 export interface ControlPlaneSecrets {

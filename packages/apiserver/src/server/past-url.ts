@@ -5,7 +5,8 @@
  * never gets the present by mistake. `/sagong/history/…` lists the changes of an object, or the
  * deleted objects of a resource. Pure.
  */
-import { badRequest } from "@sagong/api/api-status";
+import { badRequest, notServed } from "@sagong/api/api-status";
+import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
 import type { RequestUrl } from "./request-info.js";
 
 export type AskedPast =
@@ -20,12 +21,14 @@ export interface PastUrl {
   readonly url: RequestUrl;
 }
 
-const CHANGES = "/sagong/history";
+const AT = new RegExp(`^${OWN_PATHS.at}/([^/]+)(/.*)?$`);
+const CHANGES = OWN_PATHS.history;
 
-/** Throws `ApiError` BadRequest. */
+/** Throws `ApiError` BadRequest, or NotFound for a path that is not in `OWN_PATHS`. */
 export function pastUrl(url: RequestUrl): PastUrl {
+  if (isUnlistedOwnPath(url.path)) throw notServed();
   if (!url.path.startsWith("/sagong/")) return { past: undefined, url };
-  const [, when, path = ""] = /^\/sagong\/at\/([^/]+)(\/.*)?$/.exec(url.path) ?? [];
+  const [, when, path = ""] = AT.exec(url.path) ?? [];
   if (when !== undefined)
     return { past: { kind: "at", when: decoded(when) }, url: { ...url, path } };
   if (!url.path.startsWith(`${CHANGES}/`)) return { past: undefined, url };

@@ -39,8 +39,6 @@ import { readRequestBody } from "../read-body.js";
 import { handleResource } from "../resource-handler.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
-export const TRANSACTION_PATH = "/sagong/transaction";
-
 /** Attempts for the whole transaction if other clients change the objects that it has read. */
 const MAX_ATTEMPTS = 5;
 const VERBS: readonly string[] = ["create", "update", "patch", "delete"];
