@@ -111,6 +111,76 @@ describe("a transaction", () => {
     expect((await send(maps(2))).status).toBe(200);
   });
 
+  it("charges a quota of its own, together with the objects that exist", async () => {
+    await send([namespace("own"), post(mapsOf("own"), configMap("old"))]);
+    const quotas = "/api/v1/namespaces/own/resourcequotas";
+    const spec = (count: number) => ({ hard: { "count/configmaps": String(count) } });
+    const quota = post(quotas, { metadata: { name: "few" }, spec: spec(3) });
+    const maps = (names: string): Part[] =>
+      names.split(" ").map((name) => post(mapsOf("own"), configMap(name)));
+    for (const query of ["", "?dryRun=All"]) {
+      const { text } = await send([quota, ...maps("a b c")], { query });
+      expect(text).toContain("used: count/configmaps=3, limited: count/configmaps=3");
+    }
+    expect((await send([quota, ...maps("a b")])).status).toBe(200);
+    const contentType = "application/merge-patch+json";
+    const raise = { method: "PATCH", path: `${quotas}/few`, contentType, body: { spec: spec(4) } };
+    expect((await send([raise, ...maps("c d")])).text).toContain("exceeded quota: few");
+    expect((await send([raise, ...maps("c")])).status).toBe(200);
+  });
+
+  it("applies its own limit range and admission policy, but calls no webhook of its own", async () => {
+    const limits = [{ type: "Container", default: { cpu: "1" } }];
+    const range = post("/api/v1/namespaces/default/limitranges", {
+      metadata: { name: "usual" },
+      spec: { limits },
+    });
+    const admission = "/apis/admissionregistration.k8s.io/v1";
+    const rules = [
+      { apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] },
+    ];
+    const hook = post(`${admission}/validatingwebhookconfigurations`, {
+      metadata: { name: "later" },
+      webhooks: [
+        {
+          name: "later.example.com",
+          rules,
+          clientConfig: { service: { namespace: "default", name: "later" } },
+          sideEffects: "None",
+          admissionReviewVersions: ["v1"],
+        },
+      ],
+    });
+    const policy = post(`${admission}/validatingadmissionpolicies`, {
+      metadata: { name: "never" },
+      spec: {
+        matchConstraints: { resourceRules: rules },
+        validations: [{ expression: "false", message: "no pods here" }],
+      },
+    });
+    const binding = post(`${admission}/validatingadmissionpolicybindings`, {
+      metadata: { name: "never" },
+      spec: { policyName: "never", validationActions: ["Deny"] },
+    });
+    const web = post("/api/v1/namespaces/default/pods", pod("web"));
+    const query = "?dryRun=All";
+    expect((await send([range, hook, web], { query })).json()).toMatchObject({
+      objects: [{}, {}, { spec: { containers: [{ resources: { limits: { cpu: "1" } } }] } }],
+    });
+    expect((await send([policy, binding, web], { query })).text).toContain("no pods here");
+  });
+
+  it("is not stored through a path of the past", async () => {
+    const body = { requests: [namespace("late")] };
+    const answer = await server.send({
+      method: "POST",
+      path: "/sagong/at/1/sagong/transaction",
+      body,
+    });
+    expect(answer.status).toBe(404);
+    expect(await statusOf("/api/v1/namespaces/late")).toBe(404);
+  });
+
   it("is tried, and nothing is stored", async () => {
     const parts = [namespace("three"), post(mapsOf("three"), configMap("a"))];
     const answer = await send(parts, { query: "?dryRun=All" });

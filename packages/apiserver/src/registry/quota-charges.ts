@@ -11,19 +11,17 @@ import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { RESOURCE_QUOTA } from "@sagong/api/kinds/core/resource-quota";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import { type KubeObject, keyOf } from "@sagong/api/resource";
-import type { Clock } from "@sagong/base";
 import type { AdmissionRequest } from "../admission/admission.js";
 import { chargeQuotas, mayTakeMore } from "../admission/resource-quota.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage, StorageChange } from "../storage/storage.js";
-import type { WatchCache } from "../storage/watch-cache.js";
+import type { StorageChange } from "../storage/storage.js";
+import { type CountDependencies, countPendingQuota } from "./count-pending-quota.js";
 import { storable } from "./stored-form.js";
 
-export interface QuotaChargesDependencies {
-  readonly storageOf: (kind: KindDefinition) => Storage;
-  readonly cacheOf: (kind: KindDefinition) => WatchCache;
-  readonly clock: Clock;
+export interface QuotaChargesDependencies extends CountDependencies {
+  /** The cached objects of a namespace. In a transaction, with its earlier writes. */
+  readonly listOf: (kind: KindDefinition, namespace: string) => Promise<readonly KubeObject[]>;
   /** Whether the admission plug-in ResourceQuota is enabled. */
   readonly isOn: boolean;
 }
@@ -81,7 +79,10 @@ export class QuotaCharges {
       newer(quota, charged),
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-      const charge = chargeOf(request, quotas, this.#dependencies.clock.wallMs());
+      const counted = await Promise.all(
+        quotas.map((quota) => countPendingQuota(quota, request.kind, this.#dependencies)),
+      );
+      const charge = chargeOf(request, counted, this.#dependencies.clock.wallMs());
       if ("charged" in charge) {
         const beside = request.context.dryRun ? [] : charge.charged;
         const written = await write(beside.map(changeOf));
@@ -99,16 +100,14 @@ export class QuotaCharges {
     throw conflict(QUOTAS, quotas[0]?.metadata.name ?? "");
   }
 
-  async #known(namespace: string): Promise<readonly ResourceQuota[]> {
-    const cache = this.#dependencies.cacheOf(QUOTAS);
-    const { items } = await cache.list({ prefix: resourcePrefix(QUOTAS, namespace) });
-    return items.map(({ object }) => object as ResourceQuota); // The cache contains this kind. The same applies below.
+  #known(namespace: string): Promise<readonly ResourceQuota[]> {
+    return this.#dependencies.listOf(QUOTAS, namespace);
   }
 
   async #stored(namespace: string): Promise<readonly ResourceQuota[]> {
     const storage = this.#dependencies.storageOf(QUOTAS);
     const { items } = await storage.list(resourcePrefix(QUOTAS, namespace));
-    return items.map((item) => versioned(item).object as ResourceQuota);
+    return items.map((item) => versioned(item).object as ResourceQuota); // The storage contains this kind.
   }
 }
 

@@ -45,6 +45,7 @@ import { createObject } from "./create-object.js";
 import { deleteObject, type DeleteOptions } from "./delete-object.js";
 import { ObjectCache } from "./object-cache.js";
 import { type ListedObjects, listMetadata, type ListQuery, listObjects } from "./list-objects.js";
+import type { PendingLists } from "./pending-lists.js";
 import { QuotaCharges } from "./quota-charges.js";
 import { findObject, type ReadRequest } from "./read-object.js";
 import { FieldOwnership } from "./field-ownership.js";
@@ -71,6 +72,8 @@ export interface RegistryDependencies {
   readonly admission?: AdmissionChain;
   /** Called after each successful write, with its version and author. */
   readonly noted?: WriteDependencies["noted"];
+  /** Only for a transaction: its writes, which the caches do not have. */
+  readonly pending?: PendingLists;
   /** Returns the reason if the store refuses writes, for its component status. Default: it accepts them. */
   readonly storeProblem?: () => Promise<string | undefined>;
   /** Called between the steps of a request. Default: requests do not take turns. */
@@ -130,7 +133,8 @@ export class Registry {
       storageOf: (kind) => this.#storageOf(kind),
       quotas: new QuotaCharges({
         storageOf: (kind) => this.#storageOf(kind),
-        cacheOf: (kind) => this.cacheOf(kind),
+        listOf: (kind, namespace) => this.#listCached(kind, namespace),
+        catalogue: this.catalogue,
         clock: dependencies.clock,
         isOn: admission.has(RESOURCE_QUOTA),
       }),
@@ -158,10 +162,7 @@ export class Registry {
       list: async <T extends KubeObject>(resource: Resource<T>, namespace?: string) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return [];
-        const { items } = await this.cacheOf(kind).list({
-          prefix: resourcePrefix(kind, namespace),
-        });
-        return items.map(({ object }) => object as T); // See above.
+        return (await this.#listCached(kind, namespace)) as readonly T[]; // See above.
       },
       create: async (resource, object) => {
         const kind = this.catalogue.find(resource);
@@ -170,10 +171,20 @@ export class Registry {
       },
       all: <T extends KubeObject>(resource: Resource<T>) => {
         const kind = this.catalogue.find(resource);
-        // See above.
-        return !kind || isReview(kind) ? NONE : (steady.of(kind) as readonly T[]);
+        if (!kind || isReview(kind)) return NONE;
+        const cached = steady.of(kind);
+        const { pending } = dependencies;
+        if (!pending) return cached as readonly T[]; // See above.
+        const merged = (items: readonly KubeObject[]) => pending.merge(items, kind) as readonly T[];
+        return cached instanceof Promise ? cached.then(merged) : merged(cached);
       },
     };
+  }
+
+  async #listCached(kind: KindDefinition, namespace?: string): Promise<readonly KubeObject[]> {
+    const { items } = await this.cacheOf(kind).list({ prefix: resourcePrefix(kind, namespace) });
+    const cached = items.map(({ object }) => object);
+    return this.#dependencies.pending?.merge(cached, kind, namespace) ?? cached;
   }
 
   get resources(): readonly ServedDefinition[] {
@@ -185,8 +196,8 @@ export class Registry {
   }
 
   /**
-   * Starts a transaction: writes that are stored together. Reads by name see the transaction's own
-   * writes. Lists come from the cache, as for every write. `isRehearsal`: the transaction will not
+   * Starts a transaction: writes that are stored together. Reads by name and the lists of
+   * admission see the transaction's own writes. `isRehearsal`: the transaction will not
    * be finished, and admission treats its writes as a dry run.
    */
   begin({ isRehearsal }: { readonly isRehearsal: boolean }): Transaction {

@@ -2,6 +2,7 @@
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import { TransactionStorage } from "../storage/transaction-storage.js";
 import type { Storage } from "../storage/storage.js";
+import { PendingLists } from "./pending-lists.js";
 import type { Registry, RegistryDependencies } from "./registry.js";
 import type { WriteContext } from "./write-context.js";
 
@@ -10,7 +11,9 @@ type Noted = NonNullable<RegistryDependencies["noted"]>;
 export interface TransactionDependencies {
   readonly storage: Storage;
   /** Opens a registry for that storage. It sees writes that are not stored yet. */
-  readonly open: (dependencies: Pick<RegistryDependencies, "noted" | "storage">) => Registry;
+  readonly open: (
+    dependencies: Pick<RegistryDependencies, "noted" | "pending" | "storage">,
+  ) => Registry;
   readonly noted: Noted;
 }
 
@@ -26,6 +29,7 @@ export class Transaction {
     this.#noted = noted;
     this.registry = open({
       storage: this.#storage,
+      pending: new PendingLists(this.#storage),
       noted: (kind, _version, context) => {
         if (!this.#written.has(kind)) this.#written.set(kind, context);
       },

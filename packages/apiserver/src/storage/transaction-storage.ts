@@ -47,6 +47,14 @@ export class TransactionStorage implements Storage {
     return [...this.#changes].some(([key, { object }]) => object || this.#read.get(key));
   }
 
+  /** The written objects by key. Undefined stands for a deletion. */
+  pendingBelow(prefix: string): ReadonlyMap<string, KubeObject | undefined> {
+    const found = new Map<string, KubeObject | undefined>();
+    for (const [key, { object }] of this.#changes)
+      if (key.startsWith(prefix)) found.set(key, object);
+    return found;
+  }
+
   /**
    * Stores the changes, and resolves with their version. Undefined if an object that was read has
    * changed since.

@@ -3,6 +3,8 @@
  * as for a single manifest. Requires Sagong's API server.
  */
 import { ApiError, isApiError, type KubeObject } from "@sagong/api";
+import { qualifiedResource } from "@sagong/api/api-status";
+import { defined } from "@sagong/base";
 import type { RestRequest } from "../rest/index.js";
 import {
   type Applied,
@@ -24,6 +26,11 @@ export type ApplyTogetherOptions =
 interface Answer {
   readonly objects: readonly KubeObject[];
 }
+
+/** The order of the resources that admission applies to other objects, wherever their manifests stand. */
+const SENT_FIRST: ReadonlyMap<string, number> = new Map(
+  ["namespaces", "limitranges", "resourcequotas"].map((resource, rank) => [resource, rank]),
+);
 
 /** Maximum attempts if other clients change an object between reading and writing. */
 const MAX_ATTEMPTS = 5;
@@ -68,6 +75,10 @@ async function applyOnce(
     );
   }
   if (requests.length === 0) return planned;
+  const rankOf = ({ index }: Planned): number =>
+    SENT_FIRST.get(qualifiedResource(defined(targets[index], "a request has a target").resource)) ??
+    SENT_FIRST.size;
+  requests.sort((a, b) => rankOf(a) - rankOf(b));
   const { objects } = await send(session, requests, options.dryRun === "server");
   const written = new Map(requests.map(({ index }, at) => [index, objects[at]]));
   return planned.map((one, index) => ({ ...one, object: written.get(index) ?? one.object }));

@@ -1,0 +1,32 @@
+/** Calculates a quota's status from all existing objects (pkg/quota/v1 CalculateUsage). Pure. */
+import type { ResourceQuota, ResourceQuotaStatus } from "../gen/core-v1.js";
+import type { QuotaCounter } from "./counter.js";
+import { partOf, sumOf } from "./resource-list.js";
+import { scopesOf } from "./scopes.js";
+import type { KubeObject } from "../resource.js";
+
+/** The objects of one kind in the quota's namespace. */
+export interface Counted {
+  readonly counter: QuotaCounter;
+  readonly objects: readonly KubeObject[];
+}
+
+export function quotaStatus(
+  { spec, status }: ResourceQuota,
+  counted: readonly Counted[],
+  nowMs: number,
+): ResourceQuotaStatus {
+  const hard = spec?.hard ?? {};
+  const names = Object.keys(hard);
+  const scopes = scopesOf(spec);
+  const usages = counted.flatMap(({ counter, objects }) => {
+    const own = names.filter((name) => counter.counts(name));
+    const inScope = objects.filter((object) =>
+      scopes.every((scope) => counter.isInScope(scope, object)),
+    );
+    const none = Object.fromEntries(own.map((name) => [name, "0"]));
+    return [none, ...inScope.map((object) => partOf(counter.usageOf(object, nowMs), own))];
+  });
+  // Values that no counter of ours provides keep what another component has written.
+  return { hard, used: { ...partOf(status?.used ?? {}, names), ...sumOf(usages) } };
+}

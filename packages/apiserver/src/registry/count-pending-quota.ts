@@ -1,0 +1,45 @@
+/**
+ * Counts the usage of a quota that a transaction has created or changed. The quota controller cannot
+ * see it yet, but the transaction's later writes must be charged to it.
+ */
+import { qualifiedResource } from "@sagong/api/api-status";
+import type { ResourceQuota } from "@sagong/api/gen/core-v1";
+import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { equalTrees } from "@sagong/api/patch/json-tree";
+import { counterOf } from "@sagong/api/quota/counter";
+import { type Counted, quotaStatus } from "@sagong/api/quota/quota-status";
+import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import type { Clock } from "@sagong/base";
+import { resourcePrefix } from "../storage/key-path.js";
+import type { Storage } from "../storage/storage.js";
+import { PENDING_VERSION } from "../storage/transaction-storage.js";
+
+export interface CountDependencies {
+  readonly catalogue: ResourceCatalogue;
+  readonly storageOf: (kind: KindDefinition) => Storage;
+  readonly clock: Clock;
+}
+
+/** The quota with its status. Other quotas, and those that do not limit `written`, are unchanged. */
+export async function countPendingQuota(
+  quota: ResourceQuota,
+  written: KindDefinition,
+  { catalogue, storageOf, clock }: CountDependencies,
+): Promise<ResourceQuota> {
+  const { metadata, spec, status } = quota;
+  if (metadata.resourceVersion !== String(PENDING_VERSION)) return quota;
+  if (equalTrees(spec?.hard ?? {}, status?.hard ?? {})) return quota;
+  const names = [...Object.keys(spec?.hard ?? {}), ...Object.keys(status?.hard ?? {})];
+  if (!names.some((name) => counterOf(written)?.counts(name))) return quota;
+  // A resource may be served in several versions.
+  const kinds = new Map(catalogue.all.map((kind) => [qualifiedResource(kind), kind]));
+  const counted: Counted[] = [];
+  for (const kind of kinds.values()) {
+    const counter = counterOf(kind);
+    if (isReview(kind) || !kind.namespaced || !counter) continue;
+    if (!names.some((name) => counter.counts(name))) continue;
+    const { items } = await storageOf(kind).list(resourcePrefix(kind, metadata.namespace));
+    counted.push({ counter, objects: items.map(({ object }) => object) });
+  }
+  return { ...quota, status: quotaStatus(quota, counted, clock.wallMs()) };
+}

@@ -1,0 +1,53 @@
+/** Lists for the admission of a transaction's writes: cached objects, with its earlier writes applied. */
+import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { keyOf, type KubeObject } from "@sagong/api/resource";
+import { versioned } from "../storage/cached-object.js";
+import { objectKey, resourcePrefix } from "../storage/key-path.js";
+import { PENDING_VERSION, type TransactionStorage } from "../storage/transaction-storage.js";
+
+interface MergedList {
+  readonly cached: readonly KubeObject[];
+  readonly pending: readonly (KubeObject | undefined)[];
+  readonly items: readonly KubeObject[];
+}
+
+/**
+ * The webhooks of a transaction are not called by it. Their servers usually come with the same
+ * transaction, so they cannot answer yet.
+ */
+const NOT_YET: ReadonlySet<string> = new Set([
+  "mutatingwebhookconfigurations",
+  "validatingwebhookconfigurations",
+]);
+
+export class PendingLists {
+  readonly #storage: Pick<TransactionStorage, "pendingBelow">;
+  /** By prefix. An unchanged list keeps its array, for which admission caches compiled rules. */
+  readonly #merged = new Map<string, MergedList>();
+
+  constructor(storage: Pick<TransactionStorage, "pendingBelow">) {
+    this.#storage = storage;
+  }
+
+  merge(
+    cached: readonly KubeObject[],
+    kind: KindDefinition,
+    namespace?: string,
+  ): readonly KubeObject[] {
+    const prefix = resourcePrefix(kind, namespace);
+    const changes = this.#storage.pendingBelow(prefix);
+    if (changes.size === 0 || NOT_YET.has(kind.resource)) return cached;
+    const pending = [...changes.values()];
+    const known = this.#merged.get(prefix);
+    const isSame = known?.cached === cached && known.pending.length === pending.length;
+    if (isSame && pending.every((object, at) => object === known.pending[at])) return known.items;
+    const items = [
+      ...cached.filter((object) => !changes.has(objectKey(kind, keyOf(object)))),
+      ...pending.flatMap((object) =>
+        object ? versioned({ object, version: PENDING_VERSION }).object : [],
+      ),
+    ];
+    this.#merged.set(prefix, { cached, pending, items });
+    return items;
+  }
+}
