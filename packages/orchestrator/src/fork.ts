@@ -19,4 +19,4 @@ export { changedFields, type FieldChange } from "@sagong/api/patch/changed-field
 export type { NodeOutcome } from "@sagong/insight/fork/outcome/node-outcome";
 export type { PlacedPod, WorkloadOutcome } from "@sagong/insight/fork/outcome/workload-outcome";
 export { amountText } from "@sagong/insight/why/placement/amount-text";
-export { type ClusterCopy, copyCluster } from "@sagong/insight/fork/copy-cluster";
+export { checkNode, type ClusterCopy, copyCluster } from "@sagong/insight/fork/copy-cluster";

@@ -102,6 +102,7 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
   const errors: unknown[] = [...unread];
   const schema = loadSchema();
   const planned: Planned[] = [];
+  const namespaces = new Set<string>();
   const newNamespaces = new Set(
     manifests.filter(({ kind }) => kind === "Namespace").map(({ object }) => object.metadata.name),
   );
@@ -110,6 +111,7 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
       const target = manifestTarget(manifest, session);
       const isInNew = newNamespaces.has(target.namespace);
       planned.push(await planOne(session, target, { schema, isInNew }));
+      if (target.namespace !== undefined) namespaces.add(target.namespace);
     } catch (error) {
       if (!isApiError(error) && !(error instanceof ObjectError)) throw error;
       errors.push(error);
@@ -120,7 +122,10 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
   const changed = planned.filter(({ outcome }) => outcome !== "unchanged");
   if (changed.length > 0 || output !== undefined) {
     const outcome = await predictChange(
-      await copyCluster(withScheduler(session, flags)),
+      await copyCluster(
+        withScheduler(session, flags),
+        namespaces.size > 0 ? [...namespaces] : undefined,
+      ),
       inOrder(changed.map(({ change }) => change)),
     );
     const isWhole = isComplete(outcome);

@@ -2,10 +2,10 @@
  * `sagong what-if`: predicts where pods would run if nodes were added or removed, or if workloads
  * were scaled. Changes nothing.
  */
-import { NODES } from "@sagong/orchestrator/api";
 import {
   addNode,
   type Change,
+  checkNode,
   copyCluster,
   drain,
   predictChange,
@@ -108,18 +108,15 @@ async function whatIf(
   _words: readonly string[],
   flags: WhatIfFlags,
 ): Promise<void> {
-  for (const name of [...flags.drain, ...flags.removeNode])
-    await session.calls.get(NODES, { name });
   const changes: Change[] = [
     ...flags.addNode.map((text, i) => addNode(parseNewNode(text, i + 1))),
     ...(await Promise.all(flags.scale.map((text) => scaled(session, text)))),
     ...flags.drain.map(drain),
     ...flags.removeNode.map(removeNode),
   ];
-  const outcome = await predictChange(
-    await copyCluster(withScheduler(session, flags)),
-    inOrder(changes),
-  );
+  const copy = await copyCluster(withScheduler(session, flags));
+  for (const name of [...flags.drain, ...flags.removeNode]) await checkNode(session, copy, name);
+  const outcome = await predictChange(copy, inOrder(changes));
   session.io.out(outcomeIn(flags.output, outcome, () => outcomeText(outcome)));
 }
 

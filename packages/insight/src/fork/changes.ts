@@ -1,9 +1,9 @@
 /** Changes that can be applied to a fork, in the same way as a user would change the cluster. */
 import { ifFound, isApiError } from "@sagong/api/api-status";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import { type KubeObject, keyOf, type ObjectKey, type Resource } from "@sagong/api/resource";
-import { JOBS, NODES, PODS } from "@sagong/api/resources";
+import { JOBS, NODES, PODS, SERVICES } from "@sagong/api/resources";
 import { restoreJob } from "@sagong/client/objects/undo/restore-job";
 import { type Answer, nameOf, trouble } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
@@ -96,9 +96,22 @@ async function write(
 
 /**
  * The fork gives a new object a uid of its own. A job's selector and labels contain the uid that the
- * other server generated, so the fork must generate them again.
+ * other server generated, so the fork must generate them again. The same goes for a service's
+ * address, because the fork may not know the range.
  */
 async function creatable(resource: Resource, object: KubeObject): Promise<KubeObject> {
+  const { spec } = object as Service; // Only used if the resource is Service.
+  if (
+    resource.group === "" &&
+    resource.resource === SERVICES.resource &&
+    spec?.clusterIP !== "None"
+  ) {
+    const service: Service = {
+      ...object,
+      spec: { ...spec, clusterIP: undefined, clusterIPs: undefined },
+    };
+    return service;
+  }
   const isJob = resource.group === JOBS.group && resource.resource === JOBS.resource;
   return isJob ? (await restoreJob(object as Job)).object : object; // The resource is Job.
 }

@@ -12,7 +12,9 @@ import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1"
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
 import type { KubeObject, Resource } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
+import { NODES, PERSISTENT_VOLUMES, PODS } from "@sagong/api/resources";
+import type { AdmissionChain } from "@sagong/apiserver/admission/admission-chain";
+import { createAdmission } from "@sagong/apiserver/admission/create-admission";
 import { CustomResources } from "@sagong/apiserver/custom-resources/custom-resources";
 import { WebhookClient } from "@sagong/apiserver/webhook/webhook-client";
 import { type Random, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
@@ -34,6 +36,7 @@ import { ServiceAccountController } from "@sagong/controllers/service-account/re
 import { StatefulSetController } from "@sagong/controllers/stateful-set/reconciler";
 import type { SchedulerSettings } from "@sagong/scheduler/config/read-configuration";
 import { runScheduler } from "@sagong/scheduler/start-scheduler";
+import { runAssumedScheduler } from "./assumed-scheduler.js";
 import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
 import { SimulatedKubelet } from "./simulated-kubelet.js";
 import { elapseUntil, whileElapsing } from "./virtual-time.js";
@@ -49,6 +52,8 @@ export interface ForkOptions {
   readonly definitions?: readonly CustomResourceDefinition[];
   /** Settings of the scheduler. Default: those of Kubernetes. */
   readonly scheduler?: SchedulerSettings | undefined;
+  /** Resources that could not be copied. The fork assumes that they allow every pod. */
+  readonly unseen?: readonly string[];
   /** Time at which the objects were read. */
   readonly wallMs: number;
   /** Whether a pod has everything that it needs to start. Otherwise it stays unchanged. */
@@ -105,11 +110,15 @@ export class ClusterFork {
   }
 
   static async open(options: ForkOptions): Promise<ClusterFork> {
-    const { objects, wallMs, canStart, prepare } = options;
+    const { objects, wallMs, canStart, prepare, unseen = [] } = options;
     // Extenders are not called, because the pods do not really exist.
     const settings = options.scheduler && { ...options.scheduler, extenders: [] };
     const clock = new VirtualClock(wallMs);
-    const cluster = await openMemoryCluster({ clock, objects });
+    const cluster = await openMemoryCluster({
+      clock,
+      objects,
+      admission: admissionWithout(unseen),
+    });
     const random: Random = seededRandom(1);
     const dependencies = { client: cluster.client, clock, random, logger: silentLogger };
     const { definitions = [] } = options;
@@ -117,7 +126,7 @@ export class ClusterFork {
       definitions.length > 0 ? [await serveDefinitions(cluster, clock, definitions)] : [];
     const context = new ControllerContext(dependencies);
     const recorder = new EventRecorder({ component: "fork" }, dependencies);
-    const controllers = controllersOf(context, recorder);
+    const controllers = controllersOf(context, recorder, unseen);
     if (custom.length > 0) {
       const resources = await cluster.client.resources();
       controllers.push(new GarbageCollector(context, recorder, resources));
@@ -128,10 +137,9 @@ export class ClusterFork {
     for (const controller of controllers) controller.start();
     kubelet.start();
     const stop = new AbortController();
-    const scheduler = await whileElapsing(
-      clock,
-      runScheduler({ settings }, dependencies, stop.signal),
-    );
+    const scheduler = unseen.includes(NODES.resource)
+      ? runAssumedScheduler({ ...dependencies, pods })
+      : await whileElapsing(clock, runScheduler({ settings }, dependencies, stop.signal));
     const parts: readonly RunningComponent[] = [
       scheduler,
       kubelet,
@@ -221,8 +229,26 @@ async function serveDefinitions(
   };
 }
 
+/** Plug-ins that refuse a pod whose class they do not find, by the resource of the classes. */
+const PLUGINS_OF_CLASSES: Readonly<Record<string, string>> = {
+  priorityclasses: "Priority",
+  runtimeclasses: "RuntimeClass",
+  storageclasses: "PersistentVolumeClaimResize",
+};
+
+function admissionWithout(unseen: readonly string[]): AdmissionChain {
+  const disabled = unseen.flatMap((resource) => PLUGINS_OF_CLASSES[resource] ?? []);
+  return createAdmission({ disabled }, { logger: silentLogger });
+}
+
 /** Controllers that create, move and delete pods, or decide which pods may be evicted. */
-function controllersOf(context: ControllerContext, recorder: EventRecorder): Controller[] {
+function controllersOf(
+  context: ControllerContext,
+  recorder: EventRecorder,
+  unseen: readonly string[],
+): Controller[] {
+  // Without the volumes, their controller would report every bound claim as lost.
+  const knowsVolumes = !unseen.includes(PERSISTENT_VOLUMES.resource);
   return [
     new DeploymentController(context, recorder),
     new ReplicaSetController(context, recorder),
@@ -231,7 +257,7 @@ function controllersOf(context: ControllerContext, recorder: EventRecorder): Con
     new DaemonSetController(context, recorder),
     new StatefulSetController(context, recorder),
     new DisruptionController(context, recorder),
-    new PersistentVolumeController(context, recorder),
+    ...(knowsVolumes ? [new PersistentVolumeController(context, recorder)] : []),
     new ResourceQuotaController(context), // Deleted pods free a part of their quota.
     new ServiceAccountController(context), // Pods in a new namespace need a service account.
   ];

@@ -1,7 +1,7 @@
 /** Copies all objects from a server that influence its pods. */
-import { isApiError } from "@sagong/api/api-status";
+import { type ApiError, isApiError } from "@sagong/api/api-status";
 import { SERVICE_CIDRS } from "@sagong/api/kinds/networking/service-cidr";
-import type { Resource } from "@sagong/api/resource";
+import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONTROLLER_REVISIONS,
   DAEMON_SETS,
@@ -33,10 +33,12 @@ import { readReply } from "../inquiry/inquiry.js";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
 import type { Question, Reply } from "../why/facts.js";
 import type { CopiedObjects } from "./cluster-fork.js";
+import { standInNodes } from "./stand-in-nodes.js";
 
-/** Required resources. Without them a prediction is impossible. */
-const NEEDED: readonly Resource[] = [NODES, PODS, NAMESPACES];
-const USEFUL: readonly Resource[] = [
+export const COPIED: readonly Resource[] = [
+  NODES,
+  PODS,
+  NAMESPACES,
   DEPLOYMENTS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
@@ -61,7 +63,7 @@ const USEFUL: readonly Resource[] = [
   RESOURCE_SLICES,
 ];
 
-export const COPIED: readonly Resource[] = [...NEEDED, ...USEFUL];
+const OTHER_NAMESPACES = "objects of other namespaces";
 
 /** Input for a fork. */
 export interface ClusterCopy {
@@ -76,22 +78,73 @@ export interface ClusterCopy {
   readonly read: (question: Question) => Promise<Reply>;
 }
 
-/** Copies the cluster. Rejects if nodes, pods or namespaces cannot be read. */
-export async function copyCluster(session: InquirySession): Promise<ClusterCopy> {
-  const { calls, clock, scheduler } = session;
-  const unseen: string[] = [];
-  const list = async (resource: Resource): Promise<CopiedObjects> => {
+/**
+ * Copies what the user may read. A resource that cannot be listed in the whole cluster is read in
+ * `namespaces`. Rejects if no pods can be read.
+ */
+export async function copyCluster(
+  session: InquirySession,
+  namespaces: readonly string[] = [session.namespace],
+): Promise<ClusterCopy> {
+  const { clock, scheduler } = session;
+  const unseen = new Set<string>();
+  const copied = new Map<Resource, readonly KubeObject[]>();
+  // One resource after the other, because each list may be large.
+  for (const resource of COPIED) {
+    const listed = await listReadable(session, resource, [...new Set(namespaces)]);
+    if (listed.kind === "refused" && resource === PODS) throw listed.error;
+    if (listed.kind === "refused") unseen.add(resource.resource);
+    if (listed.kind === "some") unseen.add(OTHER_NAMESPACES);
+    copied.set(resource, listed.kind === "refused" ? [] : listed.items);
+  }
+  if (unseen.has(NODES.resource)) copied.set(NODES, standInNodes(copied.get(PODS) ?? []));
+  if (unseen.has(NAMESPACES.resource)) {
+    const used = [...copied.values()].flat().flatMap(({ metadata }) => metadata.namespace ?? []);
+    const names = [...new Set([...namespaces, ...used])];
+    copied.set(
+      NAMESPACES,
+      names.map((name) => ({ metadata: { name, uid: `stand-in-${name}` } })),
+    );
+  }
+  return {
+    objects: [...copied].map(([resource, items]) => ({ resource, items })),
+    scheduler,
+    unseen: [...unseen],
+    wallMs: clock.wallMs(),
+    read: (question) => readReply(session, question),
+  };
+}
+
+/** Rejects with the server's `ApiError` unless the copy has the node. */
+export async function checkNode(
+  { calls }: InquirySession,
+  { objects }: ClusterCopy,
+  name: string,
+): Promise<void> {
+  const nodes = objects.find(({ resource }) => resource === NODES)?.items ?? [];
+  if (!nodes.some(({ metadata }) => metadata.name === name)) await calls.get(NODES, { name });
+}
+
+type Listed =
+  | { readonly kind: "all" | "some"; readonly items: readonly KubeObject[] }
+  | { readonly kind: "refused"; readonly error: ApiError };
+
+async function listReadable(
+  { calls }: InquirySession,
+  resource: Resource,
+  namespaces: readonly string[],
+): Promise<Listed> {
+  const list = async (namespace?: string): Promise<Listed> => {
     try {
-      return { resource, items: (await calls.list(resource)).items };
+      return { kind: "all", items: (await calls.list(resource, { namespace })).items };
     } catch (error) {
-      if (!isApiError(error, "Forbidden", "NotFound") || NEEDED.includes(resource)) throw error;
-      unseen.push(resource.resource);
-      return { resource, items: [] };
+      if (!isApiError(error, "Forbidden", "NotFound")) throw error;
+      return { kind: "refused", error };
     }
   };
-  const objects: CopiedObjects[] = [];
-  // One resource after the other, because each list may be large.
-  for (const resource of COPIED) objects.push(await list(resource));
-  const read = (question: Question): Promise<Reply> => readReply(session, question);
-  return { objects, scheduler, unseen, wallMs: clock.wallMs(), read };
+  const whole = await list();
+  if (whole.kind !== "refused" || !resource.namespaced) return whole;
+  const parts = await Promise.all(namespaces.map(list));
+  const items = parts.flatMap((part) => (part.kind === "refused" ? [] : part.items));
+  return parts.find(({ kind }) => kind === "refused") ?? { kind: "some", items };
 }

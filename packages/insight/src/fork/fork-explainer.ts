@@ -122,6 +122,9 @@ export class ForkExplainer {
       return { kind: "objects", items: [] };
     }
     const { resource } = question;
+    if (this.#copy.unseen.includes(resource.resource)) {
+      return { kind: "refused", why: "it could not be copied" };
+    }
     if (question.kind === "object" && question.key.name === ROOT_CA_NAME) {
       return { kind: "objects", items: [ROOT_CA] };
     }

@@ -55,6 +55,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
   const fork = await ClusterFork.open({
     objects,
     scheduler,
+    unseen,
     wallMs,
     prepare: (client) => explainer.prepare(client),
     canStart: async (pod) =>
@@ -103,10 +104,12 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
           strict.includes(metadata.uid ?? ""),
         ),
       ),
-      nodes: nodeOutcomes(
-        { nodes: nodesBefore, pods: log.before.values() },
-        { nodes: nodes.items, pods: log.after.values() },
-      ),
+      nodes: unseen.includes(NODES.resource)
+        ? []
+        : nodeOutcomes(
+            { nodes: nodesBefore, pods: log.before.values() },
+            { nodes: nodes.items, pods: log.after.values() },
+          ),
       tookMs: Math.max(0, changedMs - startMs),
       isAtRest,
       unseen,

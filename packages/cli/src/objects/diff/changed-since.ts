@@ -5,7 +5,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ifFound, isApiError, type KubeObject } from "@sagong/orchestrator/api";
+import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/orchestrator/api";
 import {
   type ApiCalls,
   keyIn,
@@ -47,19 +47,38 @@ export async function changedSince(
   try {
     await Promise.all([mkdir(then), mkdir(now)]);
     const places = await placesOf(session, words, flags);
+    const refusals: ApiError[] = [];
+    // Types that the user did not name are skipped if they cannot be read.
+    const skip = (error: unknown): readonly never[] => {
+      if (words.length > 0 || flags.filename || !isApiError(error, "Forbidden")) throw error;
+      refusals.push(error);
+      return [];
+    };
     for (let at = 0; at < places.length; at += PLACES_AT_ONCE) {
       const some = places.slice(at, at + PLACES_AT_ONCE);
-      const states = await Promise.all(some.map((place) => sidesOf({ session, past }, place)));
+      const states = await Promise.all(
+        some.map((place) => sidesOf({ session, past }, place).catch(skip)),
+      );
       for (const { file, before, after } of states.flat()) {
         const texts = bothTexts({ before, after }, flags.showManagedFields);
         if (texts.before !== undefined) await writeFile(join(then, file), texts.before);
         if (texts.after !== undefined) await writeFile(join(now, file), texts.after);
       }
     }
+    reportRefusals(session, refusals, places.length);
     return await compareFolders(session.io, { live: then, merged: now });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** Throws if nothing could be read, because an empty comparison would mean "no differences". */
+function reportRefusals({ io }: Session, refusals: readonly ApiError[], places: number): void {
+  const [first] = refusals;
+  if (!first) return;
+  if (refusals.length === places) throw first;
+  const types = refusals.map(({ details, message }) => details?.kind ?? message).toSorted();
+  io.err(`Not compared, because permission is missing: ${types.join(", ")}.\n`);
 }
 
 /** Number of places that are read in parallel. Each needs two requests, for the past and the present. */

@@ -35,6 +35,7 @@ export function outcomeText(outcome: Outcome): string {
     unseen.length === 0
       ? ""
       : `Not included, because permission is missing: ${unseen.join(", ")}.\n`,
+    unseen.includes("nodes") ? "Every new pod is assumed to find a node and its volumes.\n" : "",
   ].join("");
 }
 

@@ -29,7 +29,7 @@ export interface Overview {
   readonly unseen: readonly string[];
 }
 
-/** `namespace`: default is all, and the control plane. */
+/** `namespace`: default is all, and the control plane. Without rights for all, it is the session's. */
 export async function overviewObjects(
   session: Session,
   { namespace, selector }: { readonly namespace?: string; readonly selector?: string },
@@ -40,9 +40,18 @@ export async function overviewObjects(
   const chosen: ChosenObject[] = [];
   const unseen: string[] = [];
   for (const resource of TYPES.flatMap((type) => resources.findAll(type))) {
+    const listIn = (place: string | undefined) =>
+      calls.list(resource, { namespace: place, labelSelector: selector });
     try {
-      const place = resource.namespaced ? namespace : undefined;
-      const list = await calls.list(resource, { namespace: place, labelSelector: selector });
+      const list = await listIn(resource.namespaced ? namespace : undefined).catch(
+        async (error: unknown) => {
+          const isOfAll = resource.namespaced && namespace === undefined;
+          if (!isOfAll || !isApiError(error, "Forbidden")) throw error;
+          const own = await listIn(session.namespace);
+          unseen.push(`other namespaces than ${session.namespace}: permission is missing`);
+          return own;
+        },
+      );
       const own = list.items.filter((object) => !isExplainedByOwner(object));
       for (const { metadata } of own)
         chosen.push({ resource, namespace: metadata.namespace, name: metadata.name ?? "" });

@@ -41,6 +41,7 @@ export function OutcomeSummary({ changes = [], outcome }: OutcomeSummaryProps): 
         ))}
       </ul>
       {unseen.length > 0 && <p>Not included, because you may not read: {unseen.join(", ")}</p>}
+      {unseen.includes("nodes") && <p>Every new pod is assumed to find a node and its volumes.</p>}
     </div>
   );
 }

@@ -25,7 +25,10 @@ export async function planEdit(edited: EditedObject, cluster: ClusterAccess): Pr
   const after = await patchEdited(session, edit, options);
   const changes = after ? changedFields(current, after) : [];
   if (!after || changes.length === 0) return { changes };
-  const outcome = await predictChange(await copyCluster(session), put(edit.resource, after));
+  const outcome = await predictChange(
+    await copyCluster(session, [after.metadata.namespace ?? session.namespace]),
+    put(edit.resource, after),
+  );
   return { changes, outcome };
 }
 

@@ -1,6 +1,5 @@
-import { NODES } from "@sagong/api";
 import { drain } from "@sagong/insight/fork/changes";
-import { copyCluster } from "@sagong/insight/fork/copy-cluster";
+import { checkNode, copyCluster } from "@sagong/insight/fork/copy-cluster";
 import { type Outcome, predictChange } from "@sagong/insight/fork/predict-change";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
@@ -10,6 +9,7 @@ export async function predictDrain(
   { name }: ObjectPlace,
   { session }: ClusterAccess,
 ): Promise<Outcome> {
-  await session.calls.get(NODES, { name }); // Rejects if there is no such node.
-  return predictChange(await copyCluster(session), drain(name));
+  const copy = await copyCluster(session);
+  await checkNode(session, copy, name);
+  return predictChange(copy, drain(name));
 }
