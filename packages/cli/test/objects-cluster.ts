@@ -42,6 +42,7 @@ export interface ObjectsCluster {
   readonly client: ObjectClient;
   readonly kubeconfig: string;
   readonly storeUrl: string;
+  readonly api: Awaited<ReturnType<typeof startApiServer>>;
   /**
    * Runs a command: `run(getCommand, "pods -o name")`. Words are separated by spaces, and do not
    * include the command's name.
@@ -105,6 +106,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
       kubeconfig,
       bindAddress: HOST,
       securePort: 0,
+      objectPort: 0,
       version: "0.0.0",
     },
     around,
@@ -137,6 +139,7 @@ export async function openObjectsCluster(): Promise<ObjectsCluster> {
     client,
     kubeconfig,
     storeUrl: store.clientUrls[0] ?? "",
+    api,
     run: (command, words, options) => run(command, words, { kubeconfig, ...options }),
     close: async () => {
       await agent.close();

@@ -33,6 +33,9 @@ interface Answer {
 /** Maximum size of a request. An object has at most 3 MiB, as in the API server. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 
+/** The routes beside the calls and the files of the page. Each needs a row in docs/access.md. */
+export const CONSOLE_PATHS = { stream: "/stream", signIn: "/sign-in" } as const;
+
 const MAX_MESSAGE_BYTES = 64 * 1024;
 const NO_TOKEN = "expected the token of a signed-in browser";
 
@@ -46,7 +49,7 @@ export async function answerRequest(
   const refusal = refusalOf(request.headers);
   if (refusal !== undefined) return sendJson(response, failure(403, refusal));
   const path = request.url.split("?", 1)[0] ?? "";
-  if (path === "/stream") return answerStream(request, response, context);
+  if (path === CONSOLE_PATHS.stream) return answerStream(request, response, context);
   const file = request.method === "GET" ? pageFile(path) : undefined;
   if (file) {
     response.setHeader("content-type", file.type);
@@ -84,7 +87,7 @@ async function answerCall(
 ): Promise<Answer> {
   const { signIn, cluster } = context;
   if (request.method !== "POST") return failure(404, `there is no page ${path}`);
-  if (path === "/sign-in") {
+  if (path === CONSOLE_PATHS.signIn) {
     const input = await readInput(request);
     const token = "code" in input ? signIn.redeem(String(input.code)) : undefined;
     return token === undefined

@@ -72,6 +72,19 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+/** All routes, with the paths below them. Nothing else is served. Each needs a row in docs/access.md. */
+export const HTTP_ROUTES: readonly string[] = [
+  "/v3",
+  "/v3beta",
+  "/debug/pprof",
+  "/debug/vars",
+  "/version",
+  "/health",
+  "/metrics",
+  "/livez",
+  "/readyz",
+];
+
 const TEXT = "text/plain; charset=utf-8";
 const NO_SNIFF = { "x-content-type-options": "nosniff" };
 const PROFILES_PATH = "/debug/pprof/";
@@ -104,12 +117,16 @@ class Routes {
     if (!url) return plain(400, "400 Bad Request\n");
     const [, first = "", check] = url.pathname.split("/");
     const { client } = this.#options;
+    const isListed = HTTP_ROUTES.some((route) => `${url.pathname}/`.startsWith(`${route}/`));
     if (client) {
       const website = client.access.refusalOfWebsite(request);
       if (website !== undefined) return plain(403, `${website}\n`);
       const refusal = client.access.admit(request, response);
       if (refusal !== undefined) return plain(421, refusal);
       if (request.method === "OPTIONS") return { status: 200, contentType: TEXT, body: "" };
+    }
+    if (!isListed) return plain(404, "404 page not found\n");
+    if (client) {
       if (client.gateway && GATEWAY_PATH.test(url.pathname)) {
         const path = url.pathname.replace(GATEWAY_PATH, "/v3");
         const { gateway, sockets } = client;

@@ -51,3 +51,4 @@ export { LockRequest, LockService } from "../gen/lock.js";
 export { simulateRebuilds } from "./simulate-rebuilds.js";
 export { collidingKeys } from "./colliding-keys.js";
 export { KeyTable } from "../mvcc/key-table.js";
+export { HTTP_ROUTES, servedMethods } from "./routes.js";

@@ -68,6 +68,26 @@ export interface AgentServerDependencies {
   }) => Promise<ContainerLog | { readonly error: string }>;
 }
 
+/** All routes except streams, with the paths below them. Each needs a row in docs/access.md. */
+export const AGENT_ROUTES: readonly string[] = [
+  "/configz",
+  "/containerLogs/NAMESPACE/POD/CONTAINER",
+  "/csi/DRIVER/METHOD",
+  "/flagz",
+  "/healthz",
+  "/metrics",
+  "/metrics/cadvisor",
+  "/metrics/probes",
+  "/metrics/resource",
+  "/metrics/slis",
+  "/podcheck",
+  "/pods",
+  "/stats/listeners/NAMESPACE/POD",
+  "/stats/summary",
+  "/statusz",
+];
+const NOT_FOUND = `404 page not found: this agent serves ${AGENT_ROUTES.slice(0, -1).join(", ")} and ${AGENT_ROUTES.at(-1)}`;
+
 export class AgentServer {
   readonly #server: Server;
   readonly #dependencies: AgentServerDependencies;
@@ -140,6 +160,9 @@ export class AgentServer {
     if (refusal) return answer(response, refusal.code, refusal.message);
     const url = new URL(request.url ?? "/", "https://agent");
     const [, verb, namespace, pod, container] = url.pathname.split("/").map(decodeURIComponent);
+    const isBelow = (route: string): boolean =>
+      `${url.pathname}/`.startsWith(`${route.replace(/\/[A-Z].*/, "")}/`);
+    if (!AGENT_ROUTES.some(isBelow)) return answer(response, 404, NOT_FOUND);
     if (verb === "healthz") return answer(response, 200, "ok");
     if (verb === "configz")
       return answerJson(response, { kubeletconfig: this.#dependencies.configuration() });
@@ -183,11 +206,7 @@ export class AgentServer {
       return answerJson(response, list);
     }
     if (request.method !== "GET" || verb !== "containerLogs" || !namespace || !pod || !container) {
-      return answer(
-        response,
-        404,
-        `404 page not found: this agent serves /configz, /containerLogs/NAMESPACE/POD/CONTAINER, /csi/DRIVER/METHOD, /flagz, /healthz, /metrics, /metrics/cadvisor, /metrics/probes, /metrics/resource, /metrics/slis, /podcheck, /pods, /stats/listeners/NAMESPACE/POD, /stats/summary and /statusz`,
-      );
+      return answer(response, 404, NOT_FOUND);
     }
     const nowMs = this.#dependencies.clock.wallMs();
     const query = parseLogQuery(url.searchParams, { pod, nowMs });

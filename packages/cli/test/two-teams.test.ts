@@ -1,0 +1,396 @@
+/**
+ * Two teams share one cluster. Each can use Sagong's own features in its namespace, and neither
+ * reads or changes anything of the other. Every name and value of the team "red" contains a marker.
+ */
+import { readFileSync } from "node:fs";
+import { defined } from "@sagong/base";
+import { markdownTable } from "@sagong/base/testing";
+import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/orchestrator/api";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { COMMANDS } from "../src/commands.js";
+import { annotateCommand } from "../src/objects/annotate.js";
+import { applyCommand } from "../src/objects/apply.js";
+import { deleteCommand } from "../src/objects/delete.js";
+import { describeCommand } from "../src/objects/describe.js";
+import { diffCommand } from "../src/objects/diff.js";
+import { getCommand } from "../src/objects/get.js";
+import { historyCommand } from "../src/objects/history.js";
+import { planCommand } from "../src/objects/plan.js";
+import { topCommand } from "../src/objects/top.js";
+import { undoCommand } from "../src/objects/undo.js";
+import { whatIfCommand } from "../src/objects/what-if.js";
+import { whyCommand } from "../src/objects/why.js";
+import { type ObjectsCluster, openObjectsCluster } from "./objects-cluster.js";
+import {
+  addSharedNode,
+  addTeam,
+  applyAsAdmin,
+  asInput,
+  bindingOf,
+  logIn,
+  type Member,
+  SHARED_NODE,
+  startPods,
+} from "./team-cluster.js";
+
+const MARKER = "crimson";
+const SHOWN = new RegExp(`${MARKER}|${btoa(MARKER).slice(0, 8)}`);
+
+const secret = (name: string, labels = {}): object => ({
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: { name, labels },
+  data: { password: btoa(name) },
+});
+
+function deployment(name: string, more: object = {}): object {
+  const securityContext = {
+    runAsNonRoot: true,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: { type: "RuntimeDefault" },
+  };
+  const containers = [{ name, image: name, securityContext }];
+  const spec = {
+    nodeSelector: { pool: "shared" },
+    priorityClassName: "usual",
+    containers,
+    ...more,
+  };
+  const labels = { app: name };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name },
+    spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
+  };
+}
+
+let cluster: ObjectsCluster;
+const members: Member[] = [];
+let red: Member;
+let blue: Member;
+/** A revision at which both teams had all their objects. */
+let then: string;
+
+async function join(namespace: string, user: string, query?: string): Promise<Member> {
+  const member = await logIn(cluster, { user, namespace, ...(query ? { query } : {}) });
+  members.push(member);
+  return member;
+}
+
+async function revisionNow(): Promise<string> {
+  return (await cluster.client.list(SECRETS)).metadata.resourceVersion ?? "";
+}
+
+beforeAll(async () => {
+  cluster = await openObjectsCluster();
+  await addSharedNode(cluster);
+  const usual = { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", value: 5 };
+  await applyAsAdmin(cluster, { ...usual, metadata: { name: "usual" } });
+  await addTeam(cluster, "red", "red-user");
+  await addTeam(cluster, "blue", "blue-user");
+  [red, blue] = [await join("red", "red-user"), await join("blue", "blue-user")];
+  for (const [member, name] of [
+    [red, MARKER],
+    [blue, "web"],
+  ] as const) {
+    const objects = [secret(name), secret(`${name}-old`), deployment(name)];
+    const { code, err } = await member.run(applyCommand, "--atomic -f -", ...objects);
+    if (code !== 0) throw new Error(err);
+  }
+  await Promise.all([startPods(cluster, "red"), startPods(cluster, "blue")]);
+  then = await revisionNow();
+  await red.run(deleteCommand, `secret ${MARKER}-old`);
+  await blue.run(deleteCommand, "secret web-old");
+}, 120_000);
+
+afterAll(async () => {
+  await Promise.all(members.map((member) => member.close()));
+  await cluster.close();
+});
+
+describe("a team with edit in its namespace", () => {
+  it("plans changes, and is told what the plan could not see", async () => {
+    const service = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "web" },
+      spec: { ports: [{ port: 80 }] },
+    };
+    const changed = deployment("web", { hostname: "new" });
+    const { code, out } = await blue.run(planCommand, "-f -", changed, service);
+    expect(out).toContain("deployment/web: 1 new (unknown-node: 1); 1 gone (shared-node: 1)");
+    expect(out).toMatch(/permission is missing: nodes, objects of other namespaces, /);
+    expect(out).toContain("Every new pod is assumed to find a node");
+    expect(out).not.toMatch(SHOWN);
+    expect(code).toBe(0);
+    const broken = deployment("web", { volumes: [{ name: "a", configMap: { name: "none" } }] });
+    expect(await blue.run(planCommand, "-f -", broken)).toMatchObject({ code: 3 });
+  });
+
+  it("asks what a drain and more replicas would do to its own pods", async () => {
+    const words = `--drain ${SHARED_NODE} --scale deployment/web=3`;
+    const { out } = await blue.run(whatIfCommand, words);
+    expect(out).toContain("deployment/web: 3 new (unknown-node: 3); 1 gone (shared-node: 1)");
+    expect(out).not.toMatch(SHOWN);
+    expect((await blue.run(whatIfCommand, "--drain node-1")).err).toContain("is forbidden");
+  });
+
+  it("compares its namespace with the past, without the types that it may not read", async () => {
+    const { code, out, err } = await blue.run(diffCommand, `--at ${then}`);
+    expect(out).toContain("web-old");
+    expect(err).toMatch(/^Not compared, because permission is missing: .*rolebindings/);
+    expect(code).toBe(1);
+  });
+
+  it("asks why a pod is pending, and is told that the nodes cannot be read", async () => {
+    await blue.run(applyCommand, "-f -", deployment("far", { nodeSelector: { pool: "none" } }));
+    const why = () => blue.run(whyCommand, "deployment/far");
+    await expect.poll(async () => (await why()).out).toContain("didn't match Pod's node affinity");
+    expect((await why()).err).toContain("Cannot read nodes");
+    await blue.run(deleteCommand, "deployment far");
+  });
+
+  it("is held to a quota that comes in the same set, also after its objects", async () => {
+    const quota = {
+      apiVersion: "v1",
+      kind: "ResourceQuota",
+      metadata: { name: "few" },
+      spec: { hard: { secrets: "2" } },
+    };
+    const stdin = asInput([secret("a"), secret("b"), quota]);
+    const { err } = await cluster.run(applyCommand, "--atomic -n blue -f -", { stdin });
+    expect(err).toMatch(/nothing was applied: .*exceeded quota: few/);
+  });
+});
+
+describe("a team gets nothing of the other", () => {
+  const versionsOfRed = async (): Promise<unknown> =>
+    (await cluster.client.list(SECRETS, { namespace: "red" })).items;
+
+  it("by commands", async () => {
+    const before = await versionsOfRed();
+    const inRed = [
+      [getCommand, `secrets,pods,events --at ${then}`],
+      [historyCommand, `secret/${MARKER}`],
+      [undoCommand, `secret/${MARKER}-old`],
+      [diffCommand, `--at ${then}`],
+      [whyCommand, `deployment/${MARKER}`],
+      [whatIfCommand, `--scale deployment/${MARKER}=0`],
+      [planCommand, "-f -"],
+      [applyCommand, "--atomic --server-side -f -"],
+      [topCommand, "pods"],
+    ] as const;
+    for (const [command, words] of inRed) {
+      const { code, out, err } = await blue.run(command, `${words} -n red`, secret(MARKER));
+      expect({ words, out, isRefused: code > 0 && /forbidden/i.test(err) }).toEqual({
+        words,
+        out: "",
+        isRefused: true,
+      });
+    }
+    for (const [command, words] of [
+      [getCommand, `all,events -A --at ${then}`],
+      [getCommand, "events"],
+      [whyCommand, " -A"],
+      [describeCommand, "deployment web"],
+      [topCommand, "pods -A"],
+    ] as const) {
+      const { out, err } = await blue.run(command, words);
+      expect(out + err).not.toMatch(SHOWN);
+    }
+    expect(await versionsOfRed()).toEqual(before);
+  });
+
+  it("by requests, which do not even show whether an object exists", async () => {
+    const ofRed = "/api/v1/namespaces/red/secrets";
+    const paths = [
+      "/api/v1/secrets",
+      "/api/v1/namespaces",
+      "/api/v1/events",
+      ofRed,
+      `${ofRed}/NAME`,
+    ];
+    const asks = [
+      ...["/sagong/history", `/sagong/at/${then}`].flatMap((past) =>
+        paths.map((path) => (name: string) => blue.ask(past + path.replace("NAME", name))),
+      ),
+      () => blue.ask("/metrics"),
+      () => blue.ask("/apis/metrics.k8s.io/v1beta1/pods"),
+      () => blue.ask("/api/v1/nodes/node-1/proxy/stats/listeners/red/pod"),
+      ...["PATCH", "DELETE"].map((method) => (name: string) => {
+        const contentType = "application/merge-patch+json";
+        const requests = [{ method, path: `${ofRed}/${name}`, contentType, body: {} }];
+        return blue.ask("/sagong/transaction", { requests });
+      }),
+    ];
+    for (const ask of asks) {
+      const [existing, missing] = [await ask(MARKER), await ask("missing")];
+      expect(existing).toMatch(/^403 /);
+      expect(existing.replace(MARKER, "missing")).toBe(missing);
+    }
+    const own = "/api/v1/namespaces/blue/secrets";
+    const body = { metadata: { namespace: "red", name: "planted" } };
+    const requests = [{ method: "POST", path: own, body }];
+    expect(await blue.ask("/sagong/transaction", { requests })).toMatch(/^400 /);
+    expect(await blue.ask(`/sagong/history${own}/..%2Fred%2F${MARKER}`)).toMatch(/^400 /);
+    expect(await blue.ask(`/sagong/history${own}`)).toMatch(
+      /^{"deletions":\[{[^}]*"web-old"[^}]*}]}$/,
+    );
+  });
+
+  it("by the object service", async () => {
+    const key = { namespace: "red", name: MARKER };
+    const { grpc } = blue;
+    for (const call of [
+      () => grpc.get(SECRETS, key),
+      () => grpc.list(SECRETS),
+      () => grpc.list(SECRETS, { namespace: "red" }),
+      () => grpc.list(NAMESPACES, { namespace: "blue" }),
+      () => grpc.watch(SECRETS)[Symbol.asyncIterator]().next(),
+      () => grpc.create(SECRETS, { metadata: { namespace: "red", name: "planted" } }),
+      () => grpc.update(SECRETS, { metadata: key }),
+      () => grpc.patch(DEPLOYMENTS, key, {}, { type: "merge", subresource: "scale" }),
+      () => grpc.delete(SECRETS, key),
+    ]) {
+      await expect(call()).rejects.toMatchObject({ reason: "Forbidden" });
+    }
+    const own = { namespace: "blue", name: "web" };
+    const outside = grpc.get(SECRETS, { ...own, name: `../red/${MARKER}` });
+    await expect(outside).rejects.toThrow(/not found|invalid/);
+    const moved = grpc.patch(SECRETS, own, { metadata: key }, { type: "merge" });
+    await expect(moved).rejects.toThrow(/does not match|immutable/);
+    expect((await grpc.get(SECRETS, own)).data).toEqual({ password: btoa("web") });
+  });
+
+  it("by the console", async () => {
+    const before = await versionsOfRed();
+    const place = { type: "secrets", namespace: "red", name: MARKER };
+    const edit = {
+      before: JSON.stringify(secret(MARKER)),
+      after: JSON.stringify(secret(MARKER, { a: "b" })),
+    };
+    const input = { ...place, ...edit, action: "delete", revision: Number(then), isPlan: false };
+    for (const name of ["why", "events", "family", "plan", "act", "save", "changes", "undo"]) {
+      expect(`${name}: ${await blue.call(name, input)}`).toMatch(/: 40[03] .*forbidden/);
+    }
+    const node = { type: "nodes", name: SHARED_NODE };
+    for (const [name, asked] of [
+      ["timeline", { hours: 1 }],
+      ["timeline", { hours: 1, namespace: "red" }],
+      ["deleted", {}],
+      ["drain", node],
+      ["nodeUse", node],
+      ["storeKeys", { prefix: "/registry/" }],
+    ] as const) {
+      expect(await blue.call(name, asked)).not.toMatch(SHOWN);
+    }
+    expect(await blue.call("deleted", {})).toContain("web-old");
+    expect(await versionsOfRed()).toEqual(before);
+  });
+});
+
+describe("docs/access.md", () => {
+  const USERS = {
+    anonymous: "system:anonymous",
+    "local user": "system:anonymous",
+    pod: "system:serviceaccount:blue:default",
+    view: "viewer",
+    edit: "blue-user",
+  };
+
+  const page = readFileSync(new URL("../../../docs/access.md", import.meta.url), "utf8");
+  const lines = markdownTable(page, "Commands").flatMap(({ names, cells }) =>
+    names.map((line) => ({ line, cells })),
+  );
+
+  beforeAll(async () => {
+    await applyAsAdmin(cluster, bindingOf("blue", "viewer", "ClusterRole", "view"));
+    await blue.run(annotateCommand, "deployment web changed=yes");
+  });
+
+  it.each(lines)("is right about $line", async ({ line, cells }) => {
+    const [name = "", ...words] = line.split(" ");
+    const command = await defined(COMMANDS.get(name), "the page names a command")();
+    const stdin = asInput([secret("new")]);
+    const found = new Map<string, string>();
+    for (const user of new Set(Object.values(USERS))) {
+      const args = [...words, "-n", "blue", `--as=${user}`];
+      const { code, err } = await cluster.run(command, args, { stdin });
+      found.set(user, code === 0 ? "yes" : /forbidden/i.test(err) ? "no" : err);
+    }
+    const columns = Object.entries(USERS).map(([column, user]) => [column, found.get(user)]);
+    expect(cells).toMatchObject(Object.fromEntries(columns));
+  });
+});
+
+describe("narrow rights", () => {
+  const role = (name: string, rule: object): object => ({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "Role",
+    metadata: { namespace: "red", name },
+    rules: [
+      { apiGroups: [""], resources: ["secrets"], verbs: ["list"], resourceNames: ["mine"] },
+      rule,
+    ],
+  });
+
+  it("show only the deletions that the selector names, and no object behind a subresource", async () => {
+    const scale = { apiGroups: ["apps"], resources: ["deployments/scale"], verbs: ["get"] };
+    await applyAsAdmin(cluster, role("narrow", scale), bindingOf("red", "guest", "Role", "narrow"));
+    await red.run(applyCommand, "-f -", secret("mine", { shared: "yes" }));
+    await red.run(deleteCommand, "secret mine");
+    const byName = "?fieldSelector=metadata.name%3Dmine";
+    const guest = await join("red", "guest", byName);
+    const deletions = "/sagong/history/api/v1/namespaces/red/secrets";
+    for (const answer of [
+      await guest.ask(deletions + byName),
+      await red.ask(`${deletions}?labelSelector=shared`),
+    ]) {
+      expect(JSON.parse(answer)).toMatchObject({ deletions: [{ name: "mine" }] });
+    }
+    const part = `/apis/apps/v1/namespaces/red/deployments/${MARKER}/scale`;
+    expect(await guest.ask(`/sagong/history${part}`)).toBe("405 no history is kept of scale");
+    expect(await guest.ask(`/sagong/at/${then}${part}`)).toContain('"kind":"Scale"');
+  });
+});
+
+describe("a namespace that is deleted and created again for another team", () => {
+  it("shows its earlier past only to users with rights in the whole cluster", async () => {
+    const beforeAny = await revisionNow();
+    await addTeam(cluster, "shop", "first");
+    const first = await join("shop", "first");
+    await first.run(applyCommand, "-f -", secret(MARKER), {
+      ...secret(MARKER),
+      metadata: { name: "db" },
+    });
+    const earlier = await revisionNow();
+    expect(await cluster.run(deleteCommand, "namespace shop")).toMatchObject({ code: 0 });
+    await addTeam(cluster, "shop", "second");
+    const second = await join("shop", "second");
+    await second.run(applyCommand, "-f -", secret("db"));
+
+    const secrets = "/api/v1/namespaces/shop/secrets";
+    for (const path of [secrets, `${secrets}/db`]) {
+      expect(await second.ask(`/sagong/at/${earlier}${path}`)).toMatch(/^403 .*another namespace/);
+    }
+    expect(await second.ask(`/sagong/at/${beforeAny}${secrets}`)).toContain('"items":[]');
+    expect(await second.ask(`/sagong/history${secrets}`)).toBe('{"deletions":[]}');
+    expect(await second.ask(`/sagong/history${secrets}/${MARKER}`)).toMatch(/^404 /);
+    for (const query of ["", "?limit=1&before=latest", `?before=${Number(earlier) + 1}`]) {
+      expect(await second.ask(`/sagong/history${secrets}/db${query}`)).not.toMatch(SHOWN);
+    }
+    expect(JSON.parse(await second.ask(`/sagong/history${secrets}/db`))).toMatchObject({
+      changes: [{ user: "second" }],
+    });
+    for (const words of [`secret/${MARKER}`, `secret/db --to ${earlier}`]) {
+      expect(await second.run(undoCommand, words)).toMatchObject({ code: 1 });
+    }
+    expect(await second.run(diffCommand, `--at ${earlier}`)).toMatchObject({ code: 2, out: "" });
+    expect(await second.call("deleted", {})).toBe("200 []");
+    expect(await second.call("timeline", { hours: 1, namespace: "shop" })).not.toMatch(SHOWN);
+
+    expect(await cluster.run(undoCommand, `secret/${MARKER} -n shop`)).toMatchObject({ code: 0 });
+  });
+});

@@ -1,0 +1,33 @@
+/** Everything that the client port serves, from the tables that the server itself uses. */
+import { assert } from "@sagong/base";
+import type { ServiceDescriptor } from "@sagong/rpc";
+import { ElectionService } from "../gen/election.js";
+import { LockService } from "../gen/lock.js";
+import {
+  AuthService,
+  ClusterService,
+  KvService,
+  LeaseService,
+  MaintenanceService,
+  WatchService,
+} from "../gen/rpc.js";
+import { METHODS } from "../rpc/methods.js";
+
+export { HTTP_ROUTES } from "../http/http-handler.js";
+
+const SERVICES: readonly ServiceDescriptor[] = [
+  KvService,
+  WatchService,
+  LeaseService,
+  ClusterService,
+  MaintenanceService,
+  AuthService,
+  LockService,
+  ElectionService,
+];
+
+export function servedMethods(): readonly ServiceDescriptor["methods"][string][] {
+  const methods = SERVICES.flatMap((service) => Object.values(service.methods));
+  assert(methods.length === METHODS.size, "every service with access rules is listed here");
+  return methods;
+}
