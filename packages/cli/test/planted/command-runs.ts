@@ -14,7 +14,7 @@ export interface Run {
   readonly hasLines?: true;
   /** Whether the user asks for the secret itself, in the formats that can show it. */
   readonly reveals?: true;
-  /** Whether the flags of the run replace the output format. */
+  /** Whether other formats are left to another run, or do not apply to its flags. */
   readonly hasOneFormat?: true;
   readonly stdin?: string;
 }
@@ -39,7 +39,7 @@ export const RUNS: readonly Run[] = [
   { line: "port-forward $EVIL 80", ...failure, shows: "evil" },
   { line: "top pods $EVIL", ...failure, shows: "" },
   { line: "wait widget/one --timeout=0 --for=jsonpath={.spec.text}=$EVIL2" },
-  { line: "why", shows },
+  { line: "why", shows, hasOneFormat: true },
   { line: "why pod/crasher pod/binary widget/one secret/login", shows },
   { line: "history secret/login", shows: "data.password: changed" },
   { line: "history widget/one", shows: String.raw`\u009b2J` },
