@@ -45,7 +45,7 @@ export class Cluster {
    * @param {Kind} kind
    * @param {{
    *   folder: string, ports: readonly number[], profile: string | undefined, checkout?: string, etcd?: string,
-   *   flags: import("./loads/load.mjs").SuiteFlags,
+   *   flags: import("./loads/load.mjs").SuiteFlags & { maxTxnOps?: number },
    * }} options `ports`: two for each member; `checkout`: default is this checkout; `etcd`: its program
    */
   constructor(kind, { folder, ports, profile, checkout = root, etcd = "etcd", flags }) {
@@ -81,6 +81,7 @@ export class Cluster {
           `--snapshot-count=${flags.snapshotCount}`,
           "--quota-backend-bytes=8589934592",
           `--log-level=${flags.logLevel}`,
+          ...(flags.maxTxnOps === undefined ? [] : [`--max-txn-ops=${flags.maxTxnOps}`]),
         ],
       };
     });

@@ -12,8 +12,53 @@ const MIB = 1024 * 1024;
 export const MAX_BODY_BYTES: number = 3 * MIB;
 /** Maximum nesting depth of JSON, because objects are processed recursively. Go's limit is 10,000. */
 export const MAX_DEPTH_LEVELS = 1_000;
+/**
+ * Maximum number of JSON values in a body: texts, numbers, booleans, nulls, lists and maps. The
+ * largest object fits, with its managed fields.
+ */
+export const MAX_BODY_VALUES = 250_000;
+/**
+ * Maximum length of the paths of all values together. Checks and their errors use the path of each
+ * value, so many values below a long key would need much more memory than the body.
+ */
+export const MAX_PATHS_CHARACTERS: number = 32 * MIB;
+/** Maximum number of words, punctuation marks, spaces and lines in YAML, which is slow to parse. */
+export const MAX_YAML_TOKENS = 400_000;
+/** Kubernetes' own objects have about 20 levels, and the library gets slower with each level. */
+export const MAX_YAML_DEPTH_LEVELS = 200;
 
-// ── JSON patches ─────────────────────────────────────────────────────────────────────────────────
+// ── Objects ──────────────────────────────────────────────────────────────────────────────────────
+
+/** Maximum number of JSON values in an object or a patch, without its managed fields. */
+export const MAX_OBJECT_VALUES = 100_000;
+export const MAX_MANAGED_VALUES: number = MAX_BODY_VALUES - MAX_OBJECT_VALUES;
+/**
+ * Maximum number of keys in one map, and of items in one list whose items have their own owners.
+ * The owners of all entries are computed in one step.
+ */
+export const MAX_MAP_ENTRIES = 20_000;
+/** Maximum number of entries in `managedFields`. */
+export const MAX_FIELD_MANAGERS = 5_000;
+/** Maximum length of all texts and keys, after aliases and defaults. The store accepts less. */
+export const MAX_OBJECT_CHARACTERS: number = 8 * MIB;
+/** Exact arithmetic with more digits takes more than linear time. */
+export const MAX_QUANTITY_CHARACTERS = 1_000;
+/**
+ * Maximum number of combinations of verb, group, resource and name in a role that is compared with
+ * the rights of its author. The role `admin` has fewer than 1,000.
+ */
+export const MAX_GRANTED_ACTIONS = 50_000;
+/** Maximum number of errors or conflicts that a refusal lists. Validation ends after them. */
+export const MAX_LISTED_ERRORS = 1_000;
+
+// ── Selectors ────────────────────────────────────────────────────────────────────────────────────
+
+/** Maximum number of conditions in a label or field selector. The values of one `in` are one term. */
+export const MAX_SELECTOR_TERMS = 1_000;
+/** A URL cannot be longer in HTTP/2. The object service has the same limit. */
+export const MAX_SELECTOR_CHARACTERS: number = 64 * 1024;
+
+// ── Patches ──────────────────────────────────────────────────────────────────────────────────────
 
 /** The same limit as in kube-apiserver. */
 export const MAX_PATCH_OPERATIONS = 10_000;
@@ -22,6 +67,11 @@ export const MAX_PATCH_OPERATIONS = 10_000;
  * repeated copies could double the document each time.
  */
 export const MAX_COPIED_BYTES: number = 3 * MIB;
+/**
+ * Maximum number of values that a strategic merge patch merges again, because it names an entry of a
+ * list more than once. Each repetition counts with the size of that entry.
+ */
+export const MAX_REMERGED_VALUES = 50_000;
 
 // ── Routes of Sagong ─────────────────────────────────────────────────────────────────────────────
 
@@ -29,12 +79,21 @@ export const MAX_COPIED_BYTES: number = 3 * MIB;
 export const MAX_TRANSACTION_REQUESTS = 1_000;
 /** Maximum size of an answer that is not sent item by item: of a transaction, or a page of history. */
 export const MAX_ANSWER_BYTES: number = 16 * MIB;
+/** Maximum size of a call of the object service: the largest body, plus names. */
+export const MAX_CALL_BYTES: number = 4 * MIB;
+/** Maximum number of writes in one call of the object service. */
+export const MAX_BATCH_WRITES = 256;
 
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────
 
 /** The error 413. The text begins as that of kube-apiserver. */
 export function tooLarge(why: string): ApiError {
   return new ApiError("RequestEntityTooLarge", `Request entity too large: ${why}`);
+}
+
+/** The error 413 for a count, for example of `values`. */
+export function tooMany(subject: string, limit: number, unit: string): ApiError {
+  return tooLarge(`${subject} exceeds the limit of ${limit} ${unit}`);
 }
 
 /** The error 400. The text contains that of Go's decoder. */

@@ -13,6 +13,8 @@ import { Cluster, cpuMicros, freePorts, residentBytes, supervised } from "../clu
 const MEMBERS = 3;
 const START_LIMIT_MS = 60_000;
 const POLL_MS = 50;
+/** The number that `sagong start` gives its store. */
+const TXN_OPERATIONS = 2_048;
 
 /**
  * Returns the Node.js flags that `sagong start` uses for a component that keeps objects in memory.
@@ -39,6 +41,7 @@ export class BenchedServer {
   #folder;
   #profile;
   #checkout;
+  #nodeFlags;
   /** @type {import("node:child_process").ChildProcess | undefined} */
   #child;
   /** @type {readonly string[]} */
@@ -48,11 +51,16 @@ export class BenchedServer {
 
   /**
    * Creates the instance without starting anything.
-   * @param {{ folder: string, profile: string | undefined, checkout: string | undefined }} options
-   *   `profile`: folder for the CPU profiles of all processes; `checkout`: default is this checkout
+   * @param {{
+   *   folder: string, profile: string | undefined, checkout: string | undefined,
+   *   nodeFlags?: readonly string[],
+   * }} options
+   *   `profile`: folder for the CPU profiles of all processes; `checkout`: default is this checkout;
+   *   `nodeFlags`: further flags of Node.js for the API server
    * @param {readonly number[]} storePorts
    */
-  constructor({ folder, profile, checkout }, storePorts) {
+  constructor({ folder, profile, checkout, nodeFlags = [] }, storePorts) {
+    this.#nodeFlags = nodeFlags;
     this.#folder = folder;
     this.#profile = profile;
     this.#checkout = checkout ?? root;
@@ -61,7 +69,7 @@ export class BenchedServer {
       ports: storePorts,
       profile,
       checkout: this.#checkout,
-      flags: { snapshotCount: 100_000, logLevel: "error" },
+      flags: { snapshotCount: 100_000, logLevel: "error", maxTxnOps: TXN_OPERATIONS },
     });
   }
 
@@ -104,6 +112,7 @@ export class BenchedServer {
       process.execPath,
       [
         ...(await holderFlags(this.#checkout)),
+        ...this.#nodeFlags,
         ...(this.#profile ? ["--cpu-prof", `--cpu-prof-dir=${this.#profile}`] : []),
         `${this.#checkout}/packages/cli/bin/sagong.mjs`,
         "apiserver",

@@ -3,12 +3,13 @@
  * validation refuses them, Warn reports them. Wrong types are refused with the message of Go's
  * decoder.
  */
+import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
 import { writeJson } from "./json.js";
 import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.js";
 import { zeroValue } from "../schema/zero-value.js";
 import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.js";
 import { canonicalTime } from "../meta/time-text.js";
-import { isTree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../patch/json-tree.js";
 import { base64FaultAt, canonicalBase64, isBase64 } from "./base64.js";
 import { isInteger, isNumber } from "./integer.js";
 import type { Occurrences, WholeFloats } from "./json-parser.js";
@@ -109,11 +110,6 @@ class Walker {
     return result;
   }
 
-  /** All entries, including both values of a duplicate key. */
-  #entries(value: Readonly<Record<string, unknown>>): Iterable<readonly [string, unknown]> {
-    return this.#occurrences.get(value) ?? Object.entries(value);
-  }
-
   #ref(type: TypeRef, value: unknown, place: Place): unknown {
     if (value === place.done && !this.#wholeFloats.has(place.path)) return value;
     if (typeof type === "string") return this.type(type, value, place);
@@ -128,15 +124,22 @@ class Walker {
       );
     }
     if (!isTree(value)) throw mismatch(value, "map", place);
-    const result = new Map<string, unknown>();
-    for (const [key, item] of this.#entries(value)) {
+    return this.#map(type["*"], value, place);
+  }
+
+  #map(type: TypeRef, value: Tree, place: Place): Tree {
+    const result: Record<string, unknown> = {};
+    const add = (key: string, item: unknown): void => {
       const path = `${place.path}.${key}`;
       if (key === "__proto__") throw new FieldTypeError(`the key "__proto__" is not accepted`);
-      if (result.has(key)) this.#strictErrors.push(`duplicate field "${path}"`);
-      const done = partOf(place.done, key);
-      result.set(key, this.#item(type["*"], item, { ...place, path, done }));
-    }
-    return Object.fromEntries(result);
+      if (occurrences && Object.hasOwn(result, key))
+        this.#strictErrors.push(`duplicate field "${path}"`);
+      result[key] = this.#item(type, item, { ...place, path, done: partOf(place.done, key) });
+    };
+    const occurrences = this.#occurrences.get(value);
+    if (occurrences) for (const [key, item] of occurrences) add(key, item);
+    else for (const key of Object.keys(value)) add(key, value[key]);
+    return result;
   }
 
   /** Null items keep their place in a list or map with the type's zero value, as in Go. Null fields are omitted. */
@@ -200,13 +203,20 @@ class Walker {
       // A quantity can also be written as a number.
       const text = isNumber(value) ? String(value) : value;
       if (typeof text !== "string") throw mismatch(value, "string", place);
-      if (facts.name === "Quantity" && parseQuantity(text) === undefined) {
-        throw new FieldTypeError(`${QUANTITY_ERROR}, and ${place.path} is ${JSON.stringify(text)}`);
-      }
+      if (facts.name === "Quantity") checkQuantity(text, place);
       return text;
     }
     return value;
   }
+}
+
+function checkQuantity(text: string, { path }: Place): void {
+  if (parseQuantity(text) !== undefined) return;
+  throw new FieldTypeError(
+    text.length > MAX_QUANTITY_CHARACTERS
+      ? `${path} has ${text.length} characters: the limit for a quantity is ${MAX_QUANTITY_CHARACTERS}`
+      : `${QUANTITY_ERROR}, and ${path} is ${JSON.stringify(text)}`,
+  );
 }
 
 function isInt32(value: unknown): boolean {

@@ -3,12 +3,14 @@
  * object's own message. Works for every type, by the schema's field numbers, and returns the same
  * tree as the object's JSON.
  */
-import { decodeUtf8 } from "@sagong/base";
+import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { MessageDecodeError, Reader } from "@sagong/rpc/message";
 import { badRequest } from "../api-status.js";
+import { MAX_BODY_VALUES, tooMany } from "../limits.js";
 import { timeText } from "../meta/time-text.js";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { encodeBase64 } from "./base64.js";
+import { checkJsonBytes } from "./check-size.js";
 import {
   ALTERNATIVES,
   type AlternativeLayout,
@@ -42,6 +44,22 @@ export function decodeProtobuf(
   readAs: (type: { readonly apiVersion: string; readonly kind: string }) => string = (type) =>
     type.apiVersion,
 ): ProtobufBody {
+  return decode(schema, bytes, { readAs, isLimited: false });
+}
+
+/** Like `decodeProtobuf()`, for the body of a request. Throws `ApiError` also past a limit. */
+export function decodeProtobufBody(schema: Schema, bytes: Uint8Array): ProtobufBody {
+  return decode(schema, bytes, { readAs: (type) => type.apiVersion, isLimited: true });
+}
+
+function decode(
+  schema: Schema,
+  bytes: Uint8Array,
+  {
+    readAs,
+    isLimited,
+  }: { readonly readAs: (type: Envelope) => string; readonly isLimited: boolean },
+): ProtobufBody {
   if (!MAGIC.every((byte, i) => bytes[i] === byte)) {
     throw badRequest("the protobuf body does not begin with Kubernetes' prefix k8s\\0");
   }
@@ -55,7 +73,7 @@ export function decodeProtobuf(
   }
   const reader = new Reader(raw);
   try {
-    const value = new Decoder(schema, reader).message(typeName, raw.length);
+    const value = new Decoder(schema, reader, isLimited).message(typeName, raw.length);
     return { apiVersion, kind, typeName, value: { ...value, apiVersion, kind } };
   } catch (error) {
     if (!(error instanceof MessageDecodeError)) throw error;
@@ -103,9 +121,12 @@ type Tree = Record<string, unknown>;
 class Decoder {
   readonly #schema: Schema;
   readonly #reader: Reader;
+  readonly #isLimited: boolean;
   #depth = 0;
+  #values = 0;
 
-  constructor(schema: Schema, reader: Reader) {
+  constructor(schema: Schema, reader: Reader, isLimited: boolean) {
+    this.#isLimited = isLimited;
     this.#schema = schema;
     this.#reader = reader;
   }
@@ -116,9 +137,17 @@ class Decoder {
     if (++this.#depth > MAX_DEPTH)
       throw new MessageDecodeError(`messages nested more than ${MAX_DEPTH} deep`);
     const tree: Tree = {};
+    this.#count(1);
     this.#fields(tree, end, layout);
     this.#depth--;
     return tree;
+  }
+
+  /** Counts messages and the items of lists and maps. Scalar fields are few, and often empty. */
+  #count(values: number): void {
+    this.#values += values;
+    if (this.#isLimited && this.#values > MAX_BODY_VALUES)
+      throw tooMany("the body", MAX_BODY_VALUES, "values");
   }
 
   #fields(tree: Tree, end: number, { byNumber, dissolved }: MessageLayout): void {
@@ -149,12 +178,14 @@ class Decoder {
       if ((tag & 7) === 2 && isVarint(type[0])) {
         this.#reader.packed(() => list.push(this.#value(type[0], 0)));
       } else list.push(this.#value(type[0], tag));
+      if (typeof list.at(-1) !== "object") this.#count(1);
     } else {
       const map = (tree[name] as Tree | undefined) ?? {}; // Only this branch sets it.
       tree[name] = map;
       const [key, value] = this.#mapEntry(type["*"], tag);
       if (key === "__proto__") throw new MessageDecodeError(`the key "__proto__" is not accepted`);
       map[key] = value;
+      this.#count(1);
     }
   }
 
@@ -237,8 +268,10 @@ class Decoder {
       case "JSON":
       case "RawExtension": {
         const fields = this.#scalars(end, "string");
+        const text = String(fields[1] ?? "null");
+        if (this.#isLimited) this.#count(checkJsonBytes(encodeUtf8(text), "the body"));
         try {
-          return parseJson(String(fields[1] ?? "null")).value;
+          return parseJson(text).value;
         } catch (error) {
           if (!(error instanceof JsonSyntaxError)) throw error;
           throw new MessageDecodeError(`the JSON in ${short}: ${error.message}`);

@@ -1,5 +1,6 @@
 /** Applies `fieldValidation`: what happens to a request with unknown or duplicate fields. Pure. */
 import type { ApiError } from "../api-status.js";
+import { MAX_LISTED_ERRORS } from "../limits.js";
 
 export type FieldValidation = "Ignore" | "Strict" | "Warn";
 
@@ -14,5 +15,5 @@ export function validateFields(
 ): readonly string[] {
   if (mode === "Strict" && problems.length > 0)
     throw refused(`strict decoding error: ${text ?? problems.join(", ")}`);
-  return mode === "Warn" ? problems : [];
+  return mode === "Warn" ? problems.slice(0, MAX_LISTED_ERRORS) : [];
 }

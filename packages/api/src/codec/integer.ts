@@ -10,7 +10,8 @@ const TWO_63 = 2 ** 63;
 /** The value of a JSON number. An integer beyond int64 becomes the nearest double, as in Go. */
 export function numberOf(text: string): Integer {
   const value = Number(text);
-  if (Number.isSafeInteger(value) || !/^-?\d+$/.test(text)) return value;
+  if (Number.isSafeInteger(value) || Math.abs(value) > TWO_63 || !/^-?\d+$/.test(text))
+    return value;
   return integerOf(BigInt(text));
 }
 

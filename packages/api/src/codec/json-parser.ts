@@ -41,8 +41,8 @@ export class JsonParser {
   readonly #text: string;
   readonly #occurrences = new Map<object, (readonly [string, unknown])[]>();
   readonly #wholeFloats = new Map<string, string>();
-  /** The keys and indexes that lead to the current value. */
-  readonly #path: (string | number)[] = [];
+  /** The path of the current value. Undefined for the root. */
+  #path: string | undefined;
   #at = 0;
   #depth = 0;
 
@@ -110,9 +110,10 @@ export class JsonParser {
   }
 
   #inner(step: string | number): unknown {
-    this.#path.push(step);
+    const outer = this.#path;
+    this.#path = pathBelow(outer, step);
     const value = this.#value();
-    this.#path.pop();
+    this.#path = outer;
     return value;
   }
 
@@ -177,15 +178,15 @@ export class JsonParser {
         `json: cannot unmarshal number ${text} into Go value of type float64`,
       );
     if (/[.eE]/.test(text) && Number.isInteger(value))
-      this.#wholeFloats.set(fieldPath(this.#path), text);
+      this.#wholeFloats.set(this.#path ?? "", text);
     return value;
   }
 
   /** Reads one or more digits. */
   #digits(where: string): void {
-    const isDigit = (): boolean => /^[0-9]$/.test(this.#text[this.#at] ?? "");
-    if (!isDigit()) throw this.#unexpected(where);
-    while (isDigit()) this.#at++;
+    const start = this.#at;
+    while (isDigit(this.#text.charCodeAt(this.#at))) this.#at++;
+    if (this.#at === start) throw this.#unexpected(where);
   }
 
   #literal<T>(word: string, value: T): T {
@@ -198,7 +199,7 @@ export class JsonParser {
   }
 
   #space(): void {
-    while (" \t\r\n".includes(this.#text[this.#at] ?? "x")) this.#at++;
+    while (isSpace(this.#text.charCodeAt(this.#at))) this.#at++;
   }
 
   #unexpected(where: string): JsonSyntaxError {
@@ -208,10 +209,13 @@ export class JsonParser {
   }
 }
 
-/** The path in the form that `WholeFloats` uses. */
-export function fieldPath(steps: readonly (string | number)[]): string {
-  const text = steps.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`)).join("");
-  return text.startsWith(".") ? text.slice(1) : text;
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
+const isSpace = (code: number): boolean => code === 32 || code === 10 || code === 13 || code === 9;
+
+/** The path of a field or item in the form that `WholeFloats` uses. `outer` is undefined for the root. */
+export function pathBelow(outer: string | undefined, step: string | number): string {
+  if (typeof step === "number") return `${outer ?? ""}[${step}]`;
+  return outer === undefined ? step : `${outer}.${step}`;
 }
 
 /**

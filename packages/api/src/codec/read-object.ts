@@ -3,7 +3,7 @@
  * strict validation and for warnings, with the messages of Kubernetes' decoders.
  */
 import { type ApiError, badRequest } from "../api-status.js";
-import { isTree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../patch/json-tree.js";
 import type { CustomForm } from "../kinds/kind-definition.js";
 import { apiVersionOf, type KubeObject } from "../resource.js";
 import type { Schema } from "../schema/schema.js";
@@ -128,10 +128,12 @@ function checkSourceFields(
 /** The root object was copied to set its kind. Its duplicate keys must still be reported. */
 function renamed(
   occurrences: Occurrences,
-  { from, to }: { readonly from: object; readonly to: object },
+  { from, to }: { readonly from: object; readonly to: Tree },
 ): Occurrences {
   const own = occurrences.get(from);
-  return own ? new Map([...occurrences, [to, own]]) : occurrences;
+  if (!own) return occurrences;
+  const added = ["kind", "apiVersion"].filter((key) => !Object.hasOwn(from, key));
+  return new Map([...occurrences, [to, [...own, ...added.map((key) => [key, to[key]] as const)]]]);
 }
 
 /** Types that every group serves, such as DeleteOptions, may name the version of any group. */

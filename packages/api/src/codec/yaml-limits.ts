@@ -1,16 +1,10 @@
 /**
- * Checks whether a YAML text exceeds what the `yaml` library can handle. The library is recursive,
- * and a text full of brackets exhausts more than the stack: V8 ends the process if a regular
- * expression has no stack left. For each alias, the library also goes through all the others. Its
- * lexer has neither problem, so the lexer measures the text before anything is parsed.
+ * Measures a YAML text before it is parsed. The `yaml` library is recursive, and a text full of
+ * brackets exhausts more than the stack: V8 ends the process if a regular expression has no stack
+ * left. Its lexer does not have this problem, so the lexer's tokens are measured.
  */
 import { Lexer } from "yaml";
-
-/**
- * Maximum nesting depth. Kubernetes' own objects have about 20 levels, and the library gets slower
- * with each level.
- */
-const MAX_YAML_DEPTH = 200;
+import { MAX_YAML_DEPTH_LEVELS } from "../limits.js";
 
 /**
  * Tokens that the lexer adds: before documents and scalars, and after flow collections. Also the
@@ -18,40 +12,44 @@ const MAX_YAML_DEPTH = 200;
  */
 const MARKS: ReadonlySet<string> = new Set(["\u0002", "\u0018", "\u001F", "\uFEFF"]);
 
-/** Limits for texts from clients. */
-export interface YamlLimits {
-  readonly maxAliases: number;
-  /** Maximum number of words, punctuation marks and spaces. They determine the parse time. */
-  readonly maxTokens: number;
+/** This many characters of a long text take as long as one token. */
+const CHARACTERS_PER_TOKEN = 16;
+
+export function isYamlTooDeep(text: string): boolean {
+  const measure = new YamlMeasure();
+  for (const token of new Lexer().lex(text)) {
+    measure.add(token);
+    if (measure.isTooDeep) return true;
+  }
+  return false;
 }
 
-const UNLIMITED: YamlLimits = { maxAliases: Infinity, maxTokens: Infinity };
-
-export type YamlExcess = keyof YamlLimits | "depth";
-
-export function exceededYamlLimit(
-  text: string,
-  { maxAliases, maxTokens }: YamlLimits = UNLIMITED,
-): YamlExcess | undefined {
-  let [aliases, tokens, brackets] = [0, 0, 0];
+export class YamlMeasure {
+  /** The number of words, punctuation marks, spaces and lines. They determine the parse time. */
+  tokens = 0;
+  #brackets = 0;
   /**
    * In block style each level takes at least one column of indentation. Undefined after the
    * indentation of the line.
    */
-  let columns: number | undefined = 0;
-  let last = "";
-  for (const token of new Lexer().lex(text)) {
-    if (++tokens > maxTokens) return "maxTokens";
-    if (token.startsWith("*") && ++aliases > maxAliases) return "maxAliases";
-    if (token === "[" || token === "{") brackets++;
-    else if (token === "]" || token === "}") brackets--;
-    if (/^\r?\n$/.test(token)) columns = 0;
-    else if (columns !== undefined && /^(?:[-?:]|[ \t]+)$/.test(token)) {
-      // The space after a dash belongs to the dash.
-      columns += /^[-?:]$/.test(last) ? token.length - 1 : token.length;
-    } else if (!MARKS.has(token)) columns = undefined;
-    last = token;
-    if (brackets > MAX_YAML_DEPTH || (columns ?? 0) >= MAX_YAML_DEPTH) return "depth";
+  #columns: number | undefined = 0;
+  #last = "";
+
+  get isTooDeep(): boolean {
+    return this.#brackets > MAX_YAML_DEPTH_LEVELS || (this.#columns ?? 0) >= MAX_YAML_DEPTH_LEVELS;
   }
-  return undefined;
+
+  /** Takes the next token of the lexer. */
+  add(token: string): void {
+    this.tokens += 1 + Math.floor(token.length / CHARACTERS_PER_TOKEN);
+    for (let at = token.indexOf("\n", 2); at >= 0; at = token.indexOf("\n", at + 1)) this.tokens++;
+    if (token === "[" || token === "{") this.#brackets++;
+    else if (token === "]" || token === "}") this.#brackets = Math.max(0, this.#brackets - 1);
+    if (token === "\n" || token === "\r\n") this.#columns = 0;
+    else if (this.#columns !== undefined && /^(?:[-?:]|[ \t]+)$/.test(token)) {
+      // The space after a dash belongs to the dash.
+      this.#columns += /^[-?:]$/.test(this.#last) ? token.length - 1 : token.length;
+    } else if (!MARKS.has(token)) this.#columns = undefined;
+    this.#last = token;
+  }
 }

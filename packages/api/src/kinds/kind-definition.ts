@@ -16,6 +16,7 @@ import type { CheckedTree, FieldCheck } from "../codec/check-fields.js";
 import type { Node } from "../gen/core-v1.js";
 import type { KubeObject, Resource } from "../resource.js";
 import type { ServiceRanges } from "../service-ranges.js";
+import type { Steps } from "../steps.js";
 import type { User } from "../user.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { NameForm } from "../validation/validate-meta.js";
@@ -227,6 +228,8 @@ export interface Rules<S extends KubeObject> {
   update(now: S, before: S, errors: FieldErrors): void;
   /** Rules for writes through the subresource `status`. */
   status(now: S, before: S, errors: FieldErrors): void;
+  /** Rules that can take long. They follow `create`, `update` and `status`. */
+  inSteps?(now: S, before: S | undefined, errors: FieldErrors): Steps;
 }
 
 /** One column of `kubectl get`. */

@@ -1,4 +1,5 @@
 /** The fields that an applied configuration sets. */
+import { compareText } from "@sagong/base";
 import { isTree } from "../patch/json-tree.js";
 import {
   difference,
@@ -39,9 +40,10 @@ function fieldsBelow(given: FieldShape, value: unknown): FieldSet | undefined {
     return fields;
   }
   if (shape.type === "map" && isTree(value)) {
-    for (const [name, item] of Object.entries(value))
-      if (item !== undefined) fields[fieldStep(name)] = withItself(fieldsBelow(shape.items, item));
-    return inOrder(fields);
+    for (const name of Object.keys(value).toSorted(compareText))
+      if (value[name] !== undefined)
+        fields[fieldStep(name)] = withItself(fieldsBelow(shape.items, value[name]));
+    return fields;
   }
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(value)) {
     const items = shape.type === "keyed" ? shape.items : WHOLE;

@@ -157,3 +157,12 @@ it("InitialFields gives objects of one template the very same set, and others th
   expect(of("d")).toBe(of("a"));
   expect(isEmptySet(of("a"))).toBe(false);
 });
+
+it("merges a long list in a new order in linear time", () => {
+  const count = 100_000;
+  const finalizers = Array.from({ length: count }, (_, i) => `a.b/${"c".repeat(40)}${i}`);
+  const applied = { metadata: { finalizers: finalizers.toReversed() } };
+  // A search for each item would compare ten billion pairs.
+  const { metadata } = mergeApplied(whole, { metadata: { finalizers } }, applied);
+  expect(metadata.finalizers.join() === applied.metadata.finalizers.join()).toBe(true);
+});

@@ -4,6 +4,7 @@
  * (https://kubernetes.io/docs/reference/using-api/server-side-apply).
  */
 import type { KubeObject } from "../resource.js";
+import { NO_PAUSE, type Pause } from "../steps.js";
 import { appliedFields } from "./applied-fields.js";
 import { type FieldConflict, findConflicts } from "./apply-conflict.js";
 import { isEmptySet, union } from "./field-set.js";
@@ -28,6 +29,8 @@ export interface Application {
   readonly applier: FieldManager;
   /** The current time in the format of metav1.Time. */
   readonly nowText: string;
+  /** Called between the steps. Default: the merge does not take turns. */
+  readonly pause?: Pause;
 }
 
 export interface Applied {
@@ -45,24 +48,28 @@ export interface Applied {
  * manager has written.
  */
 export async function applyConfiguration(application: Application): Promise<Applied> {
-  const { version, findVersion, live, config, applier, nowText } = application;
+  const { version, findVersion, live, config, applier, nowText, pause = NO_PAUSE } = application;
   const before = await knownEntries(application);
   const last = before.find((entry) => isSameManager(entry, applier));
   const others = before.filter((entry) => entry !== last);
+  await pause();
   const nulls = nullFields(version.ownable, application.sent);
+  await pause();
   const fields = union(appliedFields(version.ownable, config), nulls.all);
   const own = { ...applier, fields, time: nowText };
-  const merged = removeFields(
-    version.whole,
-    mergeApplied(version.whole, live, config),
-    nulls.unset,
-  );
-  const pruning = { version, findVersion, entries: [...others, own] };
+  await pause();
+  const applied = mergeApplied(version.whole, live, config);
+  await pause();
+  const merged = removeFields(version.whole, applied, nulls.unset);
+  const pruning = { version, findVersion, entries: [...others, own], pause };
   const object = last ? await pruneApplied(merged, { ...pruning, last }) : merged;
+  await pause();
   const written = { version, before: live, after: object };
   const apiVersions = others.map((entry) => entry.apiVersion);
   const changesIn = await changesOf(written, { findVersion, apiVersions, unconverted: fail });
+  await pause();
   const conflicts = findConflicts(others, changesIn, nulls.unset);
+  await pause();
   const kept = withoutChanged(others, changesIn);
   return { object, conflicts, entries: isEmptySet(fields) ? kept : [...kept, own] };
 }

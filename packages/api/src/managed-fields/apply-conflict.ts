@@ -4,6 +4,7 @@
  */
 import { compareText } from "@sagong/base";
 import { ApiError } from "../api-status.js";
+import { MAX_LISTED_ERRORS } from "../limits.js";
 import { type FieldSet, intersection, pathsOf, union } from "./field-set.js";
 import type { FieldManager, ManagedEntry } from "./managers.js";
 import { type ChangesIn, NO_CHANGES } from "./object-api-version.js";
@@ -23,9 +24,11 @@ export function findConflicts(
   changesIn: ChangesIn,
   unset: FieldSet,
 ): readonly FieldConflict[] {
+  const byVersion = new Map<string, FieldSet>();
   return others.flatMap((entry) => {
     const { written, removed } = changesIn(entry.apiVersion) ?? NO_CHANGES;
-    const changed = union(written, intersection(removed, unset));
+    const changed = byVersion.get(entry.apiVersion) ?? union(written, intersection(unset, removed));
+    byVersion.set(entry.apiVersion, changed);
     const both = intersection(entry.fields, changed);
     return [...pathsOf(both)].map((path) => ({ manager: entry, path }));
   });
@@ -37,7 +40,9 @@ export function refuseConflicts(conflicts: readonly FieldConflict[], force: bool
 }
 
 function applyConflict(conflicts: readonly FieldConflict[]): ApiError {
-  const causes = conflicts.map(({ manager, path }) => ({
+  const listed = conflicts.slice(0, MAX_LISTED_ERRORS);
+  const rest = conflicts.length - listed.length;
+  const causes = listed.map(({ manager, path }) => ({
     reason: "FieldManagerConflict",
     message: `conflict with ${managerText(manager)}`,
     field: pathText(path),
@@ -46,7 +51,7 @@ function applyConflict(conflicts: readonly FieldConflict[]): ApiError {
   const text =
     first && others.length === 0
       ? `1 conflict: ${first.message}: ${first.field}`
-      : `${causes.length} conflicts: ${byManager(conflicts)}`;
+      : `${conflicts.length} conflicts: ${byManager(listed)}${rest > 0 ? `\nand ${rest} more` : ""}`;
   return new ApiError("Conflict", `Apply failed with ${text}`, { causes });
 }
 
@@ -54,7 +59,9 @@ function byManager(conflicts: readonly FieldConflict[]): string {
   const fields = new Map<string, string[]>();
   for (const { manager, path } of conflicts) {
     const name = managerText(manager);
-    fields.set(name, [...(fields.get(name) ?? []), `- ${pathText(path)}`]);
+    const paths = fields.get(name) ?? [];
+    paths.push(`- ${pathText(path)}`);
+    fields.set(name, paths);
   }
   return [...fields]
     .toSorted(([a], [b]) => compareText(a, b))

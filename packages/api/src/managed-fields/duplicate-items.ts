@@ -1,4 +1,5 @@
 /** Finds lists in an applied configuration with duplicate items (structured-merge-diff, typed/validate.go). */
+import { MAX_LISTED_ERRORS } from "../limits.js";
 import { isTree } from "../patch/json-tree.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { fieldStep, pathText } from "./path-element.js";
@@ -23,8 +24,9 @@ function collectErrors(given: FieldShape, value: unknown, place: Place): void {
     for (const { name, step, shape: inner } of shape.fields)
       if (value[name] !== undefined) collectErrors(inner, value[name], below(step));
   } else if (shape.type === "map" && isTree(value)) {
-    for (const [name, item] of Object.entries(value))
-      collectErrors(shape.items, item, below(fieldStep(name)));
+    for (const name of Object.keys(value))
+      if (typeof value[name] === "object")
+        collectErrors(shape.items, value[name], below(fieldStep(name)));
   } else if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(value)) {
     collectItemErrors(shape, value, place);
   }
@@ -41,7 +43,7 @@ function collectItemErrors(list: ItemList, items: readonly unknown[], place: Pla
       errors.push(`${pathText(steps)}: element ${i}: ${why}`);
       return; // Items below have no path.
     }
-    if (seen.has(step))
+    if (seen.has(step) && errors.length < MAX_LISTED_ERRORS)
       errors.push(`${pathText(steps)}: duplicate entries for key ${pathText([step])}`);
     seen.add(step);
     const shape = list.type === "keyed" ? list.items : WHOLE;

@@ -10,7 +10,7 @@
  * Sets are immutable and share their parts. An operation that changes nothing returns the set that
  * it was given.
  */
-import { compareSteps } from "./path-element.js";
+import { stepOrder } from "./path-element.js";
 
 export interface FieldSet {
   readonly [step: string]: FieldSet;
@@ -26,9 +26,20 @@ export const LEAF: FieldSet = Object.freeze({});
 export const ITSELF = ".";
 
 export function isEmptySet(set: FieldSet): boolean {
-  for (const _step in set) return false;
-  return true;
+  if (set === LEAF) return true;
+  if (set[ITSELF] !== undefined) return false;
+  if (LARGE_SETS.has(set)) return false;
+  const { length } = Object.keys(set);
+  if (length >= LARGE_STEPS) LARGE_SETS.add(set);
+  return length === 0;
 }
+
+/**
+ * V8 collects all keys of a large object before it returns the first. Large sets are remembered,
+ * because one of them may be compared with the set of each manager.
+ */
+const LARGE_SETS = new WeakSet<FieldSet>();
+const LARGE_STEPS = 100;
 
 /** Whether a field is in the set. `below` is the field's entry. */
 export function hasItself(below: FieldSet): boolean {
@@ -40,12 +51,20 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b || isEmptySet(b)) return a;
   if (isEmptySet(a)) return b;
   let merged: GrowingSet | undefined;
-  for (const [step, other] of Object.entries(b)) {
+  for (const step of Object.keys(b)) {
     const own = a[step];
+    const other = b[step] ?? LEAF;
     const both = own === undefined ? other : unionBelow(own, other);
     if (both !== own) (merged ??= { ...a })[step] = both;
   }
   return merged ? inOrder(merged) : a;
+}
+
+/** The union of many sets. Halves are joined, because each `union()` copies its larger set. */
+export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
+  if (sets.length <= 1) return sets[0] ?? LEAF;
+  const half = sets.length >> 1;
+  return union(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
 }
 
 function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
@@ -63,7 +82,8 @@ function unionBelow(a: FieldSet, b: FieldSet): FieldSet {
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   if (isEmptySet(b)) return a;
   let left: GrowingSet | undefined;
-  for (const [step, own] of Object.entries(a)) {
+  for (const step of Object.keys(a)) {
+    const own = a[step] ?? LEAF;
     const other = b[step];
     if (other === undefined || step === ITSELF) continue;
     const rest = differenceBelow(own, other);
@@ -88,7 +108,8 @@ function differenceBelow(a: FieldSet, b: FieldSet): FieldSet | undefined {
 /** The fields that are in both sets. */
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   const both: GrowingSet = {};
-  for (const [step, own] of Object.entries(a)) {
+  for (const step of Object.keys(a)) {
+    const own = a[step] ?? LEAF;
     const other = b[step];
     if (other === undefined || step === ITSELF) continue;
     const isMember = hasItself(own) && hasItself(other);
@@ -131,10 +152,12 @@ export function hasPath(set: FieldSet, path: readonly string[]): boolean {
 /** The set with its steps in Kubernetes' order. */
 export function inOrder(set: GrowingSet): FieldSet {
   const steps = Object.keys(set);
+  const compare = stepOrder();
   for (let i = 1; i < steps.length; i++) {
-    if (compareSteps(steps[i - 1] ?? "", steps[i] ?? "") <= 0) continue;
-    const sorted = steps.toSorted(compareSteps);
-    return Object.fromEntries(sorted.map((step) => [step, set[step] ?? LEAF]));
+    if (compare(steps[i - 1] ?? "", steps[i] ?? "") <= 0) continue;
+    const sorted: GrowingSet = {};
+    for (const step of steps.toSorted(compare)) sorted[step] = set[step] ?? LEAF;
+    return sorted;
   }
   return set;
 }

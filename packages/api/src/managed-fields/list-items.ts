@@ -1,4 +1,5 @@
 /** Lists whose items have their own owners. Each item is identified by a step. */
+import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
 import { isTree } from "../patch/json-tree.js";
 import { keyStep, valueStep } from "./path-element.js";
@@ -21,16 +22,21 @@ export function isSameItem(list: ItemList, a: unknown, b: unknown): boolean {
 
 /**
  * The items by step, in their order. A step has several items if a client sent duplicates. Items
- * without a key cannot be identified, so they have no owner.
+ * without a key cannot be identified, so they have no owner. Throws `ApiError` if there are too many.
  */
 export function itemsByStep(
   list: ItemList,
   items: readonly unknown[],
 ): Map<string, readonly unknown[]> {
-  const found = new Map<string, readonly unknown[]>();
+  if (items.length > MAX_MAP_ENTRIES)
+    throw tooMany("a list with keys, or a set,", MAX_MAP_ENTRIES, "items");
+  const found = new Map<string, unknown[]>();
   for (const item of items) {
     const step = itemStep(list, item);
-    if (step !== undefined) found.set(step, [...(found.get(step) ?? []), item]);
+    if (step === undefined) continue;
+    const known = found.get(step);
+    if (known) known.push(item);
+    else found.set(step, [item]);
   }
   return found;
 }

@@ -12,7 +12,7 @@ import {
   isEmptySet,
   ITSELF,
   LEAF,
-  union,
+  unionOfAll,
 } from "./field-set.js";
 import { canonicalStep } from "./path-element.js";
 
@@ -166,28 +166,29 @@ const ANCIENT = "ancient-changes";
 export function capped(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
   const updaters = entries.filter(({ operation }) => operation === "Update");
   if (updaters.length <= MAX_UPDATERS) return entries;
-  const kept = new Set(entries);
-  let count = updaters.length;
+  let excess = updaters.length - MAX_UPDATERS;
   /** One merged entry per API version, because an entry can only have fields of one version. */
-  const buckets = new Map<string, ManagedEntry>();
+  const buckets = new Map<string, ManagedEntry[]>();
   for (const entry of updaters.toSorted(compareEntries)) {
-    if (count <= MAX_UPDATERS) break;
-    const { apiVersion, time, fields } = entry;
-    const bucket = buckets.get(apiVersion);
-    if (bucket) {
-      const merged: ManagedEntry = {
-        manager: ANCIENT,
-        operation: "Update",
-        apiVersion,
-        ...(time ? { time } : {}),
-        fields: union(bucket.fields, fields),
-      };
-      kept.delete(bucket);
-      kept.delete(entry);
-      kept.add(merged);
-      buckets.set(apiVersion, merged);
-      count--;
-    } else buckets.set(apiVersion, entry);
+    if (excess === 0) break;
+    const bucket = buckets.get(entry.apiVersion) ?? [];
+    buckets.delete(entry.apiVersion); // The bucket with the latest entry comes last.
+    buckets.set(entry.apiVersion, bucket);
+    if (bucket.push(entry) > 1) excess--;
+  }
+  const kept = new Set(entries);
+  for (const [apiVersion, bucket] of buckets) {
+    if (bucket.length === 1) continue;
+    for (const entry of bucket) kept.delete(entry);
+    const time = bucket.at(-1)?.time;
+    const fields = unionOfAll(bucket.map((entry) => entry.fields));
+    kept.add({
+      manager: ANCIENT,
+      operation: "Update",
+      apiVersion,
+      ...(time ? { time } : {}),
+      fields,
+    });
   }
   return [...kept];
 }

@@ -3,7 +3,8 @@
  * Lists get the order of the configuration. Items that only the object has stay in front of the
  * next item that both have.
  */
-import { isTree } from "../patch/json-tree.js";
+import { places } from "../patch/element-order.js";
+import { fieldOf, isTree } from "../patch/json-tree.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
 
@@ -22,10 +23,10 @@ function merged(given: FieldShape, live: unknown, applied: unknown): unknown {
     return result;
   }
   if (shape.type === "map" && isTree(live) && isTree(applied)) {
-    const entries = Object.entries(applied).map(
-      ([name, item]) => [name, merged(shape.items, live[name], item)] as const,
-    );
-    return { ...live, ...Object.fromEntries(entries) };
+    const result: Record<string, unknown> = { ...live };
+    for (const name of Object.keys(applied))
+      result[name] = merged(shape.items, fieldOf(live, name), applied[name]);
+    return result;
   }
   if ((shape.type === "keyed" || shape.type === "set") && Array.isArray(live))
     return Array.isArray(applied) ? mergedLists(shape, live, applied) : applied;
@@ -38,6 +39,8 @@ function mergedLists(
   applied: readonly unknown[],
 ): readonly unknown[] {
   const steps = live.map((item) => itemStep(list, item));
+  const firstPlaces = places(steps);
+  const repeated = new Set(steps.filter((step, place) => firstPlaces.get(step) !== place));
   const wanted = new Set(applied.map((item) => itemStep(list, item)));
   const shape = list.type === "keyed" ? list.items : WHOLE;
   const result: unknown[] = [];
@@ -49,19 +52,18 @@ function mergedLists(
   let added: unknown[] = [];
   for (const item of applied) {
     const step = itemStep(list, item);
-    const place = steps.indexOf(step);
-    if (place < 0) {
+    const place = firstPlaces.get(step);
+    if (place === undefined) {
       added.push(item);
       continue;
     }
     // If the live list has this item earlier, the two orders differ. All remaining items of others
     // then go before it.
     takeOthers(place < at ? live.length : place);
-    result.push(...added);
+    for (const one of added) result.push(one);
     added = [];
     // Duplicates in the live list cannot be distinguished. The applied item replaces them.
-    const isSingle = steps.indexOf(step, place + 1) < 0;
-    result.push(isSingle ? merged(shape, live[place], item) : item);
+    result.push(repeated.has(step) ? item : merged(shape, live[place], item));
   }
   takeOthers(live.length);
   return [...result, ...added];

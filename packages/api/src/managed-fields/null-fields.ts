@@ -27,6 +27,7 @@ function nullsBelow(
   value: unknown,
   counts: (shape: FieldShape) => boolean,
 ): FieldSet {
+  if (typeof value !== "object") return LEAF;
   const shape = shapeOfValue(given, value);
   const nulls: GrowingSet = {};
   const add = (step: string, inner: FieldShape, item: unknown): void => {
@@ -41,7 +42,7 @@ function nullsBelow(
       else if (counts(inner)) nulls[step] = LEAF;
     }
   } else if (shape.type === "map" && isTree(value)) {
-    for (const [name, item] of Object.entries(value)) add(fieldStep(name), shape.items, item);
+    for (const name of Object.keys(value)) add(fieldStep(name), shape.items, value[name]);
   } else if (shape.type === "keyed" && Array.isArray(value)) {
     for (const [step, [item]] of itemsByStep(shape, value)) add(step, shape.items, item);
   }

@@ -83,17 +83,29 @@ function stepText(step: string): string {
 
 const KINDS = ".fkvi";
 
-/** Order of steps: "." first, then fields, keys, values and positions, each sorted by its own rules. */
-export function compareSteps(a: string, b: string): number {
-  const kind = KINDS.indexOf(a.charAt(0)) - KINDS.indexOf(b.charAt(0));
-  if (kind !== 0) return kind;
-  if (a.startsWith("f")) return compareText(a, b);
-  if (a === b || a === ".") return 0;
+/**
+ * Returns the order of steps: "." first, then fields, keys, values and positions, each sorted by its
+ * own rules. The function parses each step at most once.
+ */
+export function stepOrder(): (a: string, b: string) => number {
+  let parsed: Map<string, unknown> | undefined;
+  const contentOf = (step: string): unknown => {
+    const content = parsed?.get(step);
+    if (content !== undefined) return content;
+    (parsed ??= new Map()).set(step, readJson(step.slice(2)));
+    return parsed.get(step);
+  };
+  return (a, b) => compareAsText(a, b) ?? compareValues(contentOf(a), contentOf(b));
+}
+
+/** Undefined if the steps may differ in a number. Sorting by text works for everything else. */
+function compareAsText(a: string, b: string): number | undefined {
+  if (a[0] !== b[0]) return KINDS.indexOf(a.charAt(0)) - KINDS.indexOf(b.charAt(0));
+  if (a[0] === "f") return compareText(a, b);
+  if (a === b) return 0;
   let at = 0;
   while (a.charCodeAt(at) === b.charCodeAt(at)) at++;
-  // Sorting by text works for everything except numbers.
-  if (!isDigit(a.charCodeAt(at)) && !isDigit(b.charCodeAt(at))) return compareText(a, b);
-  return compareValues(readJson(a.slice(2)), readJson(b.slice(2)));
+  return isDigit(a.charCodeAt(at)) || isDigit(b.charCodeAt(at)) ? undefined : compareText(a, b);
 }
 
 function isDigit(code: number): boolean {

@@ -4,6 +4,7 @@
  * have added.
  */
 import type { KubeObject } from "../resource.js";
+import type { Pause } from "../steps.js";
 import { appliedFields, METADATA } from "./applied-fields.js";
 import {
   difference,
@@ -14,7 +15,7 @@ import {
   isEmptySet,
   ITSELF,
   LEAF,
-  union,
+  unionOfAll,
 } from "./field-set.js";
 import { type FieldShape, type StructShape, WHOLE } from "./field-shape.js";
 import type { ManagedEntry } from "./managers.js";
@@ -31,6 +32,7 @@ export interface Pruning {
   readonly findVersion: FindVersion;
   /** The applier's previous entry. */
   readonly last: ManagedEntry;
+  readonly pause: Pause;
   /** The entries of all managers, with the applier's new one. */
   readonly entries: readonly ManagedEntry[];
 }
@@ -41,31 +43,36 @@ export interface Pruning {
  */
 export async function pruneApplied(
   merged: KubeObject,
-  { version, findVersion, last, entries }: Pruning,
+  { version, findVersion, last, entries, pause }: Pruning,
 ): Promise<KubeObject> {
   const lastVersion = findVersion(last.apiVersion);
   if (!lastVersion) return merged;
   const object = await converted(merged, { from: version, to: lastVersion });
   const { whole } = lastVersion;
   const applied = withStructs(whole, last.fields);
+  await pause();
   const pruned = removeFields(whole, object, applied);
   if (pruned === object) return merged;
-  const all = fieldsOf(lastVersion, object);
+  const all = await fieldsOf(lastVersion, object, pause);
   // Only applied fields are removed. Other fields stay, even if they have no owner.
-  const goneFrom = (left: KubeObject): FieldSet =>
-    intersection(difference(all, fieldsOf(lastVersion, left)), applied);
+  const goneFrom = async (left: KubeObject): Promise<FieldSet> => {
+    const gone = difference(all, await fieldsOf(lastVersion, left, pause));
+    await pause();
+    return intersection(gone, applied);
+  };
   const ownedBy = ownedByVersion(entries);
   const own = { from: lastVersion, to: lastVersion };
   const ownedThere = ownedBy.get(last.apiVersion) ?? LEAF;
-  let left = await withOwned({ object, left: pruned, owned: ownedThere }, own);
-  let gone = goneFrom(left);
+  let left = await withOwned({ object, left: pruned, owned: ownedThere }, own, pause);
+  let gone = await goneFrom(left);
   for (const [apiVersion, owned] of ownedBy) {
     if (isEmptySet(gone)) return merged;
     const to = apiVersion === last.apiVersion ? undefined : findVersion(apiVersion);
     if (!to) continue;
-    left = await withOwned({ object, left, owned }, { from: lastVersion, to });
-    gone = goneFrom(left);
+    left = await withOwned({ object, left, owned }, { from: lastVersion, to }, pause);
+    gone = await goneFrom(left);
   }
+  await pause();
   return isEmptySet(gone)
     ? merged
     : converted(removeFields(whole, object, gone), { from: lastVersion, to: version });
@@ -83,24 +90,42 @@ interface Pruned {
 async function withOwned(
   { object, left, owned }: Pruned,
   { from, to }: { readonly from: ObjectApiVersion; readonly to: ObjectApiVersion },
+  pause: Pause,
 ): Promise<KubeObject> {
   const [all, rest] = await allConverted([object, left] as const, { from, to });
-  const gone = difference(fieldsOf(to, all), fieldsOf(to, rest));
+  const gone = difference(await fieldsOf(to, all, pause), await fieldsOf(to, rest, pause));
+  await pause();
   const wanted = withStructs(to.whole, owned);
+  await pause();
   if (isEmptySet(intersection(gone, wanted))) return left;
-  return converted(removeFields(to.whole, all, difference(gone, wanted)), { from: to, to: from });
+  await pause();
+  const unowned = difference(gone, wanted);
+  await pause();
+  return converted(removeFields(to.whole, all, unowned), { from: to, to: from });
 }
 
 /** The owned fields by API version. Uses a Map because clients choose the names of the versions. */
 function ownedByVersion(entries: readonly ManagedEntry[]): ReadonlyMap<string, FieldSet> {
-  const owned = new Map<string, FieldSet>();
-  for (const { apiVersion, fields } of entries)
-    owned.set(apiVersion, union(owned.get(apiVersion) ?? LEAF, fields));
-  return owned;
+  const owned = new Map<string, FieldSet[]>();
+  for (const { apiVersion, fields } of entries) {
+    const sets = owned.get(apiVersion) ?? [];
+    sets.push(fields);
+    owned.set(apiVersion, sets);
+  }
+  return new Map([...owned].map(([apiVersion, sets]) => [apiVersion, unionOfAll(sets)]));
 }
 
-function fieldsOf({ whole, ownable }: ObjectApiVersion, object: KubeObject): FieldSet {
-  return withStructs(whole, appliedFields(ownable, object));
+async function fieldsOf(
+  { whole, ownable }: ObjectApiVersion,
+  object: KubeObject,
+  pause: Pause,
+): Promise<FieldSet> {
+  await pause();
+  const applied = appliedFields(ownable, object);
+  await pause();
+  const fields = withStructs(whole, applied);
+  await pause();
+  return fields;
 }
 
 /**
@@ -112,8 +137,10 @@ function withStructs(whole: StructShape, set: FieldSet): FieldSet {
 }
 
 function structsOf(given: FieldShape, set: FieldSet): FieldSet {
+  if (set === LEAF) return set;
   const result: GrowingSet = {};
-  for (const [step, below] of Object.entries(set)) {
+  for (const step of Object.keys(set)) {
+    const below = set[step] ?? LEAF;
     const field = given.type === "struct" ? given.byName.get(step.slice(2)) : undefined;
     const items = given.type === "map" || given.type === "keyed" ? given.items : WHOLE;
     const all = structsOf(field?.shape ?? items, below);

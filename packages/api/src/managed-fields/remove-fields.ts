@@ -15,7 +15,8 @@ function without(given: FieldShape, value: unknown, gone: FieldSet): unknown {
   if ((shape.type === "struct" || shape.type === "map") && isTree(value)) {
     const left: Record<string, unknown> = {};
     let changed = false;
-    for (const [name, item] of Object.entries(value)) {
+    for (const name of Object.keys(value)) {
+      const item = value[name];
       const below = gone[fieldStep(name)];
       const inner = shape.type === "map" ? shape.items : (shape.byName.get(name)?.shape ?? WHOLE);
       const rest =

@@ -2,6 +2,7 @@
  * Parses Kubernetes' quantities (`500m`, `2Gi`, `1e3`) exactly, as a whole number of nano-units.
  * Only for comparison, addition and validation; objects keep their original text.
  */
+import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
 
 const SUFFIXES: Readonly<Record<string, bigint>> = {
   n: 1n,
@@ -28,7 +29,7 @@ export const QUANTITY_ERROR =
 
 /** The amount in nano-units, rounded up. Undefined if the text is not a quantity. */
 export function parseQuantity(text: string): bigint | undefined {
-  const match = FORM.exec(text);
+  const match = text.length > MAX_QUANTITY_CHARACTERS ? null : FORM.exec(text);
   if (!match) return undefined;
   const [, sign, whole, fraction = "", suffix = "", exponent] = match;
   if (whole === undefined && fraction === "") return undefined;

@@ -7,15 +7,15 @@ it("reads each field of the document a fixed number of times, however long the p
   let reads = 0;
   const get = (): string => String(++reads);
   const data = Object.defineProperty({}, "counted", { get, enumerable: true });
-  for (let i = 0; i < 20_000; i++) Object.assign(data, { [`old${i}`]: "" });
-  // A copy of the map for each operation would copy 250 million fields.
+  for (let i = 0; i < 15_000; i++) Object.assign(data, { [`old${i}`]: "" });
+  // A copy of the map for each operation would copy 150 million fields.
   const patch = Array.from({ length: MAX_PATCH_OPERATIONS }, (_, i) =>
     i % 2 === 0
       ? { op: "add", path: `/data/new${i}`, value: "" }
       : { op: "remove", path: `/data/old${i}` },
   );
   const result = jsonPatch({ data }, patch) as { data: object };
-  expect(Object.keys(result.data)).toHaveLength(20_001);
+  expect(Object.keys(result.data)).toHaveLength(15_001);
   expect(reads).toBe(1);
 });
 

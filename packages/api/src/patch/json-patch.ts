@@ -3,11 +3,17 @@ import { writeJson } from "../codec/json.js";
 import { ApiError, badRequest } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";
 import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.js";
+import { runAtOnce, type Steps } from "../steps.js";
 import { JsonDraft, type JsonPath } from "./json-draft.js";
 import { copyTree, equalTrees, isTree } from "./json-tree.js";
 
 /** Applies the patch. Throws `ApiError` if the patch is malformed or does not fit the document. */
 export function jsonPatch(document: unknown, patch: unknown): unknown {
+  return runAtOnce(jsonPatchInSteps(document, patch));
+}
+
+/** Like `jsonPatch()`, with a step for each operation: one in a long list moves all its later items. */
+export function* jsonPatchInSteps(document: unknown, patch: unknown): Steps<unknown> {
   if (!Array.isArray(patch)) throw badRequest("a JSON patch is a list of operations");
   if (patch.length > MAX_PATCH_OPERATIONS) {
     throw new ApiError(
@@ -17,7 +23,10 @@ export function jsonPatch(document: unknown, patch: unknown): unknown {
   }
   const draft = new JsonDraft(document);
   const budget: CopyBudget = { left: MAX_COPIED_BYTES };
-  for (const operation of patch) apply(draft, operation, budget);
+  for (const operation of patch) {
+    apply(draft, operation, budget);
+    yield;
+  }
   // Each operation can put one deep value below another.
   checkTree(draft.value, "the patched object");
   return draft.value;

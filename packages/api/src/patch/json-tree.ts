@@ -25,9 +25,14 @@ export function equalTrees(a: unknown, b: unknown): boolean {
   // A large double becomes a bigint when it is written and read again.
   if (typeof a === "bigint" || typeof b === "bigint") return String(a) === String(b);
   if (!isTree(a) || !isTree(b)) return false;
-  const keys = Object.keys(a).filter((key) => a[key] !== undefined);
-  const others = Object.keys(b).filter((key) => b[key] !== undefined);
-  return keys.length === others.length && keys.every((key) => equalTrees(a[key], b[key]));
+  let fields = 0;
+  for (const key of Object.keys(a)) {
+    if (a[key] === undefined) continue;
+    if (!equalTrees(a[key], b[key])) return false;
+    fields++;
+  }
+  for (const key of Object.keys(b)) if (b[key] !== undefined) fields--;
+  return fields === 0;
 }
 
 /** A deep copy of the value. */

@@ -17,13 +17,15 @@ export interface KeyedMerge {
   readonly merge: (live: Tree, patch: Tree) => Tree;
   /** Creates an item that is not in the live list yet. */
   readonly added: (patch: unknown) => unknown;
+  /** Called before the patch merges into an item that it has already named. */
+  readonly onRepeated: (item: unknown) => void;
 }
 
 /** Merges lists by key. Items with `$patch: replace` or `delete` are directives for the live items. */
 export function mergeKeyed(
   live: readonly unknown[],
   patch: readonly unknown[],
-  { mergeKey, merge, added }: KeyedMerge,
+  { mergeKey, merge, added, onRepeated }: KeyedMerge,
 ): readonly unknown[] {
   const keyOf = (item: unknown): unknown => keyOfItem(item, mergeKey);
   const items = patch.filter((item) => directiveOf(item) === undefined);
@@ -42,11 +44,14 @@ export function mergeKeyed(
   // Each item with its key. A new item whose key is null has no such field after the merge.
   const merged = kept.map((item, i): readonly [unknown, unknown] => [keys[i], item]);
   const known = places(keys);
+  const named = new Set<unknown>();
   for (const item of items) {
     const key = keyOf(item);
     const at = known.get(key) ?? merged.length;
     known.set(key, at);
     const other = merged[at]?.[1];
+    if (named.has(key)) onRepeated(other);
+    named.add(key);
     merged[at] = [key, isTree(other) && isTree(item) ? merge(other, item) : added(item)];
   }
   const orders = { wanted: items.map(keyOf), live: keys };

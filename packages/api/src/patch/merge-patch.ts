@@ -5,7 +5,8 @@ export function mergePatch(document: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return withoutNulls(patch);
   if (!isTree(patch)) return patch;
   const result: Record<string, unknown> = isTree(document) ? { ...document } : {};
-  for (const [key, value] of Object.entries(patch)) {
+  for (const key of Object.keys(patch)) {
+    const value = patch[key];
     if (value === null) delete result[key];
     else result[key] = mergePatch(result[key], value);
   }

@@ -166,3 +166,11 @@ it.each([
     expect.objectContaining({ code, message: expect.stringContaining(message) }),
   );
 });
+
+it("refuses a patch that merges into one entry again and again", () => {
+  const containers = Array.from({ length: 1_000 }, (_, i) => ({ name: "a", env: named(`v${i}`) }));
+  const document = { containers: named("a") };
+  expect(() => pod(document, { containers })).toThrow(
+    "exceeds the limit of 50000 values in list entries",
+  );
+});

@@ -9,8 +9,10 @@
  *
  * The document itself is never changed. The result shares its unchanged parts.
  */
+import { checkTree } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
 import { badRequest, plainError } from "../api-status.js";
+import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
 import { inOrder } from "./element-order.js";
 import { isTree, type Tree } from "./json-tree.js";
@@ -35,6 +37,7 @@ export function strategicMergePatch(
 
 class Merger {
   readonly #schema: Schema;
+  #remerged = 0;
 
   constructor(schema: Schema) {
     this.#schema = schema;
@@ -48,23 +51,31 @@ class Merger {
       if (value === undefined) delete result[key];
       else result[key] = value;
     };
-    for (const [key, value] of Object.entries(patch)) {
+    const keys = Object.keys(patch);
+    for (const key of keys) {
       if (isDirective(key) || Object.hasOwn(patch, `${ORDER}${key}`)) continue;
-      set(key, this.#merged(fieldOf(key), result[key], value));
+      set(key, this.#merged(fieldOf(key), result[key], patch[key]));
     }
-    for (const [directive, order] of Object.entries(patch)) {
+    for (const directive of keys) {
       if (!directive.startsWith(ORDER)) continue;
       const key = directive.slice(ORDER.length);
-      const lists = { live: result[key], patch: patch[key], order };
+      const lists = { live: result[key], patch: patch[key], order: patch[directive] };
       set(key, this.#ordered(fieldOf(key), key, lists));
     }
-    for (const [directive, values] of Object.entries(patch)) {
+    for (const directive of keys) {
       if (!directive.startsWith(DELETE_SCALARS)) continue;
       const key = directive.slice(DELETE_SCALARS.length);
-      const [list, gone] = [result[key], new Set(listOf(directive, values))];
+      const [list, gone] = [result[key], new Set(listOf(directive, patch[directive]))];
       if (Array.isArray(list)) result[key] = list.filter((item) => !gone.has(item));
     }
     return result;
+  }
+
+  /** Counts an entry that is merged again. Without a limit, the time would be quadratic. */
+  #countRepetition(entry: unknown): void {
+    this.#remerged += checkTree(entry, "the patched object");
+    if (this.#remerged > MAX_REMERGED_VALUES)
+      throw tooMany("the patch", MAX_REMERGED_VALUES, "values in list entries that it names again");
   }
 
   /** The field after `value` is merged into it. Undefined if it is removed. */
@@ -89,6 +100,7 @@ class Merger {
       mergeKey,
       merge: (item, change) => this.merge(type, item, change),
       added,
+      onRepeated: (entry) => this.#countRepetition(entry),
     });
   }
 

@@ -3,15 +3,14 @@
  * Go's decoder refuses them there for integers. During the patch, a symbol stands for each of them.
  */
 import { numberOf } from "../codec/integer.js";
-import { fieldPath, type WholeFloats } from "../codec/json-parser.js";
+import { pathBelow, type WholeFloats } from "../codec/json-parser.js";
 import { isTree } from "./json-tree.js";
 
 /** Puts a symbol in the place of each of these numbers. Equal texts have the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {
   const symbols = new Map([...wholeFloats.values()].map((text) => [text, Symbol(text)]));
-  return mapLeaves(
-    tree,
-    (leaf, path) => symbols.get(wholeFloats.get(fieldPath(path)) ?? "") ?? leaf,
+  return mapLeaves(tree, (leaf, path) =>
+    typeof leaf === "string" ? leaf : (symbols.get(wholeFloats.get(path) ?? "") ?? leaf),
   );
 }
 
@@ -24,27 +23,25 @@ export function findWholeFloats(tree: unknown): {
   const value = mapLeaves(tree, (leaf, path) => {
     if (typeof leaf !== "symbol") return leaf;
     const text = leaf.description ?? "";
-    wholeFloats.set(fieldPath(path), text);
+    wholeFloats.set(path, text);
     return numberOf(text);
   });
   return { value, wholeFloats };
 }
 
-type Path = readonly (string | number)[];
-
 /** Replaces values that are neither objects nor lists. A part without a change remains the same object. */
 function mapLeaves(
   value: unknown,
-  replace: (leaf: unknown, path: Path) => unknown,
-  path: Path = [],
+  replace: (leaf: unknown, path: string) => unknown,
+  path?: string,
 ): unknown {
   if (Array.isArray(value)) {
-    const items = value.map((item, i) => mapLeaves(item, replace, [...path, i]));
+    const items = value.map((item, i) => mapLeaves(item, replace, pathBelow(path, i)));
     return items.some((item, i) => item !== value[i]) ? items : value;
   }
-  if (!isTree(value)) return replace(value, path);
+  if (!isTree(value)) return replace(value, path ?? "");
   const entries = Object.entries(value).map(
-    ([key, item]) => [key, mapLeaves(item, replace, [...path, key])] as const,
+    ([key, item]) => [key, mapLeaves(item, replace, pathBelow(path, key))] as const,
   );
   return entries.some(([key, item]) => item !== value[key]) ? Object.fromEntries(entries) : value;
 }

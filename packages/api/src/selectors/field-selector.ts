@@ -27,7 +27,7 @@ export function parseFieldSelector(
   kind: Pick<KindDefinition, "namespaced" | "selectableFields">,
   text: string,
 ): FieldMatcher {
-  const requirements = termsOf(text).map(({ name, ...rest }) => ({
+  const requirements = fieldTerms(text).map(({ name, ...rest }) => ({
     field: fieldOf(kind, name),
     ...rest,
   }));
@@ -41,14 +41,15 @@ export function parseFieldSelector(
  */
 export function selectedValue(text: string, name: string): string | undefined {
   try {
-    return termsOf(text).find((term) => term.isEqual && term.name === name)?.value;
+    return fieldTerms(text).find((term) => term.isEqual && term.name === name)?.value;
   } catch (error) {
     if (isApiError(error, "BadRequest")) return undefined;
     throw error;
   }
 }
 
-function termsOf(text: string): readonly Term[] {
+/** Throws `ApiError` BadRequest. */
+export function fieldTerms(text: string): readonly Term[] {
   const terms = (text.match(TERMS) ?? []).map((term) => term.trim()).filter((term) => term !== "");
   return terms.map((term) => parseTerm(term, text));
 }
@@ -56,7 +57,7 @@ function termsOf(text: string): readonly Term[] {
 /** A term: everything up to a comma without a backslash. */
 const TERMS = /(?:\\.|[^\\,]|\\$)+/gs;
 
-interface Term {
+export interface Term {
   readonly name: string;
   readonly value: string;
   readonly isEqual: boolean;

@@ -1,4 +1,5 @@
 /** A single condition of a label selector. A selector matches if all its conditions do. */
+import { isIn } from "../list-search.js";
 import { parseInt64 } from "../meta/int64.js";
 
 export type Labels = Readonly<Record<string, string>> | undefined;
@@ -15,9 +16,9 @@ export function meets(labels: Labels, { key, operator, values }: LabelRequiremen
   const value = labels && Object.hasOwn(labels, key) ? labels[key] : undefined;
   switch (operator) {
     case "in":
-      return value !== undefined && values.includes(value);
+      return value !== undefined && isIn(values, value);
     case "notin":
-      return value === undefined || !values.includes(value);
+      return value === undefined || !isIn(values, value);
     case "exists":
       return value !== undefined;
     case "!":

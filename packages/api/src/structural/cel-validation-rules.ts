@@ -9,6 +9,7 @@ import { CostExceeded, type Inputs } from "../cel/language/run.js";
 import { CelError, Optional, type Value } from "../cel/language/values.js";
 import { isInteger } from "../codec/integer.js";
 import { equalTrees, isTree } from "../patch/json-tree.js";
+import { runAtOnce, type Steps } from "../steps.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { type CompiledRule, RuleCompiler } from "./compile-rule.js";
 import { type DeclaredSchema, declaredSchema, schemaTypeProvider } from "./declared-schema.js";
@@ -45,9 +46,14 @@ export class ValidationRules {
 
   /** Checks a value. `before` is its previous value in an update, and `path` its place in the object. */
   check(value: unknown, before: unknown, errors: FieldErrors, path: string = ""): void {
+    runAtOnce(this.checkInSteps({ now: value, before }, errors, path));
+  }
+
+  /** Like `check()`, with a step for each rule and value. */
+  *checkInSteps({ now, before }: Match, errors: FieldErrors, path: string = ""): Steps {
     if (!this.#root) return;
-    const match = before === undefined ? undefined : { now: value, before };
-    new Evaluation(errors).check(value, this.#root, { path, match, above: undefined });
+    const match = before === undefined ? undefined : { now, before };
+    yield* new Evaluation(errors).check(now, this.#root, { path, match, above: undefined });
   }
 }
 
@@ -104,17 +110,17 @@ class Evaluation {
     this.#errors = errors;
   }
 
-  check(value: unknown, root: RuleNode, place: Place): void {
+  *check(value: unknown, root: RuleNode, place: Place): Steps {
     try {
-      this.#value(value, root, place);
+      yield* this.#value(value, root, place);
     } catch (error) {
       if (!(error instanceof BudgetSpent)) throw error;
     }
   }
 
-  #value(value: unknown, node: RuleNode, place: Place): void {
+  *#value(value: unknown, node: RuleNode, place: Place): Steps {
     if (value === null || value === undefined) return;
-    if (node.rules.length > 0) this.#rules(value, node, place);
+    if (node.rules.length > 0) yield* this.#rules(value, node, place);
     const { path, match } = place;
     const above = match ?? place.above;
     if (Array.isArray(value) && node.items) {
@@ -122,7 +128,7 @@ class Evaluation {
       for (const [i, item] of value.entries()) {
         const was = before(item);
         const inner = was && { now: item as unknown, before: was.value };
-        this.#value(item, node.items, { path: `${path}[${i}]`, match: inner, above });
+        yield* this.#value(item, node.items, { path: `${path}[${i}]`, match: inner, above });
       }
     } else if (isTree(value)) {
       for (const [name, field] of Object.entries(value)) {
@@ -133,12 +139,12 @@ class Evaluation {
           isTree(match?.before) && Object.hasOwn(match.before, name) ? match.before : undefined;
         const below = named ? (path === "" ? name : `${path}.${name}`) : `${path}[${name}]`;
         const was = old && { now: field, before: old[name] };
-        this.#value(field, inner, { path: below, match: was, above });
+        yield* this.#value(field, inner, { path: below, match: was, above });
       }
     }
   }
 
-  #rules(value: unknown, { schema, rules }: RuleNode, place: Place): void {
+  *#rules(value: unknown, { schema, rules }: RuleNode, place: Place): Steps {
     const { match } = place;
     const self = schemaValue(value, schema);
     const was = match?.before ?? undefined;
@@ -156,6 +162,7 @@ class Evaluation {
         place,
         inputs: old === undefined ? { self } : { self, oldSelf: old },
       });
+      yield;
     }
   }
 

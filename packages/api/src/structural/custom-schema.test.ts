@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { loadSchema } from "../load-schema.js";
 import { checkFields } from "../codec/check-fields.js";
 import { Schema } from "../schema/schema.js";
+import { runAtOnce } from "../steps.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { compileCustomSchema, type CustomSchema } from "./custom-schema.js";
 import { loadSchemaRules } from "./load-schema-rules.js";
@@ -188,7 +189,7 @@ describe("CustomSchema.validate()", () => {
     const errors = new FieldErrors();
     const tcp = { protocol: "TCP", port: 1 };
     const ports = [tcp, { ...tcp, port: 2 }, { port: 1, protocol: "TCP", name: "b" }];
-    schema.validate(objectOf({ tags: ["a", "b", "a", "a"], ports }), undefined, errors);
+    runAtOnce(schema.validate(objectOf({ tags: ["a", "b", "a", "a"], ports }), undefined, errors));
     expect(errors.causes.map(({ field, message }) => `${field}: ${message}`)).toEqual([
       'spec.tags[2]: Duplicate value: "a"',
       'spec.ports[2]: Duplicate value: {"port":1,"protocol":"TCP"}',
@@ -199,11 +200,38 @@ describe("CustomSchema.validate()", () => {
     const schema = schemaOf({ type: "object", "x-kubernetes-embedded-resource": true });
     const errors = new FieldErrors();
     const spec = { kind: "my kind", metadata: { name: "a", labels: { "a b": "c" } } };
-    schema.validate(objectOf(spec), undefined, errors);
+    runAtOnce(schema.validate(objectOf(spec), undefined, errors));
     expect(errors.causes.map(({ field }) => field)).toEqual([
       "spec.apiVersion",
       "spec.kind",
       "spec.metadata.labels",
     ]);
+  });
+});
+
+describe("a large object", () => {
+  const listOf = (items: JSONSchemaProps): CustomSchema => schemaOf({ type: "array", items });
+
+  it("shares one default among all items", () => {
+    const list = { type: "array", items: { type: "integer" }, default: [1] };
+    const schema = listOf({ type: "object", properties: { list } });
+    const { spec } = schema.fillDefaults(objectOf([{}, {}])) as { spec?: { list: unknown }[] };
+    expect(spec?.[0]?.list).toEqual([1]);
+    expect(spec?.[1]?.list).toBe(spec?.[0]?.list);
+  });
+
+  it("is refused after its first errors", () => {
+    const steps = listOf({ type: "string" }).validate(
+      objectOf(Array(50_000).fill(1)),
+      undefined,
+      new FieldErrors(),
+    );
+    expect(() => runAtOnce(steps)).toThrow("more than 1000 errors");
+  });
+
+  it("is checked with a step for each evaluation of a rule", () => {
+    const schema = listOf({ type: "integer", "x-kubernetes-validations": [{ rule: "self > 0" }] });
+    const steps = schema.validate(objectOf(Array(100).fill(1)), undefined, new FieldErrors());
+    expect([...steps].length).toBeGreaterThan(100);
   });
 });

@@ -1,6 +1,7 @@
 /** The schema of one version of a custom resource, compiled once. Prunes, completes and validates objects. */
 import type { KubeObject } from "../resource.js";
 import type { TypeFacts } from "../schema/schema.js";
+import type { Steps } from "../steps.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { fillDefaults } from "./fill-defaults.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
@@ -20,9 +21,9 @@ export interface CustomSchema {
   /**
    * Checks types, formats, ranges, lists, embedded objects and `x-kubernetes-validations`. `before`
    * is the stored object of an update. Transition rules compare with it, and existing errors do not
-   * block the update. Call `loadSchemaRules()` first.
+   * block the update. Call `loadSchemaRules()` first. Nothing is checked until the steps are run.
    */
-  validate(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): void;
+  validate(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): Steps;
   /** Type tables in the form of `api/schema/schema.ts`, for server-side apply, patches and OpenAPI. */
   readonly types: Readonly<Record<string, TypeFacts>>;
   readonly rootType: string;
@@ -42,7 +43,7 @@ export function compileCustomSchema(props: JSONSchemaProps, kind: CustomKind): C
     validate: (object, before, errors) => {
       // Compiled at the first write, because most servers only read most kinds.
       rules ??= new (schemaRules().ObjectRules)(root);
-      rules.check(object, before, errors);
+      return rules.check(object, before, errors);
     },
   };
 }

@@ -3,6 +3,7 @@
  * (pkg/registry/customresource/strategy.go).
  */
 import type { KubeObject } from "../resource.js";
+import type { Steps } from "../steps.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { checkEmbeddedObjects } from "./embedded-objects.js";
 import type { StructuralNode } from "./structural-node.js";
@@ -21,16 +22,17 @@ export class ObjectRules {
     this.#rules = new ValidationRules(root);
   }
 
-  check(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): void {
+  *check(object: KubeObject, before: KubeObject | undefined, errors: FieldErrors): Steps {
     const was = before && { value: before };
     for (const error of checkValue(object, this.#values, { path: "", before: was }).errors)
       error.tell(errors);
+    yield;
     checkEmbeddedObjects(object, this.#root, { path: "", errors });
-    checkLists(object, before, { root: this.#root, errors });
+    yield* checkLists(object, before, { root: this.#root, errors });
     if (this.#rules.isEmpty) return;
     if (errors.causes.some(({ reason = "" }) => BLOCKING.has(reason)))
       errors.invalid("<nil>", null, UNCHECKED);
-    else this.#rules.check(object, before, errors);
+    else yield* this.#rules.checkInSteps({ now: object, before }, errors);
   }
 }
 
@@ -46,12 +48,14 @@ const UNCHECKED =
   "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation";
 
 /** Checks lists for duplicates. An update is not checked if the stored object already has duplicates. */
-function checkLists(
+function* checkLists(
   object: KubeObject,
   before: KubeObject | undefined,
   { root, errors }: { readonly root: StructuralNode; readonly errors: FieldErrors },
-): void {
+): Steps {
   const known = new FieldErrors();
   if (before) checkUniqueItems(before, root, { path: "", errors: known });
+  yield;
   if (known.causes.length === 0) checkUniqueItems(object, root, { path: "", errors });
+  yield;
 }

@@ -1,5 +1,6 @@
 /** Errors of values, with the messages of Kubernetes' schema validator (k8s.io/kube-openapi/pkg/validation). */
 import { writeJson } from "../codec/json.js";
+import { MAX_LISTED_ERRORS } from "../limits.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 
 export interface ValueError {
@@ -12,9 +13,13 @@ export interface ValueError {
 export class ValueResult {
   readonly errors: ValueError[] = [];
   matches = 0;
+  #texts: Set<string> | undefined;
 
   add(error: ValueError): void {
-    if (!this.errors.some(({ text }) => text === error.text)) this.errors.push(error);
+    // One more than a refusal lists, so that it can say that there are more.
+    if (this.errors.length > MAX_LISTED_ERRORS || this.#texts?.has(error.text)) return;
+    (this.#texts ??= new Set()).add(error.text);
+    this.errors.push(error);
   }
 
   merge({ errors, matches }: ValueResult): void {

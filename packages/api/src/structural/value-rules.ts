@@ -265,8 +265,9 @@ function checkObject(value: Tree, rules: ValueRules, { place, result }: Walk): v
  * match are reported.
  */
 function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk): void {
-  const { path } = place;
-  const at = JSON.stringify(path);
+  result.matches += 2;
+  if (rules.anyOf.length + rules.oneOf.length + rules.allOf.length === 0 && !rules.not) return;
+  const at = JSON.stringify(place.path);
   const tried = (all: readonly ValueRules[]): readonly ValueResult[] =>
     all.map((one) => checkRules(value, one, place));
   if (rules.anyOf.length > 0) {
@@ -296,7 +297,6 @@ function checkSchemas(value: unknown, rules: ValueRules, { place, result }: Walk
   }
   if (rules.not && isValid(checkRules(value, rules.not, place)))
     result.add(ofSchemas(`${at} must not validate the schema (not)`));
-  result.matches += 2;
 }
 
 function isValid({ errors }: ValueResult): boolean {

@@ -3,6 +3,7 @@
  * label selectors.
  */
 import type { LabelSelector } from "../gen/meta-v1.js";
+import { indexIn, isIn } from "../list-search.js";
 import { qualifiedNameErrors } from "../meta/names.js";
 import type { Check } from "./checks.js";
 import { each, formed } from "./checks.js";
@@ -25,13 +26,13 @@ export const checkLabelKeys: Check<Keyed> = (keyed, at, errors) => {
   // Each key has already been added to the selector once. Only a second occurrence is an error.
   const seen = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
-    const i = matchLabelKeys.indexOf(key);
+    const i = indexIn(matchLabelKeys, key);
     if (i >= 0 && seen.has(key))
       errors.invalid(`${at}[${i}]`, key, "exists in both matchLabelKeys and labelSelector");
     seen.add(key);
   }
   for (const [i, key] of matchLabelKeys.entries()) {
-    if (mismatchLabelKeys.includes(key)) {
+    if (isIn(mismatchLabelKeys, key)) {
       const why = "exists in both matchLabelKeys and mismatchLabelKeys";
       errors.invalid(`${at}.matchLabelKeys[${i}]`, key, why);
     }

@@ -90,7 +90,8 @@ class Walk {
     const map = typeof type === "string" ? this.#change(mapOf(type), value, where.at) : value;
     if (!isTree(map)) return map;
     let changed: Record<string, unknown> | undefined;
-    for (const [key, inner] of Object.entries(map)) {
+    for (const key of Object.keys(map)) {
+      const inner = map[key];
       const next = this.part(type, inner, within(where, key));
       if (next !== inner) (changed ??= { ...map })[key] = next;
     }

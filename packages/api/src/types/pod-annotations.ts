@@ -1,5 +1,6 @@
 /** Annotations with a meaning for pods (k8s.io/kubernetes ValidatePodSpecificAnnotations). */
 import type { PodSpec } from "../gen/core-v1.js";
+import { findBy } from "../list-search.js";
 import { relativePathErrors } from "../meta/formats.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { formed } from "./checks.js";
@@ -33,7 +34,7 @@ export function checkPodAnnotations(
     else if (key.startsWith(APP_ARMOR)) {
       const name = key.slice(APP_ARMOR.length);
       const lists = [spec?.initContainers, spec?.containers, spec?.ephemeralContainers];
-      if (!lists.some((list) => list?.some((one) => one.name === name)))
+      if (!lists.some((list) => findBy<{ readonly name: string }>(list, "name", name)))
         errors.invalid(`${at}[${key}]`, name, "container not found");
       if (!/^(?:$|runtime\/default$|unconfined$|localhost\/)/.test(value))
         errors.invalid(`${at}[${key}]`, value, `invalid AppArmor profile name: "${value}"`);

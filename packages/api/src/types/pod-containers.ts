@@ -3,6 +3,7 @@
  * containers allows.
  */
 import type { Container, EphemeralContainer } from "../gen/core-v1.js";
+import { isIn } from "../list-search.js";
 import {
   checkContainer,
   checkEnding,
@@ -46,8 +47,7 @@ export function checkContainers(at: string, pod: PodAround): void {
     checkName(container, field);
     checkEphemeral(container, field, pod);
     const { targetContainerName: target } = container;
-    if (target && !targets.includes(target))
-      errors.notFound(`${field}.targetContainerName`, target);
+    if (target && !isIn(targets, target)) errors.notFound(`${field}.targetContainerName`, target);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { PodSpec } from "../gen/core-v1.js";
 import { quantityLike } from "../meta/canonical-quantity.js";
 import type { Check } from "./checks.js";
-import { togetherIn } from "./pod-totals.js";
+import { podTotals } from "./pod-totals.js";
 import { checkPodResource, isHugePages } from "./resource-name.js";
 import { amountOf, checkRequirements } from "./resource-requirements.js";
 
@@ -15,11 +15,12 @@ export const checkPodResources: Check<PodSpec> = (spec, field, errors) => {
     errors.forbidden(`${at}.claims`, "claims may not be set for Resources at pod-level");
   checkRequirements(resources, { at, errors }, checkPodResource);
   for (const list of ["requests", "limits"] as const) {
+    const totals = podTotals({ ...spec, resources: {} }, list);
     for (const [name, text] of Object.entries(resources[list] ?? {})) {
       // Among limits, only those for huge pages are compared. Others may add up to more than the
       // pod's limit, because containers do not reach them all at the same time.
       if (list === "limits" && !isHugePages(name)) continue;
-      const together = togetherIn(spec, (one) => amountOf(one.resources?.[list]?.[name]));
+      const together = amountOf(Object.hasOwn(totals, name) ? totals[name] : undefined);
       if (together <= amountOf(text)) continue;
       const why = `must be greater than or equal to aggregate container ${list} of ${quantityLike(together, text)}`;
       errors.invalid(`${at}.${list}[${name}]`, text, why);

@@ -3,6 +3,7 @@
  * the order in which Kubernetes reports errors. Tables hold the checks of single fields.
  */
 import type { PodResourceClaim, PodSpec, Volume } from "../gen/core-v1.js";
+import { isIn } from "../list-search.js";
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { checkAffinity } from "./affinity.js";
@@ -94,7 +95,7 @@ function checkVolumes(
     VOLUME_NAME(volume, `${at}[${i}]`, errors);
     if (known.has(name)) errors.duplicate(`${at}[${i}].name`, name);
     if (errors.causes.length === before) known.set(name, volume);
-    if (podName && claim && made.includes(claim.claimName)) {
+    if (podName && claim && isIn(made, claim.claimName)) {
       const why = "must not reference a PVC that gets created for an ephemeral volume";
       errors.invalid(`${at}[${i}].persistentVolumeClaim.claimName`, claim.claimName, why);
     }

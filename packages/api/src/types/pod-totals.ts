@@ -16,10 +16,23 @@ export function podTotals(
   listOf: (container: Container) => ResourceList = ({ resources }) => resources?.[list] ?? {},
 ): ResourceList {
   const totals: Record<string, string> = {};
-  const lists = [...spec.containers, ...(spec.initContainers ?? [])].map(listOf);
-  for (const name of new Set(lists.flatMap((one) => Object.keys(one)))) {
-    const texts = lists.flatMap((one) => one[name] ?? []);
-    const total = togetherIn(spec, (one) => amountOf(listOf(one)[name]));
+  // Each resource is summed over the containers that name it, so that the time is linear.
+  const users = new Map<string, { containers: Container[]; initContainers: Container[] }>();
+  const lists = new Map<Container, ResourceList>();
+  for (const part of ["containers", "initContainers"] as const) {
+    for (const container of spec[part] ?? []) {
+      lists.set(container, listOf(container));
+      for (const name of Object.keys(lists.get(container) ?? {})) {
+        const known = users.get(name) ?? { containers: [], initContainers: [] };
+        known[part].push(container);
+        users.set(name, known);
+      }
+    }
+  }
+  for (const [name, some] of users) {
+    const textOf = (one: Container): string | undefined => lists.get(one)?.[name];
+    const total = togetherIn(some, (one) => amountOf(textOf(one)));
+    const texts = [...some.containers, ...some.initContainers].map(textOf);
     totals[name] = quantityLike(total, texts.find((text) => amountOf(text) > 0n) ?? "0");
   }
   return { ...totals, ...spec.resources?.[list] };
@@ -29,7 +42,7 @@ export function podTotals(
  * The maximum total at any time. Init containers run one after another before the main containers.
  * Sidecars keep running next to everything that starts after them.
  */
-export function togetherIn(
+function togetherIn(
   { containers, initContainers = [] }: PodSpec,
   amount: (container: Container) => bigint,
 ): bigint {

@@ -1,5 +1,6 @@
 /** Warnings about ports that several containers of a pod declare. Containers share the pod's address. */
 import type { Container, ContainerPort, PodSpec } from "../gen/core-v1.js";
+import { indexIn } from "../list-search.js";
 
 interface Declared {
   readonly at: string;
@@ -11,19 +12,31 @@ export function portWarnings(spec: PodSpec, at: string): string[] {
   const ports = (["initContainers", "containers"] as const).flatMap((list) =>
     (spec[list] ?? []).flatMap((one, i) => portsOf(one, `${at}.${list}[${i}]`)),
   );
-  return [
-    ...ports.flatMap((one, i) => [
-      ...hostWarnings(one),
-      ...ports.slice(0, i).flatMap((earlier) => numberWarnings(one, earlier)),
-    ]),
-    ...ports.flatMap((one, i) => {
-      const { name } = one.port;
-      const first = name && ports.slice(0, i).find(({ port }) => port.name === name);
-      return first
-        ? `${one.at}: duplicate port name ${JSON.stringify(name)} with ${first.at}, services and probes that select ports by name will use ${first.at}`
-        : [];
-    }),
-  ];
+  return [...allNumberWarnings(ports), ...nameWarnings(ports)];
+}
+
+/** Each port is compared with this many earlier ones of its number, so that the time is linear. */
+const MAX_COMPARED_PORTS = 10;
+
+function allNumberWarnings(ports: readonly Declared[]): string[] {
+  const byNumber = new Map<string, Declared[]>();
+  return ports.flatMap((one) => {
+    const number = `${one.port.containerPort}/${one.port.protocol ?? "TCP"}`;
+    const earlier = byNumber.get(number) ?? [];
+    if (earlier.length < MAX_COMPARED_PORTS) byNumber.set(number, [...earlier, one]);
+    return [...hostWarnings(one), ...earlier.flatMap((other) => numberWarnings(one, other))];
+  });
+}
+
+function nameWarnings(ports: readonly Declared[]): string[] {
+  const names = ports.map(({ port }) => port.name);
+  return ports.flatMap((one) => {
+    const { name } = one.port;
+    const first = name && ports[indexIn(names, name)];
+    return first && first !== one
+      ? `${one.at}: duplicate port name ${JSON.stringify(name)} with ${first.at}, services and probes that select ports by name will use ${first.at}`
+      : [];
+  });
 }
 
 function portsOf({ ports = [] }: Container, at: string): readonly Declared[] {
@@ -40,10 +53,6 @@ function hostWarnings({ at, port }: Declared): string[] {
 
 function numberWarnings({ at, port }: Declared, earlier: Declared): string[] {
   const before = earlier.port;
-  const isSame =
-    port.containerPort === before.containerPort &&
-    (port.protocol ?? "TCP") === (before.protocol ?? "TCP");
-  if (!isSame) return [];
   const [host = 0, hostBefore = 0] = [port.hostPort, before.hostPort];
   const [ip = "", ipBefore = ""] = [port.hostIP, before.hostIP];
   const warn = (what: string): string[] => [`${at}: ${what} port definition with ${earlier.at}`];

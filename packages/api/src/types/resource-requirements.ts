@@ -1,5 +1,6 @@
 /** Requests and limits of containers and pods (k8s.io/kubernetes validateResourceRequirements). */
 import type { ResourceClaim, ResourceRequirements } from "../gen/core-v1.js";
+import { isIn } from "../list-search.js";
 import { parseQuantity } from "../meta/quantity.js";
 import { dnsLabelErrors } from "../meta/names.js";
 import type { FieldErrors } from "../validation/field-errors.js";
@@ -85,6 +86,7 @@ export function checkClaims(
   known: readonly string[],
 ): void {
   const seen = new Set<string>();
+  const withRequest = new Set<string>();
   for (const [i, { name, request = "" }] of claims.entries()) {
     const field = `${at}[${i}]`;
     if (!name) {
@@ -93,11 +95,12 @@ export function checkClaims(
     }
     if (request !== "") formed(dnsLabelErrors)(request, `${field}.request`, errors);
     const key = request === "" ? name : `${name}/${request}`;
-    const isPart = [...seen].some((one) => request === "" && one.startsWith(`${name}/`));
+    const isPart = request === "" && withRequest.has(name);
     if (seen.has(name) || seen.has(key) || isPart)
       errors.duplicate(field, seen.has(name) ? name : key);
     seen.add(key);
-    if (known.includes(name)) continue;
+    if (request !== "") withRequest.add(name);
+    if (isIn(known, name)) continue;
     const names = known.length === 0 ? " which is empty" : `: ${known.toSorted().join(", ")}`;
     errors.notFound(field, name, `must be one of the names in pod.spec.resourceClaims${names}`);
   }

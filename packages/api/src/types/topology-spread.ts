@@ -39,8 +39,9 @@ function checkPairs(
   errors: FieldErrors,
 ): void {
   const pairs = constraints.map((one) => `{${one.topologyKey}, ${one.whenUnsatisfiable}}`);
+  const lastPlaces = new Map(pairs.map((pair, i) => [pair, i]));
   for (const [i, pair] of pairs.entries()) {
-    if (pairs.includes(pair, i + 1))
+    if (lastPlaces.get(pair) !== i)
       errors.duplicate(`${at}[${i}].{topologyKey, whenUnsatisfiable}`, pair);
   }
 }

@@ -1,5 +1,6 @@
 /** Volume mounts of containers (k8s.io/kubernetes ValidateVolumeMounts). */
 import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.js";
+import { findBy } from "../list-search.js";
 import { backstepErrors, relativePathErrors } from "../meta/formats.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { formed, oneOf } from "./checks.js";
@@ -26,9 +27,9 @@ export function checkMounts(container: Container, at: string, { errors, volumes 
     if (!path) errors.required(`${field}.mountPath`);
     if (paths.has(path)) errors.invalid(`${field}.mountPath`, path, "must be unique");
     paths.add(path);
-    if (volumeDevices.some((one) => one.name === name))
+    if (findBy(volumeDevices, "name", name))
       errors.invalid(`${field}.name`, name, "must not already exist in volumeDevices");
-    if (volumeDevices.some((one) => one.devicePath === path)) {
+    if (findBy(volumeDevices, "devicePath", path)) {
       const why = "must not already exist as a path in volumeDevices";
       errors.invalid(`${field}.mountPath`, path, why);
     }
@@ -95,9 +96,9 @@ function checkDevices(
     if (path && backstepErrors(path).length > 0)
       refuse("devicePath", "can not contain backsteps ('..')");
     paths.add(path);
-    if (volumeMounts.some((one) => one.name === name))
+    if (findBy(volumeMounts, "name", name))
       refuse("name", "must not already exist in volumeMounts");
-    if (volumeMounts.some((one) => one.mountPath === path))
+    if (findBy(volumeMounts, "mountPath", path))
       refuse("devicePath", "must not already exist as a path in volumeMounts");
   }
 }

@@ -1,9 +1,13 @@
 /** Collects the errors of an object by field path, with Kubernetes' messages. */
+import { ApiError } from "../api-status.js";
 import { writeJson } from "../codec/json.js";
 import type { StatusCause } from "../gen/meta-v1.js";
+import { MAX_BODY_BYTES, MAX_LISTED_ERRORS } from "../limits.js";
 
+/** The methods that add an error throw `ApiError` Invalid if there are too many to list. */
 export class FieldErrors {
   readonly causes: StatusCause[] = [];
+  #characters = 0;
   readonly #begun = new WeakSet<object>();
 
   /**
@@ -72,8 +76,17 @@ export class FieldErrors {
   }
 
   #add(reason: string, field: string, message: string): void {
+    if (this.causes.length >= MAX_LISTED_ERRORS || this.#characters > MAX_BODY_BYTES)
+      throw tooManyErrors(this.causes);
+    this.#characters += field.length + message.length;
     this.causes.push({ reason, field, message });
   }
+}
+
+function tooManyErrors(causes: readonly StatusCause[]): ApiError {
+  const list = causes.map(({ field, message }) => `${field}: ${message}`).join(", ");
+  const text = `the object has more than ${causes.length} errors, and the first are: [${list}]`;
+  return new ApiError("Invalid", text, { causes });
 }
 
 function show(value: unknown): string {

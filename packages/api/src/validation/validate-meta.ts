@@ -3,6 +3,7 @@
  * finalizers and owners.
  */
 import type { ObjectMeta } from "../gen/meta-v1.js";
+import { isIn } from "../list-search.js";
 import { ipError } from "../meta/ip-range.js";
 import {
   dnsLabelErrors,
@@ -118,7 +119,7 @@ export function validateLabels(
 
 export function validateMetaUpdate(now: ObjectMeta, before: ObjectMeta, errors: FieldErrors): void {
   if (before.deletionTimestamp !== undefined) {
-    const added = (now.finalizers ?? []).filter((one) => !before.finalizers?.includes(one));
+    const added = (now.finalizers ?? []).filter((one) => !isIn(before.finalizers ?? [], one));
     if (added.length > 0) {
       const names = added.map((one) => JSON.stringify(one)).join(", ");
       const why = `no new finalizers can be added if the object is being deleted, found new finalizers []string{${names}}`;

@@ -8,6 +8,7 @@ import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
 import type { Schema } from "@sagong/api/schema/schema";
+import type { Pause } from "@sagong/api/steps";
 import type { Clock, Random } from "@sagong/base";
 import type { DeleteOptions } from "../registry/delete-object.js";
 import type { WriteContext } from "../registry/write-context.js";
@@ -79,6 +80,8 @@ export interface Recalled<T extends KubeObject> extends StorageCondition {
 
 /** Access to other objects, and random numbers for generated names. */
 export interface AdmissionReader {
+  /** Called between the steps of a long check. Default: checks do not take turns. */
+  readonly pause?: Pause;
   readonly random: Random;
   readonly clock: Clock;
   readonly schema: Schema;

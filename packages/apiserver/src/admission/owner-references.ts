@@ -47,10 +47,9 @@ async function judge(
       request,
       "cannot set an ownerRef on a resource you can't delete: , <nil>",
     );
-  const wasBlocking = (uid: string): boolean =>
-    before.some((one) => one.uid === uid && one.blockOwnerDeletion === true);
+  const blocking = new Set(before.flatMap((one) => (one.blockOwnerDeletion ? one.uid : [])));
   for (const owner of now) {
-    if (!owner.blockOwnerDeletion || wasBlocking(owner.uid)) continue;
+    if (!owner.blockOwnerDeletion || blocking.has(owner.uid)) continue;
     const [version = "", group = ""] = owner.apiVersion.split("/").toReversed();
     const found = catalogue.all.find(
       (one) => one.group === group && one.version === version && one.kind === owner.kind,

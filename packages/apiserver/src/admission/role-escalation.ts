@@ -11,10 +11,17 @@ import type {
   PolicyRule,
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
+import { MAX_GRANTED_ACTIONS, MAX_LISTED_ERRORS, tooMany } from "@sagong/api/limits";
 import { equalTrees } from "@sagong/api/patch/json-tree";
 import type { KubeObject } from "@sagong/api/resource";
 import { CLUSTER_ROLES, ROLES } from "@sagong/api/resources";
-import { quotedList, ruleText, uncovered } from "../authorization/rbac/rule-coverage.js";
+import { NO_PAUSE, runInTurns } from "@sagong/api/steps";
+import {
+  countActions,
+  quotedList,
+  ruleText,
+  uncoveredInSteps,
+} from "../authorization/rbac/rule-coverage.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 
 const RBAC = "rbac.authorization.k8s.io";
@@ -34,12 +41,12 @@ export const ROLE_ESCALATION: AdmissionPlugin = {
     if (await isAllowed("escalate", request.kind.resource, { name, request, reader }))
       return object;
     const { rules = [], aggregationRule } = object as ClusterRole; // A Role has a subset of these fields.
-    refuseUnheld(rules, request, reader);
+    await refuseUnheld(rules, request, reader);
     const selects = aggregationRule ?? (before as ClusterRole | undefined)?.aggregationRule;
     if (!selects?.clusterRoleSelectors?.length) return object;
     // An aggregated role gets the rules of other roles, including future ones.
     const why = "must have cluster-admin privileges to use the aggregationRule";
-    refuseUnheld(EVERYTHING, request, reader, why);
+    await refuseUnheld(EVERYTHING, request, reader, why);
     return object;
   },
 };
@@ -60,7 +67,7 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
     const namespace = roleRef.kind === "Role" ? request.object.metadata.namespace : undefined;
     const role = await reader.read<ClusterRole>(resource, { namespace, name });
     if (!role) throw notFound(resource, name);
-    refuseUnheld(role.rules ?? [], request, reader);
+    await refuseUnheld(role.rules ?? [], request, reader);
     return request.object;
   },
 };
@@ -96,17 +103,23 @@ async function isAllowed(
   return (await reader.authorizer.decide(context.user, attributes)).verdict === "allow";
 }
 
-function refuseUnheld(
+async function refuseUnheld(
   wanted: readonly PolicyRule[],
   { kind, object, context: { user } }: AdmissionRequest,
-  { authorizer }: AdmissionReader,
+  { authorizer, pause = NO_PAUSE }: AdmissionReader,
   why?: string,
-): void {
+): Promise<void> {
+  if (countActions(wanted) > MAX_GRANTED_ACTIONS)
+    throw tooMany(
+      "the role",
+      MAX_GRANTED_ACTIONS,
+      "combinations of verb, group, resource and name",
+    );
   const held = authorizer.rulesOf?.(user, object.metadata.namespace ?? "");
   const rules = [...(held?.resourceRules ?? []), ...(held?.nonResourceRules ?? [])];
-  const missing = uncovered(wanted, rules);
+  const missing = await runInTurns(uncoveredInSteps(wanted, rules), pause);
   if (missing.length === 0) return;
-  const texts = missing.map(ruleText).toSorted().join("\n");
+  const texts = missing.slice(0, MAX_LISTED_ERRORS).map(ruleText).toSorted().join("\n");
   const error =
     held?.evaluationError === undefined ? "" : `; resolution errors: [${held.evaluationError}]`;
   const whole = `user ${JSON.stringify(user.name)} (groups=${quotedList(user.groups)}) is attempting to grant RBAC permissions not currently held:\n${texts}${error}`;

@@ -3,9 +3,9 @@
  * ones, the recorded changes are reverted, starting with the state at the last recorded revision.
  */
 import { type ApiError, badRequest, expired } from "@sagong/api/api-status";
+import type { Pause } from "@sagong/api/steps";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { KeyValue, EtcdClient } from "@sagong/kv/client";
-import type { Pause } from "../limits/turns.js";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { Stored, StoredItem } from "../storage/storage.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";

@@ -1,11 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
 import { Turns } from "./turns.js";
 
 /** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
 async function run(requests: Readonly<Record<string, readonly number[]>>): Promise<string> {
   let [nowMs, log, isDone] = [0, "", false];
-  const { pause } = new Turns({ monotonicMs: () => nowMs });
+  const { pause } = new Turns({ ...realClock(), monotonicMs: () => nowMs });
   const mark = (): void => {
     log += "|";
     if (!isDone) setImmediate(mark);
@@ -31,7 +32,7 @@ it("lets short requests run without a pause", async () => {
 });
 
 it("runs one long step per turn, and the requests alternate", async () => {
-  expect(await run({ a: [50, 50, 50], b: [50, 50] })).toBe("a|a|b|a|b");
+  expect(await run({ a: [50, 50, 50], b: [15, 15] })).toBe("a|a|b|a|b");
 });
 
 it("resumes many short requests in one turn", async () => {

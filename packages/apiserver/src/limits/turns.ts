@@ -3,26 +3,28 @@
  * work. The call costs almost nothing until the current callback of the event loop has run for a
  * slice. Then the caller waits in a queue, and the server handles its connections first.
  */
+import type { Pause } from "@sagong/api/steps";
 import type { Clock } from "@sagong/base";
-
-/** Undefined if the caller may continue at once. */
-export type Pause = () => Promise<void> | undefined;
-
-/** For clusters in virtual time, where work takes no time. */
-export const NO_PAUSE: Pause = () => undefined;
 
 /** Usual requests take less than a millisecond, so they almost never wait. */
 const SLICE_MS = 10;
 
+/**
+ * After a step of this length the queue rests for a tenth of the step's time. Other requests can then
+ * get their answer from the store, and wait for only one step.
+ */
+const LONG_STEP_MS = 30;
+const REST_SHARE = 0.1;
+
 export class Turns {
-  readonly #clock: Pick<Clock, "monotonicMs">;
+  readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
   /** First in, first out. The limits of requests in flight bound its length. */
   readonly #waiters: (() => void)[] = [];
   /** Start of the current slice. Undefined between slices. */
   #startMs: number | undefined;
   #isScheduled = false;
 
-  constructor(clock: Pick<Clock, "monotonicMs">) {
+  constructor(clock: Pick<Clock, "monotonicMs" | "schedule">) {
     this.#clock = clock;
   }
 
@@ -31,32 +33,38 @@ export class Turns {
       this.#startMs = this.#clock.monotonicMs();
       afterPromises(() => (this.#startMs = undefined));
     }
-    if (!this.#isSpent()) return undefined;
-    this.#schedule();
+    const spentMs = this.#spentMs();
+    if (spentMs < SLICE_MS) return undefined;
+    this.#schedule(spentMs);
     return new Promise((resolve) => this.#waiters.push(resolve));
   };
 
-  #isSpent(): boolean {
-    return this.#clock.monotonicMs() - (this.#startMs ?? Infinity) >= SLICE_MS;
+  #spentMs(): number {
+    return this.#startMs === undefined ? 0 : this.#clock.monotonicMs() - this.#startMs;
   }
 
-  #schedule(): void {
+  #schedule(spentMs: number): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => {
+    const start = (): void => {
       this.#isScheduled = false;
       this.#startMs = this.#clock.monotonicMs();
       this.#resume();
-    });
+    };
+    // A single immediate would follow the current callback before any connection is read.
+    if (spentMs < LONG_STEP_MS) setImmediate(() => setImmediate(start));
+    else
+      this.#clock.schedule(Math.min(spentMs * REST_SHARE, LONG_STEP_MS), () => setImmediate(start));
   }
 
   /** Resumes one waiter after another, until the slice is spent. */
   #resume(): void {
     this.#waiters.shift()?.();
     afterPromises(() => {
-      if (this.#waiters.length > 0 && !this.#isSpent()) return this.#resume();
+      const spentMs = this.#spentMs();
+      if (this.#waiters.length > 0 && spentMs < SLICE_MS) return this.#resume();
       this.#startMs = undefined;
-      if (this.#waiters.length > 0) this.#schedule();
+      if (this.#waiters.length > 0) this.#schedule(spentMs);
     });
   }
 }

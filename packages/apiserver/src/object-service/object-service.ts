@@ -30,8 +30,10 @@ import {
   type WriteObjectsAnswers,
   type WriteObjectsRequest,
 } from "@sagong/api/gen/grpc/object";
+import { MAX_BATCH_WRITES } from "@sagong/api/limits";
 import type { KubeObject, WatchEvent } from "@sagong/api/resource";
 import { LEASES } from "@sagong/api/resources";
+import { NO_PAUSE, type Pause } from "@sagong/api/steps";
 import type { User } from "@sagong/api/user";
 import { errorText, type Logger } from "@sagong/base";
 import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
@@ -66,11 +68,6 @@ export interface ObjectServiceOptions {
   readonly clientFor: (user: User, metadata: Metadata) => ObjectClient | Promise<ObjectClient>;
 }
 
-/** Maximum size of a request: the largest object that the REST API accepts, plus names. */
-export const MAX_OBJECT_REQUEST_BYTES: number = 4 * 1024 * 1024;
-
-/** Maximum number of writes in one `Write` call. */
-const MAX_WRITES = 256;
 /** The same limit as for the REST API. Watches have a separate one, because they last long. */
 const MAX_CALLS_IN_FLIGHT = 400;
 const MAX_WATCHES = 10_000;
@@ -78,9 +75,9 @@ const RETRY_AFTER_SECONDS = 1;
 
 export function createObjectService(
   options: ObjectServiceOptions,
-  dependencies: { readonly logger: Logger },
+  { logger, pause = NO_PAUSE }: { readonly logger: Logger; readonly pause?: Pause },
 ): ServiceImplementation {
-  const server = new ObjectServer(options, dependencies.logger);
+  const server = new ObjectServer(options, logger, pause);
   return implement(ObjectService, {
     get: (request, call) =>
       server.unary(call, (client) => server.get(request, client), isUrgent(request)),
@@ -101,10 +98,12 @@ export function createObjectService(
 class ObjectServer {
   readonly #options: ObjectServiceOptions;
   readonly #logger: Logger;
+  readonly #pause: Pause;
   #calls = 0;
   #watches = 0;
 
-  constructor(options: ObjectServiceOptions, logger: Logger) {
+  constructor(options: ObjectServiceOptions, logger: Logger, pause: Pause) {
+    this.#pause = pause;
     this.#options = options;
     this.#logger = logger;
   }
@@ -121,6 +120,7 @@ class ObjectServer {
       const client = await this.#clientOf(call);
       this.#enter(isUrgent);
       try {
+        await this.#pause();
         return await answer(client);
       } finally {
         this.#calls--;
@@ -137,6 +137,11 @@ class ObjectServer {
   #enter(isUrgent = false): void {
     if (this.#calls >= MAX_CALLS_IN_FLIGHT && !isUrgent) throw tooMany();
     this.#calls++;
+  }
+
+  async #answerOf(object: KubeObject): Promise<ObjectResponse> {
+    await this.#pause();
+    return ObjectResponse.create({ object: toObjectBytes(object) });
   }
 
   #refusal(error: unknown): RpcError {
@@ -156,7 +161,7 @@ class ObjectServer {
   async get(request: GetObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
     const key = keyOf(request.key);
-    return answerOf(await client.get(resource, key));
+    return this.#answerOf(await client.get(resource, key));
   }
 
   async *list(request: ListObjectsRequest, call: ServerCall): AsyncGenerator<ListObjectsPart> {
@@ -175,7 +180,10 @@ class ObjectServer {
         metricLabelSelector: request.metricLabelSelector || undefined,
       });
     });
-    yield* listParts(list);
+    for (const part of listParts(list)) {
+      yield part;
+      await this.#pause();
+    }
   }
 
   watch(request: WatchObjectsRequest, call: ServerCall): AsyncIterable<WatchObjectsBatch> {
@@ -228,7 +236,7 @@ class ObjectServer {
     const resource = resourceOf(request.resource);
     const object = objectOf(request.object, "object");
     const created = await client.create(resource, object, writeOptions(request));
-    return request.isUnread ? ObjectResponse.create() : answerOf(created);
+    return request.isUnread ? ObjectResponse.create() : this.#answerOf(created);
   }
 
   async update(request: UpdateObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
@@ -236,7 +244,7 @@ class ObjectServer {
     const object = objectOf(request.object, "object");
     const subresource = request.subresource || undefined;
     const options = { ...writeOptions(request), subresource };
-    return answerOf(await client.update(resource, object, options));
+    return this.#answerOf(await client.update(resource, object, options));
   }
 
   async patch(request: PatchObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
@@ -246,7 +254,7 @@ class ObjectServer {
     const patch = jsonOf(request.patch, "patch");
     const { kind, force } = request;
     const options = { ...writeOptions(request), subresource, type: patchTypeOf(kind), force };
-    return answerOf(await client.patch(resource, key, patch, options));
+    return this.#answerOf(await client.patch(resource, key, patch, options));
   }
 
   async delete(request: DeleteObjectRequest, client: ObjectClient): Promise<DeleteObjectResponse> {
@@ -274,16 +282,18 @@ class ObjectServer {
     const { subresource } = request;
     const body = objectOf(request.body, "body");
     const options = writeOptions(request);
-    return answerOf(await client.createSubresource(resource, key, subresource, body, options));
+    return this.#answerOf(
+      await client.createSubresource(resource, key, subresource, body, options),
+    );
   }
 
   /** Counts as one call, because its size has the same limit. */
   write({ writes }: WriteObjectsRequest, call: ServerCall): AsyncIterable<WriteObjectsAnswers> {
     try {
       userOfCall(call);
-      if (writes.length > MAX_WRITES)
+      if (writes.length > MAX_BATCH_WRITES)
         throw badRequest(
-          `writes: Too many: ${writes.length}: must have at most ${MAX_WRITES} items`,
+          `writes: Too many: ${writes.length}: must have at most ${MAX_BATCH_WRITES} items`,
         );
       this.#enter();
       const answers = writes.map((write, index) => this.#answer(write, index, call));
@@ -302,6 +312,7 @@ class ObjectServer {
   ): Promise<WriteObjectAnswer> {
     try {
       const client = await this.#clientOf(call);
+      await this.#pause();
       return WriteObjectAnswer.create({ index, object: await this.#writeOne(write, client) });
     } catch (error) {
       return WriteObjectAnswer.create({
@@ -344,10 +355,6 @@ function userOfCall({ peerIdentity }: ServerCall): User {
  */
 function isUrgent({ resource }: { readonly resource: ResourceName | undefined }): boolean {
   return resource?.group === LEASES.group;
-}
-
-function answerOf(object: KubeObject): ObjectResponse {
-  return ObjectResponse.create({ object: toObjectBytes(object) });
 }
 
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────

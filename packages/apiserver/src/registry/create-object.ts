@@ -12,10 +12,11 @@ import { validateCreate } from "@sagong/api/validation/validate-kind";
 import { objectKey } from "../storage/key-path.js";
 import { versioned } from "../storage/cached-object.js";
 import { allocatorOf } from "./allocators.js";
+import { checkWrittenSize } from "./check-written-size.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
 import { completed, fromStored, storable, toStored } from "./stored-form.js";
 import type { WriteContext } from "./write-context.js";
-import { nowText, refuse, type WriteDependencies } from "./write-dependencies.js";
+import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
 
 const MAX_NAME_ATTEMPTS = 8;
 
@@ -29,11 +30,16 @@ export async function createObject(
   { kind, object: given, context }: Creation,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
-  const { schema } = dependencies;
-  const complete = await owned(
-    { kind, context, object: completed(schema, kind, toStored(schema, kind, given)) },
-    dependencies,
-  );
+  const { schema, pause } = dependencies;
+  await pause();
+  const stored = toStored(schema, kind, given);
+  await pause();
+  const object = completed(schema, kind, stored);
+  await pause();
+  checkWrittenSize("object", object);
+  await pause();
+  const complete = await owned({ kind, context, object }, dependencies);
+  await pause();
   const creation = { kind, context, object: complete };
   const ownName = complete.metadata.name;
   if (!context.dryRun) {
@@ -74,11 +80,14 @@ async function createOnce(
   { kind, object, context }: Creation,
   dependencies: CreateWithCacheDependencies,
 ): Promise<KubeObject | undefined> {
-  const { schema } = dependencies;
+  const { schema, pause } = dependencies;
   const storage = dependencies.storageOf(kind);
   const prepared = kind.strategy.prepareCreate(withSystemFields(kind, object, dependencies));
   await kind.rules.load?.(prepared, nextTurn);
-  refuse(kind, prepared, validateCreate({ kind, schema, object: prepared }));
+  await pause();
+  const validated = { kind, schema, object: prepared };
+  refuse(kind, prepared, await withSlowCauses(validated, validateCreate(validated), dependencies));
+  await pause();
   const admitted = {
     operation: "create",
     kind,
@@ -87,6 +96,7 @@ async function createOnce(
     before: undefined,
   } as const;
   await dependencies.admission.validate(admitted, dependencies);
+  await pause();
   const { namespace, name = "" } = prepared.metadata;
   const key = objectKey(kind, { namespace, name });
   const allocator = allocatorOf(kind);
@@ -126,7 +136,10 @@ async function owned(
     ...write,
     nowText: nowText(dependencies),
   });
-  return { ...object, metadata: { ...object.metadata, managedFields } };
+  const result = { ...object, metadata: { ...object.metadata, managedFields } };
+  await dependencies.pause();
+  checkWrittenSize("managedFields", result);
+  return result;
 }
 
 /** Sets the metadata that only the server may set, and removes the client's values for it. */

@@ -32,6 +32,7 @@ import { ownableFields } from "@sagong/api/managed-fields/ownable-fields";
 import { equalTrees } from "@sagong/api/patch/json-tree";
 import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
 import type { Schema } from "@sagong/api/schema/schema";
+import type { Pause } from "@sagong/api/steps";
 import type { WriteContext } from "./write-context.js";
 
 type ManagedFields = readonly ManagedFieldsEntry[] | undefined;
@@ -63,10 +64,12 @@ export interface AppliedWrite {
 export class FieldOwnership {
   readonly #schema: Schema;
   readonly #catalogue: ResourceCatalogue;
+  readonly #pause: Pause;
   readonly #shapes: FieldShapes;
   readonly #versions = new WeakMap<KindDefinition, Map<string, ObjectApiVersion>>();
 
-  constructor(schema: Schema, catalogue: ResourceCatalogue) {
+  constructor(schema: Schema, catalogue: ResourceCatalogue, pause: Pause) {
+    this.#pause = pause;
     this.#schema = schema;
     this.#catalogue = catalogue;
     this.#shapes = new FieldShapes(schema);
@@ -88,6 +91,7 @@ export class FieldOwnership {
       before: before && version.fromStored(withoutOwners(before)),
       after: version.fromStored(after),
     };
+    await this.#pause();
     const changesIn = await changesOf(written, {
       findVersion: this.#finder(kind, subresource),
       apiVersions: known.map((entry) => entry.apiVersion),
@@ -97,7 +101,10 @@ export class FieldOwnership {
         return NO_CHANGES;
       },
     });
-    return managedFieldsOf(capped(updateOwners(known, { writer, changesIn, nowText })));
+    await this.#pause();
+    const entries = updateOwners(known, { writer, changesIn, nowText });
+    await this.#pause();
+    return managedFieldsOf(capped(entries));
   }
 
   /**
@@ -120,7 +127,9 @@ export class FieldOwnership {
       entries: entriesOf(managedFields),
       applier: { manager, operation: "Apply", apiVersion, subresource },
       nowText,
+      pause: this.#pause,
     });
+    await this.#pause();
     // kubectl's migration from client-side apply. The annotation has no meaning for other managers.
     const isKubectl = manager === "kubectl";
     const open = isKubectl ? conflictsSinceLastApplied(conflicts, bare, version) : conflicts;

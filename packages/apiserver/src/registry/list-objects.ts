@@ -7,13 +7,19 @@ import { badRequest, invalidOptions, versionTooLarge } from "@sagong/api/api-sta
 import type { ListMeta } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject } from "@sagong/api/resource";
+import { NO_PAUSE, type Pause, runInTurns } from "@sagong/api/steps";
 import { FieldErrors } from "@sagong/api/validation/field-errors";
 import { CachedObject } from "../storage/cached-object.js";
 import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import type { CacheList, WatchCache } from "../storage/watch-cache.js";
-import { type ListSelection, selectionPredicate, versionOf } from "./selection-predicate.js";
+import {
+  type ListSelection,
+  selectionPredicate,
+  selectItems,
+  versionOf,
+} from "./selection-predicate.js";
 import { REACH_LIMIT_MS } from "./watch-objects.js";
 
 export interface ListQuery extends ListSelection {
@@ -46,6 +52,8 @@ export function listMetadata({ version, next, remaining }: ListedObjects): ListM
 export interface ListDependencies {
   readonly storage: Storage;
   readonly cache: WatchCache;
+  /** Default: a list does not take turns with other requests. */
+  readonly pause?: Pause;
 }
 
 /** Minimum number of keys per read if a selector may exclude many of them. */
@@ -54,7 +62,7 @@ const SELECTED_PAGE_KEYS = 1_000;
 export async function listObjects(
   resource: KindDefinition,
   query: ListQuery,
-  { storage, cache }: ListDependencies,
+  { storage, cache, pause = NO_PAUSE }: ListDependencies,
 ): Promise<ListedObjects> {
   checkQuery(query);
   const { namespace, resourceVersion = "", resourceVersionMatch: match = "", limit } = query;
@@ -69,6 +77,7 @@ export async function listObjects(
     // Like in kube-apiserver, "0" returns the whole list.
     limit: resourceVersion === "0" ? undefined : limit,
     matches,
+    pause,
     isSelected: Boolean(query.labelSelector) || Boolean(query.fieldSelector),
   };
   // With a limit, the version is exact, because the following pages must have the same one.
@@ -88,6 +97,7 @@ interface PageRequest {
   readonly after: string | undefined;
   readonly limit: number | undefined;
   readonly matches: (object: KubeObject) => boolean;
+  readonly pause: Pause;
   readonly isSelected: boolean;
 }
 
@@ -107,22 +117,17 @@ async function listExact(
     if (!same) return await listStored(page, { storage, version });
     // If the version is compacted, the client must get that error, even though the cache could answer.
     await storage.list(prefix, { version, limit: 1 });
-    return pageOf(same, page);
+    return await pageOf(same, page);
   } catch (error) {
     throw isPage ? expiredPageError(error, prefix, after) : error;
   }
 }
 
-function pageOf(
+async function pageOf(
   { items: all, version }: CacheList,
-  { resource, prefix, limit = Infinity, matches, isSelected }: PageRequest,
-): ListedObjects {
-  const items: CachedObject[] = [];
-  let taken = 0;
-  while (taken < all.length && items.length < limit) {
-    const item = all[taken++];
-    if (item && matches(item.object)) items.push(item);
-  }
+  { resource, prefix, limit, matches, pause, isSelected }: PageRequest,
+): Promise<ListedObjects> {
+  const { items, taken } = await runInTurns(selectItems(all, matches, limit), pause);
   const left = all.length - taken;
   const last = all[taken - 1];
   if (left === 0 || !last) return { items, version, next: undefined, remaining: undefined };
@@ -133,7 +138,7 @@ function pageOf(
 
 /** Reads the list from the store, at `version` or the current one. */
 async function listStored(
-  { prefix, limit = Infinity, matches, isSelected, ...page }: PageRequest,
+  { prefix, limit = Infinity, matches, pause, isSelected, ...page }: PageRequest,
   { storage, version = 0 }: { readonly storage: Storage; readonly version?: number },
 ): Promise<ListedObjects> {
   const items: CachedObject[] = [];
@@ -145,13 +150,10 @@ async function listStored(
     const range = { after, version: at, limit: keys === Infinity ? undefined : keys };
     const read = await storage.list(prefix, range);
     at = read.version;
-    let taken = 0;
-    for (const stored of read.items) {
-      taken++;
-      after = stored.key;
-      if (matches(stored.object)) items.push(new CachedObject(stored));
-      if (items.length >= limit) break;
-    }
+    const selection = selectItems(read.items, matches, limit - items.length);
+    const { items: selected, taken } = await runInTurns(selection, pause);
+    for (const stored of selected) items.push(new CachedObject(stored));
+    after = read.items[taken - 1]?.key ?? after;
     const isMore = read.more || taken < read.items.length;
     if (items.length < limit && isMore) continue;
     const next =

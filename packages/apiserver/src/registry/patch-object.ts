@@ -6,13 +6,14 @@ import { writeJson } from "@sagong/api/codec/json";
 import type { WholeFloats } from "@sagong/api/codec/json-parser";
 import { type ExpectedKind, inspectObject, type ReadObject } from "@sagong/api/codec/read-object";
 import { HIDDEN, isSecret } from "@sagong/api/hide-secret-values";
-import { jsonPatch } from "@sagong/api/patch/json-patch";
+import { jsonPatchInSteps } from "@sagong/api/patch/json-patch";
 import { isTree } from "@sagong/api/patch/json-tree";
 import { mergePatch } from "@sagong/api/patch/merge-patch";
 import { strategicMergePatch } from "@sagong/api/patch/strategic-merge-patch";
 import { findWholeFloats, markWholeFloats } from "@sagong/api/patch/whole-floats";
 import type { KubeObject } from "@sagong/api/resource";
 import type { Schema } from "@sagong/api/schema/schema";
+import type { Steps } from "@sagong/api/steps";
 import type { PatchType } from "@sagong/client/object-client";
 
 export interface ObjectPatch {
@@ -32,12 +33,17 @@ interface PatchOptions {
 }
 
 /** Throws `ApiError` if the patch cannot be applied or the result is invalid. */
-export function patchObject(
+export function* patchObject(
   before: KubeObject,
   { type, patch, wholeFloats, errors }: ObjectPatch,
   options: PatchOptions,
-): ReadObject {
-  const { value: patched, ...floats } = applied(before, { type, patch, wholeFloats }, options);
+): Steps<ReadObject> {
+  const { value: patched, ...floats } = yield* applied(
+    before,
+    { type, patch, wholeFloats },
+    options,
+  );
+  yield;
   const refused = (why: string): ApiError =>
     patchRefusal(isSecret(before) ? HIDDEN : type === "strategic-merge" ? patch : patched, why);
   try {
@@ -78,15 +84,17 @@ interface Patched {
   readonly wholeFloats?: WholeFloats;
 }
 
-function applied(
+function* applied(
   document: KubeObject,
   { type, patch, wholeFloats = new Map() }: Omit<ObjectPatch, "errors">,
   { schema, expected }: PatchOptions,
-): Patched {
+): Steps<Patched> {
   switch (type) {
     case "json":
-      if (wholeFloats.size === 0) return { value: jsonPatch(document, patch) };
-      return findWholeFloats(jsonPatch(document, markWholeFloats(patch, wholeFloats)));
+      if (wholeFloats.size === 0) return { value: yield* jsonPatchInSteps(document, patch) };
+      return findWholeFloats(
+        yield* jsonPatchInSteps(document, markWholeFloats(patch, wholeFloats)),
+      );
     case "merge":
       return { value: mergePatch(document, patch), wholeFloats };
     case "strategic-merge": {

@@ -25,12 +25,12 @@ import {
   type Resource,
 } from "@sagong/api/resource";
 import type { Schema } from "@sagong/api/schema/schema";
+import { NO_PAUSE, type Pause } from "@sagong/api/steps";
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { AdmissionChain } from "../admission/admission-chain.js";
 import { DryRunAdmission } from "../admission/dry-run-admission.js";
 import { createAdmission } from "../admission/create-admission.js";
 import { RESOURCE_QUOTA } from "../admission/plugin-table.js";
-import { NO_PAUSE, type Pause } from "../limits/turns.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { VersionedStorage } from "../storage/versioned-storage.js";
 import { EncodingCache } from "../storage/encoding-cache.js";
@@ -119,7 +119,7 @@ export class Registry {
     this.catalogue = dependencies.catalogue ?? new ResourceCatalogue();
     this.authorizer = dependencies.authorizer ?? ALLOW_ALL;
     this.pause = dependencies.pause ?? NO_PAUSE;
-    this.ownership = new FieldOwnership(dependencies.schema, this.catalogue);
+    this.ownership = new FieldOwnership(dependencies.schema, this.catalogue, this.pause);
     this.#forget = this.catalogue.onChange((change) => this.#closeRemoved(change));
     const steady = new CachedLists((kind) => this.cacheOf(kind));
     const { admission = createAdmission({}, dependencies) } = dependencies;
@@ -345,6 +345,7 @@ export class Registry {
     return listObjects(kind, query, {
       storage: this.#storageOf(kind),
       cache: this.cacheOf(kind),
+      pause: this.pause,
     });
   }
 
@@ -355,6 +356,7 @@ export class Registry {
       cache: this.cacheOf(kind),
       clock,
       random,
+      pause: this.pause,
       currentVersion: () => storage.currentVersion(),
     });
   }

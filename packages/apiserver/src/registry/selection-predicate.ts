@@ -1,9 +1,12 @@
 /** The selectors and the version of a list or watch. */
 import { badRequest } from "@sagong/api/api-status";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { MAX_SELECTOR_CHARACTERS, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
-import { parseFieldSelector } from "@sagong/api/selectors/field-selector";
+import { fieldTerms, parseFieldSelector } from "@sagong/api/selectors/field-selector";
 import { parseLabelSelector } from "@sagong/api/selectors/label-selector";
+import { parseLabelRequirements } from "@sagong/api/selectors/parse-label-requirements";
+import type { Steps } from "@sagong/api/steps";
 
 export interface ListSelection {
   readonly namespace?: string | undefined;
@@ -16,12 +19,43 @@ export function selectionPredicate(
   resource: KindDefinition,
   { namespace, labelSelector = "", fieldSelector = "" }: ListSelection,
 ): (object: KubeObject) => boolean {
+  checkSelector("labelSelector", labelSelector);
+  checkSelector("fieldSelector", fieldSelector);
   const labels = parseLabelSelector(labelSelector);
   const fields = parseFieldSelector(resource, fieldSelector);
   return (object) =>
     (namespace === undefined || object.metadata.namespace === namespace) &&
     labels(object.metadata.labels) &&
     fields(object);
+}
+
+/** Each term is compared with each object, and with each event of a watch. */
+function checkSelector(name: string, text: string): void {
+  if (text.length > MAX_SELECTOR_CHARACTERS)
+    throw badRequest(`${name} exceeds the limit of ${MAX_SELECTOR_CHARACTERS} characters`);
+  if (text.length <= MAX_SELECTOR_TERMS) return;
+  const terms = name === "labelSelector" ? parseLabelRequirements(text) : fieldTerms(text);
+  if (terms.length > MAX_SELECTOR_TERMS)
+    throw badRequest(`${name} exceeds the limit of ${MAX_SELECTOR_TERMS} terms`);
+}
+
+/** Number of objects that are compared between two pauses. */
+const OBJECTS_PER_STEP = 100;
+
+/** The first `limit` items that match, and the number of items that were compared for them. */
+export function* selectItems<T extends { readonly object: KubeObject }>(
+  all: readonly T[],
+  matches: (object: KubeObject) => boolean,
+  limit: number = Infinity,
+): Steps<{ readonly items: T[]; readonly taken: number }> {
+  const items: T[] = [];
+  let taken = 0;
+  while (taken < all.length && items.length < limit) {
+    const item = all[taken++];
+    if (item && matches(item.object)) items.push(item);
+    if (taken % OBJECTS_PER_STEP === 0) yield;
+  }
+  return { items, taken };
 }
 
 /** A name that is equal for equal selections, for use as a cache key. */

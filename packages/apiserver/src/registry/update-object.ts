@@ -15,11 +15,12 @@ import { objectKey } from "../storage/key-path.js";
 import { versioned } from "../storage/cached-object.js";
 import type { StorageChange, Stored } from "../storage/storage.js";
 import { allocatorOf } from "./allocators.js";
+import { checkWrittenSize } from "./check-written-size.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import { completed, fromStored, storable, toStored } from "./stored-form.js";
 import type { WriteContext } from "./write-context.js";
 import { canBeRemoved } from "./finalizers.js";
-import { nowText, refuse, type WriteDependencies } from "./write-dependencies.js";
+import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
 
 export interface ObjectUpdate {
   readonly kind: KindDefinition;
@@ -39,18 +40,22 @@ export function updateObject(
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
   const { kind, key, change, context } = request;
-  const { schema, storage } = dependencies;
+  const { schema, storage, pause } = dependencies;
   const allocator = allocatorOf(kind);
   const path = objectKey(kind, key);
   return guaranteedUpdate(request, dependencies, async (stored, isLatest) => {
     const before = versioned(stored).object;
+    await pause();
     const changed = await change(fromStored(kind, before));
+    await pause();
     const { managedFields: requestedFields, ...metadata } = changed.metadata;
     const given = toStored(schema, kind, { ...changed, metadata }, before);
     checkExpected(kind, given, before);
     const next = await prepared(request, { given, before, requestedFields }, dependencies);
+    await pause();
     const admitted = { operation: "update", kind, context, object: next, before } as const;
     await dependencies.admission.validate(admitted, dependencies);
+    await pause();
     const isSame = equalTrees(storable(withFormerTimes(next, before)), storable(stored.object));
     if (isSame && !(stored.isStale && isLatest))
       return isLatest ? fromStored(kind, before) : undefined;
@@ -61,6 +66,7 @@ export function updateObject(
       await allocator.release(next, dependencies);
       return fromStored(kind, versioned({ object: next, version: gone }).object);
     }
+    await pause();
     const written = await dependencies.quotas.write(admitted, (beside) =>
       replaceStored({ kind, context, stored, next }, beside, dependencies),
     );
@@ -127,7 +133,8 @@ async function prepared(
   { given, before, requestedFields }: Step,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
-  const { schema } = dependencies;
+  const { schema, pause } = dependencies;
+  await pause();
   const admitted = async (object: KubeObject): Promise<KubeObject> =>
     dependencies.admission.admit(
       { operation: "update", kind, context, object, before },
@@ -136,6 +143,9 @@ async function prepared(
   if (rules === "none") return admitted(withManagedFields(given, before.metadata.managedFields));
   const metadata = keptMetadata(given.metadata, before.metadata);
   const after = completed(schema, kind, { ...given, metadata }, before);
+  await pause();
+  checkWrittenSize("object", after, before);
+  await pause();
   const managedFields = context.isApply
     ? requestedFields
     : await dependencies.ownership.afterWrite({
@@ -146,17 +156,30 @@ async function prepared(
         requestedFields,
         nowText: nowText(dependencies),
       });
-  const complete = await admitted(withManagedFields(after, managedFields));
+  const owned = withManagedFields(after, managedFields);
+  await pause();
+  checkWrittenSize("managedFields", owned, before);
+  const complete = await admitted(owned);
   await kind.rules.load?.(complete, nextTurn);
+  await pause();
   if (rules === "status" || (typeof rules === "object" && "status" in rules)) {
     const object = kind.strategy.prepareStatus(complete, before);
     const status = { kind, schema, object, before };
-    refuse(kind, object, validateStatus(rules === "status" ? status : { ...status, rules }));
+    const causes =
+      rules === "status"
+        ? await withSlowCauses(status, validateStatus(status), dependencies)
+        : validateStatus({ ...status, rules });
+    refuse(kind, object, causes);
     return object;
   }
   const object = kind.strategy.prepareUpdate(complete, before);
   const update = { kind, schema, object, before };
-  refuse(kind, object, validateUpdate(rules === "update" ? update : { ...update, rules }));
+  const causes =
+    rules === "update"
+      ? await withSlowCauses(update, validateUpdate(update), dependencies)
+      : validateUpdate({ ...update, rules });
+  refuse(kind, object, causes);
+  await pause();
   return counted(kind, object, before);
 }
 

@@ -9,6 +9,7 @@
  */
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import { apiVersionOf, INITIAL_EVENTS_END, type KubeObject } from "@sagong/api/resource";
+import { NO_PAUSE, type Pause, runInTurns } from "@sagong/api/steps";
 import { type Clock, type Random, randomFraction, type Timer } from "@sagong/base";
 import { CachedObject } from "../storage/cached-object.js";
 import { resourcePrefix } from "../storage/key-path.js";
@@ -19,6 +20,7 @@ import type { CacheChange } from "../storage/watch-window.js";
 import {
   type ListSelection,
   selectionPredicate,
+  selectItems,
   selectionName,
   versionOf,
 } from "./selection-predicate.js";
@@ -57,6 +59,8 @@ export interface WatchObjectsDependencies {
   readonly cache: WatchCache;
   readonly clock: Clock;
   readonly random: Random;
+  /** Default: a watch does not take turns with other requests. */
+  readonly pause?: Pause;
   /** Current version of the store. */
   readonly currentVersion: () => Promise<number>;
 }
@@ -80,14 +84,13 @@ export async function* watchObjects(
   const name = selectionName(resource, query);
   const watch = await begin(resource, query, dependencies);
   const end = new WatchEnd(watch, query, dependencies);
-  const { clock } = dependencies;
+  const { clock, pause = NO_PAUSE } = dependencies;
   const bookmarks = query.allowWatchBookmarks
     ? new WatchBookmarks({ clock, watch, timeoutMs: end.timeoutMs })
     : undefined;
   try {
-    const initial: RegistryEvent[] = watch.initial
-      .filter(({ object }) => matches(object))
-      .map((stored) => ({ type: "ADDED", stored }));
+    const { items } = await runInTurns(selectItems(watch.initial, matches), pause);
+    const initial: RegistryEvent[] = items.map((stored) => ({ type: "ADDED", stored }));
     if (query.sendInitialEvents && bookmarks)
       initial.push({ type: "BOOKMARK", stored: bookmark(watch.version), initialEnd: true });
     if (initial.length > 0) yield initial;

@@ -4,9 +4,10 @@ import type { StatusCause } from "@sagong/api/gen/meta-v1";
 import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
 import { timeText } from "@sagong/api/meta/time-text";
 import type { KubeObject, ObjectKey } from "@sagong/api/resource";
+import { type Pause, runInTurns } from "@sagong/api/steps";
+import { FieldErrors } from "@sagong/api/validation/field-errors";
 import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
-import type { Pause } from "../limits/turns.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage, Stored } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
@@ -55,6 +56,18 @@ export function refuse(
   causes: readonly StatusCause[],
 ): void {
   if (causes.length > 0) throw invalid(kind, metadata.name ?? "", causes);
+}
+
+/** Adds the causes of the kind's rules that can take long. These take turns with other requests. */
+export function withSlowCauses(
+  { kind, object, before }: { kind: KindDefinition; object: KubeObject; before?: KubeObject },
+  causes: readonly StatusCause[],
+  { pause }: Pick<WriteDependencies, "pause">,
+): Promise<readonly StatusCause[]> | readonly StatusCause[] {
+  if (!kind.rules.inSteps) return causes;
+  const errors = new FieldErrors();
+  errors.causes.push(...causes);
+  return runInTurns(kind.rules.inSteps(object, before, errors), pause).then(() => errors.causes);
 }
 
 export function nowText({ clock }: Pick<WriteDependencies, "clock">): string {

@@ -4,11 +4,18 @@
  * author's context (`WriteContext`) to admission, strategy and store.
  */
 import { methodNotAllowed, notServed } from "@sagong/api/api-status";
+import { checkObjectSize } from "@sagong/api/codec/check-size";
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { type ExpectedKind, type ObjectSource, readObject } from "@sagong/api/codec/read-object";
+import {
+  type ExpectedKind,
+  type ObjectSource,
+  type ReadObject,
+  readObject,
+} from "@sagong/api/codec/read-object";
 import { isReview } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject } from "@sagong/api/resource";
 import type { Schema } from "@sagong/api/schema/schema";
+import { type Pause, runInTurns } from "@sagong/api/steps";
 import type { Clock } from "@sagong/base";
 import { reviewToken } from "../authentication/review-token.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
@@ -21,9 +28,11 @@ import type { Registry } from "./registry.js";
 import type { WriteContext } from "./write-context.js";
 import { createPart, createWhole, patchPart, updatePart } from "./write-subresource.js";
 
+type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;
+
 export type WriteContent =
   /** The body is parsed when its expected kind is known. */
-  | { readonly verb: "create" | "update"; readonly parse: (expected: ExpectedKind) => ObjectSource }
+  | { readonly verb: "create" | "update"; readonly parse: Parse }
   | { readonly verb: "patch"; readonly patch: ObjectPatch }
   /** Server-side apply, which needs the right to patch. */
   | { readonly verb: "apply"; readonly source: ObjectSource; readonly force: boolean }
@@ -60,9 +69,16 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
   const part = subresourceAccess(kind, context.subresource, verb);
   const { fieldValidation } = context;
   const options = { schema: target.schema, fieldValidation, expected: part.kind };
+  const { pause } = target.registry;
+  const read = async (parse: Parse): Promise<ReadObject> => {
+    const source = await parse(part.kind);
+    await checkSent(source.tree, "the object", pause);
+    return readObject(source, options);
+  };
+  await pause();
   if (isReview(kind)) {
     if (content.verb !== "create") throw methodNotAllowed();
-    const { object, warnings } = readObject(content.parse(part.kind), options);
+    const { object, warnings } = await read(content.parse);
     if ("actsOn" in kind) {
       const { resource, subresource } = kind.actsOn;
       const acted = target.registry.catalogue.find(resource);
@@ -83,16 +99,23 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
   const subject = { kind, key: { ...key, name: key.name ?? "" }, context, part };
   switch (content.verb) {
     case "create": {
-      const given = readObject(content.parse(part.kind), options);
+      const given = await read(content.parse);
       if (context.subresource === undefined) return createWhole(subject, given, target);
       return createPart(subject, given, target);
     }
     case "update":
-      return updatePart(subject, readObject(content.parse(part.kind), options), target);
+      return updatePart(subject, await read(content.parse), target);
     case "patch":
-      return patchPart(subject, (before) => patchObject(before, content.patch, options), target);
+      await checkSent(content.patch.patch, "the patch", pause);
+      return patchPart(
+        subject,
+        (before) => runInTurns(patchObject(before, content.patch, options), pause),
+        target,
+      );
     case "apply": {
+      await checkSent(content.source.tree, "the object", pause);
       const given = readAppliedConfiguration(content.source, subject.key, options);
+      await pause();
       return serverSideApply(subject, { ...given, force: content.force }, target);
     }
     case "delete": {
@@ -103,4 +126,11 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
       return { object, isNew: false, warnings: isSilent ? [] : [warning] };
     }
   }
+}
+
+/** Checks the limits, which are the same for all media types and callers. */
+async function checkSent(tree: unknown, subject: string, pause: Pause): Promise<void> {
+  await pause();
+  checkObjectSize(tree, subject);
+  await pause();
 }

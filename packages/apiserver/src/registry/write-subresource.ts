@@ -160,12 +160,12 @@ export async function updateOrCreate(
 
 export async function patchPart(
   subject: WriteSubject,
-  apply: (part: KubeObject) => ReadObject,
+  apply: (part: KubeObject) => Promise<ReadObject>,
   target: WriteTarget,
 ): Promise<Written> {
   let warnings: readonly string[] = [];
-  const replacement = (before: KubeObject): KubeObject => {
-    const patched = apply(before);
+  const replacement = async (before: KubeObject): Promise<KubeObject> => {
+    const patched = await apply(before);
     checkPlace(subject, patched.object);
     ({ warnings } = patched);
     return patched.object;
@@ -177,12 +177,12 @@ export async function patchPart(
 /** Changes a part of the object. `replacement` returns the new part. */
 function change(
   subject: WriteSubject,
-  replacement: (part: KubeObject) => KubeObject,
+  replacement: (part: KubeObject) => KubeObject | Promise<KubeObject>,
   target: WriteTarget,
 ): Promise<Written> {
   const nowText = timeText(target.clock.wallMs());
-  const next = (before: KubeObject, access: PartAccess<KubeObject>): KubeObject =>
-    access.write(before, replacement(access.read(before)), { nowText });
+  const next = async (before: KubeObject, access: PartAccess<KubeObject>): Promise<KubeObject> =>
+    access.write(before, await replacement(access.read(before)), { nowText });
   return changeAround(subject, next, target);
 }
 

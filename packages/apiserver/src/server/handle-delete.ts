@@ -1,8 +1,10 @@
 /** DELETE of one object, or of all objects that match a selector. */
 import { badRequest, invalidOptions, isApiError } from "@sagong/api/api-status";
+import { checkObjectSize } from "@sagong/api/codec/check-size";
 import { type ExpectedKind, readObject } from "@sagong/api/codec/read-object";
 import { parseInteger } from "@sagong/api/codec/integer";
 import type { KubeObject, ObjectKey } from "@sagong/api/resource";
+import { runInTurns } from "@sagong/api/steps";
 import { FieldErrors } from "@sagong/api/validation/field-errors";
 import type { DeleteOptions } from "../registry/delete-object.js";
 import { SERVER_CONTEXT } from "../registry/write-context.js";
@@ -90,7 +92,7 @@ const EXPECTED: ExpectedKind = { group: "", version: "v1", kind: "DeleteOptions"
 
 async function deletionOf(call: ResourceCall): Promise<Deletion> {
   const body = await readRequestBody(call.request);
-  const options = body.length === 0 ? queryOptions(call.url) : bodyOptions(call, body);
+  const options = body.length === 0 ? queryOptions(call.url) : await bodyOptions(call, body);
   const { gracePeriodSeconds, propagationPolicy, orphanDependents, dryRun = [] } = options;
   const errors = new FieldErrors();
   if (orphanDependents !== undefined && propagationPolicy !== undefined) {
@@ -118,10 +120,12 @@ async function deletionOf(call: ResourceCall): Promise<Deletion> {
 
 const POLICIES = ["Foreground", "Background", "Orphan"];
 
-function bodyOptions(call: ResourceCall, body: Buffer): SentOptions {
+async function bodyOptions(call: ResourceCall, body: Buffer): Promise<SentOptions> {
   const options = { schema: call.server.schema, expected: EXPECTED };
   const contentType = call.request.headers["content-type"];
-  const source = parseBody(body, { ...options, contentType });
+  const { pause } = call.server.registry;
+  const source = await runInTurns(parseBody(body, { ...options, contentType }), pause);
+  checkObjectSize(source.tree, "the body");
   call.audit?.sent(source.tree);
   const { object } = readObject(source, { ...options, fieldValidation: "Ignore" });
   return object as SentOptions; // The schema has validated it as this kind.

@@ -6,12 +6,13 @@ import { ApiError, methodNotAllowed, notFound, notServed } from "@sagong/api/api
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
 import type { KindDefinition, Verb } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject } from "@sagong/api/resource";
+import { runInTurns } from "@sagong/api/steps";
 import type { Clock } from "@sagong/base";
 import { secondText } from "../history/moment.js";
 import type { Past } from "../history/past.js";
 import { PastStorage } from "../history/past-storage.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
-import { selectionPredicate } from "../registry/selection-predicate.js";
+import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { fromStored } from "../registry/stored-form.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
@@ -119,7 +120,8 @@ async function answerAll(call: ResourceCall, past: Past, revision: number): Prom
   const stored = storedAt(call, past, revision);
   const { items: all } = await stored.list(resourcePrefix(kind, query.namespace));
   if (all.length === 0) await checkKind(kind, past, revision);
-  const items = all.map((one) => new CachedObject(one)).filter(({ object }) => matches(object));
+  const selected = await runInTurns(selectItems(all, matches), call.server.registry.pause);
+  const items = selected.items.map((one) => new CachedObject(one));
   return answerList(call, items, { resourceVersion: String(revision) });
 }
 

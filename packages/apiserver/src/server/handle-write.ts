@@ -5,6 +5,7 @@ import { JsonSyntaxError } from "@sagong/api/codec/json-parser";
 import { duplicateFields, parseJson } from "@sagong/api/codec/parse-json";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/codec/read-object";
 import { isTrue } from "@sagong/api/query-value";
+import { runInTurns, type Steps } from "@sagong/api/steps";
 import type { PatchType } from "@sagong/client/object-client";
 import type { ObjectPatch } from "../registry/patch-object.js";
 import type { WriteContext } from "../registry/write-context.js";
@@ -12,8 +13,9 @@ import { type WriteContent, writeObject, type Written } from "../registry/write-
 import { answerPart } from "./send-response.js";
 import { type ResourceCall, writeContext } from "./resource-request.js";
 import { sendWarnings } from "./http-exchange.js";
-import { parseYaml, YamlSyntaxError } from "./parse-yaml.js";
+import { parseYamlInSteps } from "./parse-yaml.js";
 import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
+import { YamlSyntaxError } from "./yaml-value.js";
 
 type WriteCall = ResourceCall<ServedDefinition>;
 
@@ -47,7 +49,7 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   const type = types.get(media);
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
   const context = writeContext(call, "PatchOptions");
-  const patch = parsePatch((await readRequestBody(call.request)).toString("utf8"), type);
+  const patch = parsePatch((await bodyOf(call)).toString("utf8"), type);
   call.audit?.sent(patch.patch);
   await write(call, context, { verb: "patch", patch });
 }
@@ -55,7 +57,8 @@ export async function handlePatch(call: WriteCall): Promise<void> {
 async function handleApply(call: WriteCall): Promise<void> {
   const context = writeContext(call, "PatchOptions", true);
   const force = isTrue(call.url.searchParams.get("force"));
-  const source = parseConfiguration((await readRequestBody(call.request)).toString("utf8"));
+  const text = (await bodyOf(call)).toString("utf8");
+  const source = await runInTurns(parseConfiguration(text), call.server.registry.pause);
   call.audit?.sent(source.tree);
   await write(call, context, { verb: "apply", source, force });
 }
@@ -65,6 +68,7 @@ async function write(call: WriteCall, context: WriteContext, content: WriteConte
   const key = { name: info.name, namespace: kind.namespaced ? info.namespace : undefined };
   if (kind.deprecation) call.notes.warn(kind.deprecation);
   const { object, isNew } = await noted(call, writeObject({ kind, key, content, context }, server));
+  await server.registry.pause();
   await answerPart(call, object, isNew ? 201 : 200);
 }
 
@@ -82,12 +86,21 @@ export async function noted(
   }
 }
 
-async function parserOf(call: WriteCall): Promise<(expected: ExpectedKind) => ObjectSource> {
-  const body = await readRequestBody(call.request);
-  const { schema } = call.server;
+async function bodyOf({ request, server }: WriteCall): Promise<Buffer> {
+  const body = await readRequestBody(request);
+  await server.registry.pause();
+  return body;
+}
+
+async function parserOf(
+  call: WriteCall,
+): Promise<(expected: ExpectedKind) => Promise<ObjectSource>> {
+  const body = await bodyOf(call);
+  const { schema, registry } = call.server;
   const contentType = call.request.headers["content-type"];
-  return (expected) => {
-    const source = parseBody(body, { schema, contentType, expected });
+  return async (expected) => {
+    const steps = parseBody(body, { schema, contentType, expected });
+    const source = await runInTurns(steps, registry.pause);
     call.audit?.sent(source.tree);
     return source;
   };
@@ -97,7 +110,7 @@ async function parserOf(call: WriteCall): Promise<(expected: ExpectedKind) => Ob
  * Parses the body of a server-side apply. It is YAML by definition, but most clients send the JSON
  * subset, which is parsed faster.
  */
-function parseConfiguration(text: string): ObjectSource {
+function* parseConfiguration(text: string): Steps<ObjectSource> {
   try {
     const { value, occurrences } = parseJson(text);
     if (occurrences.size === 0) return { tree: value, errors: [] };
@@ -105,7 +118,7 @@ function parseConfiguration(text: string): ObjectSource {
     if (!(error instanceof JsonSyntaxError)) throw error;
   }
   try {
-    const { value, duplicates } = parseYaml(text);
+    const { value, duplicates } = yield* parseYamlInSteps(text);
     return { tree: value, errors: duplicates };
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error;

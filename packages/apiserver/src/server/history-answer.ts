@@ -6,12 +6,12 @@
 import { writeJson } from "@sagong/api/codec/json";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
 import type { KubeObject } from "@sagong/api/resource";
+import type { Pause } from "@sagong/api/steps";
 import { encodeUtf8 } from "@sagong/base";
 import type { PageQuery } from "../history/history-page.js";
 import { secondText } from "../history/moment.js";
 import type { ObjectChange, ObjectHistory } from "../history/past.js";
 import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
-import type { Pause } from "../limits/turns.js";
 import type { Stored } from "../storage/storage.js";
 import { jsonListParts } from "./http-exchange.js";
 import type { RequestUrl } from "./request-info.js";

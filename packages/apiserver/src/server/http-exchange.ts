@@ -5,6 +5,7 @@ import { writeJson } from "@sagong/api/codec/json";
 import { encodeUtf8 } from "@sagong/base";
 import { headerValue } from "@sagong/client/rest/header-values";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
+import { TURN } from "./media/media.js";
 
 export interface SentBody {
   readonly code: number;
@@ -29,7 +30,11 @@ export async function sendParts(
 ): Promise<void> {
   if (response.headersSent) return;
   const source = parts[Symbol.iterator]();
-  const first = gathered(source, STREAM_FROM_BYTES);
+  let first = gathered(source, STREAM_FROM_BYTES);
+  for (; first === TURN; first = gathered(source, STREAM_FROM_BYTES)) {
+    await turn();
+    if (response.headersSent) return;
+  }
   response.statusCode = code;
   if (!response.hasHeader("content-type")) response.setHeader("content-type", "application/json");
   if (first.length <= STREAM_FROM_BYTES) {
@@ -106,6 +111,7 @@ function gathered(source: Iterator<Uint8Array>, bytes: number): Uint8Array {
   while (length <= bytes) {
     const { done, value } = source.next();
     if (done) break;
+    if (value === TURN && length === 0) return TURN;
     parts.push(value);
     length += value.length;
   }

@@ -76,7 +76,7 @@ export class ObjectEncoder {
   }
 
   /** Encodes one object. Throws `ApiError` NotAcceptable if the client accepts only a list. */
-  object(object: CachedObject | KubeObject): Parts {
+  object(object: CachedObject | KubeObject): Iterable<Uint8Array> {
     const { accepted } = this.#options;
     if (accepted.as === "PartialObjectMetadataList") {
       const why = `you requested PartialObjectMetadataList, but the requested object is not a list (${this.#type.kind})`;
@@ -126,7 +126,7 @@ export class ObjectEncoder {
     return together === TOO_LARGE ? mapped(events, each) : [together];
   }
 
-  #bookmark(event: RegistryEvent): Parts {
+  #bookmark(event: RegistryEvent): Iterable<Uint8Array> {
     const { kind, accepted } = this.#options;
     const object = eventObject(kind, event);
     if (!this.#isTable) return this.#object(justMade(object));
@@ -143,14 +143,14 @@ export class ObjectEncoder {
       : justMade(object);
   }
 
-  #object(answered: AnsweredObject): Parts {
+  #object(answered: AnsweredObject): Iterable<Uint8Array> {
     if (!this.#isTable) return this.#options.media.object(this.#shownType, this.#body(answered));
     const { object } = answered;
     return this.#tableParts(tableOf([object], this.#tableOptions(object.metadata)));
   }
 
   /** Only the first event of a watch contains the column definitions. */
-  #tableParts(table: Tree): Parts {
+  #tableParts(table: Tree): Iterable<Uint8Array> {
     const { media } = this.#options;
     const { kind: _kind, apiVersion: _apiVersion, ...all } = table;
     const shown = this.#hasHeaders ? { ...all, columnDefinitions: null } : all;

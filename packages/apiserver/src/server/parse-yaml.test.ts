@@ -2,8 +2,9 @@ import { readJson } from "@sagong/api/codec/json";
 import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { stringify } from "yaml";
-import { parseYaml, YamlSyntaxError } from "./parse-yaml.js";
+import { parse, stringify } from "yaml";
+import { parseYaml } from "./parse-yaml.js";
+import { YamlSyntaxError } from "./yaml-value.js";
 
 describe("parseYaml()", () => {
   it("gives the value that was written, keys sorted", () => {
@@ -53,7 +54,9 @@ describe("parseYaml()", () => {
     ["colons", ": ".repeat(1_000_000)],
     ["indents", Array.from({ length: 300 }, (_, i) => `${" ".repeat(i)}a:`).join("\n")],
   ])("a bottomless pit of %s is refused at once", (_name, text) => {
-    expect(() => parseYaml(text)).toThrow(new YamlSyntaxError("yaml: exceeded max depth"));
+    expect(() => parseYaml(text)).toThrow(
+      new YamlSyntaxError("yaml: exceeded max depth: limit is 200 levels"),
+    );
   });
 
   it.each([
@@ -65,10 +68,32 @@ describe("parseYaml()", () => {
   });
 
   it.each([
-    ["aliases", "aliases: [&a 1, *a]\n".repeat(1_001), "document contains excessive aliasing"],
-    ["errors", "]".repeat(3_000_000), "more than 500000 tokens: such a text is read as JSON only"],
-  ])("a text of nothing but %s holds up nobody else (CVE-2019-11254)", (_name, text, why) => {
-    expect(() => parseYaml(text)).toThrow(new YamlSyntaxError(`yaml: ${why}`));
+    ["errors", "]".repeat(3_000_000)],
+    ["lines of one text", `a: |\n${" a\n".repeat(400_000)}`],
+  ])("a text of nothing but %s holds up nobody else (CVE-2019-11254)", (_name, text) => {
+    expect(() => parseYaml(text)).toThrow("exceeds the limit of 400000 tokens of YAML");
+  });
+
+  it("follows any number of aliases that stay within the size of a body", () => {
+    const text = `a: &a 1\nb: &b [${"*a,".repeat(5_000)}]\nc: *b\n`;
+    expect(parseYaml(text).value).toMatchObject({ c: Array(5_000).fill(1) });
+  });
+
+  it("refuses aliases that repeat a long text, or contain themselves", () => {
+    const text = `a: &a ${"x".repeat(100_000)}\nb: [${"*a,".repeat(90)}]\n`;
+    expect(() => parseYaml(text)).toThrow("exceeds the limit of 8388608 characters");
+    expect(() => parseYaml("a: &a [*a]\n")).toThrow("unknown anchor");
+  });
+
+  it.each([
+    "a: &a {x: 1, y: 1}\nb: {x: 2, <<: *a, y: 3}\n",
+    "a: &a {x: 1}\nb: &b {x: 2, y: 2}\nc: {<<: [*a, *b]}\n",
+    "a: &a 1\nb: *a\nc: &a 2\nd: *a\n",
+    "&k a: 1\nb: *k\n'<<': 3\n",
+    "1: a\nyes: b\n~: c\nd:\n? e\nf: [g: h]\n",
+    "",
+  ])("reads %j as configuration files are read", (text) => {
+    expect(parseYaml(text).value).toEqual(parse(text, KUBERNETES_YAML));
   });
 
   it("aliases are followed, but not into the thousands (CVE-2019-11253)", () => {
@@ -78,7 +103,7 @@ describe("parseYaml()", () => {
         .fill(`*a${n - 1}`)
         .join(",")}]`;
     const bomb = ["a0: &a0 [x,x,x,x,x,x,x,x,x]", ...[1, 2, 3, 4, 5].map(level)].join("\n");
-    expect(() => parseYaml(bomb)).toThrow(/^yaml: Excessive alias count/);
+    expect(() => parseYaml(bomb)).toThrow("with its aliases exceeds the limit of 250000 values");
     expect(() => parseYaml("a: *nothing\n")).toThrow(YamlSyntaxError);
   });
 

@@ -1,14 +1,12 @@
-/**
- * Parses a YAML body with one document into its JSON value.
- *
- * Maps and lists as keys are refused, like in Kubernetes' conversion to JSON. Their text form could
- * become extremely long, because each nested key is written within the outer one.
- */
+/** Parses a YAML body with one document into its JSON value, in steps. */
+import { checkTree } from "@sagong/api/codec/check-size";
 import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
-import { type YamlExcess, exceededYamlLimit, type YamlLimits } from "@sagong/api/codec/yaml-limits";
-import { compareText, errorText } from "@sagong/base";
+import { YamlMeasure } from "@sagong/api/codec/yaml-limits";
+import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooMany } from "@sagong/api/limits";
+import { runAtOnce, type Steps } from "@sagong/api/steps";
 import { withoutQuotedYaml } from "@sagong/base/yaml";
-import { type Document, isScalar, LineCounter, parseDocument, visit } from "yaml";
+import { Composer, type CST, type Document, Lexer, LineCounter, Parser } from "yaml";
+import { YamlSyntaxError, YamlValues } from "./yaml-value.js";
 
 export interface ParsedYaml {
   /** Keys are sorted, like in Kubernetes' conversion to JSON. */
@@ -17,99 +15,82 @@ export interface ParsedYaml {
   readonly duplicates: readonly string[];
 }
 
-/** The message begins with `yaml: `. */
-export class YamlSyntaxError extends Error {
-  override readonly name: string = "YamlSyntaxError";
-}
+const TOKENS_PER_STEP = 1_000;
 
-/** Maximum number of aliases. Nested aliases could expand a small body without limit. */
-const MAX_ALIASES = 100;
-
-/**
- * Limits that bound the parsing time, because no other request runs meanwhile. The largest valid
- * object stays below them.
- */
-const LIMITS: YamlLimits = { maxAliases: 1_000, maxTokens: 500_000 };
-
-/** Error texts, those of go-yaml if it has them. */
-const EXCESSES: Readonly<Record<YamlExcess, string>> = {
-  depth: "exceeded max depth",
-  maxAliases: "document contains excessive aliasing",
-  maxTokens: `more than ${LIMITS.maxTokens} tokens: such a text is read as JSON only`,
-};
-
-/** Throws `YamlSyntaxError`. */
+/** Throws `YamlSyntaxError`, or `ApiError` past a limit of the size. */
 export function parseYaml(text: string): ParsedYaml {
-  const excess = exceededYamlLimit(text, LIMITS);
-  if (excess) throw new YamlSyntaxError(`yaml: ${EXCESSES[excess]}`);
-  return withoutStacks(() => parse(text));
+  return runAtOnce(parseYamlInSteps(text));
 }
 
-/**
- * Runs the parser without stack traces. The library creates an error for each error in the text, of
- * which only one is reported, and the stacks would take most of the time.
- */
-function withoutStacks<T>(run: () => T): T {
+/** Like `parseYaml()`. */
+export function* parseYamlInSteps(text: string): Steps<ParsedYaml> {
+  const lines = new LineCounter();
+  const tokens = yield* parseTokens(yield* lex(text), lines);
+  yield;
+  const document = compose(tokens, { length: text.length, lines });
+  yield;
+  const values = new YamlValues();
+  const value = values.of(document?.contents);
+  // Aliases can repeat long texts, and nest one deep value in another.
+  checkTree(value, "the body with its aliases");
+  const duplicates = values.duplicates.map(
+    ({ key, offset }) =>
+      `line ${lines.linePos(offset).line}: key ${JSON.stringify(key)} already set in map`,
+  );
+  return { value, duplicates };
+}
+
+/** Splits the text, and checks the limits before anything is parsed. */
+function* lex(text: string): Steps<readonly string[]> {
+  const measure = new YamlMeasure();
+  const words: string[] = [];
+  for (const word of new Lexer().lex(text)) {
+    measure.add(word);
+    if (measure.isTooDeep)
+      throw new YamlSyntaxError(
+        `yaml: exceeded max depth: limit is ${MAX_YAML_DEPTH_LEVELS} levels`,
+      );
+    if (measure.tokens > MAX_YAML_TOKENS)
+      throw tooMany("the body", MAX_YAML_TOKENS, "tokens of YAML: send it as JSON");
+    if (words.push(word) % TOKENS_PER_STEP === 0) yield;
+  }
+  return words;
+}
+
+function* parseTokens(words: readonly string[], lines: LineCounter): Steps<readonly CST.Token[]> {
+  const parser = new Parser(lines.addNewLine);
+  lines.addNewLine(0);
+  const tokens: CST.Token[] = [];
+  for (const [index, word] of words.entries()) {
+    tokens.push(...parser.next(word));
+    if (index % TOKENS_PER_STEP === 0) yield;
+  }
+  return [...tokens, ...parser.end()];
+}
+
+function compose(
+  tokens: readonly CST.Token[],
+  { length, lines }: { readonly length: number; readonly lines: LineCounter },
+): Document | undefined {
+  const composer = new Composer({ ...KUBERNETES_YAML, uniqueKeys: false });
+  const refusal = (offset: number, why: string): Error =>
+    new YamlSyntaxError(`yaml: line ${lines.linePos(offset).line}: ${why}`);
+  // The library creates an error for each error in the text, of which only one is reported. Their
+  // stack traces would take most of the time.
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 0;
   try {
-    return run();
-  } finally {
-    Error.stackTraceLimit = stackTraceLimit;
-  }
-}
-
-function parse(text: string): ParsedYaml {
-  const lineCounter = new LineCounter();
-  try {
-    const document = parseDocument(text, {
-      ...KUBERNETES_YAML,
-      uniqueKeys: false,
-      lineCounter,
-      prettyErrors: false,
-    });
-    const [error] = document.errors;
-    if (error) {
-      const { line } = lineCounter.linePos(error.pos[0]);
-      throw new YamlSyntaxError(`yaml: line ${line}: ${withoutQuotedYaml(error.message)}`);
-    }
-    const duplicates: { readonly line: number; readonly key: unknown }[] = [];
-    visit(document, {
-      Map: (_key, node) => {
-        const seen = new Set<unknown>();
-        for (const { key } of node.items) {
-          if (!isScalar(key)) throw new YamlSyntaxError("yaml: a key is a collection or an alias");
-          const { line } = lineCounter.linePos(key.range?.[0] ?? 0);
-          if (seen.has(key.value)) duplicates.push({ line, key: key.value });
-          seen.add(key.value);
-        }
-      },
-    });
-    const value = valueOf(document);
-    const texts = duplicates
-      .toSorted((a, b) => a.line - b.line)
-      .map(({ line, key }) => `line ${line}: key ${JSON.stringify(key)} already set in map`);
-    return { value: sorted(value), duplicates: texts };
+    const [document, second] = composer.compose(tokens, true, length);
+    const [error] = document?.errors ?? [];
+    if (error) throw refusal(error.pos[0], withoutQuotedYaml(error.message));
+    if (second)
+      throw refusal(second.range[0], "the body contains multiple documents, expected one");
+    return document;
   } catch (error) {
-    if (error instanceof YamlSyntaxError) throw error;
     // The library is recursive, so deeply nested text can exhaust the stack.
     if (error instanceof RangeError) throw new YamlSyntaxError(`yaml: ${error.message}`);
     throw error;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
   }
-}
-
-/** Converts the document. Here the library reports too many aliases and merges of values that are not maps. */
-function valueOf(document: Document): unknown {
-  try {
-    return document.toJS({ maxAliasCount: MAX_ALIASES });
-  } catch (error) {
-    throw new YamlSyntaxError(`yaml: ${withoutQuotedYaml(errorText(error))}`);
-  }
-}
-
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
-  if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).toSorted(([a], [b]) => compareText(a, b));
-  return Object.fromEntries(entries.map(([key, item]) => [key, sorted(item)]));
 }

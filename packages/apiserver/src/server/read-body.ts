@@ -4,16 +4,18 @@
  */
 import { ApiError, badRequest } from "@sagong/api/api-status";
 import { checkJsonBytes } from "@sagong/api/codec/check-size";
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
+import { decodeProtobufBody } from "@sagong/api/codec/decode-protobuf";
 import { JsonSyntaxError } from "@sagong/api/codec/json-parser";
 import { parseJson } from "@sagong/api/codec/parse-json";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/codec/read-object";
 import { MAX_BODY_BYTES, tooLarge } from "@sagong/api/limits";
 import type { Schema } from "@sagong/api/schema/schema";
+import type { Steps } from "@sagong/api/steps";
 import { errorText } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
 import { PROTOBUF } from "./media/protobuf-media.js";
-import { parseYaml, YamlSyntaxError } from "./parse-yaml.js";
+import { parseYamlInSteps } from "./parse-yaml.js";
+import { YamlSyntaxError } from "./yaml-value.js";
 
 /**
  * Reads the body of a client's request. Every route gets its body here, so that the limits apply to
@@ -67,23 +69,23 @@ export interface ParseOptions {
 }
 
 /** Throws `ApiError`. */
-export function parseBody(
+export function* parseBody(
   body: Buffer,
   { schema, contentType, expected }: ParseOptions,
-): ObjectSource {
+): Steps<ObjectSource> {
   const type = mediaTypeOf(contentType);
   const text = ["application/json", "application/yaml"];
   switch (type) {
     case PROTOBUF:
       // Custom resources have no protobuf message.
       if (expected.custom) throw unsupportedMediaType(text);
-      return { tree: decodeProtobuf(schema, body).value, errors: [], isTyped: true };
+      return { tree: decodeProtobufBody(schema, body).value, errors: [], isTyped: true };
     case "":
     case "application/json":
       return jsonSource(body, expected);
     case "application/yaml":
     case "application/x-yaml":
-      return yamlSource(body, expected);
+      return yield* yamlSource(body, expected);
     default:
       throw unsupportedMediaType(expected.custom ? text : [...text, PROTOBUF]);
   }
@@ -108,9 +110,9 @@ function jsonSource(body: Buffer, { kind }: ExpectedKind): ObjectSource {
   }
 }
 
-function yamlSource(body: Buffer, { kind }: ExpectedKind): ObjectSource {
+function* yamlSource(body: Buffer, { kind }: ExpectedKind): Steps<ObjectSource> {
   try {
-    const { value, duplicates } = parseYaml(body.toString("utf8"));
+    const { value, duplicates } = yield* parseYamlInSteps(body.toString("utf8"));
     return { tree: value, errors: duplicates };
   } catch (error) {
     if (!(error instanceof YamlSyntaxError)) throw error;

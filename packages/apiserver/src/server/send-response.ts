@@ -11,7 +11,7 @@ import { CachedObject } from "../storage/cached-object.js";
 import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
 import { sendParts } from "./http-exchange.js";
 import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
-import type { Media, Parts, StreamMedia } from "./media/media.js";
+import type { Media, StreamMedia } from "./media/media.js";
 import { protobufMedia } from "./media/protobuf-media.js";
 import {
   type AcceptedForm,
@@ -115,7 +115,7 @@ function served(
   return fromStored(resource, object);
 }
 
-export function valueParts(media: Media, value: KubeObject | Status): Parts {
+export function valueParts(media: Media, value: KubeObject | Status): Iterable<Uint8Array> {
   const { kind = "", apiVersion = "", ...rest } = value;
   const type = { kind, apiVersion };
   return media.object(type, media.body(type, rest));

@@ -1,10 +1,11 @@
 /** Serves the object service with mutual TLS. Connections without a certificate of the cluster are refused. */
+import { MAX_CALL_BYTES } from "@sagong/api/limits";
+import type { Pause } from "@sagong/api/steps";
 import type { Clock, Logger } from "@sagong/base";
 import type { ClusterPki, KeyPair } from "@sagong/client/pki/pki";
 import { createHealthService, createServer } from "@sagong/rpc";
 import {
   createObjectService,
-  MAX_OBJECT_REQUEST_BYTES,
   type ObjectServiceOptions,
 } from "../object-service/object-service.js";
 import type { StartApiServerOptions } from "./api-server-options.js";
@@ -24,17 +25,18 @@ export async function serveObjectService(
     readonly current: () => KeyPair;
     readonly clock: Clock;
     readonly logger: Logger;
+    readonly pause: Pause;
   },
 ): Promise<ServedObjects | undefined> {
   const { objectPort, objectHost = options.bindAddress } = options;
   if (objectPort === undefined) return undefined;
-  const { pki, current, clock, logger } = dependencies;
-  const service = createObjectService({ clientFor }, { logger });
+  const { pki, current, clock, logger, pause } = dependencies;
+  const service = createObjectService({ clientFor }, { logger, pause });
   const server = createServer({
     transport: options.transport,
     services: [service, createHealthService(() => true, { clock })],
     tls: { ...pki.apiServer, current, clientCa: pki.ca },
-    maxRequestBytes: MAX_OBJECT_REQUEST_BYTES,
+    maxRequestBytes: MAX_CALL_BYTES,
   });
   const { host, port } = await server.listen({ host: objectHost, port: objectPort });
   const url = `https://${hostAndPort(host, port)}`;

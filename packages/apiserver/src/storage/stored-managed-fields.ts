@@ -64,13 +64,14 @@ export class StoredManagedFields {
         : // A copy, because zlib returns a part of a buffer of 16 KiB.
           this.#deflated.get(text, () => new Uint8Array(deflateRawSync(text)));
     this.#stored.set(set, stored);
+    // The server reads its own write at once, and need not parse the set again.
+    this.#sets.get(keyOf(stored), () => set);
     return stored;
   }
 
   /** Decodes a set. Equal bytes return the same cached value, so it must not be modified. */
   #setOf(stored: StoredSet): FieldSet {
-    const key = typeof stored === "string" ? stored : Buffer.from(stored).toString("latin1");
-    return this.#sets.get(key, () => {
+    return this.#sets.get(keyOf(stored), () => {
       const text = typeof stored === "string" ? stored : inflateRawSync(stored).toString("utf8");
       const set = JSON.parse(text) as FieldSet; // Written by `#storedSet`.
       // A copy of the bytes, because the given ones are part of a larger message.
@@ -78,6 +79,10 @@ export class StoredManagedFields {
       return set;
     });
   }
+}
+
+function keyOf(stored: StoredSet): string {
+  return typeof stored === "string" ? stored : Buffer.from(stored).toString("latin1");
 }
 
 /** A cache with two generations: recently used values, and older ones. */

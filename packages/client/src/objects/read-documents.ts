@@ -3,7 +3,7 @@
  * position or an error. Pure.
  */
 import type { YamlOptions } from "@sagong/api/codec/kubernetes-yaml";
-import { exceededYamlLimit } from "@sagong/api/codec/yaml-limits";
+import { isYamlTooDeep } from "@sagong/api/codec/yaml-limits";
 import { unifyYamlText, yamlFaultOf } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { splitJsonStream, type TextPart } from "./json-stream.js";
@@ -24,7 +24,7 @@ export function readDocuments(
   source: string,
   options: YamlOptions,
 ): readonly (ReadDocument | ObjectError)[] {
-  if (exceededYamlLimit(text))
+  if (isYamlTooDeep(text))
     return [new ObjectError(`cannot parse ${source}: it is nested too deep`)];
   const documents = splitJsonStream(unifyYamlText(text)).flatMap((part) =>
     documentsOf(part, options),

@@ -3,10 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ADMIN_ACCESS } from "@sagong/api/access/union-authorizer";
-import {
-  createObjectService,
-  MAX_OBJECT_REQUEST_BYTES,
-} from "@sagong/apiserver/object-service/object-service";
+import { MAX_CALL_BYTES } from "@sagong/api/limits";
+import { createObjectService } from "@sagong/apiserver/object-service/object-service";
 import { AuthorizedClient } from "@sagong/apiserver/registry/authorized-client";
 import { type Clock, silentLogger } from "@sagong/base";
 import { createGrpcObjectClient } from "@sagong/client/grpc/grpc-object-client";
@@ -52,7 +50,7 @@ export async function openObjectServiceCluster({
     createServer({
       services: [service],
       tls: { ...pki.apiServer, clientCa: pki.ca },
-      maxRequestBytes: MAX_OBJECT_REQUEST_BYTES,
+      maxRequestBytes: MAX_CALL_BYTES,
     });
   let server = open();
   const { port } = await server.listen({ host: HOST, port: 0 });

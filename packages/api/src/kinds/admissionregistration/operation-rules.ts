@@ -5,6 +5,7 @@ import type {
   NamedRuleWithOperations,
   RuleWithOperations,
 } from "../../gen/admissionregistration-v1.js";
+import { indexIn } from "../../list-search.js";
 import { pathSegmentErrors, qualifiedNameErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { withDefaults } from "../../types/type-definition.js";
@@ -95,7 +96,7 @@ function validateNamedRule(
   for (const [i, name] of resourceNames.entries()) {
     for (const why of pathSegmentErrors(name))
       errors.invalid(`${at}.resourceNames[${i}]`, name, why);
-    if (resourceNames.indexOf(name) < i) errors.duplicate(`${at}.resourceNames[${i}]`, name);
+    if (indexIn(resourceNames, name) < i) errors.duplicate(`${at}.resourceNames[${i}]`, name);
   }
   validateOperationRule(rule, at, errors);
 }

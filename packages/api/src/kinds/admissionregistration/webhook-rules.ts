@@ -5,6 +5,7 @@ import type {
   ValidatingWebhook,
   WebhookClientConfig,
 } from "../../gen/admissionregistration-v1.js";
+import { indexIn } from "../../list-search.js";
 import { dnsLetterLabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { withDefaults } from "../../types/type-definition.js";
@@ -110,7 +111,7 @@ export function validateVersions(
   if (versions.length === 0) return errors.required(field, `must specify one of ${known}`);
   for (const [i, version] of versions.entries()) {
     const error =
-      versions.indexOf(version) < i ? "duplicate version" : dnsLetterLabelError(version);
+      indexIn(versions, version) < i ? "duplicate version" : dnsLetterLabelError(version);
     if (error !== undefined) errors.invalid(`${field}[${i}]`, version, error);
   }
   if (!versions.some((version) => REVIEW_VERSIONS.includes(version)))

@@ -3,6 +3,7 @@
  * complete before all pods have succeeded.
  */
 import type { JobSpec, PodFailurePolicyRule, SuccessPolicyRule } from "../../gen/batch-v1.js";
+import { findBy, indexIn } from "../../list-search.js";
 import { qualifiedNameError } from "../../meta/names.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { notNegative } from "../../validation/validate-amount.js";
@@ -72,7 +73,7 @@ function validateExitCodes(
   const values = requirement.values ?? [];
   const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
   oneOf(operator, OPERATORS, { at: `${at}.operator`, errors });
-  const isKnown = [...containers, ...initContainers].some(({ name }) => name === containerName);
+  const isKnown = [containers, initContainers].some((list) => findBy(list, "name", containerName));
   if (containerName !== undefined && !isKnown) {
     const why = "must be one of the container or initContainer names in the pod template";
     errors.invalid(`${at}.containerName`, containerName, why);
@@ -82,7 +83,7 @@ function validateExitCodes(
   for (const [i, value] of values.entries()) {
     if (operator === "In" && value === 0)
       errors.invalid(`${at}.values[${i}]`, value, "must not be 0 for the In operator");
-    if (values.indexOf(value) < i) errors.duplicate(`${at}.values[${i}]`, value);
+    if (indexIn(values, value) < i) errors.duplicate(`${at}.values[${i}]`, value);
   }
   if (values.some((value, i) => value < (values[i - 1] ?? value)))
     errors.invalid(`${at}.values`, values, "must be ordered");

@@ -125,9 +125,12 @@ function validateIndexes(
 function overlap(one: string, other: string, completions: number): number | undefined {
   try {
     const others = indexRanges(other, completions);
+    // The ranges of both texts are in increasing order.
+    let at = 0;
     for (const [first, last] of indexRanges(one, completions)) {
-      const found = others.find(([start, end]) => start <= last && end >= first);
-      if (found) return Math.max(first, found[0]);
+      while ((others[at]?.[1] ?? Infinity) < first) at++;
+      const found = others[at];
+      if (found && found[0] <= last) return Math.max(first, found[0]);
     }
   } catch (error) {
     if (!(error instanceof IndexError)) throw error; // Reported at its own field.

@@ -4,6 +4,7 @@ import type {
   CertificateSigningRequestCondition,
 } from "../../gen/certificates-v1.js";
 import { decodeBase64 } from "../../codec/base64.js";
+import { findBy } from "../../list-search.js";
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
@@ -134,7 +135,7 @@ export function validateRequestStatus(
   const known = before.status?.conditions ?? [];
   for (const condition of (now.status?.conditions ?? []).filter(isDecision)) {
     const { type = "" } = condition;
-    if (!known.some((one) => one.type === type))
+    if (!findBy(known, "type", type))
       errors.forbidden(FIELD, `updates may not add a condition of type "${type}"`);
   }
   const [certificate = "", old = ""] = [now.status?.certificate, before.status?.certificate];

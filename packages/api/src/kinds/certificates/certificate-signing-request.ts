@@ -6,6 +6,7 @@ import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../gen/certificates-v1.js";
+import { findBy, indexIn } from "../../list-search.js";
 import { humanDuration } from "../../printing/duration.js";
 import type { KubeObject } from "../../resource.js";
 import { CERTIFICATE_SIGNING_REQUESTS } from "../../resources.js";
@@ -55,7 +56,7 @@ const STATUS: Part = {
     write: (before, given, context) => {
       const decided = (before.status?.conditions ?? []).filter(isDecision);
       const kept = conditionsOf(given).map(
-        (condition) => decided.find(({ type }) => type === condition.type) ?? condition,
+        (condition) => findBy(decided, "type", condition.type) ?? condition,
       );
       const conditions = timed(kept, before, context);
       const { metadata, status } = given as CertificateSigningRequest; // Decoded as this kind.
@@ -117,10 +118,12 @@ function timed(
   { status: before }: CertificateSigningRequest,
   { nowText }: PartContext,
 ): readonly CertificateSigningRequestCondition[] {
+  const stateOf = ({ type, status }: CertificateSigningRequestCondition): string =>
+    JSON.stringify([type, status]);
+  const known = before?.conditions ?? [];
+  const states = known.map(stateOf);
   return conditions.map((condition) => {
-    const like = before?.conditions?.find(
-      ({ type, status }) => type === condition.type && status === condition.status,
-    );
+    const like = known[indexIn(states, stateOf(condition))];
     return {
       ...condition,
       lastUpdateTime: condition.lastUpdateTime ?? nowText,

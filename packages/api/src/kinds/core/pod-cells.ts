@@ -5,6 +5,7 @@ import type {
   ContainerStatus,
   Pod,
 } from "../../gen/core-v1.js";
+import { findBy } from "../../list-search.js";
 import { humanDuration } from "../../printing/duration.js";
 
 /** The number of ready containers and of all containers, including sidecars. */
@@ -68,7 +69,7 @@ function isInitializing(pod: Pod): boolean {
 function initReason(pod: Pod): string | undefined {
   const inits = pod.spec?.initContainers ?? [];
   for (const [i, status] of (pod.status?.initContainerStatuses ?? []).entries()) {
-    const sidecar = inits.find(({ name }) => name === status.name)?.restartPolicy === "Always";
+    const sidecar = findBy(inits, "name", status.name)?.restartPolicy === "Always";
     const { terminated, waiting } = status.state ?? {};
     if (terminated?.exitCode === 0 || (sidecar && status.started)) continue;
     if (terminated) return `Init:${endReason(terminated)}`;

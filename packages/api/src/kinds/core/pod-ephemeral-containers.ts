@@ -4,6 +4,7 @@
  * check their fields.
  */
 import type { Pod } from "../../gen/core-v1.js";
+import { findBy } from "../../list-search.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { KubeObject } from "../../resource.js";
 import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
@@ -38,7 +39,7 @@ function onlyAdditions(now: Pod, before: Pod, errors: FieldErrors): void {
     return errors.forbidden("", "static pods do not support ephemeral containers");
   const field = "spec.ephemeralContainers";
   for (const old of before.spec?.ephemeralContainers ?? []) {
-    const same = now.spec?.ephemeralContainers?.find(({ name }) => name === old.name);
+    const same = findBy(now.spec?.ephemeralContainers, "name", old.name);
     const what = `existing ephemeral containers ${JSON.stringify(old.name)}`;
     if (!same) errors.forbidden(field, `${what} may not be removed`);
     else if (!equalTrees(same, old)) errors.forbidden(field, `${what} may not be changed`);

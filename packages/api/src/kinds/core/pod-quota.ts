@@ -3,6 +3,7 @@
  * the place of a stored object (`count/pods`).
  */
 import type { Container, Pod, PodAffinityTerm } from "../../gen/core-v1.js";
+import { findBy } from "../../list-search.js";
 import { qosClass } from "../../pod-qos.js";
 import type { QuotaCounter } from "../../quota/counter.js";
 import { largestOf, sumOf } from "../../quota/resource-list.js";
@@ -112,7 +113,8 @@ function held(
   );
   return ({ name, resources }) => {
     const asked = resources?.[list] ?? {};
-    const found = [...containerStatuses, ...initContainerStatuses].find((one) => one.name === name);
+    const found =
+      findBy(containerStatuses, "name", name) ?? findBy(initContainerStatuses, "name", name);
     if (!found?.resources) return asked;
     const allocated = list === "requests" ? found.allocatedResources : undefined;
     return largestOf([isInfeasible ? undefined : asked, found.resources[list], allocated]);

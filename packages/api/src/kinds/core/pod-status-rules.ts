@@ -1,5 +1,6 @@
 /** Validation of a pod's status (pkg/apis/core/validation, ValidatePodStatusUpdate). */
 import type { ContainerStatus, Pod } from "../../gen/core-v1.js";
+import { findBy } from "../../list-search.js";
 import { mayRestartAll } from "../../types/container.js";
 import { ipFamilyOf } from "../../meta/ip-address.js";
 import { legacyIpError } from "../../meta/ip-range.js";
@@ -48,14 +49,14 @@ function validateStates(
   const specs = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
   if (specs.some(mayRestartAll)) return;
   for (const [i, { name, state, restartCount }] of (status?.[list] ?? []).entries()) {
-    const known = before.find((one) => one.name === name);
+    const known = findBy(before, "name", name);
     const ended = known?.state?.terminated;
     if (!ended || state?.terminated) continue;
     const mayRestart =
       restartCount > known.restartCount ||
       (policy === "OnFailure" && ended.exitCode !== 0) ||
       // Containers with their own restart policy, including sidecars, follow that one.
-      specs.find((one) => one.name === name)?.restartPolicy !== undefined;
+      findBy(specs, "name", name)?.restartPolicy !== undefined;
     if (!mayRestart)
       errors.forbidden(
         `status.${list}[${i}].state`,

@@ -50,9 +50,10 @@ function checkTolerations(
   before: readonly Toleration[],
   errors: FieldErrors,
 ): void {
-  const isKept = (old: Toleration): boolean =>
-    now.some((one) => equalTrees({ ...old, tolerationSeconds: one.tolerationSeconds }, one));
-  if (before.every(isKept)) return;
+  const textOf = ({ key, operator, value, effect }: Toleration): string =>
+    JSON.stringify([key, operator, value, effect]);
+  const kept = new Set(now.map(textOf));
+  if (before.every((old) => kept.has(textOf(old)))) return;
   const why = "existing toleration can not be modified except its tolerationSeconds";
   errors.forbidden("spec.tolerations", why);
 }

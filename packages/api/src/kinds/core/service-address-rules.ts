@@ -3,6 +3,7 @@
  * (ValidateServiceClusterIPsRelatedFields).
  */
 import type { Service } from "../../gen/core-v1.js";
+import { isIn } from "../../list-search.js";
 import { ipFamilyOf, specialIpError } from "../../meta/ip-address.js";
 import { legacyIpError } from "../../meta/ip-range.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
@@ -114,7 +115,7 @@ export function validateServiceStatus(
     return errors.forbidden(at, "may only be used when `spec.type` is 'LoadBalancer'");
   const known = (before.status?.loadBalancer?.ingress ?? []).map((one) => one.ip);
   for (const [i, { ip, ipMode, hostname }] of ingress.entries()) {
-    const error = ip && !known.includes(ip) ? legacyIpError(ip) : undefined;
+    const error = ip && !isIn(known, ip) ? legacyIpError(ip) : undefined;
     if (error !== undefined) errors.invalid(`${at}[${i}].ip`, ip, error);
     if (ipMode !== undefined && !ip)
       errors.forbidden(`${at}[${i}].ipMode`, "may not be specified when `ip` is not set");

@@ -4,6 +4,7 @@
  * and the rules refuse it (k8s.io/kubernetes pkg/registry/core/service).
  */
 import type { Service, ServicePort } from "../../gen/core-v1.js";
+import { findBy } from "../../list-search.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import { withFamilies } from "./service-defaults.js";
 import {
@@ -43,7 +44,7 @@ function withPorts(spec: ServiceSpec, old: ServiceSpec): ServiceSpec {
   if (!hasNodePorts(spec) || !hasNodePorts(old)) return checked;
   const used = new Set(numbersOf(spec));
   const ports = spec.ports?.map((port) => {
-    const known = old.ports?.find(({ name }) => name === port.name)?.nodePort;
+    const known = findBy(old.ports, "name", port.name)?.nodePort;
     return port.nodePort || !known || used.has(known) ? port : { ...port, nodePort: known };
   });
   return { ...checked, ports };

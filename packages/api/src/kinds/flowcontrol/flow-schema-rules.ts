@@ -6,6 +6,7 @@ import type {
   ResourcePolicyRule,
   Subject,
 } from "../../gen/flowcontrol-v1.js";
+import { indexIn } from "../../list-search.js";
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given, KubeObject } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
@@ -175,7 +176,7 @@ export function validateConditionTypes(
 ): void {
   const types = (status?.conditions ?? []).map(({ type = "" }) => type);
   for (const [i, type] of types.entries()) {
-    if (types.indexOf(type) < i) errors.duplicate(`status.conditions[${i}].type`, type);
+    if (indexIn(types, type) < i) errors.duplicate(`status.conditions[${i}].type`, type);
     if (type === "") errors.required(`status.conditions[${i}].type`);
   }
 }

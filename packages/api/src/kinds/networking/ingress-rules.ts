@@ -7,6 +7,7 @@ import type {
   IngressServiceBackend,
   IngressTLS,
 } from "../../gen/networking-v1.js";
+import { isIn } from "../../list-search.js";
 import { legacyIpError } from "../../meta/ip-range.js";
 import { dnsLabelError, dnsSubdomainError, wildcardError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
@@ -49,7 +50,7 @@ export function validateIngressStatus(
   const known = (before.status?.loadBalancer?.ingress ?? []).map(({ ip }) => ip);
   for (const [i, { ip, hostname }] of (status?.loadBalancer?.ingress ?? []).entries()) {
     const at = `status.loadBalancer.ingress[${i}]`;
-    const error = ip && !known.includes(ip) ? legacyIpError(ip) : undefined;
+    const error = ip && !isIn(known, ip) ? legacyIpError(ip) : undefined;
     if (error !== undefined) errors.invalid(`${at}.ip`, ip, error);
     if (hostname) checkHostName(hostname, `${at}.hostname`, errors);
   }

@@ -8,6 +8,7 @@ import type {
   ResourceClaim,
   ResourceClaimConsumerReference,
 } from "../../gen/resource-v1.js";
+import { indexIn } from "../../list-search.js";
 import { dnsSubdomainError } from "../../meta/names.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
@@ -36,12 +37,13 @@ export function validateClaimStatus(
   const { allocation, reservedFor = [], devices = [] } = status;
   validateConsumers(reservedFor, errors);
   const allocated = new Set((allocation?.devices?.results ?? []).map(deviceText));
+  const names = devices.map(deviceText);
   for (const [i, device] of devices.entries()) {
     const at = `status.devices[${i}]`;
     const name = deviceText(device);
     validateDevice(device, at, errors);
     if (!allocated.has(name)) errors.invalid(at, name, "must be an allocated device in the claim");
-    if (devices.findIndex((one) => deviceText(one) === name) < i) errors.duplicate(at, name);
+    if (indexIn(names, name) < i) errors.duplicate(at, name);
     validateConditions(device.conditions, `${at}.conditions`, errors);
   }
   const known = new Set((before.status?.reservedFor ?? []).map(({ uid }) => uid));
@@ -69,7 +71,7 @@ function validateConsumers(
     const at = `status.reservedFor[${i}]`;
     for (const field of ["resource", "name", "uid"] as const)
       if (!consumer[field]) errors.required(`${at}.${field}`);
-    if (uids.indexOf(consumer.uid) < i) errors.duplicate(at, consumer.uid);
+    if (indexIn(uids, consumer.uid) < i) errors.duplicate(at, consumer.uid);
   }
 }
 

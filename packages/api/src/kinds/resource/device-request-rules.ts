@@ -14,6 +14,7 @@ import type {
   OpaqueDeviceConfiguration,
   ResourceClaimSpec,
 } from "../../gen/resource-v1.js";
+import { indexIn } from "../../list-search.js";
 import {
   dnsLabelError,
   dnsSubdomainError,
@@ -94,7 +95,7 @@ export function validateUnique(
 ): void {
   const names = list.map(({ name = "" }) => name);
   for (const [i, name] of names.entries())
-    if (names.indexOf(name) < i) errors.duplicate(`${at}[${i}]`, name);
+    if (indexIn(names, name) < i) errors.duplicate(`${at}[${i}]`, name);
 }
 
 /** The names of all requests, and of their alternatives as `request/alternative`. */
@@ -120,7 +121,7 @@ export function validateReferences(
   const list = references ?? [];
   validateCount(list, MAX_REQUESTS, at, errors);
   for (const [i, name] of list.entries()) {
-    if (list.indexOf(name) < i) errors.duplicate(`${at}[${i}]`, name);
+    if (indexIn(list, name) < i) errors.duplicate(`${at}[${i}]`, name);
     validateReference(name, { at: `${at}[${i}]`, names, errors });
   }
 }

@@ -1,5 +1,6 @@
 /** CSI nodes: the storage drivers on a node. Each object has the name of its node. */
 import type { CSINode, CSINodeDriver } from "../../gen/storage-v1.js";
+import { indexIn } from "../../list-search.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
@@ -48,7 +49,7 @@ function validateDrivers({ spec }: Given<CSINode>, errors: FieldErrors): void {
     names.add(name);
     for (const [j, key] of topologyKeys.entries()) {
       if (key === "") errors.required(at);
-      if (topologyKeys.indexOf(key) < j) errors.duplicate(at, key);
+      if (indexIn(topologyKeys, key) < j) errors.duplicate(at, key);
       for (const why of qualifiedNameErrors(key)) errors.invalid(at, key, why);
     }
   }

@@ -1,6 +1,7 @@
 /** Storage classes: which driver creates the volumes, and with which parameters. */
 import type { StorageClass } from "../../gen/storage-v1.js";
 import type { TopologySelectorTerm } from "../../gen/core-v1.js";
+import { indexIn } from "../../list-search.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
@@ -106,7 +107,7 @@ function validateTopologies(
       const { key = "", values: given = [] } = expression;
       if (given.length === 0) errors.required(`${at}.values`);
       for (const [k, value] of given.entries())
-        if (given.indexOf(value) < k) errors.duplicate(`${at}.values[${k}]`, value);
+        if (indexIn(given, value) < k) errors.duplicate(`${at}.values[${k}]`, value);
       for (const why of qualifiedNameErrors(key)) errors.invalid(`${at}.key`, key, why);
       if (values.has(key)) errors.duplicate(`${at}.key`, key);
       values.set(key, [...new Set(given)].toSorted());

@@ -131,9 +131,10 @@ function isOtherPod({ object, before }: AdmissionRequest): boolean {
   const addedOf = ({ spec }: Pod): string[] =>
     (spec?.ephemeralContainers ?? []).map(({ name, image }) => `${name} ${image}`);
   const [now, then] = [object as Pod, before as Pod]; // The resource determines the type.
+  const known = new Set(addedOf(then));
   return (
     imagesOf(now).join("\n") !== imagesOf(then).join("\n") ||
-    addedOf(now).some((one) => !addedOf(then).includes(one))
+    addedOf(now).some((one) => !known.has(one))
   );
 }
 

@@ -4,6 +4,7 @@
  * pkg/registry/rbac/validation). Pure.
  */
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
+import { runAtOnce, type Steps } from "@sagong/api/steps";
 import { ALL, pathCovers } from "./rule-matches.js";
 
 /** A rule for a single action: each list has at most one value. */
@@ -14,10 +15,28 @@ export function uncovered(
   wanted: readonly PolicyRule[],
   held: readonly PolicyRule[],
 ): readonly PolicyRule[] {
-  const missing = wanted
-    .flatMap(singleRules)
-    .filter((one) => !held.some((rule) => covers(rule, one)));
+  return runAtOnce(uncoveredInSteps(wanted, held));
+}
+
+/** Like `uncovered()`, with a step for each action. */
+export function* uncoveredInSteps(
+  wanted: readonly PolicyRule[],
+  held: readonly PolicyRule[],
+): Steps<readonly PolicyRule[]> {
+  const missing: SingleRule[] = [];
+  for (const one of wanted.flatMap(singleRules)) {
+    if (!held.some((rule) => covers(rule, one))) missing.push(one);
+    yield;
+  }
   return compacted(missing);
+}
+
+/** The number of combinations of verb, group, resource and name, or of verb and path. */
+export function countActions(rules: readonly PolicyRule[]): number {
+  return rules.reduce((sum, { verbs, apiGroups = [], resources = [], ...rule }) => {
+    const objects = apiGroups.length * resources.length * (rule.resourceNames?.length || 1);
+    return sum + verbs.length * (objects + (rule.nonResourceURLs?.length ?? 0));
+  }, 0);
 }
 
 function singleRules(rule: PolicyRule): readonly SingleRule[] {
@@ -67,12 +86,16 @@ function hasResource(held: readonly string[] = [], wanted: string | undefined): 
 }
 
 function compacted(rules: readonly SingleRule[]): readonly PolicyRule[] {
-  const byObject = new Map<string, PolicyRule>();
+  const byObject = new Map<string, PolicyRule & { readonly verbs: string[] }>();
   for (const { verbs, ...object } of rules) {
     const key = JSON.stringify(object);
     const known = object.nonResourceURLs ? undefined : byObject.get(key);
-    const all = [...(known?.verbs ?? []), ...verbs];
-    byObject.set(object.nonResourceURLs ? `${key}${verbs[0]}` : key, { ...object, verbs: all });
+    if (known) known.verbs.push(...verbs);
+    else
+      byObject.set(object.nonResourceURLs ? `${key}${verbs[0]}` : key, {
+        ...object,
+        verbs: [...verbs],
+      });
   }
   return [...byObject.values()];
 }

@@ -134,20 +134,17 @@ function rulesOf({ compiled, version }: CustomVersion, identity: Identity): Rule
     kind: identity.kind,
     ...object,
   });
-  const update: Rules<WithParts>["update"] = (now, before, errors) => {
-    compiled.validate(whole(now), whole(before), errors);
-    if (scale) checkReplicas(now, scale, errors);
-  };
   return {
     load: loadSchemaRules,
     nameForm: "subdomain",
     anyFinalizer: true,
     always: () => {},
-    create: (object, errors) => {
-      compiled.validate(whole(object), undefined, errors);
-      if (scale) checkReplicas(object, scale, errors);
+    create: () => {},
+    update: () => {},
+    status: () => {},
+    *inSteps(now, before, errors) {
+      yield* compiled.validate(whole(now), before && whole(before), errors);
+      if (scale) checkReplicas(now, scale, errors);
     },
-    update,
-    status: update,
   };
 }

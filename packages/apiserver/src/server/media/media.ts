@@ -9,6 +9,9 @@ export type Tree = Readonly<Record<string, unknown>>;
 /** Chunks of bytes that are sent in this order. */
 export type Parts = readonly Uint8Array[];
 
+/** A part without bytes, before the first bytes of a response. Other requests run before the next part. */
+export const TURN: Uint8Array = new Uint8Array(0);
+
 export interface ListParts {
   readonly type: ObjectType;
   /** All fields except kind, apiVersion and items. */
@@ -28,7 +31,7 @@ export interface Media {
   /** Encodes a value without its kind and apiVersion. */
   body(type: ObjectType, value: Tree): Uint8Array;
   /** Adds kind and apiVersion to an encoded value. */
-  object(type: ObjectType, body: Uint8Array): Parts;
+  object(type: ObjectType, body: Uint8Array): Iterable<Uint8Array>;
   /** Encodes a list in parts of about one item each, which are created on demand. */
   list(list: ListParts): Iterable<Uint8Array>;
 }
@@ -36,5 +39,5 @@ export interface Media {
 /** A media type that also supports watches. */
 export interface StreamMedia extends Media {
   readonly streamContentType: string;
-  event(type: string, object: Parts): Parts;
+  event(type: string, object: Iterable<Uint8Array>): Parts;
 }

@@ -7,12 +7,15 @@ import { encodeMessage, envelopeHead, fieldHead } from "@sagong/api/codec/encode
 import { messageTypeOf } from "@sagong/api/codec/message-type";
 import type { Schema } from "@sagong/api/schema/schema";
 import { encodeUtf8 } from "@sagong/base";
-import type { Parts, StreamMedia } from "./media.js";
+import { type Parts, type StreamMedia, TURN } from "./media.js";
 
 export const PROTOBUF = "application/vnd.kubernetes.protobuf";
 const LIST_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta";
 /** Field numbers that all lists share. */
 const [METADATA, ITEMS] = [1, 2];
+
+/** A list begins with its length, so all items are encoded first: this many bytes per turn. */
+const TURN_BYTES = 256 * 1024;
 
 export function protobufMedia(schema: Schema): StreamMedia {
   return {
@@ -25,12 +28,18 @@ export function protobufMedia(schema: Schema): StreamMedia {
       throw new ApiError("NotAcceptable", `${type.kind} has no form in protobuf`);
     },
     object: (type, body) => [envelopeHead(type, body.length), body],
-    event: (type, object) => eventParts(type, object),
+    event: (type, object) => eventParts(type, [...object]),
     *list({ type, head, items }) {
       const metadata = encodeMessage(schema, LIST_META, head["metadata"] ?? {});
       const metadataHead = fieldHead(METADATA, metadata.length);
       let length = metadataHead.length + metadata.length;
-      for (const item of items()) length += fieldHead(ITEMS, item.length).length + item.length;
+      let turnAt = TURN_BYTES;
+      for (const item of items()) {
+        length += fieldHead(ITEMS, item.length).length + item.length;
+        if (length < turnAt) continue;
+        turnAt = length + TURN_BYTES;
+        yield TURN;
+      }
       yield envelopeHead(type, length);
       yield metadataHead;
       yield metadata;

@@ -1,5 +1,5 @@
+import type { Pause } from "@sagong/api/steps";
 import type { MetricsRegistry } from "@sagong/base";
-import type { Pause } from "../../limits/turns.js";
 import type { StartApiServerDependencies } from "../api-server-options.js";
 
 /**

@@ -69,6 +69,7 @@ export async function openListeners(
       current,
       clock,
       logger,
+      pause: dependencies.pause,
     },
   );
   const closeObjects = (): unknown =>

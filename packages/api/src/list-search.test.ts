@@ -1,0 +1,25 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { findBy, indexIn } from "./list-search.js";
+
+it("finds what a search finds, in short and long lists", () => {
+  fc.assert(
+    fc.property(fc.array(fc.nat(30), { maxLength: 40, size: "max" }), fc.nat(30), (list, value) => {
+      expect(indexIn(list, value)).toBe(list.indexOf(value));
+      const items = list.map((name) => ({ name }));
+      expect(findBy(items, "name", value)).toBe(items.find(({ name }) => name === value));
+    }),
+  );
+});
+
+it("reads each item once for any number of searches", () => {
+  let reads = 0;
+  const items = Array.from({ length: 100 }, (_, i) => ({
+    get name() {
+      reads++;
+      return i;
+    },
+  }));
+  for (let i = 0; i < 100; i++) findBy(items, "name", i);
+  expect(reads).toBe(100);
+});

@@ -1,0 +1,43 @@
+/**
+ * Searches in lists that clients have sent, for use in loops. A long list gets an index at its first
+ * search, so that a loop stays linear. The list must not change afterwards.
+ */
+import { places } from "./patch/element-order.js";
+
+/** A search without an index is faster in shorter lists. */
+const INDEX_FROM_ITEMS = 16;
+
+type Index = ReadonlyMap<unknown, number>;
+
+/** The indexes of each list, by the field that they are for. Undefined stands for the items themselves. */
+const INDEXES = new WeakMap<readonly unknown[], Map<PropertyKey | undefined, Index>>();
+
+/** Like `list.indexOf(value)`. */
+export function indexIn<T>(list: readonly T[], value: T): number {
+  if (list.length < INDEX_FROM_ITEMS) return list.indexOf(value);
+  return indexOf(list, undefined).get(value) ?? -1;
+}
+
+/** Like `list.includes(value)`. */
+export function isIn<T>(list: readonly T[], value: T): boolean {
+  return indexIn(list, value) >= 0;
+}
+
+/** The first item whose field has the value. */
+export function findBy<T extends object>(
+  list: readonly T[] | undefined,
+  field: keyof T,
+  value: unknown,
+): T | undefined {
+  if (!list || list.length < INDEX_FROM_ITEMS) return list?.find((item) => item[field] === value);
+  return list[indexOf(list, field).get(value) ?? -1];
+}
+
+function indexOf<T>(list: readonly T[], field: keyof T | undefined): Index {
+  const indexes = INDEXES.get(list) ?? new Map<PropertyKey | undefined, Index>();
+  INDEXES.set(list, indexes);
+  const index =
+    indexes.get(field) ?? places(field === undefined ? list : list.map((item) => item[field]));
+  indexes.set(field, index);
+  return index;
+}

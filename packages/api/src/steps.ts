@@ -1,0 +1,28 @@
+/** Long work that can be interrupted, so that a server can handle other requests in between. */
+
+/** Work that yields between its steps, and returns its result. */
+export type Steps<T = void> = Generator<void, T>;
+
+/** Called between steps. Undefined if the caller may continue at once. */
+export type Pause = () => Promise<void> | undefined;
+
+/** For clusters in virtual time, where work takes no time. */
+export const NO_PAUSE: Pause = () => undefined;
+
+/** Runs all steps without an interruption. */
+export function runAtOnce<T>(steps: Steps<T>): T {
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
+
+/** Runs the steps, with a pause after each. */
+export async function runInTurns<T>(steps: Steps<T>, pause: Pause): Promise<T> {
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+    const turn = pause();
+    if (turn) await turn;
+  }
+}

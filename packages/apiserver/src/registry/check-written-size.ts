@@ -1,0 +1,32 @@
+/** Checks the size of an object during a write, because patches and defaults can make it grow. */
+import { isApiError } from "@sagong/api/api-status";
+import { checkManagedSize, checkObjectSize } from "@sagong/api/codec/check-size";
+import type { KubeObject } from "@sagong/api/resource";
+
+/**
+ * Checks the object before it has managed fields, or only these. Throws `ApiError`, unless the
+ * stored object is past a limit too. Earlier releases have stored such objects, and their users must
+ * be able to remove a finalizer.
+ */
+export function checkWrittenSize(
+  part: "object" | "managedFields",
+  object: KubeObject,
+  before?: KubeObject,
+): void {
+  try {
+    if (part === "object") checkObjectSize(object, "the resulting object");
+    else checkManagedSize(object.metadata.managedFields);
+  } catch (error) {
+    if (!before || isWithinLimits(before)) throw error;
+  }
+}
+
+function isWithinLimits(object: KubeObject): boolean {
+  try {
+    checkObjectSize(object, "the stored object");
+    return true;
+  } catch (error) {
+    if (!isApiError(error)) throw error;
+    return false;
+  }
+}

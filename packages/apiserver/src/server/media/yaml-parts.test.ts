@@ -1,0 +1,23 @@
+import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { expect, it } from "vitest";
+import { parse, stringify } from "yaml";
+import { yamlParts } from "./yaml-parts.js";
+
+it("writes a usual object in one part, as the library does", () => {
+  const value = { a: [1, { b: "x\ny\n" }], c: {} };
+  expect([...yamlParts(value)]).toEqual([stringify(value, KUBERNETES_YAML)]);
+});
+
+it("writes large maps and lists in small parts that mean the same", () => {
+  const texts = ["a\n\n b\n\n", " leading\nblank", "word ".repeat(30), "\u2028", "yes", ""];
+  const list = [...texts, ...Array.from({ length: 2_100 }, (_, i) => i), ...texts];
+  const value = { before: texts, ["long key ".repeat(150)]: [1, list, { list }], after: texts[0] };
+  const parts = [...yamlParts(value)];
+  expect(Math.max(...parts.map((part) => part.split("\n").length))).toBeLessThan(2_050);
+  expect(parse(parts.join(""), KUBERNETES_YAML)).toEqual(value);
+});
+
+it("writes the deepest value that a body may have", () => {
+  const value = JSON.parse(`${'{"a":'.repeat(1_000)}1${"}".repeat(1_000)}`) as { a: unknown };
+  expect([...yamlParts(value)].join("")).toMatch(/\n {1998}a: 1\n$/);
+});

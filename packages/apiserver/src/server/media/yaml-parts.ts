@@ -1,0 +1,51 @@
+/** Writes YAML in parts. The library needs about a second for the largest object. */
+import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { stringify } from "yaml";
+import type { Tree } from "./media.js";
+
+/** Maximum number of values in one part. */
+const PART_VALUES = 2_000;
+/** Maximum depth of one part, because the library is recursive. */
+const PART_LEVELS = 50;
+
+/** The texts of a map or list that is not empty. Each is created on demand. */
+export function* yamlParts(value: Tree | readonly unknown[], indent = ""): Generator<string> {
+  const isList = Array.isArray(value);
+  const written = (some: readonly (readonly [string, unknown])[]): string => {
+    const part = isList ? some.map(([, item]) => item) : Object.fromEntries(some);
+    return indented(stringify(part, KUBERNETES_YAML), indent);
+  };
+  let group: [string, unknown][] = [];
+  let values = 0;
+  for (const entry of Object.entries(value)) {
+    const count = countValues(entry[1], 0);
+    if (group.length > 0 && values + count > PART_VALUES) {
+      yield written(group);
+      [group, values] = [[], 0];
+    }
+    if (count <= PART_VALUES) {
+      group.push(entry);
+      values += count;
+    } else {
+      yield `${written([[entry[0], []]]).slice(0, -" []\n".length)}\n`;
+      yield* yamlParts(entry[1] as Tree, `${indent}  `); // Only maps and lists have several values.
+    }
+  }
+  if (group.length > 0) yield written(group);
+}
+
+/** Stops counting above `PART_VALUES`. */
+function countValues(value: unknown, depth: number): number {
+  if (typeof value !== "object" || value === null) return 1;
+  if (depth > PART_LEVELS) return Infinity;
+  let count = 1;
+  for (const inner of Array.isArray(value) ? value : Object.values(value)) {
+    count += countValues(inner, depth + 1);
+    if (count > PART_VALUES) break;
+  }
+  return count;
+}
+
+function indented(text: string, indent: string): string {
+  return indent === "" ? text : indent + text.replaceAll(/\n(?=[^\n])/g, `\n${indent}`);
+}

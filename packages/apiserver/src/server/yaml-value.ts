@@ -1,0 +1,89 @@
+/**
+ * Converts a parsed YAML document to its JSON value. The library's own conversion searches the whole
+ * document for each alias. Here an alias costs one lookup, and the expanded size has a limit.
+ *
+ * Maps and lists as keys are refused, like in Kubernetes' conversion to JSON. Their text form could
+ * become extremely long, because each nested key is written within the outer one.
+ */
+import { MAX_BODY_VALUES, tooMany } from "@sagong/api/limits";
+import { isTree } from "@sagong/api/patch/json-tree";
+import { compareText } from "@sagong/base";
+import { isAlias, isMap, isNode, isScalar, isSeq, type YAMLMap } from "yaml";
+
+/** The message begins with `yaml: `. */
+export class YamlSyntaxError extends Error {
+  override readonly name: string = "YamlSyntaxError";
+}
+
+export interface DuplicateKey {
+  readonly key: unknown;
+  /** Position in the text. */
+  readonly offset: number;
+}
+
+export class YamlValues {
+  readonly duplicates: DuplicateKey[] = [];
+  /** The value of each anchor, and its number of values after the expansion of aliases. */
+  readonly #anchors = new Map<string, { readonly value: unknown; readonly count: number }>();
+  #count = 0;
+
+  /** Keys are sorted, like in Kubernetes. Throws `YamlSyntaxError`, or `ApiError` past the limit. */
+  of(node: unknown): unknown {
+    if (isAlias(node)) {
+      const anchor = this.#anchors.get(node.source);
+      // The message omits the name, which may be a password that begins with a star.
+      if (!anchor) throw new YamlSyntaxError("yaml: an alias refers to an unknown anchor");
+      this.#add(anchor.count);
+      return anchor.value;
+    }
+    const before = this.#count;
+    this.#add(1);
+    const value = this.#content(node);
+    if (isNode(node) && node.anchor)
+      this.#anchors.set(node.anchor, { value, count: this.#count - before });
+    return value;
+  }
+
+  #content(node: unknown): unknown {
+    if (isMap(node)) return this.#map(node);
+    if (isSeq(node)) return node.items.map((item) => this.of(item));
+    return isScalar(node) ? node.value : null;
+  }
+
+  #map({ items }: YAMLMap): unknown {
+    const fields = new Map<string, unknown>();
+    const seen = new Set<unknown>();
+    for (const { key, value } of items) {
+      if (!isScalar(key)) throw new YamlSyntaxError("yaml: a key is a collection or an alias");
+      if (key.anchor) this.#anchors.set(key.anchor, { value: key.value, count: 1 });
+      if (seen.has(key.value))
+        this.duplicates.push({ key: key.value, offset: key.range?.[0] ?? 0 });
+      seen.add(key.value);
+      // The library reads the merge key `<<` as a symbol.
+      if (typeof key.value === "symbol") merge(fields, this.of(value));
+      else fields.set(keyText(key.value), this.of(value));
+    }
+    const tree: Record<string, unknown> = {};
+    for (const name of [...fields.keys()].toSorted(compareText)) tree[name] = fields.get(name);
+    return tree;
+  }
+
+  #add(count: number): void {
+    this.#count += count;
+    if (this.#count > MAX_BODY_VALUES)
+      throw tooMany("the body with its aliases", MAX_BODY_VALUES, "values");
+  }
+}
+
+/** Merged fields replace earlier ones, as in go-yaml 2. Of several maps, the first wins. */
+function merge(fields: Map<string, unknown>, source: unknown): void {
+  for (const map of Array.isArray(source) ? source.toReversed() : [source]) {
+    if (!isTree(map)) throw new YamlSyntaxError("yaml: Merge sources must be maps or map aliases");
+    for (const name of Object.keys(map)) fields.set(name, map[name]);
+  }
+}
+
+function keyText(key: unknown): string {
+  if (key === "__proto__") throw new YamlSyntaxError(`yaml: the key "__proto__" is not accepted`);
+  return key === null ? "" : String(key as string | number | bigint | boolean); // The value of a scalar.
+}

@@ -1,0 +1,100 @@
+// @ts-check
+/** The results of the benchmark: which of them fail, and their table for the terminal and the docs. */
+
+/** The longest time for which one request may keep others waiting. */
+const MAX_WAIT_MS = 250;
+/** Ten times the size may take this many times the CPU. A quadratic algorithm needs 100. */
+const MAX_GROWTH = 30;
+/** Shorter times are mostly noise, so growth is computed from at least this time. */
+const NOISE_MS = 5;
+const MIB = 1024 * 1024;
+
+/**
+ * @typedef {import("./probe.mjs").Figures
+ *   & { size: number, status: number, refusal: string, waitMs: number }} Point
+ *
+ * @typedef {object} Result
+ * @property {string} name
+ * @property {number | undefined} expected the status up to the limit; undefined: a success
+ * @property {Point} usual
+ * @property {Point} tenfold
+ * @property {Point} tenth a tenth of the limit
+ * @property {Point} limit
+ * @property {Point | undefined} past
+ *
+ * @typedef {object} LimitsRecord
+ * @property {import("../machine.mjs").Machine} machine
+ * @property {readonly Result[]} results
+ */
+
+/** @param {Result} result */
+const growthOf = ({ tenth, limit }) => limit.cpuMs / Math.max(tenth.cpuMs, NOISE_MS);
+
+/** The reasons for which a row fails. @param {Result} result @returns {string[]} */
+export function failuresOf(result) {
+  const { expected, usual, tenfold, tenth, limit, past } = result;
+  const failures = [usual, tenfold, tenth, limit]
+    .filter(({ status }) => (expected === undefined ? status >= 300 : status !== expected))
+    .map(({ size, status, refusal }) => `status ${status} at ${size}: ${refusal}`);
+  if (growthOf(result) > MAX_GROWTH) failures.push("the growth is not linear");
+  for (const { size, stretchMs } of past ? [limit, past] : [limit])
+    if (stretchMs > MAX_WAIT_MS) failures.push(`${whole(stretchMs)} ms without a turn at ${size}`);
+  const namesLimit = /limit|maximum|at most|more than|budget/.test(past?.refusal ?? "");
+  if (past && !([400, 413, 422].includes(past.status) && namesLimit))
+    failures.push(`status ${past.status} past the limit: ${past.refusal}`);
+  return failures;
+}
+
+export const COLUMNS = [
+  "request: what is counted",
+  "usual",
+  "CPU",
+  "CPU at 10×",
+  "limit",
+  "CPU",
+  "growth",
+  "MiB",
+  "stretch",
+  "wait",
+  "past it",
+  "CPU",
+];
+
+/** @param {Result} result */
+export function cellsOf(result) {
+  const { name, usual, tenfold, limit, past } = result;
+  return [
+    name,
+    whole(usual.size),
+    usual.cpuMs.toFixed(1),
+    tenfold.cpuMs.toFixed(1),
+    whole(limit.size),
+    whole(limit.cpuMs),
+    whole(growthOf(result)),
+    whole(limit.memoryBytes / MIB),
+    whole(Math.max(limit.stretchMs, past?.stretchMs ?? 0)),
+    whole(Math.max(limit.waitMs, past?.waitMs ?? 0)),
+    past ? String(past.status) : "-",
+    past ? whole(past.cpuMs) : "-",
+  ];
+}
+
+/** The part of docs/limits.md that shows a recorded run. @param {LimitsRecord} record */
+export function resultSection({ machine, results }) {
+  const rows = [COLUMNS, ...results.map(cellsOf)];
+  const widths = COLUMNS.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));
+  const rule = widths.map((width, at) => "-".repeat(width - 1) + (at === 0 ? "-" : ":"));
+  const lines = rows.toSpliced(1, 0, rule).map((row) => {
+    const cells = row.map((cell, at) => cell[at === 0 ? "padEnd" : "padStart"](widths[at] ?? 0));
+    return `| ${cells.join(" | ")} |`;
+  });
+  const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
+  return [
+    `${machine.cores} × ${machine.cpu}, Node ${machine.node}, ${machine.date}. Times are in milliseconds.`,
+    lines.join("\n"),
+    ...(failing.length === 0 ? ["All rows pass."] : ["These rows fail:", failing.join("\n")]),
+  ].join("\n\n");
+}
+
+/** @param {number} value */
+const whole = (value) => Math.round(value).toLocaleString("en");
