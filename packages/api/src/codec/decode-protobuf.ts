@@ -205,7 +205,7 @@ class Decoder {
 
   /** The value of a map's entry that has none. One zero byte is both the number 0 and an empty message. */
   #zero(type: TypeRef): unknown {
-    return new Decoder(this.#schema, new Reader(Uint8Array.of(0))).#value(
+    return new Decoder(this.#schema, new Reader(Uint8Array.of(0)), false).#value(
       type,
       isVarint(type) ? 0 : 2,
     );
