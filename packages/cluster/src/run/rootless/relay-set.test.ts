@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo, Socket } from "node:net";
 import { buffer } from "node:stream/consumers";
+import { createLogger, type LogRecord, VirtualClock } from "@sagong/base";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { NamespaceHolder } from "./namespace-holder.js";
 import type { WantedRelay } from "./plan-relays.js";
@@ -20,6 +21,8 @@ afterAll(() => holder.close());
 describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
   let relays: RelaySet;
   let said: string[];
+  let logged: LogRecord[];
+  const clock = new VirtualClock();
   const servers: { close(): unknown }[] = [];
 
   /** Resolves with the place for clients. */
@@ -27,7 +30,12 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
     const [clients, server] =
       direction === "inward" ? [MACHINE_SOCKETS, holder] : [holder, MACHINE_SOCKETS];
     said = [];
-    relays = new RelaySet({ clients, server }, (sentence) => said.push(sentence));
+    logged = [];
+    const logger = createLogger("warn", (record) => logged.push(record));
+    relays = new RelaySet(
+      { clients, server },
+      { clock, logger, say: (sentence) => said.push(sentence) },
+    );
     await relays.update([route]);
     return { host, port: relays.ports()[0] ?? 0 };
   }
@@ -58,9 +66,15 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
     expect(await Promise.all(clients)).toEqual([true, true, true, true]);
   });
 
-  it("closes a client's connection when nothing listens behind it", async () => {
+  it("closes a client's connection when nothing listens behind it, and logs this once a minute", async () => {
     const place = await open({ protocol: "TCP", from: ANY, to: { host, port: 1 } });
-    expect(await buffer(await MACHINE_SOCKETS.connect(place))).toHaveLength(0);
+    for (const passedMs of [0, 1_000, 60_000]) {
+      clock.advance(passedMs);
+      expect(await buffer(await MACHINE_SOCKETS.connect(place))).toHaveLength(0);
+    }
+    const fields = { to: "127.0.0.1:1", error: expect.stringContaining("ECONNREFUSED") };
+    const line = { message: "a client could not be forwarded", fields };
+    expect(logged).toMatchObject([line, line]);
   });
 
   it("returns each UDP answer to its own client", async () => {

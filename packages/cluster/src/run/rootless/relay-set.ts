@@ -1,19 +1,30 @@
 /** The relays of one direction. Those that cannot listen are tried again at each update. */
-import { errorText, hasCode } from "@sagong/base";
+import { type Clock, errorText, hasCode, type Logger } from "@sagong/base";
 import { substitutePort } from "../../layout/privileged-ports.js";
 import type { WantedRelay } from "./plan-relays.js";
 import { openRelay, type Relay, type RelaySides } from "./relay.js";
 
+export interface RelaySetDependencies {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Tells the user about ports that do not answer. */
+  readonly say: (sentence: string) => void;
+}
+
+const REPEAT_MS = 60_000;
+
 export class RelaySet {
   readonly #sides: RelaySides;
-  readonly #say: (sentence: string) => void;
+  readonly #dependencies: RelaySetDependencies;
   readonly #open = new Map<string, Relay>();
   /** Relays whose failure was reported. */
   readonly #failed = new Set<string>();
+  /** The last logged failure of each relay. */
+  readonly #logged = new Map<string, { readonly text: string; readonly atMs: number }>();
 
-  constructor(sides: RelaySides, say: (sentence: string) => void) {
+  constructor(sides: RelaySides, dependencies: RelaySetDependencies) {
     this.#sides = sides;
-    this.#say = say;
+    this.#dependencies = dependencies;
   }
 
   /** The ports on which the relays listen. */
@@ -29,6 +40,7 @@ export class RelaySet {
       this.#open.get(key)?.close();
       this.#open.delete(key);
       this.#failed.delete(key);
+      this.#logged.delete(key);
     }
     for (const [key, relay] of wanted) {
       if (this.#open.has(key)) continue;
@@ -43,8 +55,9 @@ export class RelaySet {
   }
 
   async #listen(wanted: WantedRelay): Promise<Relay> {
+    const onFailure = (error: unknown): void => this.#logFailure(wanted, error);
     const at = (port: number): Promise<Relay> =>
-      openRelay({ ...wanted, from: { ...wanted.from, port } }, this.#sides);
+      openRelay({ ...wanted, from: { ...wanted.from, port } }, this.#sides, onFailure);
     try {
       return await at(wanted.from.port);
     } catch (error) {
@@ -55,8 +68,20 @@ export class RelaySet {
     }
   }
 
+  /** Clients retry quickly, so the same error of a relay is logged once per interval. */
+  #logFailure(relay: WantedRelay, error: unknown): void {
+    const { clock, logger } = this.#dependencies;
+    const [key, text, nowMs] = [keyOf(relay), errorText(error), clock.monotonicMs()];
+    const last = this.#logged.get(key);
+    if (last?.text === text && nowMs - last.atMs < REPEAT_MS) return;
+    this.#logged.set(key, { text, atMs: nowMs });
+    const { protocol, from, to } = relay;
+    const fields = { protocol, port: from.port, to: `${to.host}:${to.port}`, error: text };
+    logger.warn("a client could not be forwarded", fields);
+  }
+
   #tell({ owner, from }: WantedRelay, what: string): void {
-    if (owner !== undefined) this.#say(`${owner}: port ${from.port} ${what}`);
+    if (owner !== undefined) this.#dependencies.say(`${owner}: port ${from.port} ${what}`);
   }
 }
 

@@ -25,12 +25,24 @@ export interface Relay {
 /** Each UDP client needs a socket for its answers. The one that was silent for longest loses it. */
 const UDP_CLIENTS_MAX = 256;
 
+/** Called when a client cannot be accepted or forwarded. */
+type OnFailure = (error: unknown) => void;
+
 /** Rejects with the system's error if it cannot listen. */
-export function openRelay(route: RelayRoute, sides: RelaySides): Promise<Relay> {
-  return route.protocol === "TCP" ? relayConnections(route, sides) : relayDatagrams(route, sides);
+export function openRelay(
+  route: RelayRoute,
+  sides: RelaySides,
+  onFailure: OnFailure,
+): Promise<Relay> {
+  const relay = route.protocol === "TCP" ? relayConnections : relayDatagrams;
+  return relay(route, sides, onFailure);
 }
 
-async function relayConnections({ from, to }: RelayRoute, sides: RelaySides): Promise<Relay> {
+async function relayConnections(
+  { from, to }: RelayRoute,
+  sides: RelaySides,
+  onFailure: OnFailure,
+): Promise<Relay> {
   const listener = await sides.clients.listen(from);
   const open = new Set<Socket>();
   const adopt = (socket: Socket): void => {
@@ -52,8 +64,13 @@ async function relayConnections({ from, to }: RelayRoute, sides: RelaySides): Pr
       one.once("error", () => other.destroy());
     }
   };
-  listener.on("error", () => undefined); // A client that cannot be accepted notices it.
-  listener.on("connection", (client) => void forward(client).catch(() => client.destroy()));
+  listener.on("error", onFailure);
+  listener.on("connection", (client) => {
+    forward(client).catch((error: unknown) => {
+      onFailure(error);
+      client.destroy();
+    });
+  });
   return {
     port: (listener.address() as AddressInfo).port, // A TCP server has such an address.
     close: () => {
@@ -63,12 +80,19 @@ async function relayConnections({ from, to }: RelayRoute, sides: RelaySides): Pr
   };
 }
 
-async function relayDatagrams({ from, to }: RelayRoute, sides: RelaySides): Promise<Relay> {
+async function relayDatagrams(
+  { from, to }: RelayRoute,
+  sides: RelaySides,
+  onFailure: OnFailure,
+): Promise<Relay> {
   const front = await sides.clients.bind(from);
   /** Sockets by client, in the order of their last use. */
   const backs = new Map<string, Promise<DatagramSocket | undefined>>();
   let isOpen = true;
-  const lose = (): undefined => undefined; // UDP may lose datagrams, and clients try again.
+  const lose = (error: unknown): undefined => {
+    onFailure(error);
+    return undefined; // The client tries again.
+  };
   const openBack = async ({ address, port }: RemoteInfo): Promise<DatagramSocket> => {
     const back = await sides.server.bind({ host: to.host, port: 0 });
     return back.on("error", lose).on("message", (answer) => {

@@ -3,7 +3,9 @@
  * ports and host ports answer on the machine, and the machine's servers answer in the namespace. Pods
  * with networks of their own reach neither localhost.
  */
+import { join } from "node:path";
 import { type Clock, delay, errorText, silentLogger } from "@sagong/base";
+import { streamLogger } from "@sagong/base/real";
 import { type Pod, PODS, type Service, SERVICES } from "@sagong/orchestrator/api";
 import {
   connectWithKubeconfig,
@@ -13,6 +15,7 @@ import {
   readSockets,
 } from "@sagong/orchestrator/launcher";
 import type { ClusterLayout } from "../../layout/layout.js";
+import { LogFile } from "../log-file.js";
 import { componentRelays, type Listener, machineRelays, objectRelays } from "./plan-relays.js";
 import { RelaySet } from "./relay-set.js";
 import { MACHINE_SOCKETS, type Sockets } from "./sockets.js";
@@ -28,6 +31,7 @@ const LOOK_MS = 5_000;
 const PAUSE_MS = 50;
 
 export class SharedLocalhost {
+  readonly #log: LogFile;
   readonly #layout: ClusterLayout;
   readonly #dependencies: LocalhostDependencies;
   readonly #inward: RelaySet;
@@ -40,8 +44,16 @@ export class SharedLocalhost {
   constructor(layout: ClusterLayout, cluster: Sockets, dependencies: LocalhostDependencies) {
     this.#layout = layout;
     this.#dependencies = dependencies;
-    this.#inward = new RelaySet({ clients: MACHINE_SOCKETS, server: cluster }, dependencies.say);
-    this.#outward = new RelaySet({ clients: cluster, server: MACHINE_SOCKETS }, dependencies.say);
+    const log = new LogFile(join(layout.logDir, "relay.log"), dependencies);
+    this.#log = log;
+    const logger = streamLogger({
+      ...dependencies,
+      level: "warn",
+      write: (text) => log.write(text),
+    });
+    const around = { ...dependencies, logger };
+    this.#inward = new RelaySet({ clients: MACHINE_SOCKETS, server: cluster }, around);
+    this.#outward = new RelaySet({ clients: cluster, server: MACHINE_SOCKETS }, around);
   }
 
   /** Resolves when the components' ports are open. */
@@ -79,6 +91,7 @@ export class SharedLocalhost {
     await this.#following;
     await this.#inward.update([]);
     await this.#outward.update([]);
+    await this.#log.close();
   }
 
   async #follow(): Promise<void> {
