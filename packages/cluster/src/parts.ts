@@ -38,6 +38,14 @@ export {
 export type { MachineSettings } from "./layout/machine-record.js";
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
+export {
+  claimDevFolder,
+  emptyDevFolder,
+  keepPresentFiles,
+  ownEntries,
+  removeOwnFiles,
+  unexpectedEntries,
+} from "./layout/own-files.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
 export { replaceMemberData } from "./layout/replace-member-data.js";

@@ -16,7 +16,7 @@ export {
   VERIFICATION_DEFAULT,
   VERIFICATION_POLICIES,
 } from "@sagong/node/agent/pod/images/verification-policy";
-export { removeMountedFolder } from "@sagong/node/agent/pod/volumes/mounts";
+export { removeMountedFolder, unmountBelow } from "@sagong/node/agent/pod/volumes/mounts";
 export { removeNode } from "@sagong/node/agent/node-status/remove-node";
 export { endOrphanedPods } from "@sagong/node/agent/pods/end-orphaned-pods";
 export { hostEnvironment } from "@sagong/node/agent/host-environment";

@@ -7,6 +7,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
 import {
+  keepPresentFiles,
   lockDataDir,
   MachineTasks,
   noteStop,
@@ -75,6 +76,9 @@ export async function runNode(
   const { dataDir } = flags;
   const { clock } = dependencies.around;
   await othersLeft(dataDir, { clock, signal: dependencies.io.signal });
+  // `sagong uninstall` must not delete what the folder had before.
+  if (!["membership.json", "runtime"].some((name) => existsSync(join(dataDir, name))))
+    keepPresentFiles(dataDir);
   let release = existsSync(dataDir) ? lockDataDir(dataDir) : undefined;
   try {
     const node = await startNode(server, flags, dependencies);

@@ -3,12 +3,16 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
-import { ClusterError, isInUse, isPortFree, POD_SHUTDOWN_MS } from "@sagong/cluster/parts";
 import {
-  defaultStoreFolder,
-  removeMountedFolder,
-  removeNode,
-} from "@sagong/orchestrator/node-agent";
+  ClusterError,
+  isInUse,
+  isPortFree,
+  ownEntries,
+  POD_SHUTDOWN_MS,
+  recordedMachine,
+  removeOwnFiles,
+} from "@sagong/cluster/parts";
+import { defaultStoreFolder, removeNode, unmountBelow } from "@sagong/orchestrator/node-agent";
 import { Nftables, removeTables } from "@sagong/orchestrator/proxy";
 import { createProgram, parseArguments } from "../command-line.js";
 import { inForeground } from "../daemon/run-cluster.js";
@@ -69,8 +73,12 @@ export async function uninstallCommand(
     if (isInUse(dataDir))
       throw new ClusterError(`Cannot remove ${dataDir}: it is in use; stop it with Ctrl-C first`);
     await removeLeftovers(dataDir, io);
-    await removeMountedFolder(dataDir);
-    io.out(`Removed ${dataDir}, and everything that this machine had for it.\n`);
+    const kind = recordedMachine(dataDir) ? "machine" : "node";
+    for (const name of ownEntries(dataDir, kind)) await unmountBelow(join(dataDir, name));
+    const kept = removeOwnFiles(dataDir, kind);
+    const what = kept.length === 0 ? dataDir : `the data in ${dataDir}`;
+    io.out(`Removed ${what}, and everything that this machine had for it.\n`);
+    if (kept.length > 0) io.out(`Kept what Sagong did not make: ${kept.join(", ")}\n`);
     const images = defaultStoreFolder(io.env);
     if (existsSync(images)) io.out(`Images stay in ${images}: other clusters may use them.\n`);
   });

@@ -4,7 +4,7 @@
  */
 import { basename, join } from "node:path";
 import { type Clock, errorText } from "@sagong/base";
-import { type Progress, removeFolder } from "@sagong/cluster/parts";
+import { claimDevFolder, emptyDevFolder, type Progress } from "@sagong/cluster/parts";
 import { hasManyIds } from "@sagong/orchestrator/launcher";
 import {
   type FileUpdate,
@@ -91,7 +91,8 @@ export class LiveProject {
   /** Builds and deploys everything. */
   async start(): Promise<void> {
     const { dataDir } = this.#options;
-    removeFolder(join(dataDir, SHARED));
+    emptyDevFolder(dataDir, SHARED);
+    claimDevFolder(dataDir, VOLUMES); // A folder of the user works too, but --reset leaves it.
     for (const workload of this.#project.workloads) await this.#prepare(workload);
     await this.#deploy(true);
   }

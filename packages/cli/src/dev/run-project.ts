@@ -1,5 +1,6 @@
 /** `sagong dev` from the cluster's start to its end. */
 import { setMaxListeners } from "node:events";
+import { existsSync, readdirSync } from "node:fs";
 import { type Clock, errorText } from "@sagong/base";
 import { type NetworkKind, type Progress, removeDataDir, stopCluster } from "@sagong/cluster/parts";
 import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
@@ -81,6 +82,8 @@ async function reset(dataDir: string, { io, clock, progress }: Context): Promise
     await stopCluster(dataDir, { clock, signal });
     removeDataDir(dataDir);
   });
+  const kept = existsSync(dataDir) ? readdirSync(dataDir).filter((one) => one[0] !== ".") : [];
+  if (kept.length > 0) progress.say(`Kept what Sagong did not make: ${kept.join(", ")}`);
 }
 
 interface Run {

@@ -3,14 +3,18 @@
  * machine has to stay. Each start makes a new container; the data is on a volume of the same name.
  */
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { replaceFile } from "@sagong/base/real";
 import {
+  claimDevFolder,
   ClusterError,
   type ClusterLayout,
   isPortFree,
+  keepPresentFiles,
   type Progress,
+  removeOwnFiles,
+  unexpectedEntries,
   writeEnvironmentFile,
 } from "@sagong/cluster/parts";
 import { renewKubeconfig } from "@sagong/orchestrator/launcher";
@@ -82,7 +86,7 @@ export class ContainerCluster {
     const found = ContainerCluster.find(dataDir, context);
     if (found?.engine.name === engine) return found;
     if (found) throw refusal(`has a cluster in ${found.engine.name}`);
-    if (existsSync(dataDir) && readdirSync(dataDir).some((name) => name !== ".gitignore"))
+    if (unexpectedEntries(dataDir).length > 0)
       throw refusal("is not empty, and has no cluster in a container");
     const project = basename(dirname(dataDir)).replaceAll(/\W+/g, "-");
     const name = `sagong-${project.slice(0, NAME_CHARACTERS_MAX)}-${randomBytes(4).toString("hex")}`;
@@ -183,11 +187,12 @@ export class ContainerCluster {
     }
   }
 
-  /** Deletes the cluster with all its data. */
+  /** Deletes the cluster with all its data. Files of the user stay. */
   async remove(): Promise<void> {
     await this.stop();
     if (await this.#hasVolume()) await this.engine.run(["volume", "rm", this.name]);
-    rmSync(this.#dataDir, { recursive: true });
+    removeOwnFiles(this.#dataDir, "cluster");
+    keepPresentFiles(this.#dataDir);
   }
 
   async #prepareData(record: ContainerRecord): Promise<void> {
@@ -197,9 +202,10 @@ export class ContainerCluster {
         `Cannot start the cluster of ${this.#dataDir}: ${record.engine} has no volume ${record.name} with its data; to begin with an empty cluster, delete that folder`,
       );
     }
-    mkdirSync(join(this.#dataDir, "volumes"), { recursive: true }); // The container mounts its own here.
+    claimDevFolder(this.#dataDir, "volumes"); // The container mounts its own here.
     this.#write(record);
-    writeFileSync(join(this.#dataDir, ".gitignore"), "*\n");
+    const ignore = join(this.#dataDir, ".gitignore");
+    if (!existsSync(ignore)) writeFileSync(ignore, "*\n");
     if (!hasVolume)
       await this.engine.run(["volume", "create", `--label=${LABEL}=data`, record.name]);
   }

@@ -3,7 +3,7 @@
  * directory contains a record of the cluster's properties. A second supervisor on the same folder
  * is refused.
  */
-import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { errorText } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
 import { LOCK, lockDataDir } from "./data-dir-lock.js";
@@ -11,6 +11,7 @@ import { checkClusterRecord, type DataDirClaim } from "./check-cluster-record.js
 import { readRecord, writeRecord } from "./cluster-record.js";
 import { hostNetwork, type NetworkKind, type NetworkRecord, podNetwork } from "./network.js";
 import { ClusterError } from "./options.js";
+import { unexpectedEntries } from "./own-files.js";
 
 /** Excludes the folder, which contains private keys, from a surrounding Git repository. */
 const IGNORE = ".gitignore";
@@ -34,9 +35,7 @@ export async function claimDataDir(options: DataDirClaim): Promise<() => void> {
       if (record.hasRun === false && !record.machine)
         writeRecord(dataDir, { ...record, network: newNetwork(options, record.network?.kind) });
     } else {
-      const others = readdirSync(dataDir).filter(
-        (name) => !name.startsWith(LOCK) && name !== IGNORE,
-      );
+      const others = unexpectedEntries(dataDir).filter((name) => !name.startsWith(LOCK));
       if (others.length > 0) {
         throw new ClusterError(
           `Cannot use data directory ${dataDir}: it contains ${others.slice(0, 3).join(", ")} but no Sagong cluster; choose an empty folder with --data-dir`,

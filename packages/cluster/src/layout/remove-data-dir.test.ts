@@ -1,7 +1,9 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
+import { dirname } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { claimDataDir } from "./claim-data-dir.js";
+import { claimDevFolder, emptyDevFolder, keepPresentFiles, removeOwnFiles } from "./own-files.js";
 import { removeDataDir } from "./remove-data-dir.js";
 
 let dir: string;
@@ -39,4 +41,46 @@ it("removeDataDir() leaves folders alone that are no cluster on one machine", as
   } as const;
   (await claimDataDir({ dataDir: machine, members: 1, machine: record }))();
   expect(() => removeDataDir(machine)).toThrow("it belongs to machine a of a control plane");
+});
+
+function make(...paths: readonly string[]): void {
+  for (const path of paths) {
+    mkdirSync(dirname(`${dataDir}/${path}`), { recursive: true });
+    writeFileSync(`${dataDir}/${path}`, "text");
+  }
+}
+
+const OF_CLUSTER = ["env", "kubeconfig", "pki/ca.key", "store-1/a", "node-1/a", "log/a"];
+
+it("removeDataDir() keeps the user's files, and a new cluster can begin beside them", async () => {
+  (await claimDataDir({ dataDir, members: 1 }))();
+  claimDevFolder(dataDir, "volumes");
+  const users = [".gitignore", "app.yaml", "dev", "lock.json", "node", "snapshot.db"];
+  make(...OF_CLUSTER, "volumes/db/a", ...users.map((one) => (one === "dev" ? "dev/a" : one)));
+  expect(() => emptyDevFolder(dataDir, "dev")).toThrow("move the folder away");
+  for (let round = 0; round < 2; round++) {
+    removeDataDir(dataDir);
+    removeDataDir(dataDir); // A second reset finds nothing to do.
+    expect(readdirSync(dataDir).toSorted()).toEqual([...users, ".sagong-keeps"].toSorted());
+    (await claimDataDir({ dataDir, members: 1 }))();
+  }
+});
+
+it("removeDataDir() deletes the unmarked folders that earlier versions made", async () => {
+  (await claimDataDir({ dataDir, members: 1 }))();
+  make(...OF_CLUSTER, "dev/web/0/a", "volumes/db/a", "store-1.before-restore-2/a");
+  removeDataDir(dataDir);
+  expect(existsSync(dataDir)).toBe(false);
+});
+
+it("removeOwnFiles() keeps what a node's folder had before it joined", () => {
+  make("images/holiday.jpg", "package.json");
+  keepPresentFiles(dataDir);
+  make("membership.json", "kubeconfig", "runtime/a", "volumes/pvc-1/a", "notes.txt");
+  expect(removeOwnFiles(dataDir, "node").toSorted()).toEqual([
+    "images",
+    "notes.txt",
+    "package.json",
+  ]);
+  expect(readdirSync(dataDir)).toHaveLength(3);
 });

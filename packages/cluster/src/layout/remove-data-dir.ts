@@ -6,17 +6,19 @@ import { isInUse } from "./data-dir-lock.js";
 import { readRecord } from "./cluster-record.js";
 import { nodeFolder } from "./layout.js";
 import { ClusterError } from "./options.js";
-import { removeFolder } from "./remove-folder.js";
+import { keepPresentFiles, ownEntries, removeOwnFiles, unexpectedEntries } from "./own-files.js";
 
 /**
- * Deletes the folder of a cluster on one machine, which must not run. Throws `ClusterError` if the
- * folder is anything else. Does nothing if it does not exist.
+ * Deletes the data of a cluster on one machine, which must not run. Files that Sagong did not make
+ * stay, and a new cluster may begin beside them. Throws `ClusterError` if the folder is anything else.
+ * Does nothing if it does not exist, or is ready for a new cluster.
  */
 export function removeDataDir(dataDir: string): void {
   if (!existsSync(dataDir)) return;
   const refuse = (why: string): ClusterError =>
     new ClusterError(`Cannot delete ${dataDir}: ${why}`);
   const record = readRecord(dataDir);
+  if (!record && unexpectedEntries(dataDir).length === 0) return;
   if (!record) throw refuse("it contains no Sagong cluster");
   if (record.machine) {
     throw refuse(
@@ -24,7 +26,8 @@ export function removeDataDir(dataDir: string): void {
     );
   }
   if (isInUse(dataDir)) throw refuse("its cluster is running; stop it first with `sagong stop`");
-  const [mounted] = mountsBelow(realpathSync(dataDir));
+  const root = realpathSync(dataDir);
+  const [mounted] = ownEntries(root, "cluster").flatMap((name) => mountsBelow(join(root, name)));
   // Deleting would also delete the files of the other file system.
   if (mounted !== undefined) {
     throw refuse(
@@ -32,7 +35,8 @@ export function removeDataDir(dataDir: string): void {
     );
   }
   if (process.platform === "linux" && process.getuid?.() !== 0) killLeftContainers(dataDir);
-  removeFolder(dataDir);
+  removeOwnFiles(dataDir, "cluster");
+  keepPresentFiles(dataDir);
 }
 
 /** The mounts of a user's containers are in a namespace, and end with its last process. */

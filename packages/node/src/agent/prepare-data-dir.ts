@@ -1,5 +1,5 @@
 /** Creates the agent's data folder. */
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { letOthersPass } from "./folder-access.js";
 
@@ -10,6 +10,7 @@ import { letOthersPass } from "./folder-access.js";
  */
 export function prepareDataDir(dataDir: string): void {
   mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });
-  writeFileSync(join(dataDir, "package.json"), "{}\n");
+  const manifest = join(dataDir, "package.json");
+  if (!existsSync(manifest)) writeFileSync(manifest, "{}\n"); // An existing one may be the user's.
   if (process.getuid?.() === 0) letOthersPass(dataDir);
 }

@@ -66,6 +66,8 @@ export interface NodePodsDependencies {
   readonly sources: (namespace: string) => PodSources;
 }
 
+/** Form of a pod's uid. Folders with other names are not the agent's. */
+const UID = /^[\da-f-]{32,36}$/;
 /** Delay before the removal of a pod object is tried again. */
 const FINISH_RETRY_MS = 1_000;
 
@@ -168,7 +170,7 @@ export class NodePods {
     for (const parent of [join(dataDir, "pods"), join(dataDir, "logs", "pods")]) {
       for (const name of existsSync(parent) ? readdirSync(parent) : []) {
         const uid = name.split("_").at(-1) ?? "";
-        if (!this.#workers.has(uid)) await removeMountedFolder(join(parent, name));
+        if (UID.test(uid) && !this.#workers.has(uid)) await removeMountedFolder(join(parent, name));
       }
     }
   }

@@ -1,0 +1,125 @@
+/**
+ * Tells the files that Sagong made in a data folder from those of its user, who may have chosen a
+ * folder such as that of a project. Everything that deletes a data folder goes through this file.
+ */
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmdirSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { ClusterError } from "./options.js";
+import { removeFolder } from "./remove-folder.js";
+
+/** `cluster`: of `sagong start` or `dev`. `machine`: of a control plane. `node`: of `sagong join`. */
+export type FolderKind = "cluster" | "machine" | "node";
+
+const RECORDS = /^(?:cluster|container|membership)\.json$/;
+const OF_CLUSTER = String.raw`cluster\.json|lock(?:\.\d+|\.record)?|env|kubeconfig|pki|log|store-\d+(?:\.restored|\.before-restore(?:-\d+)?)?(?:\.restoring)?`;
+const OWN_NAMES: Readonly<Record<FolderKind, RegExp>> = {
+  cluster: names(String.raw`${OF_CLUSTER}|container\.json|node-\d+`),
+  machine: names(String.raw`${OF_CLUSTER}|node|backups|metrics\.prom|servers\.json|snapshot\.db`),
+  node: names(
+    String.raw`(?:membership|servers|routes|devices|csi-volumes)\.json|lock(?:\.\d+)?|kubeconfig|serving\.(?:crt|key)|` +
+      "cni|runtime|pods|logs|images|volumes|plugins|plugins_registry|device-plugins|pod-check",
+  ),
+};
+/** Files that users have, too, with the content that Sagong gives them. */
+const OWN_TEXTS: ReadonlyMap<string, string> = new Map([
+  [".gitignore", "*\n"],
+  ["package.json", "{}\n"],
+]);
+/** Folders of `sagong dev`. Projects often have folders with these names, so ours contain `MARK`. */
+const MARKED: readonly string[] = ["dev", "volumes"];
+const MARK = ".made-by-sagong";
+/** Lists the entries that are the user's, whatever their names, one per line. */
+const FOREIGN_LIST = ".sagong-keeps";
+/** macOS puts this file into every folder that a person looks at. */
+const FINDER = ".DS_Store";
+
+function names(pattern: string): RegExp {
+  return new RegExp(String.raw`^(?:${pattern})(?:\.tmp)?$`);
+}
+
+/** Returns the names in a data folder that Sagong made. */
+export function ownEntries(dataDir: string, kind: FolderKind): readonly string[] {
+  const listed = readForeignList(dataDir);
+  const all = readdirSync(dataDir);
+  const isOwn = (name: string): boolean =>
+    name === FOREIGN_LIST ||
+    (!listed.includes(name) && (OWN_NAMES[kind].test(name) || hasOwnText(dataDir, name)));
+  const others = all.filter((name) => !isOwn(name));
+  // Earlier versions set no mark. Their folders count if nothing shows that a user works here.
+  const isAlone = others.every(
+    (name) => name === FINDER || (MARKED.includes(name) && !listed.includes(name)),
+  );
+  const isMarked = (name: string): boolean =>
+    MARKED.includes(name) && existsSync(join(dataDir, name, MARK));
+  return all.filter((name) => isOwn(name) || (kind === "cluster" && (isAlone || isMarked(name))));
+}
+
+/** Deletes what Sagong made, and the folder if nothing else is in it. Returns the names that stay. */
+export function removeOwnFiles(dataDir: string, kind: FolderKind): readonly string[] {
+  const own = ownEntries(dataDir, kind);
+  const kept = readdirSync(dataDir).filter((name) => !own.includes(name));
+  // The record goes last, so that an interrupted deletion can be repeated.
+  const isLast = (name: string): boolean => RECORDS.test(name) || name === FOREIGN_LIST;
+  for (const name of own.toSorted((a, b) => Number(isLast(a)) - Number(isLast(b))))
+    removeFolder(join(dataDir, name));
+  const stats = lstatSync(dataDir);
+  const isFixed =
+    stats.isSymbolicLink() ||
+    stats.dev !== lstatSync(join(dataDir, "..")).dev || // A mount point.
+    realpathSync(dataDir) === realpathSync(".");
+  if (kept.length === 0 && !isFixed) rmdirSync(dataDir);
+  return kept;
+}
+
+/** Notes that everything in the folder is the user's. A new cluster may then begin beside it. */
+export function keepPresentFiles(dataDir: string): void {
+  const present = existsSync(dataDir) ? readdirSync(dataDir) : [];
+  if (present.length === 0 || present.includes(FOREIGN_LIST)) return;
+  const foreign = present.filter((name) => !hasOwnText(dataDir, name));
+  if (foreign.length > 0) writeFileSync(join(dataDir, FOREIGN_LIST), `${foreign.join("\n")}\n`);
+}
+
+/** Returns the names that keep a new cluster from using the folder. */
+export function unexpectedEntries(dataDir: string): readonly string[] {
+  const expected = new Set([".gitignore", FOREIGN_LIST, ...readForeignList(dataDir)]);
+  return existsSync(dataDir) ? readdirSync(dataDir).filter((name) => !expected.has(name)) : [];
+}
+
+/** Creates a folder of `sagong dev` if it is missing. Returns false if it is the user's. */
+export function claimDevFolder(dataDir: string, name: string): boolean {
+  const folder = join(dataDir, name);
+  if (existsSync(folder) && !ownEntries(dataDir, "cluster").includes(name)) return false;
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, MARK), "");
+  return true;
+}
+
+/** Empties a folder of `sagong dev`. Throws `ClusterError` if it is the user's. */
+export function emptyDevFolder(dataDir: string, name: string): void {
+  const folder = join(dataDir, name);
+  if (!claimDevFolder(dataDir, name)) {
+    throw new ClusterError(
+      `Cannot use ${folder}: Sagong needs this name for its own files; move the folder away, or choose another --data-dir`,
+    );
+  }
+  for (const entry of readdirSync(folder)) if (entry !== MARK) removeFolder(join(folder, entry));
+}
+
+function hasOwnText(dataDir: string, name: string): boolean {
+  const [path, text] = [join(dataDir, name), OWN_TEXTS.get(name)];
+  return text !== undefined && lstatSync(path).isFile() && readFileSync(path, "utf8") === text;
+}
+
+function readForeignList(dataDir: string): readonly string[] {
+  const path = join(dataDir, FOREIGN_LIST);
+  return existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
+}
