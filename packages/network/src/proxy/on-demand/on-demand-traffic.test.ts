@@ -26,7 +26,7 @@ it("OnDemandTraffic: a service is in use while data flows, and not by open conne
   expect([...traffic.takeUsed()]).toEqual(["default/web"]);
 });
 
-it("OnDemandTraffic: a connection waits for two minutes, and too many are refused", async () => {
+it("OnDemandTraffic: a connection waits for two minutes, and too many of one namespace are refused", async () => {
   const clock = new VirtualClock();
   const traffic = new OnDemandTraffic(clock);
   const waiting: boolean[] = [];
@@ -42,6 +42,8 @@ it("OnDemandTraffic: a connection waits for two minutes, and too many are refuse
   visit.end();
   const many = Array.from({ length: 1_025 }, () => traffic.enter("default/web", socketOf()));
   const answers = Promise.all(many.map((one) => one.wait()));
+  const other = traffic.enter("shop/web", socketOf()).wait();
   clock.advance(100);
+  expect(await other).toBe(true);
   expect((await answers).filter((mayWait) => !mayWait)).toHaveLength(1);
 });

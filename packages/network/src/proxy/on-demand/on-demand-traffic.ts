@@ -9,7 +9,9 @@ import { type Clock, delay } from "@sagong/base";
 /** Maximum time that a connection waits for an endpoint. Programs rarely take longer to start. */
 const MAX_WAIT_MS = 120_000;
 /** Maximum number of waiting connections per node. Further ones are refused. */
-const MAX_WAITING = 1_024;
+const MAX_WAITING = 4_096;
+/** Part of these that the services of one namespace may have, so that others can still wake theirs. */
+const MAX_WAITING_PER_NAMESPACE = 1_024;
 /** Time between two attempts of a waiting connection to reach an endpoint. */
 const RETRY_MS = 100;
 
@@ -31,6 +33,7 @@ export class OnDemandTraffic {
   /** Transferred bytes at the last look, by connection and service (`namespace/name`). */
   readonly #open = new Map<string, Map<Socket, number>>();
   readonly #used = new Set<string>();
+  readonly #waitingByNamespace = new Map<string, number>();
   #waiting = 0;
   #onUse: OnUse = () => {};
 
@@ -81,15 +84,24 @@ export class OnDemandTraffic {
     return used;
   }
 
+  #countWaiting(namespace: string, change: 1 | -1): void {
+    this.#waiting += change;
+    const count = (this.#waitingByNamespace.get(namespace) ?? 0) + change;
+    if (count === 0) this.#waitingByNamespace.delete(namespace);
+    else this.#waitingByNamespace.set(namespace, count);
+  }
+
   #visit(service: string, client: Socket): Visit {
     const untilMs = this.#clock.monotonicMs() + MAX_WAIT_MS;
+    const [namespace = ""] = service.split("/");
     let isWaiting = false;
     return {
       wait: async () => {
         if (!isWaiting) {
-          if (this.#waiting >= MAX_WAITING) return false;
+          const own = this.#waitingByNamespace.get(namespace) ?? 0;
+          if (this.#waiting >= MAX_WAITING || own >= MAX_WAITING_PER_NAMESPACE) return false;
           isWaiting = true;
-          this.#waiting++;
+          this.#countWaiting(namespace, 1);
           this.#onUse(true);
         }
         // A waiting client uses the service, although it transfers no data.
@@ -98,7 +110,7 @@ export class OnDemandTraffic {
         return !client.destroyed && this.#clock.monotonicMs() < untilMs;
       },
       end: () => {
-        if (isWaiting) this.#waiting--;
+        if (isWaiting) this.#countWaiting(namespace, -1);
         isWaiting = false;
       },
     };
