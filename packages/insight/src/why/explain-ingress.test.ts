@@ -6,6 +6,7 @@ import {
   HTTP_ROUTES,
   INGRESS_CLASSES,
   INGRESSES,
+  NAMESPACES,
   SECRETS,
   SERVICES,
 } from "@sagong/api/resources";
@@ -36,6 +37,33 @@ describe("explain() of ingresses", () => {
   it("is content with one that leads to a service", () => {
     const answer = whyOf(INGRESSES, { objects: [ingress("web", 80), CLASS, BY_HAND] });
     expect(answer).toMatchObject({ isWell: true, text: "forwards 1 path to services" });
+  });
+
+  it("names annotations that close it or have no effect, if Sagong serves it", () => {
+    const why = (key: string, ingressClassName = "sagong") => {
+      const one = ingress("web", 80, { ingressClassName });
+      const annotated = { ...one, metadata: { ...one.metadata, annotations: { [key]: "a" } } };
+      return whyOf(INGRESSES, { objects: [annotated, CLASS, BY_HAND] });
+    };
+    const key = "nginx.ingress.kubernetes.io/auth-url";
+    expect(why(key)).toMatchObject({
+      text: `answers all requests with 403: its annotation ${key} can restrict access, and Sagong cannot apply it`,
+      field: `metadata.annotations[${key}]`,
+    });
+    expect(why(key, "nginx").isWell).toBe(true);
+    expect(why("nginx.org/rewrites")).toMatchObject({
+      isWell: true,
+      causes: [{ text: "has annotations without effect: nginx.org/rewrites" }],
+    });
+  });
+
+  it("names an ExternalName service in a namespace that enforces Pod Security", () => {
+    const metadata = {
+      name: "default",
+      labels: { "pod-security.kubernetes.io/enforce": "baseline" },
+    };
+    const objects = [ingress("web", 80), CLASS, BY_HAND, object(NAMESPACES, "", { metadata })];
+    expect(whyOf(INGRESSES, { objects }).text).toContain("whose type ExternalName is refused");
   });
 
   it.each([

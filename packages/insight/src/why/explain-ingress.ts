@@ -9,6 +9,7 @@ import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api/resources";
 import { shellWord } from "@sagong/base";
 import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
 import { together } from "./similar-answers.js";
+import { explainAnnotations, isForbiddenBackend } from "./explain-annotations.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainAnswers, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
@@ -25,13 +26,19 @@ export function explainIngress(facts: Facts, ingress: Ingress): Answer {
   const held = explainFinalizers(facts, { about, object: ingress });
   if (held) return held;
   const backends = backendsOf(ingress);
+  const annotations = explainAnnotations(facts, ingress);
   const errors = [
+    ...annotations.errors,
     ...classError(facts, ingress),
     ...certificateErrors(facts, ingress),
     ...backends.flatMap((one) => backendError(facts, ingress, one)),
   ];
   const [first, ...others] = errors;
-  if (!first) return well(about, `forwards ${counted(backends.length, "path")} to services`);
+  if (!first) {
+    const { notes: causes } = annotations;
+    const answer = well(about, `forwards ${counted(backends.length, "path")} to services`);
+    return causes.length === 0 ? answer : { ...answer, causes };
+  }
   if (others.length === 0) return first;
   return trouble(about, `has ${counted(errors.length, "problem")}`, { causes: together(errors) });
 }
@@ -128,6 +135,11 @@ function backendError(
         : `create service/${name} in ${namespace}`,
     ];
     const text = `${leads}, which does not exist in ${namespace}`;
+    return [trouble(about, text, { field: `${field}.service.name`, help })];
+  }
+  if (isForbiddenBackend(facts, ingress, service)) {
+    const text = `${leads}, whose type ExternalName is refused in a namespace that enforces Pod Security`;
+    const help = ["use a service with pods, for example those of a proxy"];
     return [trouble(about, text, { field: `${field}.service.name`, help })];
   }
   const ports = service.spec?.ports ?? [];

@@ -17,9 +17,9 @@ import { createMissing } from "@sagong/client/controller/create-and-delete";
 import { WorkQueue } from "@sagong/client/controller/work-queue";
 import { writeStatus } from "@sagong/client/controller/write-status";
 import { condition, gatewayStatus, merged, routeStatus } from "./routes/gateway-conditions.js";
+import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
 import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
 import { usesPatterns } from "./routes/convert-http-route.js";
-import { CONTROLLER_NAME } from "./routes/ingress-routes.js";
 import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
 
 export const TLS_SECRETS = { fieldSelector: "type=kubernetes.io/tls" };

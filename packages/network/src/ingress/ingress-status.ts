@@ -1,9 +1,12 @@
-/** Writes the addresses to the status of ingresses, and maintains our IngressClass. */
+/** Writes the addresses to the status of ingresses, warns of their foreign annotations, and maintains our IngressClass. */
 import { isApiError } from "@sagong/api/api-status";
-import type { IngressLoadBalancerIngress } from "@sagong/api/gen/networking-v1";
+import type { Ingress, IngressLoadBalancerIngress } from "@sagong/api/gen/networking-v1";
+import { foreignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
 import {
+  CONTROLLER_NAME,
   defaultIngressClassOf,
   DEFAULT_CLASS_ANNOTATION,
+  isOurIngress,
 } from "@sagong/api/kinds/networking/ingress-class";
 import { ipFamilyOf } from "@sagong/api/meta/ip-address";
 import { keyOf, keyText } from "@sagong/api/resource";
@@ -11,9 +14,10 @@ import { INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api/resources";
 import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
 import type { PublishedService } from "@sagong/client/controller/published-service";
 import { createMissing } from "@sagong/client/controller/create-and-delete";
+import { EventRecorder } from "@sagong/client/controller/event-recorder";
+import { referenceTo } from "@sagong/client/controller/owner-reference";
 import { WorkQueue } from "@sagong/client/controller/work-queue";
 import { writeStatus } from "@sagong/client/controller/write-status";
-import { CONTROLLER_NAME, isOurs } from "./routes/ingress-routes.js";
 
 export const CLASS_NAME = "sagong";
 /** Key for the IngressClass in the queue. No ingress can have this key. */
@@ -33,12 +37,16 @@ export class IngressStatus implements Controller {
   readonly #ingresses;
   readonly #classes;
   readonly #queue: WorkQueue;
+  readonly #events: EventRecorder;
+  /** The last warnings about each ingress that has some, by its key. */
+  readonly #warned = new Map<string, string>();
 
   constructor(context: ControllerContext, service: PublishedService) {
     this.#context = context;
     this.#service = service;
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
+    this.#events = new EventRecorder({ component: "sagong-ingress" }, context);
     this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("ingress_status"));
   }
 
@@ -47,28 +55,51 @@ export class IngressStatus implements Controller {
     const all = (): void => {
       for (const ingress of this.#ingresses.list()) this.#queue.add(keyText(keyOf(ingress)));
     };
-    this.#ingresses.onChange((now) => now && this.#queue.add(keyText(keyOf(now))));
+    this.#ingresses.onChange((now, before) => {
+      if (now) this.#queue.add(keyText(keyOf(now)));
+      else if (before) this.#warned.delete(keyText(keyOf(before)));
+    });
     this.#classes.onChange(all);
     this.#context.informer(SERVICES).onChange((now, before) => {
       if ((now ?? before)?.metadata.uid === this.#service.service?.metadata.uid) all();
     });
   }
 
-  close(): Promise<void> {
-    return this.#queue.close();
+  async close(): Promise<void> {
+    await this.#queue.close();
+    await this.#events.close();
   }
 
   async #reconcile(key: string): Promise<void> {
     const { client } = this.#context;
     if (key === CLASS_KEY) return this.#makeClass();
     const object = this.#ingresses.get(key);
-    if (!object || !isOurs(object, this.#classes.list())) return;
+    if (!object || !isOurIngress(object, this.#classes.list())) return;
+    this.#warn(key, object);
     try {
       const ingress = this.#addresses();
       await writeStatus(client, INGRESSES, { object, wanted: { loadBalancer: { ingress } } });
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error; // The ingress was deleted in the meantime.
     }
+  }
+
+  #warn(key: string, ingress: Ingress): void {
+    const { closedBy, ignored } = foreignSettings(ingress);
+    const warnings = closedBy.map(({ key: annotation, why }) => ({
+      reason: "IngressClosed",
+      message: `All requests get 403: the annotation ${annotation} ${why}`,
+    }));
+    if (ignored.length > 0) {
+      const message = `These annotations of other controllers have no effect: ${ignored.join(", ")}`;
+      warnings.push({ reason: "AnnotationsIgnored", message });
+    }
+    const text = JSON.stringify(warnings);
+    if (warnings.length === 0) return void this.#warned.delete(key);
+    if (this.#warned.get(key) === text) return;
+    this.#warned.set(key, text);
+    const about = referenceTo(INGRESSES, ingress);
+    for (const warning of warnings) this.#events.record({ about, type: "Warning", ...warning });
   }
 
   /** Creates the IngressClass. It becomes the default if no other default exists. */

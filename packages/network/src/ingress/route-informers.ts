@@ -1,16 +1,28 @@
 /** Routes and endpoints of the cluster, from informers. */
 import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
+import { allowsExternalBackends } from "@sagong/api/kinds/networking/external-backends";
+import { isOurIngress } from "@sagong/api/kinds/networking/ingress-class";
 import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api/resources";
+import {
+  ENDPOINT_SLICES,
+  INGRESS_CLASSES,
+  INGRESSES,
+  NAMESPACES,
+  SERVICES,
+} from "@sagong/api/resources";
 import type { Clock } from "@sagong/base";
 import type { ControllerContext } from "@sagong/client/controller/controller-context";
 import { BY_LABEL, labelKey } from "@sagong/client/controller/informer-indexes";
 import type { GatewayInformers } from "./gateway-informers.js";
 import { type CertificateUse, certificatesOf } from "./routes/certificate-use.js";
-import { ingressRoutes, isOurs } from "./routes/ingress-routes.js";
+import { ingressRoutes } from "./routes/ingress-routes.js";
 import type { ServicePortKey } from "./routes/route.js";
 import { RouteTable } from "./routes/route-table.js";
-import { type ServiceEndpoints, serviceEndpoints } from "./routes/service-endpoints.js";
+import {
+  EXTERNAL_FORBIDDEN,
+  type ServiceEndpoints,
+  serviceEndpoints,
+} from "./routes/service-endpoints.js";
 
 /** Time in which changes are collected. */
 const SETTLE_MS = 20;
@@ -20,6 +32,7 @@ export class RouteInformers {
   readonly #ingresses;
   readonly #classes;
   readonly #services;
+  readonly #namespaces;
   readonly #slices;
   readonly #slicesByLabel;
   /** Endpoints by service and port. Removed when the service or one of its slices changes. */
@@ -47,6 +60,7 @@ export class RouteInformers {
     this.#ingresses = context.informer(INGRESSES);
     this.#classes = context.informer(INGRESS_CLASSES);
     this.#services = context.informer(SERVICES);
+    this.#namespaces = context.informer(NAMESPACES);
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#slicesByLabel = this.#slices.index(BY_LABEL);
     this.#onCertificates = onCertificates;
@@ -69,6 +83,10 @@ export class RouteInformers {
       this.#onChange();
     };
     this.#services.onChange((now, before) => forget(keyOfEither(now, before)));
+    this.#namespaces.onChange((now, before) => {
+      const start = `${(now ?? before)?.metadata.name}/`;
+      for (const key of this.#endpoints.keys()) if (key.startsWith(start)) forget(key);
+    });
     this.#slices.onChange((now, before) => {
       for (const slice of [now, before]) {
         if (slice) forget(`${slice.metadata.namespace}/${slice.metadata.labels?.[SERVICE_LABEL]}`);
@@ -93,7 +111,10 @@ export class RouteInformers {
     const there = known.get(port);
     if (there) return there;
     const slices = this.#slicesByLabel.get(labelKey(namespace, [SERVICE_LABEL, name]));
-    const found = serviceEndpoints(this.#services.get(key), slices, port);
+    const [service, home] = [this.#services.get(key), this.#namespaces.get(namespace)];
+    const isForbidden =
+      service?.spec?.type === "ExternalName" && !(home && allowsExternalBackends(home));
+    const found = isForbidden ? EXTERNAL_FORBIDDEN : serviceEndpoints(service, slices, port);
     known.set(port, found);
     return found;
   }
@@ -107,7 +128,7 @@ export class RouteInformers {
   #read(): void {
     this.#isStale = false;
     const classes = this.#classes.list();
-    const ours = this.#ingresses.list().filter((ingress) => isOurs(ingress, classes));
+    const ours = this.#ingresses.list().filter((ingress) => isOurIngress(ingress, classes));
     const plan = this.#gateways?.plan();
     this.#table = new RouteTable([...ours.flatMap(ingressRoutes), ...(plan?.routes ?? [])]);
     this.#onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);

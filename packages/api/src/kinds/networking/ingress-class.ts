@@ -1,6 +1,10 @@
 /** Ingress classes: which controller serves the ingresses of a class. */
 import { compareText } from "@sagong/base";
-import type { IngressClass, IngressClassParametersReference } from "../../gen/networking-v1.js";
+import type {
+  Ingress,
+  IngressClass,
+  IngressClassParametersReference,
+} from "../../gen/networking-v1.js";
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { INGRESS_CLASSES } from "../../resources.js";
@@ -9,9 +13,30 @@ import { AGE, column } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
+import { CLASS_ANNOTATION } from "./ingress-rules.js";
 import { validateTypedReference } from "./typed-reference.js";
 
+/** Controller name in the IngressClasses and GatewayClasses that Sagong's ingress serves. */
+export const CONTROLLER_NAME = "sagong.dev/ingress";
+
 export const DEFAULT_CLASS_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
+
+/**
+ * Whether Sagong's ingress controller is responsible. The class is in the spec or in an annotation.
+ * Without a class the default class counts.
+ */
+export function isOurIngress(
+  { metadata, spec }: Ingress,
+  classes: readonly IngressClass[],
+): boolean {
+  const named =
+    spec?.ingressClassName ??
+    metadata.annotations?.[CLASS_ANNOTATION] ??
+    defaultIngressClassOf(classes);
+  return classes.some(
+    (one) => one.metadata.name === named && one.spec?.controller === CONTROLLER_NAME,
+  );
+}
 
 /**
  * The default class for ingresses without a class. If several are marked as default, the newest one

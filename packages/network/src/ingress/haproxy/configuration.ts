@@ -147,7 +147,7 @@ ${ports.map(bindLine).join("")}${lookups(entry, { exact, prefixes })}
 
   # A retired process does not know the current routes.
   acl odd stopping
-  acl odd path -m sub % /.
+  acl odd path -m sub % /. // ; \\\\
   acl origin url -m beg /
   acl origin fc_http_major 2
   use_backend ${EVENTS} if { req.hdr(accept) -m sub text/event-stream }

@@ -36,7 +36,7 @@ export function plainRoutes(routes: ReadonlyMap<string, readonly Route[]>): Plai
   for (const [host, own] of routes) {
     if (!HOST.test(host) || (host === "" && hasLongWildcards)) continue;
     let hasPattern = false;
-    for (const { match, action } of own) {
+    for (const { match, action, clients } of own) {
       const { type, value } = match.path;
       hasPattern ||= type === "Pattern";
       if (hasPattern || !PATH.test(value)) continue;
@@ -45,7 +45,10 @@ export function plainRoutes(routes: ReadonlyMap<string, readonly Route[]>): Plai
           ? [exact, `${host}${value}`]
           : [prefixes, `${host}${withoutSlash(value)}/`];
       const isPlain =
-        match.method === undefined && match.headers.length === 0 && match.query.length === 0;
+        !clients &&
+        match.method === undefined &&
+        match.headers.length === 0 &&
+        match.query.length === 0;
       // The first route has precedence.
       if (!map.has(key)) map.set(key, isPlain ? plainService(action) : undefined);
     }

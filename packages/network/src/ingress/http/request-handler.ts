@@ -1,6 +1,7 @@
 /** Handles a request: finds its route, sends it to the service, and forwards the response. */
 import { errorText, type Random, randomFraction, TaskGroup } from "@sagong/base";
 import type { Backend, ForwardAction, Mirror, Route } from "../routes/route.js";
+import { admitsClient } from "../routes/protect-route.js";
 import type { RouteTable } from "../routes/route-table.js";
 import { changedPath, type Doors, redirectTarget } from "../routes/change-path.js";
 import type { UpstreamAnswer, UpstreamRequest } from "./endpoint-response.js";
@@ -28,6 +29,7 @@ const COPY_MS = 60_000;
 const NO_MIRRORS: readonly Mirror[] = [];
 
 const NOT_FOUND = "no ingress or route matches this host and path";
+const NOT_LISTED = "the ingress does not accept requests from your address";
 const NOWHERE = "the route has no existing service that it may use";
 const LATE = "the service did not respond within the timeout of its route";
 
@@ -56,8 +58,12 @@ export class RequestHandler {
       });
     const route = table.find(head);
     if (!route) return answerText(exchange, { status: 404, text: NOT_FOUND });
-    const { action } = route;
+    const { action, clients } = route;
+    if (clients && !admitsClient(clients, exchange.peer))
+      return answerText(exchange, { status: 403, text: NOT_LISTED });
     switch (action.type) {
+      case "refuse":
+        return answerText(exchange, action);
       case "fail":
         return answerText(exchange, { status: 500, text: NOWHERE });
       case "redirect": {

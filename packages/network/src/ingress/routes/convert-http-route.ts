@@ -79,12 +79,24 @@ function faultOf(
 }
 
 function filterFault(filter: HTTPRouteFilter): string | undefined {
-  const { type, extensionRef, requestHeaderModifier, responseHeaderModifier } = filter;
-  if (extensionRef) return `the type ${type} is not supported`;
+  const { type, requestHeaderModifier, responseHeaderModifier } = filter;
+  if (isForeign(filter))
+    return `the type ${type} is not supported, so the rule refuses its requests`;
   const changes = [requestHeaderModifier, responseHeaderModifier];
   const fields = changes.flatMap((one) => [...(one?.set ?? []), ...(one?.add ?? [])]);
   const bad = fields.find(({ value }) => !FIELD_VALUE.test(value));
   return bad && `the value of ${bad.name} has characters that no header may have`;
+}
+
+export function hasForeignFilter({ filters = [], backendRefs = [] }: HTTPRouteRule): boolean {
+  return [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])].some(isForeign);
+}
+
+/** Other API servers can have newer definitions, with types such as ExternalAuth. */
+function isForeign({ type }: HTTPRouteFilter): boolean {
+  return !/^(?:(?:Request|Response)HeaderModifier|RequestMirror|RequestRedirect|URLRewrite)$/.test(
+    type,
+  );
 }
 
 export function usesPatterns({ spec }: HTTPRoute): boolean {

@@ -4,7 +4,7 @@ import type { Condition } from "@sagong/api/gen/meta-v1";
 import { equalTrees } from "@sagong/api/patch/json-tree";
 import { HTTP_ROUTES } from "@sagong/api/resources";
 import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
-import { CONTROLLER_NAME } from "./ingress-routes.js";
+import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
 import type { Fault } from "./listeners.js";
 
 export interface ConditionContext {

@@ -152,7 +152,7 @@ describe("planGateways()", () => {
     const listeners = [{ ...listener, hostname: "*.example.com" }];
     const objects = { gateways: [gateway({ listeners })], routes: [route(spec, namespace)] };
     expect(faultsOf(objects)[0]).toBe(reason);
-    expect(plan(objects).routes).toEqual([]);
+    expect(plan(objects).routes.filter(({ action }) => action.type !== "refuse")).toEqual([]);
   });
 
   it("lets a route refer to another namespace's service only if that grants it", () => {

@@ -1,7 +1,7 @@
 /**
  * Converts gateways and their attached routes to our routes, and plans their status. A route is
  * either served completely or not at all. If a part of it is not supported, its status says which
- * one.
+ * one, and its rules with filters of other controllers refuse their requests.
  */
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
 import type {
@@ -15,14 +15,20 @@ import type {
   ParentReference,
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
+import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
 import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
 import { GATEWAYS, HTTP_ROUTES } from "@sagong/api/resources";
 import type { CertificateUse } from "./certificate-use.js";
-import { actionOf, matchesOf, treatmentOf, unsupported } from "./convert-http-route.js";
-import { CONTROLLER_NAME } from "./ingress-routes.js";
+import {
+  actionOf,
+  hasForeignFilter,
+  matchesOf,
+  treatmentOf,
+  unsupported,
+} from "./convert-http-route.js";
 import { commonHost, entryOf, type Fault, isGranted, takesRoutesOf } from "./listeners.js";
 import type { PatternCompiler } from "./regular-expression.js";
-import type { Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
+import type { Action, Backend, Entry, Mirror, Route, ServicePortKey } from "./route.js";
 import { speech } from "./service-endpoints.js";
 
 export interface GatewayObjects {
@@ -65,6 +71,13 @@ interface OpenListener {
   readonly planned: PlannedListener;
 }
 
+/** The filter may protect its rule, so a broader route must not get the requests. */
+const FOREIGN_FILTER: Action = {
+  type: "refuse",
+  status: 500,
+  text: "the route has a filter that the gateway cannot apply",
+};
+
 export function planGateways(objects: GatewayObjects): GatewayPlan {
   const ours = new Set(
     objects.classes
@@ -95,7 +108,7 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
   const routes: Route[] = [];
   const parents = new Map<string, PlannedParent[]>();
   for (const route of objects.routes) {
-    const own = (route.spec.parentRefs ?? []).flatMap((parentRef): PlannedParent[] => {
+    const ofRoute = (route.spec.parentRefs ?? []).flatMap((parentRef): PlannedParent[] => {
       const { group = GATEWAYS.group, kind = GATEWAYS.kind, name } = parentRef;
       const namespace = parentRef.namespace ?? route.metadata.namespace;
       const parent = gateways.get(`${namespace}/${name}`);
@@ -103,11 +116,17 @@ export function planGateways(objects: GatewayObjects): GatewayPlan {
       const attached = attach(route, parentRef, parent, objects);
       const { backends, mirrors, fault: referenceFault } = backendsOf(route, objects);
       if ("reason" in attached) return [{ parentRef, fault: attached, referenceFault }];
+      const fault = unsupported(route, objects.compile);
+      const own = routesAt(route, attached, { ...objects, backends, mirrors });
+      if (fault) {
+        routes.push(...own.filter(({ action }) => action === FOREIGN_FILTER));
+        return [{ parentRef, fault, referenceFault }];
+      }
       for (const { planned } of attached) planned.attachedRoutes++;
-      routes.push(...routesAt(route, attached, { ...objects, backends, mirrors }));
+      routes.push(...own);
       return [{ parentRef, fault: undefined, referenceFault }];
     });
-    if (own.length > 0) parents.set(keyText(keyOf(route)), own);
+    if (ofRoute.length > 0) parents.set(keyText(keyOf(route)), ofRoute);
   }
   const listeners = new Map(
     [...gateways].map(([key, one]) => [key, one.listeners.map(({ planned }) => planned)]),
@@ -123,7 +142,7 @@ function attach(
     gateway,
     listeners,
   }: { readonly gateway: Gateway; readonly listeners: readonly OpenListener[] },
-  { namespaceOf, compile }: GatewayObjects,
+  { namespaceOf }: GatewayObjects,
 ): readonly OpenListener[] | Fault {
   const named = listeners.filter(
     ({ listener }) =>
@@ -142,7 +161,7 @@ function attach(
   const met = allowed.filter(({ listener }) => hostsAt(route, listener).length > 0);
   if (met.length === 0)
     return { reason: "NoMatchingListenerHostname", message: "no listener has a matching hostname" };
-  return unsupported(route, compile) ?? met;
+  return met;
 }
 
 function hostsAt({ spec }: HTTPRoute, { hostname = "" }: Listener): readonly string[] {
@@ -159,10 +178,12 @@ function routesAt(
   const { namespace = "", name } = keyOf(route);
   const createdAt = route.metadata.creationTimestamp ?? "";
   return (route.spec.rules ?? []).flatMap((rule, index) => {
-    const action = actionOf(rule, {
-      backends: backends[index] ?? [],
-      mirrors: mirrors[index] ?? [],
-    });
+    const action = hasForeignFilter(rule)
+      ? FOREIGN_FILTER
+      : actionOf(rule, {
+          backends: backends[index] ?? [],
+          mirrors: mirrors[index] ?? [],
+        });
     const origin = { namespace, name, createdAt, index };
     return listeners.flatMap(({ listener, entry }) =>
       entry === undefined

@@ -1,30 +1,18 @@
 /** Converts an ingress to routes. */
-import type { Ingress, IngressBackend, IngressClass } from "@sagong/api/gen/networking-v1";
-import { defaultIngressClassOf } from "@sagong/api/kinds/networking/ingress-class";
-import { CLASS_ANNOTATION } from "@sagong/api/kinds/networking/ingress-rules";
+import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
+import { foreignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
 import { keyOf } from "@sagong/api/resource";
+import { protectRoute } from "./protect-route.js";
 import type { Action, Entry, Route } from "./route.js";
-
-/** Controller name in the IngressClasses and GatewayClasses that this ingress serves. */
-export const CONTROLLER_NAME = "sagong.dev/ingress";
 
 const ENTRIES: readonly Entry[] = ["http", "https"];
 
-/**
- * Whether this ingress controller is responsible. The class is in the spec or in an annotation.
- * Without a class the default class counts.
- */
-export function isOurs({ metadata, spec }: Ingress, classes: readonly IngressClass[]): boolean {
-  const named =
-    spec?.ingressClassName ??
-    metadata.annotations?.[CLASS_ANNOTATION] ??
-    defaultIngressClassOf(classes);
-  return classes.some(
-    (one) => one.metadata.name === named && one.spec?.controller === CONTROLLER_NAME,
-  );
+export function ingressRoutes(ingress: Ingress): readonly Route[] {
+  const settings = foreignSettings(ingress);
+  return routesOfSpec(ingress).flatMap((route) => protectRoute(route, settings));
 }
 
-export function ingressRoutes(ingress: Ingress): readonly Route[] {
+function routesOfSpec(ingress: Ingress): readonly Route[] {
   const { rules = [], defaultBackend } = ingress.spec ?? {};
   const { namespace = "", name } = keyOf(ingress);
   const createdAt = ingress.metadata.creationTimestamp ?? "";

@@ -20,6 +20,20 @@ export function normalPath(path: string): string | undefined {
   return plain.includes("/.") ? withoutDots(plain) : plain;
 }
 
+/**
+ * A normalized path as some servers read it: escaped and repeated slashes and backslashes are one
+ * slash, and segments have no parameters. To them `//admin` and `/admin;x` are `/admin`.
+ */
+export function loosePath(path: string): string {
+  if (!/\/\/|[%;\\]/.test(path)) return path;
+  return withoutDots(
+    path
+      .replaceAll(/%2F|%5C|\\/g, "/")
+      .replaceAll(/;[^/]*/g, "")
+      .replaceAll(/\/+/g, "/"),
+  );
+}
+
 /** Removes dot segments (RFC 3986 §5.2.4). */
 function withoutDots(path: string): string {
   const segments: string[] = [];

@@ -6,14 +6,18 @@
 import { compareText } from "@sagong/base";
 import { withoutSlash } from "./match-path.js";
 import { matchesRequest, type RoutedRequest } from "./match-request.js";
+import { isProtected } from "./protect-route.js";
+import { loosePath } from "./request-path.js";
 import type { Entry, Route } from "./route.js";
 
 export class RouteTable {
   /** Routes by entry point and host, sorted by precedence. */
   readonly #routes = { http: new Map<string, Route[]>(), https: new Map<string, Route[]>() };
   #hasWildcards = false;
+  readonly #hasProtected: boolean;
 
   constructor(routes: readonly Route[]) {
+    this.#hasProtected = routes.some(isProtected);
     for (const route of routes.toSorted(compareRoutes)) {
       for (const entry of route.entries) {
         const there = this.#routes[entry].get(route.host);
@@ -29,7 +33,24 @@ export class RouteTable {
     return this.#routes[entry];
   }
 
+  /** A protected route also gets the other spellings of its paths, which a broader route could serve. */
   find(request: RoutedRequest): Route | undefined {
+    const found = this.#find(request);
+    const path = this.#hasProtected ? loosePath(request.path) : request.path;
+    if (path === request.path || found?.action.type === "refuse") return found;
+    const { entry, host, method } = request;
+    const other = this.#find({
+      entry,
+      host,
+      method,
+      path,
+      query: (name) => request.query(name),
+      header: (name) => request.header(name),
+    });
+    return other && isProtected(other) ? other : found;
+  }
+
+  #find(request: RoutedRequest): Route | undefined {
     const { host } = request;
     const exact = this.#findAt(host, request, 0);
     if (exact || host === "") return exact;

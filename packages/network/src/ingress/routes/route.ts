@@ -2,6 +2,7 @@
  * Common form of all routes. Ingresses and HTTPRoutes are both converted to it, and share one
  * table.
  */
+import type { ForeignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
 import type { ObjectKey } from "@sagong/api/resource";
 import type { Pattern } from "./regular-expression.js";
 
@@ -20,7 +21,11 @@ export interface Route {
   readonly match: RequestMatch;
   readonly action: Action;
   readonly origin: RouteOrigin;
+  /** Default: every client may use the route. */
+  readonly clients?: ClientLists | undefined;
 }
+
+export type ClientLists = Pick<ForeignSettings, "allowLists" | "denied">;
 
 export interface RequestMatch {
   readonly path: PathMatch;
@@ -63,7 +68,14 @@ export interface RouteOrigin extends ObjectKey {
   readonly isDefault?: true;
 }
 
-export type Action = ForwardAction | RedirectAction | { readonly type: "fail" };
+export type Action = ForwardAction | RedirectAction | RefuseAction | { readonly type: "fail" };
+
+/** Answers in place of a route whose protection cannot be applied. */
+export interface RefuseAction {
+  readonly type: "refuse";
+  readonly status: number;
+  readonly text: string;
+}
 
 export interface ForwardAction extends Treatment {
   readonly type: "forward";

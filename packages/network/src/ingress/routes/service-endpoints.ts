@@ -50,6 +50,13 @@ export function speech(appProtocol = ""): Speech | undefined {
   return SPEECHES[appProtocol.toLowerCase()];
 }
 
+/** In place of an ExternalName service whose namespace may not use it (`allowsExternalBackends()`). */
+export const EXTERNAL_FORBIDDEN: ServiceEndpoints = {
+  endpoints: [],
+  isHttp2: false,
+  fault: "the service has the type ExternalName, and its namespace enforces Pod Security",
+};
+
 /**
  * The ready endpoints of a service port. If there are none, terminating endpoints that still serve.
  * The last pod therefore gets requests until it is gone, even while it is being replaced.

@@ -1,0 +1,46 @@
+import { expect, it } from "vitest";
+import { foreignSettings } from "./foreign-annotations.js";
+
+const NGINX = "nginx.ingress.kubernetes.io";
+const TRAEFIK = "traefik.ingress.kubernetes.io";
+
+function effect(key: string, value: string): string {
+  const settings = foreignSettings({ metadata: { annotations: { [key]: value } }, spec: {} });
+  const found = Object.entries(settings).filter(([, one]) => one === true || one.length > 0);
+  return found.map(([name]) => name).join() || "nothing";
+}
+
+it.each([
+  [`${NGINX}/auth-type`, "basic", "closedBy"],
+  [`${NGINX}/auth-tls-secret`, "shop/ca", "closedBy"],
+  [`${NGINX}/configuration-snippet`, "deny all;", "closedBy"],
+  [`${NGINX}/ssl-passthrough`, "true", "closedBy"],
+  [`${NGINX}/enable-modsecurity`, "false", "nothing"],
+  [`${NGINX}/whitelist-source-range`, "10.0.0.0/8, ::1", "allowLists"],
+  [`${NGINX}/allowlist-source-range`, "10.0.0.0/33", "closedBy"],
+  [`${NGINX}/denylist-source-range`, "10.0.0.1", "denied"],
+  [`${NGINX}/limit-whitelist`, "10.0.0.1", "ignored"],
+  [`${NGINX}/force-ssl-redirect`, "true", "needsHttps"],
+  [`${NGINX}/ssl-redirect`, "true", "nothing"],
+  [`${NGINX}/proxy-body-size`, "8m", "ignored"],
+  [`${TRAEFIK}/router.middlewares`, "shop-login@kubernetescrd", "closedBy"],
+  [`${TRAEFIK}/router.tls.options`, "shop-clients@kubernetescrd", "closedBy"],
+  [`${TRAEFIK}/router.entrypoints`, "office", "closedBy"],
+  [`${TRAEFIK}/router.entrypoints`, "websecure", "needsHttps"],
+  [`${TRAEFIK}/router.entrypoints`, "web,websecure", "nothing"],
+  ["haproxy.org/allow-list", "10.0.0.0/8", "allowLists"],
+  ["haproxy.org/deny-list", "patterns/banned", "closedBy"],
+  ["haproxy-ingress.github.io/config-backend", "http-request deny", "closedBy"],
+  ["ingress.kubernetes.io/auth-secret", "users", "closedBy"],
+  ["nginx.org/location-snippets", "deny all;", "closedBy"],
+  ["konghq.com/plugins", "key", "closedBy"],
+  ["alb.ingress.kubernetes.io/scheme", "internal", "closedBy"],
+  ["alb.ingress.kubernetes.io/ssl-policy", "any", "ignored"],
+  ["ingress.pomerium.io/allowed_domains", "[example.com]", "closedBy"],
+  ["kubernetes.io/ingress.allow-http", "false", "needsHttps"],
+  ["kubernetes.io/ingress.class", "sagong", "nothing"],
+  ["cert-manager.io/cluster-issuer", "auth", "nothing"],
+  ["example.com/author", "shop", "nothing"],
+])("foreignSettings() reads %s: %s as %s", (key, value, expected) => {
+  expect(effect(key, value)).toBe(expected);
+});

@@ -1,0 +1,57 @@
+/** Applies the protecting annotations of an ingress to its routes. */
+import {
+  EXPRESSION_SYNTAX,
+  type ForeignSettings,
+} from "@sagong/api/kinds/networking/foreign-annotations";
+import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta/ip-range";
+import type { Action, ClientLists, PathMatch, Route } from "./route.js";
+
+const CLOSED: Action = {
+  type: "refuse",
+  status: 403,
+  text: "the ingress is closed, because it has a protecting annotation that cannot be applied",
+};
+const TO_HTTPS: Action = { type: "redirect", status: 308, scheme: "https" };
+
+export function protectRoute(route: Route, settings: ForeignSettings): readonly Route[] {
+  const { closedBy, allowLists, denied, needsHttps } = settings;
+  if (closedBy.length > 0)
+    return [
+      { ...route, match: { ...route.match, path: widened(route.match.path) }, action: CLOSED },
+    ];
+  const own =
+    allowLists.length + denied.length === 0 ? route : { ...route, clients: { allowLists, denied } };
+  if (!needsHttps) return [own];
+  return [
+    { ...own, entries: ["https"] },
+    { ...own, entries: ["http"], action: TO_HTTPS },
+  ];
+}
+
+export function isProtected({ action, clients }: Route): boolean {
+  return clients !== undefined || action.type === "refuse";
+}
+
+/** An address that cannot be read is in no list, and is refused. */
+export function admitsClient({ allowLists, denied }: ClientLists, peer: string): boolean {
+  const address = parseIp(peer.replace(/^::ffff:(?=\d+\.)|%.*$/, ""));
+  if (!address) return false;
+  const isIn = (ranges: readonly IpRange[]): boolean =>
+    ranges.some((one) => rangeHolds(one, address));
+  return allowLists.every(isIn) && !isIn(denied);
+}
+
+/**
+ * A path that was written as a regular expression would match no request, and a broader route would
+ * get them. So it matches everything that begins with its fixed part, in upper or lower case.
+ */
+function widened(path: PathMatch): PathMatch {
+  const { value } = path;
+  if (!EXPRESSION_SYNTAX.test(value)) return path;
+  const end = value.search(/[.()[{*+?|^$\\]/);
+  // A quantifier makes the character before it optional. Alternatives can begin with anything.
+  const hasAlternatives = value.replaceAll(/\([^()]*\)/g, "").includes("|");
+  const length = hasAlternatives ? 0 : end - Number(/[{*?]/.test(value.charAt(end)));
+  const start = value.slice(0, length).toLowerCase();
+  return { type: "Pattern", value, pattern: (text) => text.toLowerCase().startsWith(start) };
+}
