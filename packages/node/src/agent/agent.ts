@@ -171,9 +171,9 @@ class Agent implements NodeAgent {
     }
     const isLeft = (await runtime.listContainers()).some(({ phase }) => phase === "running");
     await runtime.close();
-    if (!isLeft && shutdownGraceMs > 0) await unmountVolumes(dataDir, logger);
     await parts.network?.close({ isLeft });
-    await pods;
+    await pods; // A running action may still mount a volume.
+    if (!isLeft && shutdownGraceMs > 0) await unmountVolumes(dataDir, logger);
     await parts.devices.close();
     await parts.statuses.close();
     await parts.events.close();

@@ -1,7 +1,7 @@
 /** A node agent with the process runtime, its own data folder, and an in-memory cluster. */
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { request } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,6 +24,7 @@ import { type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki/pki";
 import { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
 import { type NodeAgent, startNodeAgent } from "@sagong/node/agent/agent";
 import type { NodeAgentOptions } from "@sagong/node/agent/agent-options";
+import { removeMountedFolder } from "@sagong/node/agent/pod/volumes/mounts";
 import type { Signals } from "@sagong/node/agent/pressure/node-pressure";
 import type { NodeRuntimeDependencies } from "@sagong/node/agent/runtime/open-runtime";
 import { openProcessRuntime } from "@sagong/node/agent/runtime/process/process-runtime";
@@ -216,7 +217,7 @@ export async function openAgentCluster({
       });
       await agent.close();
       await cluster.close();
-      rmSync(ownDir, { recursive: true, force: true });
+      await removeMountedFolder(ownDir);
     },
   };
 }

@@ -357,14 +357,18 @@ export class PodWorker {
     const isResizing = this.#reported.conditions?.some(({ type }) => type === RESIZE_IN_PROGRESS);
     if (!isResizing) this.#allocation.finish();
     for (const event of backoffEvents(observation, before, this.#reported)) this.#event(event);
-    if (hasEnded({ ...this.#pod, status: this.#reported })) this.#releaseDevices();
+    if (hasEnded({ ...this.#pod, status: this.#reported })) this.#releaseResources();
     onStatus(this.#pod, this.#reported);
   }
 
-  /** Releases the devices for other pods. If a driver does not respond, this is tried again. */
-  #releaseDevices(): void {
+  /** Removes secrets, and releases the devices for other pods. Failures are tried again. */
+  #releaseResources(): void {
     const { devices } = this.#dependencies;
-    if (!devices?.holds(this.#pod) || this.#running.length > 0) return;
+    if (this.#running.length > 0) return;
+    // The teardown of a deleted pod removes all volumes.
+    if (this.#volumes.hasSecrets && !isTerminating(this.#pod))
+      this.#loop.runOnce("volumes", () => this.#volumes.removeSecrets());
+    if (!devices?.holds(this.#pod)) return;
     this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid ?? ""));
   }
 
@@ -461,6 +465,7 @@ export class PodWorker {
       podIps: this.#sandbox?.ips,
       podGroup: this.#sandbox?.group,
       isIsolated: features.unpacksImages,
+      isRunning: this.#running.length > 0,
       hasPodUser: features.hasPodUser,
       canMountWhollyReadOnly: features.hasWhollyReadOnlyMounts,
       node: this.#options.node,

@@ -17,6 +17,7 @@ import { PortWatch } from "../pod/ports/port-watch.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
 import type { ContainerRuntime, ContainerState, PodSandbox } from "../runtime/runtime.js";
 import type { PodNetworkOptions } from "../runtime/network/open-network.js";
+import { unmountVolumes } from "../shutdown/unmount-volumes.js";
 import { openNodeRuntime } from "../runtime/open-runtime.js";
 
 export interface LeftPodsOptions {
@@ -63,6 +64,7 @@ export async function endOrphanedPods(
     }),
   );
   await runtime.close();
+  await unmountVolumes(root, dependencies.logger);
   return left.length;
 }
 

@@ -4,6 +4,7 @@ import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
 import type { Device, Mount } from "../../runtime/runtime.js";
 import { linkFiles } from "./link-files.js";
 import { type MountSource, mountSource } from "./prepare-volumes.js";
+import { hasSecrets, isInMemory } from "./secret-volume.js";
 import { bindSubPath } from "./sub-path.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
@@ -53,7 +54,9 @@ async function subPathSource(
   source: MountSource,
   { place, volume, context }: SubPathPlace,
 ): Promise<string> {
-  if (context.isIsolated) return bindSubPath(source, place);
+  // Hard links cannot lead out of memory.
+  const isMounted = hasSecrets(volume) && isInMemory(source.root);
+  if (context.isIsolated || isMounted) return bindSubPath(source, place);
   return isData(volume) ? linkFiles(source.path, place) : source.path;
 }
 

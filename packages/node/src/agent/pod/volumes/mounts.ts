@@ -27,7 +27,8 @@ export function mayMount(): boolean {
 /** Rejects with the error of mount(8). */
 export async function mount({ type, source, target, options }: MountRequest): Promise<void> {
   const chosen = options.length === 0 ? [] : ["-o", options.join(",")];
-  await runTool("mount", ["-t", type, ...chosen, source, target]);
+  // The author of a pod chooses the source of an NFS volume, which must not count as an option.
+  await runTool("mount", ["-t", type, ...chosen, "--", source, target]);
 }
 
 export function isMounted(path: string): boolean {

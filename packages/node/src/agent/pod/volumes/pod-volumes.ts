@@ -6,6 +6,7 @@ import type { Clock } from "@sagong/base";
 import type { PodEventSink } from "../pod-event.js";
 import type { PodObservation } from "../pod-observation.js";
 import { prepareVolumes } from "./prepare-volumes.js";
+import { removeSecretVolumes } from "./secret-volume.js";
 import { DeviceError, type VolumeContext, type VolumeError } from "./volume-context.js";
 
 export interface PodVolumesDependencies {
@@ -19,6 +20,7 @@ export class PodVolumes {
   readonly #dependencies: PodVolumesDependencies;
   #state: PodObservation["volumes"] = "pending";
   #preparedAtMs = 0;
+  #hasSecrets = true;
   #preparing: Promise<readonly VolumeError[]> | undefined;
 
   constructor(dependencies: PodVolumesDependencies) {
@@ -44,6 +46,18 @@ export class PodVolumes {
       this.#preparing = undefined;
     });
     return this.#preparing;
+  }
+
+  /** Whether `removeSecrets()` has yet to succeed. */
+  get hasSecrets(): boolean {
+    return this.#hasSecrets;
+  }
+
+  /** For a pod that has ended. */
+  async removeSecrets(): Promise<void> {
+    const { pod, podDir } = this.#dependencies.context();
+    await removeSecretVolumes(pod, podDir);
+    this.#hasSecrets = false;
   }
 
   async #prepare(): Promise<readonly VolumeError[]> {

@@ -15,6 +15,7 @@ import { groupPolicyOf } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { linkPersistentVolume, setLink } from "./persistent-volume.js";
 import { mountNfs } from "./nfs.js";
+import { hasSecrets, keepInMemory } from "./secret-volume.js";
 import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
@@ -149,6 +150,7 @@ async function prepare(context: VolumeContext, volume: Volume): Promise<void> {
   }
   const files = await dataFiles(context, volume);
   const readers = group?.group ?? (context.hasPodUser ? podGroup : undefined);
+  if (files && hasSecrets(volume)) await keepInMemory(context, dir);
   if (files) return writeDataFolder(dir, files, readers);
   const type = Object.keys(volume).find((key) => key !== "name") ?? "none";
   throw new VolumeError(

@@ -15,6 +15,8 @@ export interface VolumeContext {
   readonly isIsolated?: boolean;
   /** Whether containers run as another user than the agent, and read its files through their group. */
   readonly hasPodUser?: boolean | undefined;
+  /** Whether a container of the pod is running. */
+  readonly isRunning?: boolean | undefined;
   /** Whether the runtime supports recursive read-only mounts. */
   readonly canMountWhollyReadOnly?: boolean | undefined;
   readonly node: NodeContext;

@@ -1,0 +1,54 @@
+/**
+ * Keeps volumes with secrets or tokens in memory (tmpfs), if the agent may mount. A mount survives
+ * the agent. After a restart of the machine it is missing, and is mounted and filled again.
+ */
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
+import { release } from "node:os";
+import { dirname, join } from "node:path";
+import type { Pod, Volume } from "@sagong/api/gen/core-v1";
+import { errorText } from "@sagong/base";
+import { mayMount, mount, removeMountedFolder } from "./mounts.js";
+import { type VolumeContext, VolumeError } from "./volume-context.js";
+
+export function hasSecrets({ secret, projected }: Volume): boolean {
+  const sources = projected?.sources ?? [];
+  return secret !== undefined || sources.some((one) => one.secret ?? one.serviceAccountToken);
+}
+
+/** Mounts memory at `dir`, unless it is there or the machine does not allow it. Rejects with `VolumeError`. */
+export async function keepInMemory(context: VolumeContext, dir: string): Promise<void> {
+  if (isInMemory(dir) || !mayMount() || !canMapMemory(context)) return;
+  // An older agent has put the files on disk. Running containers would lose them.
+  if (context.isRunning && existsSync(dir) && readdirSync(dir).length > 0) return;
+  rmSync(dir, { recursive: true, force: true });
+  mkdirSync(dir, { recursive: true });
+  try {
+    await mount({ type: "tmpfs", source: "tmpfs", target: dir, options: ["mode=0755"] });
+  } catch (cause) {
+    throw new VolumeError(`Cannot mount memory for its secrets: ${errorText(cause)}`, { cause });
+  }
+}
+
+/** Whether the folder of such a volume is a mount. This is cheaper than reading all mounts. */
+export function isInMemory(dir: string): boolean {
+  return existsSync(dir) && statSync(dir).dev !== statSync(dirname(dir)).dev;
+}
+
+/** Removes the secrets of a pod that will not run again. Its object may stay for a long time. */
+export async function removeSecretVolumes({ spec }: Pod, podDir: string): Promise<void> {
+  for (const { name } of (spec?.volumes ?? []).filter(hasSecrets)) {
+    for (const parent of ["volume-subpaths", "volumes"]) {
+      const folder = join(podDir, parent, name);
+      if (existsSync(folder)) await removeMountedFolder(folder);
+    }
+  }
+}
+
+/** Pods with users of their own need mounts with mapped ids, which tmpfs has since Linux 6.3. */
+function canMapMemory({ pod, isIsolated }: VolumeContext): boolean {
+  if (pod.spec?.hostUsers !== false || !isIsolated) return true;
+  const [major = 0, minor = 0] = release()
+    .split(".", 2)
+    .map((part) => Number.parseInt(part, 10));
+  return major > 6 || (major === 6 && minor >= 3);
+}
