@@ -47,7 +47,11 @@ export async function assertAsBefore(root: Shell, before: Traces): Promise<void>
 export async function groupsInUse(root: Shell): Promise<ReadonlySet<string>> {
   // A process may end before its file is read.
   const lines = await root.must("cat /proc/[0-9]*/cgroup 2>/dev/null | cut -d : -f 3- | sort -u");
-  const paths = lines.split("\n").flatMap(withParents);
+  // Slices belong to systemd, which keeps them.
+  const paths = lines
+    .split("\n")
+    .flatMap(withParents)
+    .filter((path) => !path.endsWith(".slice"));
   const top = "/sys/fs/cgroup";
   const isUnified = existsSync(`${top}/cgroup.controllers`);
   const hierarchies = isUnified ? [top] : readdirSync(top).map((name) => `${top}/${name}`);
