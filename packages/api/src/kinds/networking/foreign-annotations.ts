@@ -80,7 +80,7 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   if (PROTECTS.test(key)) return isOff ? { type: "nothing" } : UNSUPPORTED;
   if (FORCES_HTTPS.test(key)) return { type: isOff ? "nothing" : "https" };
   if (key.endsWith("/ssl-redirect")) {
-    // As in ingress-nginx, this needs a certificate. AWS has them elsewhere, and names a port.
+    // The redirect needs a certificate, as in ingress-nginx. AWS keeps them elsewhere, and names a port.
     const hasTls = (ingress.spec?.tls ?? []).length > 0 || /^\d+$/.test(value);
     return { type: !isOff && hasTls ? "https" : "nothing" };
   }
