@@ -39,6 +39,12 @@ describe("compile()", () => {
     },
   );
 
+  it("evaluates the default of an optional only if it is needed", () => {
+    expect(resultOf("{'a': 1}.?a.orValue(1 / 0)")).toBe(1n);
+    expect(resultOf("{'a': 1}.?a.or(optional.of(1 / 0)).value()")).toBe(1n);
+    expect(resultOf("{'a': 1}.?b.orValue(1 / 0)")).toEqual({ message: "division by zero" });
+  });
+
   it("a chain of optionals is no longer than it is written", () => {
     const chain = `optional.of(1)${".optMap(x, x + 1)".repeat(100)}.value()`;
     expect(resultOf(chain)).toBe(101n);

@@ -100,6 +100,8 @@ class Planner {
         return priced(first, second, optionalItem);
       default:
     }
+    if ((expr.name === "or" || expr.name === "orValue") && expr.target && steps.length === 2)
+      return optionalOr(first, second, expr.name === "orValue");
     // Only the fold can see its accumulator, so the list can grow in place.
     const [grown, added] = args;
     const isGrowth = grown?.kind === "ident" && grown.name === GROWN && added?.kind === "list";
@@ -236,6 +238,17 @@ function logic(left: Step, right: Step, decisive: boolean): Step {
     if (b === decisive) return b;
     if (typeof a === "boolean" && typeof b === "boolean") return !decisive;
     return a instanceof CelError ? a : b instanceof CelError ? b : NO_OVERLOAD;
+  };
+}
+
+/** `a.or(b)` and `a.orValue(b)`: `b` is only evaluated if `a` has no value. */
+function optionalOr(left: Step, right: Step, isUnwrapped: boolean): Step {
+  return (run) => {
+    const a = left(run);
+    if (!(a instanceof Optional)) return a instanceof CelError ? a : NO_OVERLOAD;
+    run.spend(1);
+    if (a.value === undefined) return right(run);
+    return isUnwrapped ? a.value : a;
   };
 }
 

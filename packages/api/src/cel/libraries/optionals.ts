@@ -31,15 +31,11 @@ export const OPTIONALS: Extension = {
       value === undefined ? DEREFERENCE : value,
     ),
     method("optional<V>.hasValue(): bool", ({ value }: Optional) => value !== undefined),
-    method("optional<V>.or(optional<V>): optional<V>", (a: Optional, b: Optional) =>
-      a.value === undefined ? b : a,
-    ),
-    method("optional<V>.orValue(V): V", ({ value }: Optional, other: Value) =>
-      value === undefined ? other : value,
-    ),
     method("list<V>.first(): optional<V>", ([value]: readonly Value[]) => new Optional(value)),
     method("list<V>.last(): optional<V>", (list: readonly Value[]) => new Optional(list.at(-1))),
     // Declared for the type checker only. The planner evaluates these operators itself.
+    method("optional<V>.or(optional<V>): optional<V>", () => NO_OVERLOAD),
+    method("optional<V>.orValue(V): V", () => NO_OVERLOAD),
     func("_[?_](list<V>, int): optional<V>", () => NO_OVERLOAD),
     func("_[?_](optional<list<V>>, int): optional<V>", () => NO_OVERLOAD),
     func("_[?_](map<K, V>, K): optional<V>", () => NO_OVERLOAD),
