@@ -66,6 +66,7 @@ export async function* readTar(
   const source = new ByteSource(archive);
   const global = new Map<string, Uint8Array>();
   let own = new Map<string, Uint8Array>();
+  const longNames = new Map<string, Uint8Array>();
   const described = { globalBytes: 0, ownBytes: 0 };
   try {
     for (;;) {
@@ -73,7 +74,8 @@ export async function* readTar(
       // Some programs omit the two empty blocks at the end.
       if (block.length % TAR_BLOCK !== 0) throw damaged("it ends in the middle of a header");
       if (block.every((byte) => byte === 0)) {
-        if (own.size > 0) throw damaged("it ends before the entry of an extended header");
+        if (own.size + longNames.size > 0)
+          throw damaged("it ends before the entry of an extended header");
         break;
       }
       checkSum(block);
@@ -82,17 +84,17 @@ export async function* readTar(
       if ("xgLK".includes(type)) {
         const total = type === "g" ? (described.globalBytes += size) : (described.ownBytes += size);
         const text = await readDescription(source, size, total);
-        if (type === "L" || type === "K")
-          own.set(type === "L" ? "path" : "linkpath", untilZero(text));
-        else
-          for (const [key, value] of paxRecords(text))
-            (type === "g" ? global : own).set(key, value);
+        // As in Go and GNU tar, only the last extended header counts.
+        if (type === "x") own = paxRecords(text);
+        else if (type === "g") for (const [key, value] of paxRecords(text)) global.set(key, value);
+        else longNames.set(type === "L" ? "path" : "linkpath", untilZero(text));
         if (global.size > GLOBAL_RECORDS_MAX)
           throw damaged(`it has more than ${GLOBAL_RECORDS_MAX} global records`);
         continue;
       }
-      const entry = entryOf(block, type, new Map([...global, ...own]));
+      const entry = entryOf(block, type, new Map([...global, ...own, ...longNames]));
       own = new Map();
+      longNames.clear();
       described.ownBytes = 0;
       const content = contentOf(source, entry);
       yield { entry, content };

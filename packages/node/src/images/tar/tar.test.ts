@@ -53,6 +53,12 @@ function extended(flag: string, ...records: string[]): Buffer {
 }
 
 describe("readTar()", () => {
+  it("uses only the last of several extended headers, as Go and GNU tar do", async () => {
+    const headers = [extended("x", "path=b"), extended("x", "uid=7")];
+    const bytes = Buffer.concat([...headers, archive({ name: "a", type: "file" })]);
+    expect(await read(bytes)).toMatchObject([{ name: "a", uid: 7 }]);
+  });
+
   const large = extended("x", `a=${"b".repeat(600_000)}`);
 
   it.each([
