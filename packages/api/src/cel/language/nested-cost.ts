@@ -9,6 +9,9 @@ import { isList, Optional, PlainMap, type Value } from "./values.js";
 const FREE_ITEMS = 500;
 /** At this rate, a call that reads flat lists costs no more than in Kubernetes. */
 const ITEMS_PER_COST = 20;
+/** A string above this length counts as many items, because `format()` copies it each time. */
+const LONG_CHARACTERS = 1_000;
+const CHARACTERS_PER_ITEM = 2;
 
 /** Spends the cost while it counts, and returns it. Throws `CostExceeded`. */
 export function spendOnItems(run: Run, args: readonly Value[]): number {
@@ -17,10 +20,14 @@ export function spendOnItems(run: Run, args: readonly Value[]): number {
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     const items = itemsOf(next);
     count += items.length;
+    for (const item of items) {
+      if (typeof item === "string" && item.length > LONG_CHARACTERS)
+        count += item.length / CHARACTERS_PER_ITEM;
+      else if (typeof item === "object") waiting.push(item);
+    }
     const due = Math.max(0, Math.floor(count / ITEMS_PER_COST));
     run.spend(due - spent);
     spent = due;
-    for (const item of items) if (typeof item === "object") waiting.push(item);
   }
   return spent;
 }

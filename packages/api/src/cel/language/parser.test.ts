@@ -39,6 +39,20 @@ describe("compile()", () => {
     },
   );
 
+  it.each([
+    ["lists that double", `[[1]]${".map(x, x + x)".repeat(40)}`],
+    ["strings that double", `['a']${".map(x, '%s%s'.format([x, x]))".repeat(40)}`],
+    ["work after a negative range", "lists.range(-1000000000) + lists.range(20000)"],
+  ])("charges for %s", (_, text) => {
+    const compiled = compile(text, kubernetesEnvironment());
+    const evaluate = (): unknown => "program" in compiled && compiled.program.evaluate({}, 10_000);
+    expect(evaluate).toThrow("cost limit exceeded");
+  });
+
+  it("has the sign of a quantity as a function, as kube-apiserver does", () => {
+    expect(resultOf("sign(quantity('-1'))")).toBe(-1n);
+  });
+
   it("evaluates the default of an optional only if it is needed", () => {
     expect(resultOf("{'a': 1}.?a.orValue(1 / 0)")).toBe(1n);
     expect(resultOf("{'a': 1}.?a.or(optional.of(1 / 0)).value()")).toBe(1n);

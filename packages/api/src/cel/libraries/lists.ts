@@ -111,8 +111,8 @@ const OF_LANGUAGE: readonly Overload[] = [
     func(`lists.@sortBy(list<T>, list<${type}>): list<T>`, sortBy, comparedAll),
   ]),
   func("lists.range(int): list<int>", range, {
-    cost: (count = NO_EXTENT) => count.amount + 11,
-    size: (count = NO_EXTENT) => count.amount,
+    cost: (count = NO_EXTENT) => Math.max(0, count.amount) + 11,
+    size: (count = NO_EXTENT) => Math.max(0, count.amount),
   }),
 ];
 

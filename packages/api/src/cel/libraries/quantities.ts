@@ -34,6 +34,8 @@ export const QUANTITIES: readonly Overload[] = [
     (text: string) => parseQuantity(text) !== undefined,
     READS_FIRST,
   ),
+  // Kubernetes documents a method, but has only the function.
+  func("sign(kubernetes.Quantity): int", ({ nano }: Quantity) => signOf(nano)),
   method("kubernetes.Quantity.sign(): int", ({ nano }: Quantity) => signOf(nano)),
   method("kubernetes.Quantity.isInteger(): bool", ({ nano }: Quantity) => isInt(nano)),
   method("kubernetes.Quantity.asInteger(): int", ({ nano }: Quantity) =>
