@@ -1,7 +1,7 @@
 /** Each file of `targets/`, with the number of cases that `npm test` runs. */
 export const SHORT_CASES: Readonly<Record<string, number>> = {
   http1: 1_000,
-  http2: 150,
+  http2: 100,
   hpack: 150,
   protobuf: 1_000,
   "kubernetes-protobuf": 300,

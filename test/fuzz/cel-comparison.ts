@@ -17,10 +17,24 @@ interface Question {
 
 const COST_MAX = 1_000;
 const TEXT_BYTES_MAX = 400;
-/** Go walks a map in random order. */
-const UNORDERED = /\{.*\.map\(/s;
-/** Sizes for which kube-apiserver has no limit. It would run out of time or memory. */
-const HUGE = /[.e]9{6}|lists\.range.*\d{7}/s;
+/** Reasons for which kube-apiserver refuses an expression that we compile. */
+const THEIR_REFUSALS = [
+  // We find these mistakes at run time, or accept them.
+  /instantiation failed|invalid \w+ (?:literal|argument)|expected type .*dyn|string\.format|clause/,
+  // The installed release lacks these functions.
+  /undeclared reference to '(?:distinct|flatten|lists|reverse|slice|sort|first|last|unwrap)|for 'sign'/,
+];
+/** Expressions whose result depends on details of Go's implementation. */
+const NOT_COMPARED = [
+  // Go walks a map in random order.
+  /\{.*\.map\(/s,
+  // kube-apiserver has no limit for these sizes, and would run out of time or memory.
+  /[.e]9{6}|lists\.range.*\d{7}/s,
+  // The inner form of a quantity decides.
+  /\.(?:isInteger|asInteger|asApproximateFloat)\(/,
+  // Go accepts other types than the declared ones, and an hour with one digit.
+  /dyn\(.*\)\)\.or(?:Value)?\(|null|T\d:/,
+];
 
 export async function compareExpressions(inputs: readonly Buffer[]): Promise<Comparison> {
   const questions = inputs.flatMap((input) => questionOf(input) ?? []);
@@ -31,7 +45,11 @@ export async function compareExpressions(inputs: readonly Buffer[]): Promise<Com
   const differences = judged.flatMap(({ input, rule, ours, detail }) => {
     const verdict = verdicts.get(rule) ?? "";
     const theirs = outcomeOf(verdict);
-    if (theirs === ours) return [];
+    // Both sides may name different mistakes of one expression.
+    const isKnown = /must evaluate to a bool/.test(verdict)
+      ? /invalid \w+ argument/.test(detail)
+      : theirs === "is refused" && THEIR_REFUSALS.some((reason) => reason.test(verdict));
+    if (theirs === ours || isKnown) return [];
     const fault = new Fault(
       `${theirs} in kube-apiserver, but ${ours} here`,
       detail,
@@ -45,13 +63,14 @@ export async function compareExpressions(inputs: readonly Buffer[]): Promise<Com
 function outcomeOf(verdict: string): Outcome {
   if (verdict === "") return "has our value";
   if (/compilation failed|instantiation failed|Required value/.test(verdict)) return "is refused";
-  return /does not hold|must evaluate to a bool/.test(verdict) ? "has another value" : "fails";
+  return /": does not hold$|must evaluate to a bool/.test(verdict) ? "has another value" : "fails";
 }
 
 /** Makes a rule that holds if the expression has our value. */
 function questionOf(input: Buffer): Question | undefined {
   const text = input.toString();
-  if (input.length > TEXT_BYTES_MAX || UNORDERED.test(text) || HUGE.test(text)) return undefined;
+  if (input.length > TEXT_BYTES_MAX || NOT_COMPARED.some((form) => form.test(text)))
+    return undefined;
   const compiled = compile(text, kubernetesEnvironment());
   if ("error" in compiled) return { input, rule: text, ours: "is refused", detail: compiled.error };
   const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));

@@ -24,6 +24,11 @@ export function mutateMessage(dice: Dice, message: Uint8Array): Buffer {
       : dice.choose<Uint8Array>(
           () => Buffer.concat([bytes, bytes]),
           () => Buffer.alloc(0),
+          // The length is one too small, so the last inner field passes the end.
+          () =>
+            content
+              ? Buffer.concat([delimited(tag, content.subarray(0, -1)), content.subarray(-1)])
+              : bytes,
           () =>
             Buffer.concat([Buffer.of((bytes[0] ?? 0) ^ (1 << dice.below(7))), bytes.subarray(1)]),
           () => Buffer.concat([bytes, delimited(tag | 2, dice.bytes(dice.below(3)))]),

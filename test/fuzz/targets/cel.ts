@@ -27,6 +27,7 @@ const WORDS = [
   "e9",
 ];
 const NESTINGS = [
+  ["", ".map(x, '%s%s'.format([x, x]))"],
   ["", ".map(x, [x, x])"],
   ["", ".map(x, [1, 2, 3].map(y, x))"],
   ["(", ")"],

@@ -19,12 +19,14 @@ export const target: Target = {
       return Buffer.from(encoder.encode(list));
     });
     const valid = blocks.pop() ?? Buffer.alloc(0);
+    // A request with one field of the dynamic table, which shows what the blocks have done to it.
+    const probe = Buffer.of(0x83, 0x86, 0x84, 0x01, 0x01, 0x62, 0xbe + dice.below(8));
     return {
       input: mutate(dice, valid),
       async check(input) {
         const decoder = new HpackDecoder({ listBytesMax: LIST_BYTES });
         // The block comes twice, because the decoder remembers blocks.
-        const all = [...blocks, input, input];
+        const all = [...blocks, input, input, probe];
         const decoded: (readonly string[] | undefined)[] = [];
         unlessRefused(HpackError, () => {
           for (const block of all) {
@@ -56,7 +58,7 @@ async function compare(
   );
   if (errorCode === COMPRESSION_ERROR && decoded.length === blocks.length)
     throw new Fault("accepts a block that nghttp2 refuses", decoded.at(-1));
-  if (blocks.length > 2 && !requests.has(1)) throw new Fault("writes a block that nghttp2 refuses");
+  if (blocks.length > 3 && !requests.has(1)) throw new Fault("writes a block that nghttp2 refuses");
   for (const [id, { fields }] of requests) {
     const index = (id - 1) / 2;
     if (index >= decoded.length) throw new Fault("refuses a block that nghttp2 accepts", fields);

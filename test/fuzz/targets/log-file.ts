@@ -51,10 +51,14 @@ export const target: Target = {
           return false;
         }
         expectSame("opens differently the second time", await readLog(changed), stored);
-        if (isForged) return true;
+        const isLast = name === [...files.keys()].at(-1);
+        const scan = scanRecords(input);
+        // Records do not refer to each other, so a whole one may be missing without a trace.
+        const lacksRecords =
+          !isLast && scan.rest === "nothing" && scan.payloads.length < payloads.length;
+        if (isForged || lacksRecords) return true;
         const index = states.findLastIndex((state) => isDeepStrictEqual(state, summary(stored)));
         if (index < 0) throw new Fault("opens with a state that it never had", summary(stored));
-        const isLast = name === [...files.keys()].at(-1);
         const isTorn =
           mayBeCrash(valid.subarray(0, end), input) ||
           (index === states.length - 2 && hasZeroSector(payloads.at(-1)));

@@ -61,7 +61,7 @@ export const target: Target = {
   },
   compare: compareWith("tar", async (input, run) => {
     const ours = await read([input]);
-    if (!ours) return;
+    if (!ours || isAmbiguous(input)) return;
     const { isOk, output } = run(
       [
         "--list",
@@ -85,6 +85,8 @@ export const target: Target = {
       `${uid}/${gid}`,
       size,
     ]);
+    // Like Go, we ignore a long name that is empty.
+    if (theirs.some(([name]) => name === "")) return;
     expectSame("reads other entries than GNU tar", own, theirs);
   }),
 };
@@ -103,6 +105,22 @@ function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
     return items;
   };
   return unlessRejected(ImageError, all());
+}
+
+/**
+ * Whether readers disagree about the archive: it has a global header, a long name together with an
+ * extended header, or a size for an entry that is no file.
+ */
+function isAmbiguous(archive: Buffer): boolean {
+  let flags = "";
+  for (let at = 0; at < archive.length; at += TAR_BLOCK) {
+    const header = archive.toString("latin1", at, at + TAR_BLOCK);
+    if (header.slice(258, 262) !== "star") continue;
+    const isFile = /[^1-6]/.test(header.charAt(156)) && !header.slice(0, 100).includes("/\0");
+    if (!isFile && Number.parseInt(header.slice(124, 136), 8) !== 0) return true;
+    flags += header.charAt(156);
+  }
+  return /g|LK?x|xK?L/.test(flags);
 }
 
 function item(dice: Dice): Item {
