@@ -13,6 +13,7 @@ it.each([
   ["string", ".spec.count", "2.5"],
   ["string", ".spec.list", '["a",{"b":1}]'],
   ["string", ".spec.none", null],
+  ["string", ".{", null],
   ["integer", ".spec.count", 2],
   ["number", ".spec.count", 2.5],
   ["integer", ".spec.text", null],
@@ -24,6 +25,12 @@ it.each([
 ])("a column of type %s shows %s as %j", (type, jsonPath, shown) => {
   const [, column] = columnsOf([{ name: "C", type, jsonPath }]);
   expect(column?.cell(OBJECT, NOW_MS)).toBe(shown);
+});
+
+it("a column whose path multiplies the work stays empty", () => {
+  const jsonPath = `.spec${"[?($.spec".repeat(40)}${")]".repeat(40)}`;
+  const [, column] = columnsOf([{ name: "C", type: "string", jsonPath }]);
+  expect(column?.cell(OBJECT, NOW_MS)).toBeNull();
 });
 
 it("a definition without columns shows names and ages", () => {

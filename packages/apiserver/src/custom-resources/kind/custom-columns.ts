@@ -2,7 +2,7 @@
 import { isNumber } from "@sagong/api/codec/integer";
 import type { CustomResourceColumnDefinition } from "@sagong/api/gen/apiextensions-v1";
 import { evaluatePath, valueText } from "@sagong/api/json-path/eval-json-path";
-import { parseRelaxedPath } from "@sagong/api/json-path/parse-json-path";
+import { JsonPathError, parseRelaxedPath } from "@sagong/api/json-path/parse-json-path";
 import { NAME } from "@sagong/api/kinds/columns";
 import type { Column } from "@sagong/api/kinds/kind-definition";
 import { humanDuration } from "@sagong/api/printing/duration";
@@ -24,13 +24,23 @@ export function columnsOf(
 function columnOf(column: CustomResourceColumnDefinition): Column<KubeObject> {
   const { name, jsonPath, priority = 0 } = column;
   const type = typeOf(column.type);
-  const path = parseRelaxedPath(jsonPath);
+  const path = unlessPathFails(() => parseRelaxedPath(jsonPath));
   return {
     name,
     type,
     priority: priority > 0 ? 1 : 0,
-    cell: (object, nowMs) => cellOf(type, evaluatePath(path, object)[0], nowMs),
+    cell: (object, nowMs) => cellOf(type, path && unlessPathFails(() => evaluatePath(path, object)[0]), nowMs),
   };
+}
+
+/** A path that is invalid or too expensive leaves its cells empty. The other columns still work. */
+function unlessPathFails<T>(use: () => T): T | undefined {
+  try {
+    return use();
+  } catch (error) {
+    if (error instanceof JsonPathError) return undefined;
+    throw error;
+  }
 }
 
 type ColumnType = Column<KubeObject>["type"];
