@@ -40,7 +40,7 @@ export async function compareExpressions(inputs: readonly Buffer[]): Promise<Com
   const questions = inputs.flatMap((input) => questionOf(input) ?? []);
   const verdicts = await judgeRules(questions.map(({ rule }) => rule));
   const judged = questions.filter(
-    ({ rule }) => !/cost|^unjudged$/.test(verdicts.get(rule) ?? "unjudged"),
+    ({ rule }) => !/cost|unsupported conversion|^unjudged$/.test(verdicts.get(rule) ?? "unjudged"),
   );
   const differences = judged.flatMap(({ input, rule, ours, detail }) => {
     const verdict = verdicts.get(rule) ?? "";
@@ -76,6 +76,8 @@ function questionOf(input: Buffer): Question | undefined {
   const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
   if (!result) return undefined;
   const { value } = result;
+  // Go keeps the last of two equal keys. The specification demands an error.
+  if (value instanceof CelError && value.message.includes("repeated key")) return undefined;
   const detail = value instanceof CelError ? value.message : literalOf(value);
   const hasLiteral = !(value instanceof CelError) && detail !== undefined;
   const rule = hasLiteral ? `dyn(${text}\n) == ${detail}` : `size([${text}\n]) == 1`;

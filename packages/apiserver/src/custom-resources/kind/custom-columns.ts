@@ -29,7 +29,8 @@ function columnOf(column: CustomResourceColumnDefinition): Column<KubeObject> {
     name,
     type,
     priority: priority > 0 ? 1 : 0,
-    cell: (object, nowMs) => cellOf(type, path && unlessPathFails(() => evaluatePath(path, object)[0]), nowMs),
+    cell: (object, nowMs) =>
+      cellOf(type, path && unlessPathFails(() => evaluatePath(path, object)[0]), nowMs),
   };
 }
 
