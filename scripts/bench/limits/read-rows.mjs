@@ -65,7 +65,7 @@ export const READ_ROWS = [
   {
     name: "delete: objects of a collection",
     usual: 10,
-    limit: 2_000,
+    limit: 1_000,
     requests: (n, ns) => [...manyMaps(n, ns), { method: "DELETE", path: maps(ns) }],
   },
 ];

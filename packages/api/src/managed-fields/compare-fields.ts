@@ -83,13 +83,20 @@ function compareStructs(
 }
 
 function compareMaps(items: FieldShape, before: Tree, after: Tree): Difference | undefined {
-  const found = new Differences();
+  const changed: (readonly [name: string, difference: Difference])[] = [];
+  const add = (name: string, difference: Difference | undefined): void => {
+    if (difference) changed.push([name, difference]);
+  };
   for (const name of Object.keys(after))
-    found.add(fieldStep(name), compare(items, fieldOf(before, name), after[name]));
+    add(name, compare(items, fieldOf(before, name), after[name]));
   for (const name of Object.keys(before))
-    if (fieldOf(after, name) === undefined)
-      found.add(fieldStep(name), compare(items, before[name], undefined));
-  return found.inOrder();
+    if (fieldOf(after, name) === undefined) add(name, compare(items, before[name], undefined));
+  if (changed.length === 0) return undefined;
+  // Sorted first, so that each large set is built only once.
+  const found = new Differences();
+  for (const [name, difference] of changed.toSorted((a, b) => compareText(a[0], b[0])))
+    found.add(fieldStep(name), difference);
+  return found;
 }
 
 function compareLists(

@@ -47,6 +47,8 @@ interface FindDependencies extends PastDependencies {
 }
 
 const KEYS_AT_ONCE = 1_000;
+/** Each object needs a watch of the store. A request without `limit` opens all of its watches at once. */
+const WATCHES_AT_ONCE = 100;
 
 /** Latest first, and by key within one revision. */
 export async function findDeletions(
@@ -103,16 +105,24 @@ async function describe(
     const own = (await reader.changesIn(part, prefix)).filter(({ key }) => ends.has(key));
     for (const change of own) changes.get(change.key)?.push(change);
   }
-  return Promise.all(
-    [...ends].map(async ([key, to]) => {
-      const recent = await followChanges({ key }, { after: recorded, to }, dependencies);
-      const own = [...(changes.get(key) ?? []).filter(({ version }) => version <= to), ...recent];
-      const version = requestOf(onePerRevision(own), decode) ?? to;
-      const { ms, user } =
-        findNote(unrecorded, version) ?? (await reader.findNote(parts, version)) ?? {};
-      return { key, version, ms, user };
-    }),
-  );
+  /** Drops the changes before the request. Each contains a whole object. */
+  const keep = (some: readonly RecordedChange[]): RecordedChange[] => {
+    const from = requestOf(onePerRevision(some), decode) ?? 0;
+    return some.filter(({ version }) => version >= from);
+  };
+  const describeOne = async ([key, to]: readonly [string, number]): Promise<Deletion> => {
+    const recent = await followChanges({ key }, { after: recorded, to, keep }, dependencies);
+    await dependencies.pause?.();
+    const own = [...(changes.get(key) ?? []).filter(({ version }) => version <= to), ...recent];
+    const version = requestOf(onePerRevision(own), decode) ?? to;
+    const { ms, user } =
+      findNote(unrecorded, version) ?? (await reader.findNote(parts, version)) ?? {};
+    return { key, version, ms, user };
+  };
+  const deletions: Deletion[] = [];
+  for (const waiting = [...ends]; waiting.length > 0;)
+    deletions.push(...(await Promise.all(waiting.splice(0, WATCHES_AT_ONCE).map(describeOne))));
+  return deletions;
 }
 
 /**

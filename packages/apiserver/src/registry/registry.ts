@@ -294,7 +294,7 @@ export class Registry {
     const { schema } = this.#dependencies;
     const { versions } = kind.storage;
     if (versions) return new VersionedStorage(storage, resourcePrefix(kind), versions);
-    return new StorageView(storage, (object) => completed(schema, kind, object));
+    return new StorageView(storage, (object) => completed(schema, kind, object), this.pause);
   }
 
   // ── Reads ────────────────────────────────────────────────────────────────────────────────────

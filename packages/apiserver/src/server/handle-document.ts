@@ -3,16 +3,16 @@
  * and metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI.
  */
 import { methodNotAllowed } from "@sagong/api/api-status";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
-import { PROMETHEUS_TEXT } from "@sagong/base";
+import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { stringify } from "yaml";
 import { dumpOf, DUMPS_PATH } from "../fairness/debug-dumps.js";
 import type { DiscoveryDocuments, ServedDocument } from "./discovery-documents.js";
 import { healthOf, type HealthReport, type HealthRequest } from "./health.js";
-import { sendText } from "./http-exchange.js";
+import { sendParts } from "./http-exchange.js";
 import { negotiateDocument } from "./content-negotiation.js";
+import type { Tree } from "./media/media.js";
+import { yamlBytes } from "./media/yaml-parts.js";
 import type { RequestRoute } from "./request-route.js";
 import type { ServerParts } from "./server-parts.js";
 
@@ -107,7 +107,7 @@ async function sendDocument(
   response.setHeader("content-type", contentType);
   await (typeof body === "string"
     ? sendJson(exchange, body)
-    : sendText(response, { code: 200, body, request }));
+    : sendParts(response, { code: 200, parts: [body], request }));
 }
 
 function sendPlain(
@@ -118,15 +118,15 @@ function sendPlain(
   onlyReads(exchange);
   const { request, response } = exchange;
   response.setHeader("content-type", contentType);
-  return sendText(response, { ...content, request });
+  return sendParts(response, { code: content.code, parts: [encodeUtf8(content.body)], request });
 }
 
 /** Sends JSON, or the same as YAML if the client asks for it. */
 function sendJson({ request, response }: DocumentRequest, text: string): Promise<void> {
   const isYaml = negotiateDocument(request.headers["accept"])?.media === "yaml";
   if (isYaml) response.setHeader("content-type", "application/yaml");
-  const body = isYaml ? stringify(JSON.parse(text), KUBERNETES_YAML) : text;
-  return sendText(response, { code: 200, body, request });
+  const parts = isYaml ? yamlBytes(JSON.parse(text) as Tree) : [encodeUtf8(text)]; // Each document is an object.
+  return sendParts(response, { code: 200, parts, request });
 }
 
 function onlyReads({ request: { method } }: DocumentRequest): void {

@@ -5,6 +5,7 @@ import { writeJson } from "@sagong/api/codec/json";
 import { encodeUtf8 } from "@sagong/base";
 import { headerValue } from "@sagong/client/rest/header-values";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
+import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
 import { TURN } from "./media/media.js";
 
 export interface SentBody {
@@ -49,13 +50,17 @@ export async function sendParts(
   await stream(response, gzipped(chunks));
 }
 
-/** Like `sendParts()`, for a single text or byte array. */
-export function sendText(
+/**
+ * Like `sendParts()`, for an answer that was built as a whole for one request. Rejects with
+ * `ApiError` RequestEntityTooLarge if it exceeds the limit of such answers.
+ */
+export async function sendText(
   response: HttpResponse,
   { body, ...rest }: Omit<SentBody, "parts"> & { readonly body: string | Uint8Array },
 ): Promise<void> {
   const bytes = typeof body === "string" ? encodeUtf8(body) : body;
-  return sendParts(response, { ...rest, parts: [bytes] });
+  if (!new AnswerBudget().take(bytes.length)) throw answerTooLarge("expected a smaller ?limit=");
+  await sendParts(response, { ...rest, parts: [bytes] });
 }
 
 /** The parts of a JSON object that has the fields of `head`, and then a list of encoded items. */

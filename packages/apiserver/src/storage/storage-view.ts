@@ -4,6 +4,7 @@
  * are not changed.
  */
 import type { KubeObject } from "@sagong/api/resource";
+import { type Pause, runInTurns, type Steps } from "@sagong/api/steps";
 import type {
   ListRequest,
   Storage,
@@ -11,15 +12,18 @@ import type {
   StorageEvent,
   StorageWatch,
   Stored,
+  StoredItem,
   StoredList,
 } from "./storage.js";
 import { StorageWrapper } from "./storage-wrapper.js";
 
 export class StorageView extends StorageWrapper {
   readonly #read: (object: KubeObject) => KubeObject;
+  readonly #pause: Pause;
 
-  constructor(storage: Storage, read: (object: KubeObject) => KubeObject) {
+  constructor(storage: Storage, read: (object: KubeObject) => KubeObject, pause: Pause) {
     super(storage);
+    this.#pause = pause;
     this.#read = read;
   }
 
@@ -30,7 +34,16 @@ export class StorageView extends StorageWrapper {
 
   async list(prefix: string, request?: ListRequest): Promise<StoredList> {
     const list = await this.storage.list(prefix, request);
-    return { ...list, items: list.items.map((item) => ({ key: item.key, ...this.#stored(item) })) };
+    return { ...list, items: await runInTurns(this.#items(list.items), this.#pause) };
+  }
+
+  *#items(stored: readonly StoredItem[]): Steps<readonly StoredItem[]> {
+    const items: StoredItem[] = [];
+    for (const item of stored) {
+      items.push({ key: item.key, ...this.#stored(item) });
+      yield;
+    }
+    return items;
   }
 
   protected override async *read(watch: StorageWatch): AsyncGenerator<StorageBatch> {

@@ -6,7 +6,7 @@ import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import type { ListParts, Media, Parts, StreamMedia, Tree } from "./media.js";
-import { yamlParts } from "./yaml-parts.js";
+import { yamlBytes } from "./yaml-parts.js";
 
 /** Encoded beginnings of objects by kind and of events by type. There are only a few. */
 const HEADS = new Map<string, Uint8Array>();
@@ -76,16 +76,14 @@ export const PRETTY_JSON_MEDIA: Media = {
 export const YAML_MEDIA: Media = {
   ...JSON_MEDIA,
   contentType: "application/yaml",
-  *object(type, body) {
-    for (const part of yamlParts({ ...type, ...parsed(body) })) yield encodeUtf8(part);
-  },
+  object: (type, body) => yamlBytes({ ...type, ...parsed(body) }),
   *list({ type, head, itemsName, items, itemType }: ListParts) {
     yield encodeUtf8(`${stringify({ ...type, ...head }, KUBERNETES_YAML)}${itemsName}:`);
     let isEmpty = true;
     for (const item of items()) {
       if (isEmpty) yield encodeUtf8("\n");
       isEmpty = false;
-      for (const part of yamlParts([{ ...itemType, ...parsed(item) }])) yield encodeUtf8(part);
+      yield* yamlBytes([{ ...itemType, ...parsed(item) }]);
     }
     if (isEmpty) yield encodeUtf8(" []\n");
   },

@@ -1,5 +1,6 @@
 /** Writes YAML in parts. The library needs about a second for the largest object. */
 import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import type { Tree } from "./media.js";
 
@@ -7,6 +8,11 @@ import type { Tree } from "./media.js";
 const PART_VALUES = 2_000;
 /** Maximum depth of one part, because the library is recursive. */
 const PART_LEVELS = 50;
+
+/** Like `yamlParts()`, as UTF-8. */
+export function* yamlBytes(value: Tree | readonly unknown[]): Generator<Uint8Array> {
+  for (const part of yamlParts(value)) yield encodeUtf8(part);
+}
 
 /** The texts of a map or list that is not empty. Each is created on demand. */
 export function* yamlParts(value: Tree | readonly unknown[], indent = ""): Generator<string> {
