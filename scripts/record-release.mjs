@@ -1,6 +1,6 @@
 // @ts-check
 /** `npm run record:release`: records the interface of a release. See CONTRIBUTING.md. */
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { readCommandLine, refuse } from "./lib/command-line.mjs";
 import { unpackCommit } from "./lib/install-release.mjs";
 import { prepare, root } from "./lib/prepare.mjs";
@@ -15,7 +15,7 @@ const HELP = `npm run record:release -- COMMIT
 const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
 prepare();
 // Imported after the build, which creates these modules.
-const { findRelease, RELEASES } = await import("../test/dist/support/tools.js");
+const { RELEASES } = await import("../test/dist/support/tools.js");
 const { clusterFacts } = await import("../test/dist/compatibility/cluster-facts.js");
 const { commandFacts } = await import("../test/dist/compatibility/command-facts.js");
 const { readTypes } = await import("../test/dist/compatibility/read-types.js");
@@ -25,7 +25,9 @@ const { versionAt } = await import("../test/dist/compatibility/versions.js");
 const commit =
   RELEASES.find((one) => one === words.join(" ")) ??
   refuse(`"${words.join(" ")}": expected one of ${RELEASES.join(", ")}`);
-const version = versionAt(findRelease(commit) ?? process.exit(2));
+const program = `${root}.tools/released/${commit}/bin/sagong.mjs`;
+if (!existsSync(program)) refuse(`${commit} is not built: run npm run tools`);
+const version = versionAt(program);
 const sources = mkdtempSync(`${root}node_modules/.release-`);
 try {
   unpackCommit(commit, sources);

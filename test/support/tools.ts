@@ -4,8 +4,9 @@
  */
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { repositoryRoot } from "./repository-root.js";
+import { fileURLToPath } from "node:url";
 
+const TOOLS = fileURLToPath(new URL("../../.tools/", import.meta.url));
 const TIMEOUT_MS = 60_000;
 const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -38,7 +39,7 @@ const MODULES = {
 
 /** Path of the module; undefined if it is not installed. Throws in CI, where it must be. */
 export function findModule(name: keyof typeof MODULES): string | undefined {
-  const path = toolPath(MODULES[name]);
+  const path = `${TOOLS}${MODULES[name]}`;
   return existsSync(path) ? path : missing(name);
 }
 
@@ -50,7 +51,7 @@ export const RELEASES = ["9b27a4f2", "ade8ad53"] as const;
  * a clone without the full history cannot build it.
  */
 export function findRelease(commit: (typeof RELEASES)[number]): string | undefined {
-  const program = toolPath(`released/${commit}/bin/sagong.mjs`);
+  const program = `${TOOLS}released/${commit}/bin/sagong.mjs`;
   if (existsSync(program)) return program;
   console.log(
     `skipped: needs the release ${commit}, which \`npm run tools\` builds from the full history`,
@@ -60,15 +61,11 @@ export function findRelease(commit: (typeof RELEASES)[number]): string | undefin
 
 /** Path of the program; undefined if it is not installed. Throws in CI, where it must be. */
 export function findTool(tool: Tool): string | undefined {
-  const own = toolPath(tool);
+  const own = `${TOOLS}${tool}`;
   if (existsSync(own)) return own;
   const found = spawnSync("sh", ["-c", `command -v ${tool}`], { encoding: "utf8" });
   if (found.status === 0) return found.stdout.trim();
   return missing(tool);
-}
-
-function toolPath(name: string): string {
-  return `${repositoryRoot()}/.tools/${name}`;
 }
 
 function missing(tool: string): undefined {
