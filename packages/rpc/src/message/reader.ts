@@ -48,6 +48,11 @@ export class Reader {
   }
 
   uint32(): number {
+    const first = this.#bytes[this.position];
+    if (first !== undefined && first < 0x80 && this.position < this.#end) {
+      this.position++;
+      return first;
+    }
     this.#varint();
     return this.#low;
   }

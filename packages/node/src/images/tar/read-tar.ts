@@ -84,7 +84,7 @@ export async function* readTar(
       if ("xgLK".includes(type)) {
         const total = type === "g" ? (described.globalBytes += size) : (described.ownBytes += size);
         const text = await readDescription(source, size, total);
-        // As in Go and GNU tar, only the last extended header counts.
+        // Only the last extended header counts, as in Go and GNU tar.
         if (type === "x") own = paxRecords(text);
         else if (type === "g") for (const [key, value] of paxRecords(text)) global.set(key, value);
         else longNames.set(type === "L" ? "path" : "linkpath", untilZero(text));
