@@ -107,7 +107,7 @@ const EXEMPTIONS: readonly {
     use: /\brevealsSecrets\b/,
     files: {
       "cli/src/objects/output/print-objects.ts": "defines the option",
-      "cli/src/objects/apply.ts": "the applied object, but not a dry run",
+      "cli/src/objects/apply.ts": "a manifest to apply",
       "cli/src/objects/create.ts": "a manifest to apply",
       "cli/src/objects/metadata/change-metadata.ts": "a manifest to apply",
       "cli/src/objects/get.ts": "the user asks for the secret",

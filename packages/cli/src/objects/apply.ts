@@ -1,5 +1,5 @@
 /** `sagong apply`: creates and updates objects according to manifests. */
-import { isApiError, isSecret, type Schema } from "@sagong/orchestrator/api";
+import { isApiError, type Schema } from "@sagong/orchestrator/api";
 import { ConnectionError, loadSchema } from "@sagong/orchestrator/client";
 import {
   type Applied,
@@ -195,7 +195,7 @@ function applyOne(
     : applyManifest(session, target, { ...options, schema });
 }
 
-/** A dry run is a report, which often ends up in a CI log. It hides the values of secrets, like `diff`. */
+/** Secrets keep their values, as with kubectl: scripts pass this output on. */
 function print(
   { io }: Session,
   found: readonly FoundObject[],
@@ -203,11 +203,5 @@ function print(
 ): void {
   if (format.kind === "table") return;
   const { showManagedFields } = flags;
-  const revealsSecrets = parseDryRun(flags.dryRun) === "none";
-  printObjects(io, found, { format, isSingle: true, showManagedFields, revealsSecrets });
-  if (!revealsSecrets && format.kind !== "name" && found.some(({ object }) => isSecret(object))) {
-    io.err(
-      "Note: a dry run of apply hides the values of secrets. create --dry-run=client prints them.\n",
-    );
-  }
+  printObjects(io, found, { format, isSingle: true, showManagedFields, revealsSecrets: true });
 }
