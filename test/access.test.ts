@@ -269,9 +269,12 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/access.md", () => {
   });
 
   it("is right about the web console, and has all its routes", async () => {
-    expect(unlisted("The web console", [...CALL_NAMES.map((name) => `/call/${name}`), ...Object.values(CONSOLE_PATHS)])).toEqual(
-      [],
-    );
+    expect(
+      unlisted("The web console", [
+        ...CALL_NAMES.map((name) => `/call/${name}`),
+        ...Object.values(CONSOLE_PATHS),
+      ]),
+    ).toEqual([]);
     const page = await startConsole({ clock, server: "", store: { missing: "none" }, port: 0 });
     onTestFinished(() => page.close());
     const { origin } = new URL(page.newAddress());

@@ -367,6 +367,7 @@ describe("a namespace that is deleted and created again for another team", () =>
     });
     const earlier = await revisionNow();
     expect(await cluster.run(deleteCommand, "namespace shop")).toMatchObject({ code: 0 });
+    const between = await revisionNow();
     await addTeam(cluster, "shop", "second");
     const second = await join("shop", "second");
     await second.run(applyCommand, "-f -", secret("db"));
@@ -388,6 +389,17 @@ describe("a namespace that is deleted and created again for another team", () =>
       expect(await second.run(undoCommand, words)).toMatchObject({ code: 1 });
     }
     expect(await second.run(diffCommand, `--at ${earlier}`)).toMatchObject({ code: 2, out: "" });
+    const exact = `${secrets}?resourceVersion=${earlier}&resourceVersionMatch=Exact`;
+    expect(await second.ask(exact)).toMatch(/^410 /);
+    const firstEventAfter = (resourceVersion: string) =>
+      second.grpc
+        .watch(SECRETS, { namespace: "shop", resourceVersion })
+        [Symbol.asyncIterator]()
+        .next();
+    await expect(firstEventAfter(earlier)).rejects.toMatchObject({ reason: "Expired" });
+    expect((await firstEventAfter(between)).value).toMatchObject({
+      object: { data: { password: btoa("db") } },
+    });
     expect(await second.call("deleted", {})).toBe("200 []");
     expect(await second.call("timeline", { hours: 1, namespace: "shop" })).not.toMatch(SHOWN);
 

@@ -91,6 +91,7 @@ export class InProcessClient implements ObjectClient {
     // Kubernetes treats 0 as "no limit".
     return (await this.#dependencies.registry.list(this.#stored(resource), {
       ...query,
+      reader: this.#dependencies.user,
       limit: limit || undefined,
     })) as ObjectList<T>; // See above.
   }
@@ -102,7 +103,11 @@ export class InProcessClient implements ObjectClient {
     const { signal = new AbortController().signal, ...query } = options;
     if (signal.aborted) return;
     const kind = this.#stored(resource);
-    for await (const events of this.#dependencies.registry.watch(kind, { ...query, signal })) {
+    for await (const events of this.#dependencies.registry.watch(kind, {
+      ...query,
+      signal,
+      reader: this.#dependencies.user,
+    })) {
       for (const event of events) {
         if (signal.aborted) return;
         yield { type: event.type, object: eventObject(kind, event) as T }; // See above.

@@ -54,6 +54,8 @@ export interface ListDependencies {
   readonly cache: WatchCache;
   /** Default: a list does not take turns with other requests. */
   readonly pause?: Pause;
+  /** Rejects if the reader may not get objects of this old version. Default: every reader may. */
+  readonly checkVisible?: (version: number) => Promise<void>;
 }
 
 /** Minimum number of keys per read if a selector may exclude many of them. */
@@ -62,7 +64,7 @@ const SELECTED_PAGE_KEYS = 1_000;
 export async function listObjects(
   resource: KindDefinition,
   query: ListQuery,
-  { storage, cache, pause = NO_PAUSE }: ListDependencies,
+  { storage, cache, checkVisible, pause = NO_PAUSE }: ListDependencies,
 ): Promise<ListedObjects> {
   checkQuery(query);
   const { namespace, resourceVersion = "", resourceVersionMatch: match = "", limit } = query;
@@ -83,8 +85,11 @@ export async function listObjects(
   // With a limit, the version is exact, because the following pages must have the same one.
   const isExact = match === "Exact" || (match === "" && limit !== undefined);
   const exact = token ? token.version : isExact && version > 0 ? version : undefined;
-  if (exact !== undefined)
-    return listExact(exact, page, { storage, cache, isPage: Boolean(token) });
+  if (exact !== undefined) {
+    const listed = await listExact(exact, page, { storage, cache, isPage: Boolean(token) });
+    if (listed.items.length > 0) await checkVisible?.(listed.version);
+    return listed;
+  }
   const isConsistent = resourceVersion === "" || token !== undefined;
   if (isConsistent && !(await cache.catchUp())) return listStored(page, { storage });
   if (version > 0) await cache.reach(version, REACH_LIMIT_MS);

@@ -52,6 +52,7 @@ import { FieldOwnership } from "./field-ownership.js";
 import { CachedLists } from "./cached-lists.js";
 import { completed, fromStored } from "./stored-form.js";
 import { Transaction } from "./transaction.js";
+import { VisibleVersions } from "./visible-versions.js";
 import { type RegistryEvent, watchObjects, type WatchQuery } from "./watch-objects.js";
 import { SERVER_CONTEXT, type WriteContext } from "./write-context.js";
 import { storedObject, type WriteDependencies } from "./write-dependencies.js";
@@ -72,6 +73,8 @@ export interface RegistryDependencies {
   readonly admission?: AdmissionChain;
   /** Called after each successful write, with its version and author. */
   readonly noted?: WriteDependencies["noted"];
+  /** The version at which a namespace was created, if it exists. Default: users may read all versions. */
+  readonly namespaceCreatedAt?: (name: string) => Promise<number | undefined>;
   /** Only for a transaction: its writes, which the caches do not have. */
   readonly pending?: PendingLists;
   /** Returns the reason if the store refuses writes, for its component status. Default: it accepts them. */
@@ -97,6 +100,7 @@ export class Registry {
   /** Used by callers that forward requests of users. The registry itself does not check rights. */
   readonly authorizer: Authorizer;
   readonly pause: Pause;
+  readonly visibleVersions: VisibleVersions;
   readonly #dependencies: RegistryDependencies;
   readonly #around: Registry | undefined;
   readonly #writes: WriteDependencies;
@@ -120,6 +124,8 @@ export class Registry {
     this.authorizer = dependencies.authorizer ?? ALLOW_ALL;
     this.pause = dependencies.pause ?? NO_PAUSE;
     this.ownership = new FieldOwnership(dependencies.schema, this.catalogue, this.pause);
+    const { namespaceCreatedAt = () => Promise.resolve(0) } = dependencies;
+    this.visibleVersions = new VisibleVersions(this.authorizer, namespaceCreatedAt);
     this.#forget = this.catalogue.onChange((change) => this.#closeRemoved(change));
     const steady = new CachedLists((kind) => this.cacheOf(kind));
     const { admission = createAdmission({}, dependencies) } = dependencies;
@@ -346,6 +352,7 @@ export class Registry {
       storage: this.#storageOf(kind),
       cache: this.cacheOf(kind),
       pause: this.pause,
+      checkVisible: this.visibleVersions.checkOf("list", kind, query),
     });
   }
 
@@ -358,6 +365,7 @@ export class Registry {
       random,
       pause: this.pause,
       currentVersion: () => storage.currentVersion(),
+      checkVisible: this.visibleVersions.checkOf("watch", kind, query),
     });
   }
 

@@ -7,8 +7,11 @@ import { fieldTerms, parseFieldSelector } from "@sagong/api/selectors/field-sele
 import { parseLabelSelector } from "@sagong/api/selectors/label-selector";
 import { parseLabelRequirements } from "@sagong/api/selectors/parse-label-requirements";
 import type { Steps } from "@sagong/api/steps";
+import type { User } from "@sagong/api/user";
 
 export interface ListSelection {
+  /** The user who asks. Default: the server itself, which may read all old versions. */
+  readonly reader?: User | undefined;
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;

@@ -63,6 +63,8 @@ export interface WatchObjectsDependencies {
   readonly pause?: Pause;
   /** Current version of the store. */
   readonly currentVersion: () => Promise<number>;
+  /** Rejects if the reader may not get objects of this old version. Default: every reader may. */
+  readonly checkVisible?: (version: number) => Promise<void>;
 }
 
 /** Maximum wait until the cache reaches a requested version. */
@@ -96,11 +98,16 @@ export async function* watchObjects(
     if (initial.length > 0) yield initial;
     const goesOn = !query.sendInitialEvents && versionOf(query.resourceVersion ?? "") > 0;
     if (goesOn) void bookmarks?.requestWhenCurrent(dependencies.cache);
+    let checkFirst = goesOn ? dependencies.checkVisible : undefined;
     while (!end.isReached) {
       const { changes, version } = await watch.next();
       const events = EVENTS.of(changes, name, () =>
         changes.flatMap((change) => eventOf(change, matches) ?? []),
       );
+      if (checkFirst && events[0]) {
+        await checkFirst(events[0].stored.version);
+        checkFirst = undefined;
+      }
       // A watch may start at a future version. It gets no bookmark for an earlier one.
       if (bookmarks?.take() && version >= watch.version)
         yield [...events, { type: "BOOKMARK", stored: bookmark(version) }];

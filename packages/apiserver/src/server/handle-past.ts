@@ -1,9 +1,10 @@
 /**
  * Reads past states of objects. The required rights are those for reading the present state, as far
- * back as the namespace exists (visible-past.ts).
+ * back as the namespace exists (registry/visible-versions.ts).
  */
-import { ApiError, methodNotAllowed, notFound, notServed } from "@sagong/api/api-status";
+import { ApiError, forbidden, methodNotAllowed, notFound, notServed } from "@sagong/api/api-status";
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
+import { NAMESPACE } from "@sagong/api/kinds/core/namespace";
 import type { KindDefinition, Verb } from "@sagong/api/kinds/kind-definition";
 import type { KubeObject } from "@sagong/api/resource";
 import { runInTurns } from "@sagong/api/steps";
@@ -28,7 +29,7 @@ import {
 import { historyParts, historyQuery } from "./history-answer.js";
 import { sendParts, sendText } from "./http-exchange.js";
 import type { AskedPast } from "./past-url.js";
-import { refuseEarlierNamespace, visibleSince } from "./visible-past.js";
+import { accessOf } from "./authorize.js";
 
 /** Default limit of the deleted objects of a resource. */
 const SHOWN_DELETIONS = 100;
@@ -48,7 +49,8 @@ export async function handlePast(
   if (verb !== "get" && verb !== "list") {
     throw refusal(`earlier states can only be read, by get and list; ${verb} is not possible`);
   }
-  const since = await visibleSince(call, verb, past);
+  const access = accessOf(call.request, { info: call.info, url: call.url, verb });
+  const since = await call.server.registry.visibleVersions.since(call.user, access);
   if (asked.kind === "changes") {
     return verb === "get" ? answerChanges(call, past, since) : answerDeletions(call, past, since);
   }
@@ -61,6 +63,18 @@ export async function handlePast(
     return answerList(then, [], { resourceVersion: String(revision) });
   }
   return verb === "get" ? answerOne(then, past, revision) : answerAll(then, past, revision);
+}
+
+/** For a revision before the user's namespace. If no earlier one existed then, there was nothing to see. */
+async function refuseEarlierNamespace(
+  { info: { namespace: name = "" }, user }: ResourceCall,
+  past: Past,
+  revision: number,
+): Promise<void> {
+  if (!(await past.get(objectKey(NAMESPACE, { name }), revision))) return;
+  throw forbidden(
+    `at that time ${JSON.stringify(name)} was another namespace, which was deleted: User ${JSON.stringify(user.name)} needs rights in the whole cluster to read its past`,
+  );
 }
 
 /** The call with a clock that shows the past time, so that ages in tables are correct. */

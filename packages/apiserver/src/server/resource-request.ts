@@ -49,11 +49,12 @@ export function keyOfCall({ info, resource }: ResourceCall): ObjectKey {
   return { namespace: info.namespace, name: info.name };
 }
 
-export function listQuery({ url, info, resource }: ResourceCall): ListQuery {
+export function listQuery({ url, info, resource, user }: ResourceCall): ListQuery {
   const text = (name: string): string | undefined => url.searchParams.get(name) ?? undefined;
   const byName = info.name === undefined ? [] : [`metadata.name=${info.name}`];
   const fieldSelector = [...byName, text("fieldSelector") ?? ""].filter((part) => part !== "");
   return {
+    reader: user,
     namespace: resource.namespaced ? info.namespace : undefined,
     labelSelector: text("labelSelector"),
     fieldSelector: fieldSelector.join(","),

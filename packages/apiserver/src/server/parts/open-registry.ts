@@ -1,5 +1,6 @@
 /** Opens the registry of all served kinds, with the authorizers and the admission of its writes. */
 import { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import { NAMESPACE } from "@sagong/api/kinds/core/namespace";
 import { serviceKind } from "@sagong/api/kinds/core/service";
 import { SERVICES } from "@sagong/api/resources";
 import { servedKinds } from "@sagong/api/runtime-config";
@@ -10,6 +11,7 @@ import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.js";
 import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
 import { openAuthorizers } from "../../authorizers/open-authorizers.js";
 import { Registry } from "../../registry/registry.js";
+import { objectKey } from "../../storage/key-path.js";
 import { storeProblem } from "../../storage/store-problem.js";
 import { connectToService } from "../../webhook/connect-to-service.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
@@ -54,6 +56,7 @@ export async function openRegistry(
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
     noted: (...write) => history.noted(...write),
+    namespaceCreatedAt: (name) => history.past.createdAt(objectKey(NAMESPACE, { name })),
     storeProblem: () => storeProblem(store),
     authorizer: access.authorizer,
   });

@@ -1,0 +1,61 @@
+/**
+ * The old versions that a user may read. Rights in a namespace begin with that namespace: an earlier
+ * one with the same name may have belonged to others. Its past needs the same right in the whole
+ * cluster.
+ */
+import type { Authorizer } from "@sagong/api/access/authorizer";
+import { expired } from "@sagong/api/api-status";
+import type { Resource } from "@sagong/api/resource";
+import { selectedValue } from "@sagong/api/selectors/field-selector";
+import type { AccessAttributes, User } from "@sagong/api/user";
+import type { ListSelection } from "./selection-predicate.js";
+
+export class VisibleVersions {
+  readonly #authorizer: Authorizer;
+  readonly #createdAt: (namespace: string) => Promise<number | undefined>;
+
+  /** `createdAt` resolves with the version at which a namespace was created, if it exists. */
+  constructor(
+    authorizer: Authorizer,
+    createdAt: (namespace: string) => Promise<number | undefined>,
+  ) {
+    this.#authorizer = authorizer;
+    this.#createdAt = createdAt;
+  }
+
+  /** The first version that the user may read. 0 if there is no limit. */
+  async since(user: User, { namespace, ...everywhere }: AccessAttributes): Promise<number> {
+    if (namespace === undefined) return 0;
+    if ((await this.#authorizer.decide(user, everywhere)).verdict === "allow") return 0;
+    return (await this.#createdAt(namespace)) ?? Infinity;
+  }
+
+  /**
+   * Returns the check for a list or watch that is about to deliver objects of a version. It rejects
+   * with `ApiError` Expired, after which clients list the present.
+   */
+  checkOf(
+    verb: "list" | "watch",
+    { group, version, resource }: Resource,
+    { reader, namespace, fieldSelector = "", labelSelector }: ListSelection,
+  ): (delivered: number) => Promise<void> {
+    return async (delivered) => {
+      if (!reader) return;
+      const name = selectedValue(fieldSelector, "metadata.name");
+      const asked = {
+        verb,
+        group,
+        version,
+        resource,
+        namespace,
+        name,
+        fieldSelector,
+        labelSelector,
+      };
+      if (delivered >= (await this.since(reader, asked))) return;
+      throw expired(
+        `too old resource version: ${delivered} is from before the namespace was created`,
+      );
+    };
+  }
+}
