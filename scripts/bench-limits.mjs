@@ -44,7 +44,7 @@ for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM"]))
 const server = await ProbedServer.start({ folder, profile: flags.profile, checkout: flags.before });
 const results = [];
 try {
-  await prepareRows(server);
+  await prepareRows(server, rows);
   print(COLUMNS);
   for (const row of rows) {
     const result = await runRow(server, row);

@@ -5,7 +5,7 @@ import { configMap, ENTRIES, keys, manyMaps, maps, nameOf, post, times } from ".
 
 const LARGE_OBJECT = { usual: 10, limit: ENTRIES.limit };
 /** The number of objects has no limit. */
-export const MANY_OBJECTS = { usual: 10, limit: 5_000 };
+export const MANY_OBJECTS = { usual: 10, limit: 5_000, readsShared: true };
 const TERMS = { usual: 2, limit: MAX_SELECTOR_TERMS, past: MAX_SELECTOR_TERMS + 1 };
 
 /** Rows that only read share the namespace `many-COUNT`. */
@@ -34,6 +34,7 @@ const listRow = (name, accept) => ({
 const selectorRow = (type, term) => ({
   name: `list: ${type} terms, ${MANY_OBJECTS.limit.toLocaleString("en")} objects`,
   ...TERMS,
+  readsShared: true,
   requests: (n) => [
     { path: `${sharedMaps(MANY_OBJECTS.limit)}?${type}Selector=${times(n, term).join(",")}` },
   ],

@@ -17,10 +17,10 @@ const POLL_MS = 20;
 const KEPT_MESSAGE_CHARACTERS = 300;
 let namespaces = 0;
 
-/** Creates the objects that rows share. @param {ProbedServer} server */
-export async function prepareRows(server) {
+/** Creates the objects that rows share. @param {ProbedServer} server @param {readonly Row[]} rows */
+export async function prepareRows(server, rows) {
   await succeed(server, THING_DEFINITION);
-  for (const count of SHARED_COUNTS) {
+  for (const count of rows.some((row) => row.readsShared) ? SHARED_COUNTS : []) {
     const name = `many-${count}`;
     await succeed(server, post("/api/v1/namespaces", { metadata: { name } }));
     for (const request of manyMaps(count, name)) await succeed(server, request);

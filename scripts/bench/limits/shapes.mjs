@@ -11,6 +11,7 @@ import { MAX_MAP_ENTRIES, MAX_OBJECT_VALUES } from "@sagong/api/limits";
  * @property {number} usual
  * @property {number} limit the largest size that the limits allow, or a large size if none applies
  * @property {number} [past] a size past a limit; undefined if none applies
+ * @property {boolean} [readsShared] whether the row reads the objects in the namespaces `many-COUNT`
  * @property {number} [status] the status up to the limit; default: a success
  * @property {(size: number, namespace: string) => readonly Request[]} requests
  *   The last one is measured. The others prepare it.
