@@ -14,6 +14,12 @@ const OTHER_PAUSE_MS = 10;
 /** Time for work that follows the answer, such as the update of the watch cache. */
 const AFTER_MS = 20;
 const KEPT_ANSWER_BYTES = 4_096;
+/** The defaults of node:http2 refuse long selectors and many warnings. The memory is in MB. */
+const LARGE_MESSAGES = {
+  maxSendHeaderBlockLength: 1 << 20,
+  maxHeaderListPairs: 1_000,
+  maxSessionMemory: 100,
+};
 
 /**
  * @typedef {object} HttpRequest
@@ -41,7 +47,7 @@ export class ProbedServer {
   constructor(server, socket) {
     this.#server = server;
     this.#socket = socket;
-    this.#session = connect(server.url, { ...server.tls, maxSendHeaderBlockLength: 1 << 20 });
+    this.#session = connect(server.url, { ...server.tls, ...LARGE_MESSAGES });
     this.#other = connect(server.url, server.tls);
     const options = { endpoint: server.objectUrl, tls: server.tls };
     this.#objects = createGrpcObjectClient(options, { clock: realClock() });

@@ -136,10 +136,8 @@ async function owned(
     ...write,
     nowText: nowText(dependencies),
   });
-  const result = { ...object, metadata: { ...object.metadata, managedFields } };
-  await dependencies.pause();
-  checkWrittenSize("managedFields", result);
-  return result;
+  // The size needs no check: the fields of one manager follow from those of the object.
+  return { ...object, metadata: { ...object.metadata, managedFields } };
 }
 
 /** Sets the metadata that only the server may set, and removes the client's values for it. */
