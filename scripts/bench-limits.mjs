@@ -4,7 +4,7 @@
  * request, which is measured from its usual size to past its limit. docs/limits.md has the method.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { loadavg, tmpdir } from "node:os";
 import { cellsOf, COLUMNS, failuresOf, resultSection } from "./bench/limits/result-table.mjs";
 import { machineFacts } from "./bench/machine.mjs";
 import { readCommandLine, refuse } from "./lib/command-line.mjs";
@@ -57,7 +57,11 @@ try {
 }
 if (flags.record) {
   const date = new Date().toISOString().slice(0, 10);
-  record({ machine: machineFacts({ date, folder, etcd: "etcd" }), results });
+  record({
+    machine: machineFacts({ date, folder, etcd: "etcd" }),
+    load: loadavg()[0] ?? 0,
+    results,
+  });
 }
 if (results.some((result) => failuresOf(result).length > 0)) process.exitCode = 1;
 

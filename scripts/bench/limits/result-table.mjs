@@ -24,6 +24,7 @@ const MIB = 1024 * 1024;
  *
  * @typedef {object} LimitsRecord
  * @property {import("../machine.mjs").Machine} machine
+ * @property {number} load load average of the last minute. Other work also increases CPU times
  * @property {readonly Result[]} results
  */
 
@@ -80,7 +81,7 @@ export function cellsOf(result) {
 }
 
 /** The part of docs/limits.md that shows a recorded run. @param {LimitsRecord} record */
-export function resultSection({ machine, results }) {
+export function resultSection({ machine, load, results }) {
   const rows = [COLUMNS, ...results.map(cellsOf)];
   const widths = COLUMNS.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));
   const rule = widths.map((width, at) => "-".repeat(width - 1) + (at === 0 ? "-" : ":"));
@@ -90,7 +91,7 @@ export function resultSection({ machine, results }) {
   });
   const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
   return [
-    `${machine.cores} × ${machine.cpu}, Node ${machine.node}, ${machine.date}. Times are in milliseconds.`,
+    `${machine.cores} × ${machine.cpu}, Node ${machine.node}, ${machine.date}, load average ${whole(load)}. Times are in milliseconds.`,
     lines.join("\n"),
     ...(failing.length === 0 ? ["All rows pass."] : ["These rows fail:", failing.join("\n")]),
   ].join("\n\n");
