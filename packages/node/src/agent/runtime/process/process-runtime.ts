@@ -30,8 +30,8 @@ import type { PodNetwork } from "../network/pod-network.js";
 import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
 import { endStrays } from "./end-strays.js";
 import {
-  checkNoNewPrivileges,
   commandAs,
+  findSetpriv,
   processUser,
   readIdentityPlace,
   withoutNewPrivileges,
@@ -135,7 +135,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       scheme: "process",
       securityFields: [
         ...USER_FIELDS,
-        "allowPrivilegeEscalation",
+        ...(findSetpriv() === undefined ? [] : ["allowPrivilegeEscalation"]),
         ...(this.#canChangeUser ? GROUP_FIELDS : []),
       ],
       hasOwnNames: canOwnFiles(),
@@ -238,7 +238,6 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     // A refused user or mount is a configuration error, not a failed start.
     const group = this.sandboxes.get(container.state.sandboxId)?.group;
     const user = this.#guard?.admit(config, group) ?? this.#userOf(container);
-    checkNoNewPrivileges(config.security);
     linkMounts(root, config.mounts);
     if (user) chownSync(root, user.uid, user.gid);
     try {

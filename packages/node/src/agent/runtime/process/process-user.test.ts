@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkNoNewPrivileges, commandAs, processUser } from "./process-user.js";
+import { commandAs, processUser } from "./process-user.js";
 import type { ContainerUser } from "../runtime.js";
 
 const PASSWD = "root:x:0:0:root:/root:/bin/sh\nwww-data:x:33:34:www:/var/www:/bin/false\n";
@@ -46,11 +46,4 @@ describe("commandAs()", () => {
   it("leaves a command as it is where the user does not change", () => {
     expect(commandAs(undefined, ["a", "b"])).toEqual(["a", "b"]);
   });
-});
-
-it("checkNoNewPrivileges() refuses allowPrivilegeEscalation: false on a machine without setpriv", () => {
-  expect(() => checkNoNewPrivileges({ noNewPrivileges: true }, "")).toThrow(
-    "Cannot apply securityContext.allowPrivilegeEscalation=false",
-  );
-  expect(() => checkNoNewPrivileges({}, "")).not.toThrow();
 });

@@ -102,22 +102,12 @@ export function withoutNewPrivileges(
 ): readonly string[] {
   const isOtherUser = user !== undefined && user.uid !== 0;
   if (!noNewPrivileges && (!isOtherUser || mayGainPrivileges || privileged)) return command;
-  // Without setpriv, `checkNoNewPrivileges()` or `commandAs()` refuses the container.
-  return [findSetpriv() ?? "setpriv", "--no-new-privs", "--", ...command];
+  // Without setpriv, an event says that the field is not applied.
+  const setpriv = findSetpriv();
+  return setpriv === undefined ? command : [setpriv, "--no-new-privs", "--", ...command];
 }
 
-/** Throws `RuntimeError` if the container asks for no_new_privs and the machine cannot set it. */
-export function checkNoNewPrivileges(
-  security: ContainerSecurity | undefined,
-  setpriv: string | undefined = findSetpriv(),
-): void {
-  if (!security?.noNewPrivileges || setpriv) return;
-  throw refused(
-    "Cannot apply securityContext.allowPrivilegeEscalation=false to a process of this machine: expected Linux with util-linux's setpriv. Remove the field, or run the container from its image",
-  );
-}
-
-function findSetpriv(): string | undefined {
+export function findSetpriv(): string | undefined {
   return SETPRIV.find((path) => existsSync(path));
 }
 
