@@ -189,7 +189,10 @@ export async function plant(cluster: ObjectsCluster): Promise<string> {
   await client.create(EVENTS, {
     metadata: key("evil"),
     involvedObject: { kind: "Pod", ...key("crasher"), uid: crasher.metadata.uid },
-    ...{ type: "Warning", reason: EVIL, message: EVIL, source: { component: EVIL, host: EVIL } },
+    type: "Warning",
+    reason: EVIL,
+    message: EVIL,
+    source: { component: EVIL, host: EVIL },
   });
   return metadata.resourceVersion ?? "";
 }
