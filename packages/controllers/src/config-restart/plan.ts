@@ -39,13 +39,22 @@ export function configNames({ spec }: PodTemplateSpec): ConfigNames {
   return { configMaps: named(configMaps), secrets: named(secrets) };
 }
 
+export interface Digests {
+  readonly current: string;
+  /** The digest of the same configuration in earlier releases. An upgrade restarts no pods. */
+  readonly withoutUids: string;
+}
+
 /**
  * The merge patch for a workload whose configuration has the given digest; undefined if its pods
  * have it. The first digest is only recorded, because the pods are new.
  */
-export function restartPatch(known: string | undefined, digest: string): object | undefined {
-  if (known === digest) return undefined;
-  const annotations = { [CONFIGURATION]: digest };
-  if (known === undefined) return { metadata: { annotations } };
+export function restartPatch(
+  known: string | undefined,
+  { current, withoutUids }: Digests,
+): object | undefined {
+  if (known === current) return undefined;
+  const annotations = { [CONFIGURATION]: current };
+  if (known === undefined || known === withoutUids) return { metadata: { annotations } };
   return { metadata: { annotations }, spec: { template: { metadata: { annotations } } } };
 }

@@ -4,6 +4,7 @@ import {
   openControllerCluster,
 } from "@sagong/orchestrator/testing/controller-cluster";
 import { afterEach, expect, it } from "vitest";
+import { digestsOf } from "./digests.js";
 import { CONFIGURATION, RESTART_ON_CHANGE } from "./plan.js";
 import { ConfigRestartController } from "./reconciler.js";
 
@@ -53,5 +54,19 @@ it("ConfigRestartController replaces pods when data that they use changes, and o
   const second = await restartOf("web");
   expect(second).toMatch(/^[a-f\d]{16}$/);
   expect(second).not.toBe(first);
+  const secrets = [{ metadata: {}, data: { a: "MQ==" } }];
+  const guess = digestsOf({ configMaps: [{ metadata: {}, data: { A: "2" } }], secrets }).current;
+  expect(second).not.toBe(guess);
+  // An earlier release has recorded the digest that everybody can compute.
+  const older = { metadata: { annotations: { [CONFIGURATION]: guess } } };
+  const { metadata: before } = await client.patch(DEPLOYMENTS, inDefault("web"), older, {
+    type: "merge",
+  });
+  expect(await restartOf("web")).toBe(second);
+  const { metadata } = await client.get(DEPLOYMENTS, inDefault("web"));
+  expect([before, metadata].map((one) => one.annotations?.[CONFIGURATION])).toEqual([
+    guess,
+    second,
+  ]);
   expect(await restartOf("other")).toBeUndefined();
 });

@@ -3,9 +3,7 @@
  * or Secret that they use changes. The workload's own controller replaces the pods, by its rules for
  * updates.
  */
-import { createHash } from "node:crypto";
 import { isApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { keyOf, keyText, type Resource } from "@sagong/api/resource";
 import {
@@ -19,6 +17,7 @@ import type { Controller, ControllerContext } from "@sagong/client/controller/co
 import { patchThis } from "@sagong/client/controller/patch-this";
 import { WorkQueue } from "@sagong/client/controller/work-queue";
 import type { Informer } from "@sagong/client/informer/informer";
+import { digestsOf } from "./digests.js";
 import { CONFIGURATION, configNames, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
 
 type Workload = Deployment | StatefulSet | DaemonSet;
@@ -87,24 +86,15 @@ export class ConfigRestartController implements Controller {
     const [configMaps, secrets] = this.#configuration(namespace);
     await Promise.all([configMaps.synced(), secrets.synced()]);
     const names = configNames(workload.spec.template);
-    const dataOf = ({
-      data,
-      binaryData,
-    }: { data?: unknown; binaryData?: unknown } = {}): unknown => [
-      data ?? null,
-      binaryData ?? null,
-    ];
-    const all = [
-      ...names.configMaps.map((name) => dataOf(configMaps.get(keyText({ namespace, name })))),
-      ...names.secrets.map((name) => dataOf(secrets.get(keyText({ namespace, name })))),
-    ];
-    const digest = createHash("sha256").update(writeJson(all)).digest("hex").slice(0, 16);
-    const patch = restartPatch(annotations[CONFIGURATION], digest);
+    const used = {
+      configMaps: names.configMaps.map((name) => configMaps.get(keyText({ namespace, name }))),
+      secrets: names.secrets.map((name) => secrets.get(keyText({ namespace, name }))),
+    };
+    const patch = restartPatch(annotations[CONFIGURATION], digestsOf(used));
     if (!patch) return;
-    const metadata = { annotations: { [CONFIGURATION]: digest } };
     try {
       const { client } = this.#context;
-      await patchThis(client, found.resource, workload, { ...patch, metadata });
+      await patchThis(client, found.resource, workload, { ...patch });
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error;
     }
