@@ -144,6 +144,12 @@ describe("a team with edit in its namespace", () => {
     expect(code).toBe(1);
   });
 
+  it("reads its own namespace, but cannot change it or read another", async () => {
+    expect(await blue.run(getCommand, "namespace blue")).toMatchObject({ code: 0 });
+    expect((await blue.run(annotateCommand, "namespace blue a=b")).err).toContain("is forbidden");
+    expect((await blue.run(getCommand, "namespace red")).err).toContain("is forbidden");
+  });
+
   it("asks why a pod is pending, and is told that the nodes cannot be read", async () => {
     await blue.run(applyCommand, "-f -", deployment("far", { nodeSelector: { pool: "none" } }));
     const why = () => blue.run(whyCommand, "deployment/far");

@@ -35,8 +35,12 @@ export function accessOf(
 ): AccessAttributes {
   if (!info || !verb)
     return { verb: method.toLowerCase(), group: "", resource: "", path: url.path };
-  const { group, version, resource, subresource, namespace } = info;
+  const { group, version, resource, subresource } = info;
   const part = subresource === undefined ? resource : `${resource}/${subresource}`;
+  // Rights in a namespace can include reading it. Unlike in Kubernetes they cannot include writing
+  // it, which would lift its Pod Security level.
+  const isOwn = verb === "get" && group === "" && part === "namespaces";
+  const namespace = isOwn ? info.name : info.namespace;
   const attributes = { verb, group, version, resource: part, namespace, name: info.name };
   if (info.name !== undefined || !OF_MANY.has(verb)) return attributes;
   const fieldSelector = url.searchParams.get("fieldSelector") ?? "";

@@ -67,10 +67,11 @@ export async function handlePast(
 
 /** For a revision before the user's namespace. If no earlier one existed then, there was nothing to see. */
 async function refuseEarlierNamespace(
-  { info: { namespace: name = "" }, user }: ResourceCall,
+  { info, user }: ResourceCall,
   past: Past,
   revision: number,
 ): Promise<void> {
+  const name = info.namespace ?? info.name ?? ""; // Without a namespace, the call is about one.
   if (!(await past.get(objectKey(NAMESPACE, { name }), revision))) return;
   throw forbidden(
     `at that time ${JSON.stringify(name)} was another namespace, which was deleted: User ${JSON.stringify(user.name)} needs rights in the whole cluster to read its past`,

@@ -57,7 +57,7 @@ export async function overviewObjects(
         chosen.push({ resource, namespace: metadata.namespace, name: metadata.name ?? "" });
     } catch (error) {
       if (!isApiError(error, "Forbidden")) throw error;
-      unseen.push(error.message);
+      unseen.push(`${resource.resource}: permission is missing`);
     }
   }
   return { parts, chosen, unseen };
