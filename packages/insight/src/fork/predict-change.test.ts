@@ -247,6 +247,18 @@ describe("predictChange()", () => {
     });
   });
 
+  it("does not complete a rollout whose new pods Pod Security refuses", async () => {
+    const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
+    const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
+    const outcome = await outcomeOf(
+      cluster,
+      put(NAMESPACES, { metadata: { name: "default", labels } }),
+      put(DEPLOYMENTS, deployment(1, { spec: { hostPID: true } })),
+    );
+    expect(JSON.stringify(outcome.waiting)).toContain("violates PodSecurity");
+    expect(isComplete(outcome)).toBe(false);
+  });
+
   it("runs a new job, whose labels contain the uid that the server generated", async () => {
     const labels = { "batch.kubernetes.io/controller-uid": "other", "controller-uid": "other" };
     const selector = { matchLabels: { "batch.kubernetes.io/controller-uid": "other" } };

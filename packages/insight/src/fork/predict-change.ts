@@ -18,6 +18,7 @@ import {
   isReady,
   ownerOf,
   type WorkloadOutcome,
+  type WorkloadsAround,
   workloadOutcomes,
 } from "./outcome/workload-outcome.js";
 import { workloadsOf } from "./workloads.js";
@@ -91,7 +92,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
       blocked,
       workloads,
       waiting: [
-        ...(await explainer.refusals(lacking(after, workloads))),
+        ...(await explainer.refusals(lacking({ before: workloadsBefore, after }, workloads))),
         ...together(known.flatMap((pod) => failures.why(pod) ?? [])),
         ...(await explainer.why(
           PODS,
@@ -131,9 +132,10 @@ function failingOwners(pods: readonly Pod[]): ReadonlySet<string> {
 
 /**
  * Changed workloads that have fewer pods than requested. Includes the replica sets of deployments.
+ * In a rollout whose pods are refused, only the new replica set has too few.
  */
 function lacking(
-  workloads: readonly Workload[],
+  { before, after: workloads }: WorkloadsAround,
   outcomes: readonly WorkloadOutcome[],
 ): readonly Workload[] {
   const names = new Set(
@@ -143,7 +145,11 @@ function lacking(
   );
   const isNamed = ({ resource, object }: Workload): boolean =>
     names.has(`${object.metadata.namespace ?? ""} ${nameOf(resource.kind.toLowerCase(), object)}`);
-  const uids = new Set(workloads.filter(isNamed).map(({ object }) => object.metadata.uid));
+  const old = new Set(before.map(({ object }) => object.metadata.uid));
+  const isNewAndShort = ({ object: { metadata, spec, status } }: Workload): boolean =>
+    !old.has(metadata.uid) && (status?.replicas ?? 0) < (spec?.replicas ?? 0);
+  const short = workloads.filter((one) => isNamed(one) || isNewAndShort(one));
+  const uids = new Set(short.map(({ object }) => object.metadata.uid));
   return workloads.filter(({ object }) =>
     [object.metadata.uid, ownerOf(object)].some((uid) => uids.has(uid)),
   );

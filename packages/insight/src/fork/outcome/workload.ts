@@ -10,7 +10,7 @@ export interface Workload {
 
 export interface WorkloadObject extends KubeObject {
   readonly spec?: { readonly replicas?: number; readonly template?: PodTemplateSpec };
-  readonly status?: { readonly desiredNumberScheduled?: number };
+  readonly status?: { readonly desiredNumberScheduled?: number; readonly replicas?: number };
 }
 
 /** Requested number of pods. Undefined for jobs, because their number changes while pods finish. */
