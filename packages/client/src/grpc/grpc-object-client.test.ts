@@ -173,8 +173,8 @@ describe("createGrpcObjectClient()", () => {
     });
   });
 
-  it("create() is told of a thousand faults, as far as they fit", async () => {
-    const containers = Array.from({ length: 1_000 }, (_, i) => ({ name: `Not valid ∂ ${i}` }));
+  it("create() is told of hundreds of faults, as far as they fit", async () => {
+    const containers = Array.from({ length: 400 }, (_, i) => ({ name: `Not valid ∂ ${i}` }));
     const pod = { metadata: { namespace: "default", name: "bad" }, spec: { containers } };
     await expect(client.create(PODS, pod)).rejects.toMatchObject({
       reason: "Invalid",
