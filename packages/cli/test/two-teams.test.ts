@@ -33,6 +33,7 @@ import {
   startPods,
 } from "./team-cluster.js";
 
+const PAGE = readFileSync(new URL("../../../docs/access.md", import.meta.url), "utf8");
 const MARKER = "crimson";
 const SHOWN = new RegExp(`${MARKER}|${btoa(MARKER).slice(0, 8)}`);
 
@@ -148,6 +149,32 @@ describe("a team with edit in its namespace", () => {
     expect(await blue.run(getCommand, "namespace blue")).toMatchObject({ code: 0 });
     expect((await blue.run(annotateCommand, "namespace blue a=b")).err).toContain("is forbidden");
     expect((await blue.run(getCommand, "namespace red")).err).toContain("is forbidden");
+  });
+
+  it("can use only its own hosts under the policy of docs/access.md", async () => {
+    const [, stdin = ""] = /```yaml\n(.*?)```/s.exec(PAGE) ?? [];
+    expect(await cluster.run(applyCommand, "-f -", { stdin })).toMatchObject({ code: 0 });
+    const errorOf = async (apiVersion: string, kind: string, spec: object): Promise<string> => {
+      const object = { apiVersion, kind, metadata: { name: "trial" }, spec };
+      return (await blue.run(applyCommand, "--dry-run=server -f -", object)).err;
+    };
+    const ingress = (spec: object) => errorOf("networking.k8s.io/v1", "Ingress", spec);
+    const service = (spec: object) => errorOf("v1", "Service", { ports: [{ port: 80 }], ...spec });
+    const [own, other] = ["a.blue.example.com", "a.red.example.com"];
+    const refusal = "needs a host that ends with .blue.example.com";
+    await expect.poll(() => ingress({ rules: [{ host: other }] })).toContain(refusal);
+    const rules = [{ host: own }];
+    const defaultBackend = { service: { name: "web", port: { number: 80 } } };
+    for (const spec of [
+      { rules: [{}] },
+      { defaultBackend },
+      { rules, tls: [{ hosts: [other], secretName: "a" }] },
+      { rules, tls: [{ secretName: "a" }] },
+    ])
+      expect(await ingress(spec)).toContain(refusal);
+    expect(await ingress({ rules, tls: [{ hosts: [own], secretName: "a" }] })).toBe("");
+    expect(await service({ externalIPs: ["192.0.2.1"] })).toContain("externalIPs are not allowed");
+    expect(await service({})).toBe("");
   });
 
   it("asks why a pod is pending, and is told that the nodes cannot be read", async () => {
@@ -306,8 +333,7 @@ describe("docs/access.md", () => {
     edit: "blue-user",
   };
 
-  const page = readFileSync(new URL("../../../docs/access.md", import.meta.url), "utf8");
-  const lines = markdownTable(page, "Commands").flatMap(({ names, cells }) =>
+  const lines = markdownTable(PAGE, "Commands").flatMap(({ names, cells }) =>
     names.map((line) => ({ line, cells })),
   );
 
