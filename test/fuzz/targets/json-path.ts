@@ -93,7 +93,7 @@ function template(dice: Dice, depth: number): string {
 
 function deepTemplate(dice: Dice): string {
   return dice.oneIn(3)
-    ? nest(dice, [dice.pick(["{range @}", "{range $.c[*]}"]), "{end}"], "{.a}")
+    ? nest(dice, [dice.pick(["{range @}", "{range ..*}"]), "{end}"], "{.a}")
     : `{${nest(dice, dice.pick(NESTINGS), ".a")}}`;
 }
 

@@ -8,12 +8,12 @@ import { VisitBudget } from "./visit-budget.js";
 
 /** The output of a template for `document`. A path without a match prints nothing. Throws `JsonPathError`. */
 export function renderTemplate(nodes: readonly TemplateNode[], document: unknown): string {
-  return render(nodes, { document, current: document, budget: new VisitBudget(document) });
+  return render(nodes, { current: document, budget: new VisitBudget(document) });
 }
 
 /** The values at `path`, in order. Empty if nothing matches. Throws `JsonPathError` if the path visits too many values. */
 export function evaluatePath(path: JsonPath, document: unknown): readonly unknown[] {
-  return walk(path, { document, current: document, budget: new VisitBudget(document) });
+  return walk(path, { current: document, budget: new VisitBudget(document) });
 }
 
 /** Strings as they are, everything else as JSON. */
@@ -22,7 +22,6 @@ export function valueText(value: unknown): string {
 }
 
 interface Scope {
-  readonly document: unknown;
   /** The current item of the innermost range or of the filter. */
   readonly current: unknown;
   readonly budget: VisitBudget;
@@ -46,7 +45,7 @@ function render(nodes: readonly TemplateNode[], scope: Scope): string {
 }
 
 function walk(path: JsonPath, scope: Scope): readonly unknown[] {
-  let values: readonly unknown[] = [path.fromRoot ? scope.document : scope.current];
+  let values: readonly unknown[] = [scope.current];
   scope.budget.spend(1);
   for (const step of path.steps) values = values.flatMap((value) => visit(step, value, scope));
   return values;

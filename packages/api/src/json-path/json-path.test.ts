@@ -49,7 +49,8 @@ describe("renderTemplate()", () => {
     ['{.items[*].status.conditions[?(@.type=="Ready")].status}', "True False"],
     ['{range .items[*]}{.metadata.name}{"\\t"}{.spec.replicas}{"\\n"}{end}', "a\t3\nb\t10\n"],
     ["{range .items[*]}[{range .spec.ports[*]}({.}){end}]{end}", "[(80)(81)(82)][]"],
-    ["{range .items[*]}{$.kind} {end}", "List List "],
+    ["{range .items[*]}{$.kind}{$.metadata.name} {end}", "a b "],
+    ["{.items[?($.spec.paused)].metadata.name}", "b"],
     ["no action", "no action"],
   ])("%s prints %j", (template, expected) => {
     expect(render(template)).toBe(expected);
@@ -57,8 +58,11 @@ describe("renderTemplate()", () => {
 
   it.each([
     ["unions", `{.items[${"0,".repeat(200)}0].spec.ports[${"0,".repeat(200)}0]}`],
-    ["ranges", `${"{range $.items[*]}".repeat(40)}{.kind}${"{end}".repeat(40)}`],
-    ["filters", `{${"$.items[?(".repeat(40)}@${")]".repeat(40)}}`],
+    [
+      "ranges",
+      `{range .items[${"0,".repeat(200)}0]}{range .spec.ports[${"0,".repeat(200)}0]}a{end}{end}`,
+    ],
+    ["filters", `{.items[${"0,".repeat(200)}0][?(@.ports[${"0,".repeat(200)}0])]}`],
   ])("stops %s that multiply the work", (_, template) => {
     expect(() => render(template)).toThrow("expected at most 100 visits for each value");
   });

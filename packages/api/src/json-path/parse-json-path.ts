@@ -15,8 +15,6 @@ export type Step =
   | { readonly kind: "filter"; readonly filter: Filter };
 
 export interface JsonPath {
-  /** True for `$`: the path starts at the document instead of the current item of the range. */
-  readonly fromRoot: boolean;
   readonly steps: readonly Step[];
 }
 
@@ -129,8 +127,8 @@ class Parser {
 
   #path(): JsonPath {
     const start = this.#at;
-    const fromRoot = this.#take("$");
-    if (!fromRoot) this.#take("@");
+    // Both signs mean the current item inside a range or a filter, as in kubectl.
+    if (!this.#take("$")) this.#take("@");
     const steps: Step[] = [];
     for (;;) {
       if (this.#take("..")) {
@@ -146,7 +144,7 @@ class Parser {
       if (steps.length > MAX_STEPS) throw this.#error(`a path of over ${MAX_STEPS} steps`);
     }
     if (this.#at === start) throw this.#error(`unrecognized character in action: ${this.#peek()}`);
-    return { fromRoot, steps };
+    return { steps };
   }
 
   #name(): Step {

@@ -28,7 +28,7 @@ it.each([
 });
 
 it("a column whose path multiplies the work stays empty", () => {
-  const jsonPath = `.spec${"[?($.spec".repeat(40)}${")]".repeat(40)}`;
+  const jsonPath = `$['spec'${",'spec'".repeat(200)}]['text'${",'text'".repeat(200)}]`;
   const [, column] = columnsOf([{ name: "C", type: "string", jsonPath }]);
   expect(column?.cell(OBJECT, NOW_MS)).toBeNull();
 });
