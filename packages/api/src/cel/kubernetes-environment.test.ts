@@ -31,6 +31,8 @@ describe("kubernetesEnvironment()", () => {
     ["[3, 1, 2].sort()", [1, 2, 3]],
     ["['abc', 'a', 'ab'].sortBy(e, size(e))", ["a", "ab", "abc"]],
     ["[1, 2, 2, 1].distinct()", [1, 2]],
+    ["[dyn(1), dyn(1u), dyn(1.0), dyn('1'), dyn([1]), dyn([1.0])].distinct()", [1, "1", [1]]],
+    ["[[[1], [2]], [[3]]].flatten(1) + [[[[4]]]].flatten(9)", [[1], [2], [3], 4]],
     ["[1, 2].reverse() + lists.range(2)", [2, 1, 0, 1]],
     ["lists.range(100000000000)", "error: range 100000000000 exceeds the limit of 1000000"],
     // Sets
@@ -71,6 +73,13 @@ describe("kubernetesEnvironment()", () => {
     // Strings
     ["'a-b'.split('-') + 'c'.split('')", ["a", "b", "c"]],
     ["'%s has %d of %.1f'.format(['a', 2, 3.14])", "a has 2 of 3.1"],
+    ["'%s %s %s'.format([1.0, 1e6, 1.0 / 0.0])", "1 1e+06 +Inf"],
+    ["'%s'.format([[1.0, 1e21, 0.0 / 0.0]])", '[1.000000, 1000000000000000000000.000000, "NaN"]'],
+    [String.raw`'%s'.format([['a', 'é\n"']])`, String.raw`["a", "é\n\""]`],
+    ["'%s %s'.format([[b'a'], [duration('1h')]])", '[b"a"] [duration("3600s")]'],
+    ["'%s'.format([{2: 'z', 10: 'y', 1: 'x'}])", '{1:"x", 10:"y", 2:"z"}'],
+    ["'%.2f %f'.format([1234567.5, 1.0 / 0.0])", "1,234,567.50 ∞"],
+    ["'%.2e'.format([1234567.5])", "1.234568×10⁰⁶"],
     ["jsonpatch.escapeKey('k8s.io/my~label')", "k8s.io~1my~0label"],
     // Macros with two variables
     ["['a', 'b'].transformMap(i, v, v + string(i)).transformList(k, v, v)", ["a0", "b1"]],

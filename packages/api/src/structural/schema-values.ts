@@ -1,6 +1,7 @@
 /** JSON as values of expressions, with the types of a schema (schema/cel/values.go). */
 import { decodeBase64 } from "../codec/base64.js";
 import { isInteger, isNumber } from "../codec/integer.js";
+import { jsonValue } from "../cel/json-values.js";
 import {
   CelError,
   MapValue,
@@ -100,6 +101,10 @@ class SchemaObject extends ObjectValue {
     const field = this.#schema.fields.get(name);
     const json = field && this.#tree[field.name];
     return json !== undefined && json !== null;
+  }
+
+  override content(): Value {
+    return jsonValue(this.#tree);
   }
 
   equals(other: ObjectValue): boolean {

@@ -1,4 +1,5 @@
 /** Equality and order of values. Numbers of different types are compared by value. */
+import { hashesOf } from "./hashes.js";
 import {
   CelError,
   Duration,
@@ -35,20 +36,41 @@ export function isEqual(a: Value, b: Value): boolean {
 }
 
 function isEqualSet(a: UnorderedList, b: readonly Value[]): boolean {
-  return a.length === b.length && a.every((item) => b.some((one) => isEqual(item, one)));
+  return a.length === b.length && !placesOf(a, b, isEqual).includes(-1);
+}
+
+/** Up to this length of one list, comparing all pairs is quicker than hashing. */
+const SHORT_ITEMS = 4;
+
+/** For each wanted value, the index of the first equal item of the list, or -1. */
+export function placesOf(
+  wanted: readonly Value[],
+  list: readonly Value[],
+  matches: (value: Value, item: Value) => boolean = (value, item) => isEqual(item, value),
+): readonly number[] {
+  if (Math.min(wanted.length, list.length) <= SHORT_ITEMS)
+    return wanted.map((value) => list.findIndex((item) => matches(value, item)));
+  const hashes = hashesOf([...list, ...wanted]);
+  const groups = new Map<number | undefined, number[]>();
+  for (const at of list.keys()) {
+    const group = groups.get(hashes[at]);
+    if (group) group.push(at);
+    else groups.set(hashes[at], [at]);
+  }
+  return wanted.map(
+    (value, i) =>
+      groups.get(hashes[list.length + i])?.find((at) => matches(value, list[at] ?? null)) ?? -1,
+  );
 }
 
 /** Concatenates two lists. In a list with keys, an item of `b` replaces the item of `a` with the same key. */
 export function union(a: readonly Value[], b: readonly Value[]): readonly Value[] {
   if (!(a instanceof UnorderedList)) return [...a, ...b];
   const { keyOf } = a;
-  const placeIn = (list: readonly Value[], item: Value): number =>
-    list.findIndex((one) => isEqual(keyOf(one), keyOf(item)));
-  const kept = a.map((item) => {
-    const at = placeIn(b, item);
-    return at === -1 ? item : (b[at] ?? null);
-  });
-  return UnorderedList.with([...kept, ...b.filter((item) => placeIn(a, item) === -1)], keyOf);
+  const [keysA, keysB] = [a.map((item) => keyOf(item)), b.map((item) => keyOf(item))];
+  const [inA, inB] = [placesOf(keysB, keysA), placesOf(keysA, keysB)];
+  const kept = inB.map((at, i) => (at === -1 ? a[i] : b[at]) ?? null);
+  return UnorderedList.with([...kept, ...b.filter((_, i) => inA[i] === -1)], keyOf);
 }
 
 function isEqualMap(a: MapValue, b: MapValue): boolean {

@@ -12,18 +12,35 @@ const ITEMS_PER_COST = 20;
 /** A string above this length counts as many items, because `format()` copies it each time. */
 const LONG_CHARACTERS = 1_000;
 const CHARACTERS_PER_ITEM = 2;
+/** Deeper values exceed every cost limit, because functions walk them recursively. */
+const LEVELS_MAX = 1_000;
+/** Characters of a call's result that cost nothing. */
+const FREE_CHARACTERS = 10_000;
+const CHARACTERS_PER_COST = 20;
+
+/** The minimum cost of a call by its result. `format()` can repeat a short string many times. */
+export function resultCost(result: Value): number {
+  const length = typeof result === "string" ? result.length : 0;
+  return Math.floor(Math.max(0, length - FREE_CHARACTERS) / CHARACTERS_PER_COST);
+}
 
 /** Spends the cost while it counts, and returns it. Throws `CostExceeded`. */
 export function spendOnItems(run: Run, args: readonly Value[]): number {
   const waiting = [...args];
+  const levels = args.map(() => 0);
   let [count, spent] = [-FREE_ITEMS, 0];
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const level = levels.pop() ?? 0;
+    if (level > LEVELS_MAX) run.spend(Infinity);
     const items = itemsOf(next);
     count += items.length;
     for (const item of items) {
       if (typeof item === "string" && item.length > LONG_CHARACTERS)
         count += item.length / CHARACTERS_PER_ITEM;
-      else if (typeof item === "object") waiting.push(item);
+      else if (typeof item === "object") {
+        waiting.push(item);
+        levels.push(level + 1);
+      }
     }
     const due = Math.max(0, Math.floor(count / ITEMS_PER_COST));
     run.spend(due - spent);

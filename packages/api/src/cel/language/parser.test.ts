@@ -42,6 +42,14 @@ describe("compile()", () => {
   it.each([
     ["lists that double", `[[1]]${".map(x, x + x)".repeat(40)}`],
     ["strings that double", `['a']${".map(x, '%s%s'.format([x, x]))".repeat(40)}`],
+    [
+      "values that deepen",
+      `[1]${`.map(x, dyn(${"[".repeat(50)}x${"]".repeat(50)}))`.repeat(30)}.flatten(9999)`,
+    ],
+    [
+      "a string that is printed often",
+      `'%s'.format([lists.range(400).map(x, '${"a".repeat(999)}')])`,
+    ],
     ["work after a negative range", "lists.range(-1000000000) + lists.range(20000)"],
   ])("charges for %s", (_, text) => {
     const compiled = compile(text, kubernetesEnvironment());

@@ -1,6 +1,6 @@
 /** Plans function calls. The values at run time choose the overload if the checker could not. */
 import { type Extent, ONE, type Overload } from "./functions.js";
-import { spendOnItems } from "./nested-cost.js";
+import { resultCost, spendOnItems } from "./nested-cost.js";
 import type { Step } from "./run.js";
 import { isOfType } from "./type-of.js";
 import { CelError, isList, MapValue, NO_OVERLOAD, Optional, type Value } from "./values.js";
@@ -21,13 +21,16 @@ export function planCall(
     }
     const overload = fitting.find((one) => takes(one, values));
     if (!overload) return NO_OVERLOAD;
-    if (overload.cost === ONE) run.spend(1);
-    else {
-      const spent = values.some(isObject) ? spendOnItems(run, values) : 0;
-      const cost = overload.cost(...values.map((value) => new ValueExtent(value)));
-      run.spend(Math.max(0, cost - spent));
+    if (overload.cost === ONE) {
+      run.spend(1);
+      return overload.call(...values);
     }
-    return overload.call(...values);
+    const spent = values.some(isObject) ? spendOnItems(run, values) : 0;
+    const cost = Math.max(spent, overload.cost(...values.map((value) => new ValueExtent(value))));
+    run.spend(cost - spent);
+    const result = overload.call(...values);
+    run.spend(Math.max(0, resultCost(result) - cost));
+    return result;
   };
 }
 

@@ -103,6 +103,11 @@ export abstract class ObjectValue {
   /** True if no field is set. */
   abstract readonly isZero: boolean;
   abstract equals(other: ObjectValue): boolean;
+
+  /** A value that is equal for equal objects. Searches are quick if it differs for others. */
+  content(): Value {
+    return null;
+  }
 }
 
 /** A value of a type that a library defines. */

@@ -1,59 +1,34 @@
 /** `"%s has %d".format([name, count])` (cel-go, ext/formatting_v2.go). */
-import { compareText, decodeUtf8, encodeUtf8, toHex } from "@sagong/base";
+import { compareText, encodeUtf8, toHex } from "@sagong/base";
 import { typeOf } from "../language/type-of.js";
-import {
-  CelError,
-  Duration,
-  isList,
-  MapValue,
-  Timestamp,
-  TypeValue,
-  Uint,
-  type Value,
-} from "../language/values.js";
+import { CelError, isList, MapValue, Uint, type Value } from "../language/values.js";
 import { plainDouble } from "../standard/format-double.js";
-import { durationText, timestampText } from "../standard/times.js";
+import type { Style } from "./format-styles.js";
+import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
 
 const CLAUSE = /%(?:%|(?:\.(\d+))?([^]?))/g;
 const MAX_PRECISION = 100;
 
-export function formatText(format: string, args: readonly Value[]): Value {
-  return formatted(format, args, (text) => text);
-}
-
-const RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹";
-
-/** Writes exponents like the version of cel-go that Kubernetes uses: `3.140000×10⁰⁰`. */
-export function formatWithPowers(format: string, args: readonly Value[]): Value {
-  return formatted(format, args, (text) => {
-    const [digits = "", exponent = ""] = text.split("e");
-    const raised = exponent.slice(1).replaceAll(/\d/g, (digit) => RAISED.charAt(Number(digit)));
-    return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${raised}`;
-  });
-}
-
-function formatted(
-  format: string,
-  args: readonly Value[],
-  exponentText: (text: string) => string,
-): Value {
-  let next = 0;
-  let error: CelError | undefined;
-  const text = format.replaceAll(CLAUSE, (clause, precision: string | undefined, verb = "") => {
-    if (clause === "%%" || error) return "%";
-    const made = clauseText(verb, args[next], { index: next, precision: Number(precision ?? 6) });
-    next++;
-    if (typeof made === "string")
-      return verb === "e" && made.includes("e") ? exponentText(made) : made;
-    error = made;
-    return "";
-  });
-  return error ?? text;
+export function formatText(style: Style): (format: string, args: readonly Value[]) => Value {
+  return (format, args) => {
+    let [next, length] = [0, 0];
+    let error: CelError | undefined;
+    const text = format.replaceAll(CLAUSE, (clause, digits: string | undefined, verb = "") => {
+      if (clause === "%%" || error || length > MAX_LENGTH) return "%";
+      const place = { index: next, precision: Number(digits ?? 6), style };
+      const made = clauseText(verb, args[next++], place);
+      if (typeof made !== "string") error = made;
+      else length += made.length;
+      return typeof made === "string" ? made : "";
+    });
+    return error ?? (length > MAX_LENGTH ? TOO_LONG : text);
+  };
 }
 
 interface Place {
   readonly index: number;
   readonly precision: number;
+  readonly style: Style;
 }
 
 function clauseText(verb: string, value: Value | undefined, place: Place): CelError | string {
@@ -66,7 +41,7 @@ function clauseText(verb: string, value: Value | undefined, place: Place): CelEr
   if (value === undefined) return new CelError(`index ${place.index} out of range`);
   if (place.precision > MAX_PRECISION)
     return new CelError(`precision ${place.precision} exceeds the limit of ${MAX_PRECISION}`);
-  const [text, wanted] = give(value, place.precision);
+  const [text, wanted] = give(value, place);
   if (text !== undefined) return text;
   const type = typeOf(value).name;
   return new CelError(`error during formatting: ${wanted}, was given ${type}`);
@@ -74,18 +49,21 @@ function clauseText(verb: string, value: Value | undefined, place: Place): CelEr
 
 type Given = readonly [text: string | undefined, wanted: string];
 
-const VERBS: Readonly<Record<string, (value: Value, precision: number) => Given>> = {
-  s: (value) => [
-    plainText(value),
+const VERBS: Readonly<Record<string, (value: Value, place: Place) => Given>> = {
+  s: (value, { style }) => [
+    plainText(value, style, style.scalar),
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
   ],
-  d: (value) => [numberText(value, plainDouble), "decimal clause can only be used on numbers"],
-  f: (value, precision) => [
-    numberText(value, (number) => fixed(number, precision), true),
+  d: (value) => [
+    wholeText(value, 10) ?? (typeof value === "number" ? plainDouble(value) : undefined),
+    "decimal clause can only be used on numbers",
+  ],
+  f: (value, { precision, style }) => [
+    numberText(value, (number) => style.fixed(number, precision)),
     "fixed-point clause can only be used on numbers",
   ],
-  e: (value, precision) => [
-    numberText(value, (number) => exponential(number, precision), true),
+  e: (value, { precision, style }) => [
+    numberText(value, (number) => style.scientific(number, precision)),
     "scientific clause can only be used on numbers",
   ],
   b: (value) => [
@@ -110,52 +88,30 @@ function hexText(value: Value): string | undefined {
   return value instanceof Uint8Array ? toHex(value) : wholeText(value, 16);
 }
 
-function numberText(
-  value: Value,
-  ofDouble: (value: number) => string,
-  isDouble = false,
-): string | undefined {
+function numberText(value: Value, ofDouble: (value: number) => string): string | undefined {
+  if (typeof value === "number") return ofDouble(value);
   const whole = wholeText(value, 10);
-  if (whole !== undefined) return isDouble ? ofDouble(Number(whole)) : whole;
-  if (typeof value !== "number") return undefined;
-  return Number.isFinite(value) ? ofDouble(value) : String(value);
+  return whole && ofDouble(Number(whole));
 }
 
-/** Rounds a half to the even digit, like Go. JavaScript rounds it up. */
-function fixed(value: number, precision: number): string {
-  const scale = 10 ** precision;
-  const scaled = value * scale;
-  const isHalf = Math.abs(scaled % 1) === 0.5 && scaled / scale === value;
-  if (!isHalf || Math.abs(scaled) > Number.MAX_SAFE_INTEGER) return value.toFixed(precision);
-  return ((2 * Math.round(scaled / 2)) / scale).toFixed(precision);
-}
-
-function exponential(value: number, precision: number): string {
-  const [digits = "", exponent = ""] = value.toExponential(precision).split("e");
-  return `${digits}e${exponent.charAt(0)}${exponent.slice(1).padStart(2, "0")}`;
-}
-
-function plainText(value: Value): string | undefined {
-  if (typeof value === "string") return value;
-  if (typeof value === "boolean" || value === null) return String(value);
-  if (value instanceof Uint8Array) return decodeUtf8(value);
-  if (value instanceof Timestamp) return timestampText(value);
-  if (value instanceof Duration) return durationText(value);
-  if (value instanceof TypeValue) return value.type.name;
-  if (isList(value)) {
-    const texts = value.map(plainText);
-    return texts.includes(undefined) ? undefined : `[${texts.join(", ")}]`;
+/** Uses `+`, because `join()` would copy the inner text at each level. Stops above the limit. */
+function plainText(value: Value, style: Style, scalar: Style["scalar"]): string | undefined {
+  if (!isList(value) && !(value instanceof MapValue)) return scalar(value);
+  const entries = isList(value)
+    ? value.map((item) => ["", item] as const)
+    : entriesOf(value, style);
+  let text = "";
+  for (const [i, [label, item]] of entries.entries()) {
+    const part = plainText(item, style, style.item);
+    if (part === undefined) return undefined;
+    text += (i === 0 ? "" : ", ") + label + part;
+    if (text.length > MAX_LENGTH) break;
   }
-  return value instanceof MapValue ? mapText(value) : numberText(value, plainDouble);
+  return isList(value) ? `[${text}]` : `{${text}}`;
 }
 
-function mapText(map: MapValue): string | undefined {
-  const entries: (readonly [string, string])[] = [];
-  for (const key of map.keys()) {
-    const [name, text] = [plainText(key), plainText(map.get(key) ?? null)];
-    if (name === undefined || text === undefined) return undefined;
-    entries.push([name, text]);
-  }
-  const ordered = entries.toSorted(([a], [b]) => compareText(a, b));
-  return `{${ordered.map(([name, text]) => `${name}: ${text}`).join(", ")}}`;
+function entriesOf(map: MapValue, style: Style): (readonly [label: string, item: Value])[] {
+  return Array.from(map.keys(), (key) => [style.item(key) ?? "", map.get(key) ?? null] as const)
+    .toSorted(([a], [b]) => compareText(a, b))
+    .map(([name, item]) => [name + style.colon, item]);
 }

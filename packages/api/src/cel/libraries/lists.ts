@@ -1,5 +1,5 @@
 /** List functions: Kubernetes' own (apiserver/pkg/cel/library/lists.go) and cel-go's (ext/lists.go). */
-import { isEqual, order } from "../language/compare.js";
+import { isEqual, order, placesOf } from "../language/compare.js";
 import type { Extension } from "../language/environment.js";
 import {
   type Costs,
@@ -93,19 +93,15 @@ const SORT_BY: Macro = {
 
 const OF_LANGUAGE: readonly Overload[] = [
   method("list<T>.slice(int, int): list<T>", slice, copied),
-  method("list<list<T>>.flatten(): list<T>", (list: List) => flatten(list, 1n), copied),
+  method("list<list<T>>.flatten(): list<T>", (list: List) => flatten(list, 1), copied),
   method(
     "list<dyn>.flatten(int): list<dyn>",
     (list: List, depth: bigint) =>
-      depth < 0n ? new CelError("level must be non-negative") : flatten(list, depth),
+      depth < 0n ? new CelError("level must be non-negative") : flatten(list, Number(depth)),
     copied,
   ),
   method("list<T>.reverse(): list<T>", (list: List) => list.toReversed(), copied),
-  method(
-    "list<T>.distinct(): list<T>",
-    (list: List) => list.filter((item, i) => list.findIndex((one) => isEqual(one, item)) === i),
-    comparedAll,
-  ),
+  method("list<T>.distinct(): list<T>", distinct, comparedAll),
   ...ORDERED.flatMap((type) => [
     method(`list<${type}>.sort(): list<${type}>`, (list: List) => sortBy(list, list), comparedAll),
     func(`lists.@sortBy(list<T>, list<${type}>): list<T>`, sortBy, comparedAll),
@@ -153,8 +149,17 @@ function slice(list: List, start: bigint, end: bigint): Value {
   return list.slice(Number(start), Number(end));
 }
 
-function flatten(list: List, depth: bigint): List {
-  return list.flatMap((item) => (isList(item) && depth > 0n ? flatten(item, depth - 1n) : [item]));
+function flatten(list: List, depth: number, flat: Value[] = []): List {
+  for (const item of list) {
+    if (depth > 0 && isList(item)) flatten(item, depth - 1, flat);
+    else flat.push(item);
+  }
+  return flat;
+}
+
+function distinct(list: List): List {
+  const places = placesOf(list, list);
+  return list.filter((_, i) => places[i] === i);
 }
 
 function sortBy(list: List, keys: List): Value {

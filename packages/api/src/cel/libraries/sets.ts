@@ -1,5 +1,5 @@
 /** Lists as sets (cel-go, ext/sets.go). */
-import { isEqual } from "../language/compare.js";
+import { placesOf } from "../language/compare.js";
 import { type Costs, func, NO_EXTENT, type Overload } from "../language/functions.js";
 import type { Value } from "../language/values.js";
 
@@ -10,7 +10,7 @@ function compared(times: number): Costs {
 }
 
 function contains(list: List, others: List): boolean {
-  return others.every((other) => list.some((one) => isEqual(one, other)));
+  return !placesOf(others, list).includes(-1);
 }
 
 export const SETS: readonly Overload[] = [
@@ -22,7 +22,7 @@ export const SETS: readonly Overload[] = [
   ),
   func(
     "sets.intersects(list<T>, list<T>): bool",
-    (a: List, b: List) => a.some((one) => b.some((other) => isEqual(one, other))),
+    (a: List, b: List) => placesOf(b, a).some((at) => at !== -1),
     compared(1),
   ),
 ];

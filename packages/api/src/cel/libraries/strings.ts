@@ -11,7 +11,9 @@ import {
   traversal,
 } from "../language/functions.js";
 import { CelError, type Value } from "../language/values.js";
-import { formatText, formatWithPowers } from "./format-text.js";
+import { KUBERNETES_STYLE, SPECIFIED_STYLE } from "./format-styles.js";
+import { formatText } from "./format-text.js";
+import { MAX_LENGTH, TOO_LONG } from "./text-limit.js";
 
 const twice = {
   cost: (text = NO_EXTENT): number => Math.ceil(text.size * 0.2),
@@ -32,13 +34,6 @@ const separated: Costs = {
     list.total + Math.max(0, list.size - 1) * separator.size,
 };
 const formatted: Costs = { cost: (text = NO_EXTENT) => traversal(text.size) };
-
-/**
- * Maximum length of a result in characters. Requests cannot contain longer strings, so a longer
- * result is a mistake or an attack.
- */
-const MAX_LENGTH = 10_000_000;
-const TOO_LONG = new CelError(`the text would be longer than ${MAX_LENGTH} characters`);
 
 export const STRINGS: readonly Overload[] = [
   method("string.charAt(int): string", (text: string, at: bigint) => {
@@ -69,13 +64,13 @@ export const STRINGS: readonly Overload[] = [
 
 export const KUBERNETES_FORMAT: Overload = method(
   "string.format(list<dyn>): string",
-  formatWithPowers,
+  formatText(KUBERNETES_STYLE),
   formatted,
 );
 
 /** Functions of later versions of the extension than the one in Kubernetes. */
 export const LATER_STRINGS: readonly Overload[] = [
-  method("string.format(list<dyn>): string", formatText, formatted),
+  method("string.format(list<dyn>): string", formatText(SPECIFIED_STYLE), formatted),
   method(
     "string.reverse(): string",
     (text: string) => Array.from(text).toReversed().join(""),

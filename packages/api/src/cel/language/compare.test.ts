@@ -1,0 +1,60 @@
+import { describe, expect, it } from "vitest";
+import { isEqual, placesOf, union } from "./compare.js";
+import { type CelType, structType } from "./types.js";
+import { ObjectValue, UnorderedList, type Value } from "./values.js";
+
+const COUNT = 1_000;
+const setOf = (items: readonly Value[]): UnorderedList => UnorderedList.with(items, (item) => item);
+
+class Counted extends ObjectValue {
+  static comparisons = 0;
+  readonly type: CelType = structType("Counted");
+  readonly isZero = false;
+  readonly #id: number;
+
+  constructor(id: number) {
+    super();
+    this.#id = id;
+  }
+
+  get(): Value {
+    return this.#id;
+  }
+
+  has(): boolean {
+    return true;
+  }
+
+  override content(): Value {
+    return this.#id;
+  }
+
+  equals(other: ObjectValue): boolean {
+    Counted.comparisons++;
+    return other.content() === this.#id;
+  }
+}
+
+const objects = (first: number): readonly Value[] =>
+  Array.from({ length: COUNT }, (_, i) => new Counted(first + i));
+
+describe("sets", () => {
+  it("are compared with one comparison for each item", () => {
+    Counted.comparisons = 0;
+    expect(isEqual(setOf(objects(0)), objects(0).toReversed())).toBe(true);
+    expect(Counted.comparisons).toBe(COUNT);
+    expect(isEqual(setOf(objects(0)), objects(1))).toBe(false);
+  });
+
+  it("are joined with one comparison for each item", () => {
+    Counted.comparisons = 0;
+    expect(union(setOf(objects(0)), objects(10))).toHaveLength(COUNT + 10);
+    expect(Counted.comparisons).toBeLessThan(2 * COUNT);
+  });
+
+  it("are found by a list in another order", () => {
+    const others = [1n, 2n, 3n, 4n];
+    const places = placesOf([[2n, 1n], ...others], [...others, [1n, 2n], setOf([1n, 2n])]);
+    expect(places).toEqual([5, 0, 1, 2, 3]);
+  });
+});

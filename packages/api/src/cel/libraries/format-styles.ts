@@ -1,0 +1,95 @@
+/** The styles of `format()`. Kubernetes keeps an older style than CEL's specification. */
+import { decodeUtf8 } from "@sagong/base";
+import { Duration, Timestamp, TypeValue, Uint, type Value } from "../language/values.js";
+import { formatDouble, plainDouble } from "../standard/format-double.js";
+import { durationText, timestampText } from "../standard/times.js";
+
+export interface Style {
+  /** The text of `%s`. Undefined if the value has none. */
+  readonly scalar: (value: Value) => string | undefined;
+  /** The same inside a list or map. */
+  readonly item: (value: Value) => string | undefined;
+  /** Stands between a key and its value. */
+  readonly colon: string;
+  readonly fixed: (value: number, precision: number) => string;
+  readonly scientific: (value: number, precision: number) => string;
+}
+
+/** cel-go, ext/formatting_v2.go. */
+export const SPECIFIED_STYLE: Style = {
+  scalar: scalarText,
+  item: scalarText,
+  colon: ": ",
+  fixed,
+  scientific: (value, precision) => value.toExponential(precision).replace(/(?<=e[+-])\d$/, "0$&"),
+};
+
+/** cel-go, ext/formatting.go. It writes `%f` and `%e` for readers of American English. */
+export const KUBERNETES_STYLE: Style = {
+  scalar: (value) => (typeof value === "number" ? formatDouble(value) : scalarText(value)),
+  item: literalText,
+  colon: ":",
+  // Adding 0 removes the sign of a negative zero.
+  fixed: (value, precision) =>
+    fixed(value + 0, precision)
+      .replace(/\d+/, (whole) => BigInt(whole).toLocaleString("en-US"))
+      .replace("Infinity", "∞"),
+  // The precision is used as the width.
+  scientific: (value, width) => powerText(value).padStart(width),
+};
+
+function scalarText(value: Value): string | undefined {
+  if (typeof value === "number") return plainDouble(value);
+  if (typeof value !== "object" || value === null) return String(value);
+  if (value instanceof Uint) return String(value.value);
+  if (value instanceof Uint8Array) return decodeUtf8(value);
+  if (value instanceof Timestamp) return timestampText(value);
+  if (value instanceof Duration) return durationText(value);
+  return value instanceof TypeValue ? value.type.name : undefined;
+}
+
+function literalText(value: Value): string | undefined {
+  if (typeof value === "string") return quoted(value);
+  if (typeof value === "number")
+    return Number.isFinite(value) ? fixed(value, 6) : quoted(formatDouble(value));
+  if (value instanceof Uint8Array) return `b${quoted(decodeUtf8(value))}`;
+  if (value instanceof Timestamp) return `timestamp("${timestampText(value)}")`;
+  return value instanceof Duration ? `duration("${durationText(value)}")` : scalarText(value);
+}
+
+/** Like Go's `%q`. */
+function quoted(text: string): string {
+  const escaped = text.replaceAll(/["\\]|[^ \p{L}\p{M}\p{N}\p{P}\p{S}]/gu, (char) => {
+    const code = char.codePointAt(0) ?? 0;
+    if (char === '"' || char === "\\") return `\\${char}`;
+    if (code >= 7 && code <= 13) return `\\${"abtnvfr".charAt(code - 7)}`;
+    const [letter, digits] = code < 0x80 ? ["x", 2] : code < 0x1_00_00 ? ["u", 4] : ["U", 8];
+    return `\\${letter}${code.toString(16).padStart(digits, "0")}`;
+  });
+  return `"${escaped}"`;
+}
+
+/** From here on, `toFixed()` writes an exponent. */
+const EXPONENT_FROM = 1e21;
+
+/** Rounds a half to the even digit, like Go. JavaScript rounds it up. */
+function fixed(value: number, precision: number): string {
+  if (Object.is(value, -0)) return `-${fixed(0, precision)}`;
+  if (Number.isFinite(value) && Math.abs(value) >= EXPONENT_FROM)
+    return `${BigInt(value)}${fixed(0, precision).slice(1)}`;
+  const scale = 10 ** precision;
+  const scaled = value * scale;
+  const isHalf = Math.abs(scaled % 1) === 0.5 && scaled / scale === value;
+  if (!isHalf || Math.abs(scaled) > Number.MAX_SAFE_INTEGER) return value.toFixed(precision);
+  return ((2 * Math.round(scaled / 2)) / scale).toFixed(precision);
+}
+
+const RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹";
+
+/** For example `3.140000×10⁰⁰`. */
+function powerText(value: number): string {
+  const [digits = "", exponent] = SPECIFIED_STYLE.scientific(value, 6).split("e");
+  if (exponent === undefined) return digits.replace("Infinity", "∞");
+  const raised = exponent.slice(1).replaceAll(/\d/g, (digit) => RAISED.charAt(Number(digit)));
+  return `${digits}×10${exponent.startsWith("-") ? "⁻" : ""}${raised}`;
+}
