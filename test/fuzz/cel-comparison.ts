@@ -72,7 +72,11 @@ function questionOf(input: Buffer): Question | undefined {
   if (input.length > TEXT_BYTES_MAX || NOT_COMPARED.some((form) => form.test(text)))
     return undefined;
   const compiled = compile(text, kubernetesEnvironment());
-  if ("error" in compiled) return { input, rule: text, ours: "is refused", detail: compiled.error };
+  if ("error" in compiled) {
+    // kube-apiserver refuses the name `timestamp` only after it has checked that the rule is a bool.
+    const rule = compiled.error.includes("undeclared reference") ? `size([${text}\n]) == 1` : text;
+    return { input, rule, ours: "is refused", detail: compiled.error };
+  }
   const result = unlessRefused(CostExceeded, () => compiled.program.evaluate({}, COST_MAX));
   if (!result) return undefined;
   const { value } = result;

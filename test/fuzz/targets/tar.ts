@@ -109,7 +109,7 @@ function read(chunks: readonly Buffer[]): Promise<Item[] | undefined> {
 
 /**
  * Whether readers disagree about the archive: it has a global header, a long name together with an
- * extended header, or a size for an entry that is no file.
+ * extended header, a long name that continues in its padding, or a size for an entry that is no file.
  */
 function isAmbiguous(archive: Buffer): boolean {
   let flags = "";
@@ -117,7 +117,10 @@ function isAmbiguous(archive: Buffer): boolean {
     const header = archive.toString("latin1", at, at + TAR_BLOCK);
     if (header.slice(258, 262) !== "star") continue;
     const isFile = /[^1-6]/.test(header.charAt(156)) && !header.slice(0, 100).includes("/\0");
-    if (!isFile && Number.parseInt(header.slice(124, 136), 8) !== 0) return true;
+    const size = Number.parseInt(header.slice(124, 136), 8);
+    if (!isFile && size !== 0) return true;
+    const isLongName = /[LK]/.test(header.charAt(156));
+    if (isLongName && archive.indexOf(0, at + TAR_BLOCK) > at + TAR_BLOCK + size) return true;
     flags += header.charAt(156);
   }
   return /g|LK?x|xK?L/.test(flags);
