@@ -182,8 +182,8 @@ services:
       stderr: expect.stringContaining("data: it contains no Sagong cluster"),
     });
     expect(await readFile(join(app, "data/index.html"), "utf8")).toBe("edited");
-    write(".sagong/mark", "");
-    const test = `test ! -e .sagong/mark && wget -qO- http://localhost:${webPort}; exit 7`;
+    write(".sagong/log/mark", "");
+    const test = `test ! -e .sagong/log/mark && wget -qO- http://localhost:${webPort}; exit 7`;
     const tested = await finish("--reset", "--test", test);
     expect(tested).toMatchObject({ code: 7, stdout: "second" });
     expect(processes().filter(({ command }) => command.includes(dir))).toEqual([]);

@@ -1,5 +1,7 @@
 import type { Node, Pod } from "@sagong/orchestrator/api";
 import { describe, expect, it } from "vitest";
+import { until } from "../support/until.js";
+import { WAIT_MS } from "./api.js";
 import { expectLifecycle, expectStatusEndpoint } from "./lifecycle.js";
 import { podSpec } from "./pod-spec.js";
 import { testCluster } from "./test-cluster.js";
@@ -13,9 +15,13 @@ describe.concurrent("nodes and scheduling", () => {
 
   // Kubernetes: Conformance Tests should have at least two untainted nodes
   it("a cluster of two nodes has two that take any pod", async () => {
-    const nodes = await cluster.api.items<Node>(`${NODES}?labelSelector=kubernetes.io/os`);
-    const open = nodes.filter(({ spec }) => !spec?.taints?.length && !spec?.unschedulable);
-    expect(open).toHaveLength(2);
+    // A controller removes the taint of a new node a moment after the node is ready.
+    const open = await until("the taints are removed", WAIT_MS, async () => {
+      const nodes = await cluster.api.items<Node>(`${NODES}?labelSelector=kubernetes.io/os`);
+      const found = nodes.filter(({ spec }) => !spec?.taints?.length && !spec?.unschedulable);
+      expect(found).toHaveLength(2);
+      return found;
+    });
     for (const { status } of open) {
       expect(status?.conditions).toContainEqual(
         expect.objectContaining({ type: "Ready", status: "True" }),

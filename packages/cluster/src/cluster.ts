@@ -10,7 +10,6 @@ import type { KubeObject } from "@sagong/orchestrator/api";
 import type { Controller } from "@sagong/operator";
 import type { ClusterClient } from "./client/objects/cluster-client.js";
 import { connectCluster } from "./client/objects/connect-cluster.js";
-import { connectStore } from "./client/store/connect-store.js";
 import type { StoreClient } from "./client/store/store-client.js";
 import {
   type ApplyOptions,
@@ -26,12 +25,12 @@ import {
   inFields,
   takePlace,
 } from "./cluster-location.js";
+import { connectOwnStore } from "./connect-own-store.js";
 import { explainDiskError } from "./layout/disk-error.js";
 import { ClusterError } from "./layout/options.js";
 import type { InstalledControllers } from "./installed-controllers.js";
 import type { OpenConsole } from "./open-console.js";
-import { runSingle } from "./run/run-in-process.js";
-import type { RunningCluster } from "./run/running-cluster.js";
+import { type InProcessRun, runSingle } from "./run/run-in-process.js";
 import { parentLookup, ParentWatch } from "./testing/parent-watch.js";
 import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
 import { reportTimeMs, type Telling, warnBeforeTimeout } from "./testing/warn-before-timeout.js";
@@ -113,7 +112,7 @@ class OpenCluster implements Cluster {
   readonly kubeconfig: string;
   readonly etcdEndpoints: readonly string[];
   readonly #place: ClusterLocation;
-  readonly #running: RunningCluster;
+  readonly #running: InProcessRun;
   /** Only for test clusters: stops the cluster if the process that started ours ends. */
   readonly #parent: ParentWatch | undefined;
   readonly #start: Omit<Telling, "timeoutMs" | "look" | "say">;
@@ -127,7 +126,7 @@ class OpenCluster implements Cluster {
 
   constructor(
     place: ClusterLocation,
-    running: RunningCluster,
+    running: InProcessRun,
     start: Omit<Telling, "timeoutMs" | "look" | "say">,
   ) {
     this.#place = place;
@@ -149,7 +148,7 @@ class OpenCluster implements Cluster {
 
   get store(): StoreClient {
     this.#checkRunning();
-    this.#store ??= connectStore({ endpoints: this.etcdEndpoints });
+    this.#store ??= connectOwnStore(this.#running);
     return this.#store;
   }
 

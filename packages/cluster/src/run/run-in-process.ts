@@ -8,6 +8,7 @@ import { seededRandom } from "@sagong/base";
 import { randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates, type NodeAgent } from "@sagong/orchestrator";
 import { publishAuthority } from "@sagong/orchestrator/joining";
+import type { Channel } from "@sagong/rpc";
 import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
 import { recordRun } from "../layout/cluster-record.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
@@ -35,11 +36,16 @@ import { startMembers } from "./start-members.js";
 /** Number of first-started parts that a leaving machine still needs: log, companion, store and API server. */
 const LEAVING_PARTS = 4;
 
+export interface InProcessRun extends RunningCluster {
+  /** Opens channels to the members, which also reach the guarded keys. The caller closes them. */
+  readonly storeChannels: () => readonly Channel[];
+}
+
 /** Resolves when all components answer. Rejects after it has stopped everything again. */
 export async function runSingle(
   layout: ClusterLayout,
   dependencies: ClusterDependencies,
-): Promise<RunningCluster> {
+): Promise<InProcessRun> {
   const { clock, progress, signal, memberChange } = dependencies;
   await checkPorts(layout);
   for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
@@ -127,7 +133,12 @@ export async function runSingle(
       await nodesReady(layout, { clock, signal, client });
       if (layout.isKept) await publishJoinInfo(layout, { client, ca: api.pki.ca });
     });
-    return { clientUrls: store.clientUrls, pids: () => new Map(), close };
+    return {
+      clientUrls: store.clientUrls,
+      pids: () => new Map(),
+      storeChannels: () => store.memoryChannels(),
+      close,
+    };
   } catch (error) {
     await close();
     throw error;
