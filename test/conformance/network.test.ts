@@ -30,8 +30,11 @@ describe.concurrent("services and their endpoints", () => {
     pods = await Promise.all(
       ["east", "west"].map(async (one) => {
         await cluster.api.create(`${path}/pods`, serverPod(one, { app: "web", side: one }));
-        return cluster.api.when<Pod>(`${path}/pods/${one}`, ({ status }) =>
-          status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True"),
+        return cluster.api.when<Pod>(
+          `${path}/pods/${one}`,
+          ({ status }) =>
+            status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ??
+            false,
         );
       }),
     );
