@@ -4,7 +4,7 @@
  * Go's decoder, which clients know. Slower than JSON.parse, so it is used only for texts that need
  * it.
  */
-import { MAX_DEPTH_LEVELS } from "../limits.js";
+import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
 import { numberOf } from "./integer.js";
 
 /** For each object with a duplicate key: all its keys and values, in the order of the text. */
@@ -179,6 +179,9 @@ export class JsonParser {
       );
     if (/[.eE]/.test(text) && Number.isInteger(value))
       this.#wholeFloats.set(this.#path ?? "", text);
+    // Noting these is slow, and no object can have so many.
+    if (this.#wholeFloats.size > MAX_OBJECT_VALUES)
+      throw new JsonSyntaxError(`json: exceeds the limit of ${MAX_OBJECT_VALUES} values`);
     return value;
   }
 

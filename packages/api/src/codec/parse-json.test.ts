@@ -1,11 +1,16 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readJson } from "./json.js";
-import { MAX_DEPTH_LEVELS } from "../limits.js";
+import { MAX_DEPTH_LEVELS, MAX_OBJECT_VALUES } from "../limits.js";
 import { JsonSyntaxError } from "./json-parser.js";
 import { duplicateFields, parseJson } from "./parse-json.js";
 
 describe("parseJson()", () => {
+  it("stops at more whole floats than an object can have", () => {
+    const text = `[${"1.0,".repeat(MAX_OBJECT_VALUES)}1.0]`;
+    expect(() => parseJson(text)).toThrow("exceeds the limit of 100000 values");
+  });
+
   it.each(["1e999", "-1e999", "9".repeat(400)])(
     "refuses a number that no double can hold",
     (text) => {
