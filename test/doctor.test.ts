@@ -148,8 +148,10 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
   it("finds no problem behind Docker's firewall, and changes nothing", () =>
     withMachine(async (machine) => {
       await machine.must("iptables -P FORWARD DROP");
+      // The machine has copies of the volumes of other tests' pods, which may end at any time.
+      const mounts = "grep -v '/pods/.*/volume' /proc/mounts";
       const state = (): Promise<string> =>
-        machine.must("iptables -S; ip -o -4 address; cat /proc/mounts; ls -A . ..");
+        machine.must(`iptables -S; ip -o -4 address; ${mounts}; ls -A . ..`);
       const before = await state();
       const { code, stdout } = await machine.sagong("doctor");
       expect(stdout).toMatch(/^ok +runtime +runc .* starts a container$/m);

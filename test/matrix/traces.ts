@@ -1,6 +1,7 @@
 /** Finds what a cluster has left on a machine whose other programs keep still. */
 import assert from "node:assert/strict";
 import { existsSync, readdirSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import type { Shell } from "./shell.js";
 
@@ -36,7 +37,10 @@ export async function readTraces(root: Shell): Promise<Traces> {
 export async function assertAsBefore(root: Shell, before: Traces): Promise<void> {
   const now = await readTraces(root);
   const left = now.filter((line) => !before.includes(line));
-  const lost = before.filter((line) => !now.includes(line) && !line.startsWith("process:"));
+  // A test machine begins with copies of the mounts of other tests, which end when those tests do.
+  const mayEnd = (line: string): boolean =>
+    line.startsWith("process:") || line.startsWith(`mount: ${tmpdir()}/sagong-`);
+  const lost = before.filter((line) => !now.includes(line) && !mayEnd(line));
   assert.deepEqual({ left, lost }, { left: [], lost: [] });
 }
 
