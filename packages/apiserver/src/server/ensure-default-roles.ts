@@ -3,6 +3,7 @@
  * created. Runs once per server start, like kube-apiserver's post-start hook rbac/bootstrap-roles.
  */
 import { isApiError } from "@sagong/api/api-status";
+import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
 import { type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
 import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, ROLE_BINDINGS, ROLES } from "@sagong/api/resources";
 import type { ObjectClient } from "@sagong/client/object-client";
@@ -13,20 +14,36 @@ import { defaultPolicy } from "../authorization/defaults/default-policy.js";
 export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
   const { clusterRoles, clusterRoleBindings, roles, roleBindings } = defaultPolicy();
   await Promise.all([
-    complete(client, CLUSTER_ROLES, clusterRoles, completedRole),
-    complete(client, CLUSTER_ROLE_BINDINGS, clusterRoleBindings, completedBinding),
-    complete(client, ROLES, roles, completedRole),
-    complete(client, ROLE_BINDINGS, roleBindings, completedBinding),
+    completeClusterRoles(client, clusterRoles),
+    complete(client, CLUSTER_ROLE_BINDINGS, { wanted: clusterRoleBindings }, completedBinding),
+    complete(client, ROLES, { wanted: roles }, completedRole),
+    complete(client, ROLE_BINDINGS, { wanted: roleBindings }, completedBinding),
   ]);
 }
 
+/**
+ * Stores each aggregated role after its parts. The controller would otherwise take away its rules
+ * until the parts exist.
+ */
+async function completeClusterRoles(
+  client: ObjectClient,
+  all: readonly ClusterRole[],
+): Promise<void> {
+  const { items } = await client.list(CLUSTER_ROLES);
+  const parts = all.filter(({ aggregationRule }) => !aggregationRule);
+  const aggregated = all.filter(({ aggregationRule }) => aggregationRule);
+  for (const wanted of [parts, ...aggregated.map((role) => [role])])
+    await complete(client, CLUSTER_ROLES, { wanted, items }, completedRole);
+}
+
+/** `items` are the stored objects. Default: they are read. */
 async function complete<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
-  wanted: readonly T[],
+  { wanted, items }: { readonly wanted: readonly T[]; readonly items?: readonly T[] },
   completed: (stored: T, wanted: T) => T | "other-role" | undefined,
 ): Promise<void> {
-  const { items } = await client.list(resource);
+  items ??= (await client.list(resource)).items;
   const stored = new Map(items.map((one) => [keyText(keyOf(one)), one]));
   await Promise.all(
     wanted.map(async (one) => {

@@ -1,0 +1,21 @@
+import { CLUSTER_ROLES, NAMESPACES } from "@sagong/api/resources";
+import { aggregatedRules } from "@sagong/api/types/cluster-role-aggregation";
+import { openControllerCluster } from "@sagong/orchestrator/testing/controller-cluster";
+import { expect, it, onTestFinished } from "vitest";
+import { ensureDefaultRoles } from "./ensure-default-roles.js";
+
+it("ensureDefaultRoles() stores each aggregated role after its parts", async () => {
+  const cluster = await openControllerCluster({ controllers: () => [] });
+  onTestFinished(() => cluster.close());
+  for (const name of ["kube-system", "kube-public"])
+    await cluster.client.create(NAMESPACES, { metadata: { name } });
+  await ensureDefaultRoles(cluster.client);
+  const { items } = await cluster.client.list(CLUSTER_ROLES);
+  const aggregated = items.filter(({ aggregationRule }) => aggregationRule);
+  expect(aggregated).toHaveLength(3);
+  for (const role of aggregated) {
+    const version = Number(role.metadata.resourceVersion);
+    const older = items.filter(({ metadata }) => Number(metadata.resourceVersion) <= version);
+    expect(aggregatedRules(role, older)).toEqual(role.rules);
+  }
+});
