@@ -29,7 +29,7 @@ export default defineConfig({
             "examples/**/*.test.ts",
             "test/tidy.test.ts",
           ],
-          exclude: ["examples/site/**"], // test/docs.test.ts runs it, as part of docs/operators.md.
+          exclude: ["examples/site/**"], // test/docs.test.ts runs it, as part of docs/develop/operators.md.
           // Generous: tests wait on conditions, and a busy machine is no failure.
           testTimeout: 30_000,
           hookTimeout: 30_000,

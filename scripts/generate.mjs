@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Writes all generated code (`gen/` folders) and `docs/flags.md`. With `--check` it writes nothing,
+ * Writes all generated code (`gen/` folders) and `docs/reference/flags.md`. With `--check` it writes nothing,
  * and fails if a file is out of date.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";

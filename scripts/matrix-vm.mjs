@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm run matrix:vm`: runs the matrix's scenario in a virtual machine. See docs/platforms.md. */
+/** `npm run matrix:vm`: runs the matrix's scenario in a virtual machine. See docs/reference/platforms.md. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

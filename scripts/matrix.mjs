@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm run matrix`: runs one scenario on many kinds of machines. See docs/platforms.md. */
+/** `npm run matrix`: runs one scenario on many kinds of machines. See docs/reference/platforms.md. */
 import { rmSync } from "node:fs";
 import { readCommandLine, refuse } from "./lib/command-line.mjs";
 import { prepare } from "./lib/prepare.mjs";

@@ -1,5 +1,5 @@
 // @ts-check
-/** `npm run release`: makes the archive for machines without Node (docs/install.md). */
+/** `npm run release`: makes the archive for machines without Node (docs/operate/install.md). */
 import { spawnSync } from "node:child_process";
 import { statSync } from "node:fs";
 import { resolve } from "node:path";

@@ -1,5 +1,5 @@
 /**
- * Tries every cell of docs/access.md on a cluster. Fails for a route, a listening port or a file of
+ * Tries every cell of docs/operate/access.md on a cluster. Fails for a route, a listening port or a file of
  * the data folder that the page does not have.
  */
 import { spawnSync } from "node:child_process";
@@ -33,7 +33,7 @@ import { repositoryRoot } from "./support/repository-root.js";
 import { findTool } from "./support/tools.js";
 import { until } from "./support/until.js";
 
-const PAGE = readFileSync(`${repositoryRoot()}/docs/access.md`, "utf8");
+const PAGE = readFileSync(`${repositoryRoot()}/docs/operate/access.md`, "utf8");
 const OFFSET = 3_000;
 const OTHER_UID = 54_321;
 const clock = realClock();
@@ -87,7 +87,7 @@ function byName(methods: readonly AnyMethod[]): ReadonlyMap<string, AnyMethod> {
 const namespaceOf = ({ cells }: TableRow): string =>
   cells["about"]?.includes("`red`") ? "red" : "blue";
 
-describe.skipIf(findTool("kubectl") === undefined)("docs/access.md", () => {
+describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () => {
   beforeAll(async () => {
     await cluster.start();
     const pki = await openPki(`${cluster.dataDir}/pki`, { clock });

@@ -1,5 +1,5 @@
 /**
- * A control plane on three machines, created with the commands of docs/machines.md. Each machine is
+ * A control plane on three machines, created with the commands of docs/operate/machines.md. Each machine is
  * a network namespace. The tests cut off and kill the first machine, bring it back at another address,
  * and remove and replace a machine.
  */

@@ -7,9 +7,9 @@ import { repositoryRoot } from "./support/repository-root.js";
 
 const examples = docExamples();
 
-it.each(["site.ts", "site.test.ts"])("docs/operators.md shows examples/site/%s", (file) => {
+it.each(["site.ts", "site.test.ts"])("docs/develop/operators.md shows examples/site/%s", (file) => {
   const read = (path: string): string => readFileSync(join(repositoryRoot(), path), "utf8");
-  expect(read("docs/operators.md")).toContain(`\n${read(`examples/site/${file}`)}\`\`\`\n`);
+  expect(read("docs/develop/operators.md")).toContain(`\n${read(`examples/site/${file}`)}\`\`\`\n`);
 });
 
 describe("examples under docs/", () => {

@@ -1,10 +1,10 @@
-/** Each promise in docs/guarantees.md names a check that exists. */
+/** Each promise in docs/store/guarantees.md names a check that exists. */
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { repositoryRoot } from "./support/repository-root.js";
 
 const read = (path: string): string => readFileSync(`${repositoryRoot()}/${path}`, "utf8");
-const page = read("docs/guarantees.md");
+const page = read("docs/store/guarantees.md");
 const promises = page.slice(page.indexOf("In short:"), page.indexOf("## Not promised"));
 const CHECKERS = "packages/robustness/src";
 const guarantees = ["check/guarantees.ts", "rollout/rollout-guarantees.ts"]
@@ -15,7 +15,7 @@ const namesIn = (text: string): string[] => text.match(/(?<=`)[\w./-]+(?=`)/g) ?
 const isFile = (name: string): boolean => name.endsWith(".ts");
 const isGuarantee = (name: string): boolean => new RegExp(`^  "?${name}"?:`, "m").test(guarantees);
 
-describe("docs/guarantees.md", () => {
+describe("docs/store/guarantees.md", () => {
   it("names a check in each promise", () => {
     const listed = promises.match(/^- .*(?:\n {2}.*)*/gm) ?? [];
     expect(listed.length).toBeGreaterThan(50);

@@ -25,9 +25,9 @@ describe.skipIf(!canRunMatrix())("the matrix", () => {
 });
 
 describe("the rows of the matrix", () => {
-  /** The cells of the first table below a heading of docs/platforms.md, without its head. */
+  /** The cells of the first table below a heading of docs/reference/platforms.md, without its head. */
   function tableBelow(heading: string): readonly (readonly string[])[] {
-    const page = readFileSync(`${repositoryRoot()}/docs/platforms.md`, "utf8");
+    const page = readFileSync(`${repositoryRoot()}/docs/reference/platforms.md`, "utf8");
     const [table = ""] = /^(?:\|.*\n)+/m.exec(page.split(`\n## ${heading}\n`)[1] ?? "") ?? [];
     const lines = table.trim().split("\n").slice(2);
     return lines.map((line) => line.match(/[^|`\s][^|`]*(?<! )/g) ?? []);
@@ -37,7 +37,7 @@ describe("the rows of the matrix", () => {
     expect(new Set(ROWS.flatMap(valuesOf))).toEqual(new Set(Object.values(DIMENSIONS).flat()));
   });
 
-  it("are those in docs/platforms.md", () => {
+  it("are those in docs/reference/platforms.md", () => {
     expect(tableBelow("The matrix")).toEqual(ROWS.map(valuesOf));
     const runs = tableBelow("A freshly booted machine").map((cells) => cells.slice(0, 2));
     expect(runs).toEqual(Object.entries(RUNS));

@@ -1,5 +1,5 @@
 /**
- * The page docs/monitoring.md as a user follows it, with a real Prometheus: its commands and scrape
+ * The page docs/operate/monitoring.md as a user follows it, with a real Prometheus: its commands and scrape
  * configuration, the alerts, and the series that public dashboards select.
  */
 import { type ChildProcess, spawn } from "node:child_process";
@@ -123,7 +123,7 @@ async function typePage(folder: string, dataDir: string): Promise<void> {
 
 /** The page's `sh` blocks, for the test's port offset, and for a Prometheus that looks every second. */
 function commandsOfPage(): string {
-  const page = readFileSync(`${repositoryRoot()}/docs/monitoring.md`, "utf8");
+  const page = readFileSync(`${repositoryRoot()}/docs/operate/monitoring.md`, "utf8");
   return [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)]
     .map(([, code = ""]) => code)
     .join("\n")

@@ -319,7 +319,7 @@ describe("tidy", () => {
     );
   });
 
-  it("docs/conformance.md lists Kubernetes' tests whose behaviour a test of ours shows", () => {
+  it("docs/reference/conformance.md lists Kubernetes' tests whose behaviour a test of ours shows", () => {
     const shown = tracked
       .filter((path) => /^test\/.*\.test\.ts$/.test(path))
       .flatMap((path) =>
@@ -327,7 +327,9 @@ describe("tidy", () => {
           ([, name]) => `${path}: ${name}`,
         ),
       );
-    const [, newer = ""] = read("docs/conformance.md").split("\n## Newer conformance tests\n");
+    const [, newer = ""] = read("docs/reference/conformance.md").split(
+      "\n## Newer conformance tests\n",
+    );
     const [chapter = ""] = newer.split("\n## ");
     const listed = chapter.split("\nIn [").flatMap((part) => {
       const [, path] = /^`(.+?)`\]/.exec(part) ?? [];

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Conformance tests that cannot pass, with the reason. docs/conformance.md contains the same table.
+ * Conformance tests that cannot pass, with the reason. docs/reference/conformance.md contains the same table.
  */
 
 const NO_TOKEN_SECRETS =

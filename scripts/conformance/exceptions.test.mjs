@@ -4,7 +4,10 @@ import { expect, it } from "vitest";
 import { EXCEPTIONS } from "./exceptions.mjs";
 
 it("the exceptions stand in the docs as in the report", () => {
-  const page = readFileSync(new URL("../../docs/conformance.md", import.meta.url), "utf8");
+  const page = readFileSync(
+    new URL("../../docs/reference/conformance.md", import.meta.url),
+    "utf8",
+  );
   const rows = page.split("\n").map((line) => line.split("|").map((cell) => cell.trim()));
   const shown = rows.flatMap(([, test = "", reason = ""]) => {
     const name = test.replaceAll("`", "");

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Generates `docs/flags.md` from the table with which `sagong store` parses its flags. The table is
+ * Generates `docs/reference/flags.md` from the table with which `sagong store` parses its flags. The table is
  * TypeScript, so the package is built first if it is out of date. Returns path → text and writes
  * nothing.
  */
@@ -14,5 +14,5 @@ export async function flagsPage() {
   const tsc = `${root}node_modules/.bin/tsc`;
   execFileSync(tsc, ["-b", `${root}packages/kv`], { stdio: "inherit" });
   const { storeFlagsPage } = await import(`${root}packages/kv/dist/config/store-flags-page.js`);
-  return new Map([["docs/flags.md", storeFlagsPage()]]);
+  return new Map([["docs/reference/flags.md", storeFlagsPage()]]);
 }

@@ -327,7 +327,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
       theirs === DENIED,
   },
   {
-    // Sagong follows the release that it reports, 3.6.0. docs/security.md gives the reason.
+    // Sagong follows the release that it reports, 3.6.0. docs/store/security.md gives the reason.
     name: "etcd since 3.6.9 lists its members only after a login",
     goneIn: Number.POSITIVE_INFINITY,
     // The program has learnt the ids of our members, but not those of etcd's.

@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { repositoryRoot } from "./repository-root.js";
 import { run } from "./tools.js";
 
@@ -49,7 +49,7 @@ const NAMED = /^\/\/ ([a-z-]+)(?:\.test)?\.ts\n/;
 const PROMISED = /console\.log\(.*\); \/\/ (.*)$/gm;
 
 export function docExamples(): readonly DocExample[] {
-  return readdirSync(join(root, "docs"))
+  return readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((file) => file.endsWith(".md"))
     .flatMap((file) => examplesOf(file.slice(0, -".md".length)));
 }
@@ -59,7 +59,7 @@ function examplesOf(page: string): readonly DocExample[] {
   return [...text.matchAll(FENCED)]
     .filter(([, code = ""]) => /from "sagong(?:\/[a-z]+)?"/.test(code))
     .map(({ 1: code = "", index }) => ({
-      name: NAMED.exec(code)?.[1] ?? `${page}-${text.slice(0, index).split("\n").length}`,
+      name: NAMED.exec(code)?.[1] ?? `${basename(page)}-${text.slice(0, index).split("\n").length}`,
       code,
       prints: [...code.matchAll(PROMISED)].map(([, line = ""]) => line),
     }));

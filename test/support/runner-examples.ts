@@ -1,4 +1,4 @@
-/** Runs the examples of docs/testing.md with their test runners in a user's project. */
+/** Runs the examples of docs/develop/testing.md with their test runners in a user's project. */
 import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { repositoryRoot } from "./repository-root.js";
@@ -53,10 +53,10 @@ export async function runExample(
   user: Stranger,
   { module, file, command }: Runner,
 ): Promise<string> {
-  const page = readFileSync(join(repositoryRoot(), "docs/testing.md"), "utf8");
+  const page = readFileSync(join(repositoryRoot(), "docs/develop/testing.md"), "utf8");
   const examples = [...page.matchAll(/^```[jt]s\n([\s\S]*?)^```$/gm)].map(([, code = ""]) => code);
   const code = examples.find((one) => one.includes(`from "${module}"`));
-  if (code === undefined) throw new Error(`docs/testing.md has no example for ${module}`);
+  if (code === undefined) throw new Error(`docs/develop/testing.md has no example for ${module}`);
   writeFileSync(join(user.project, file), code);
   const { stdout, stderr } = await user.run("sh", ["-c", command], LIMIT_MS);
   return `${stdout}${stderr}`;

@@ -1,6 +1,6 @@
 /**
  * The limits of requests to the API server and of its answers. They bound the time and memory of
- * one request. docs/limits.md lists them, and a test compares that table with this file.
+ * one request. docs/reference/limits.md lists them, and a test compares that table with this file.
  */
 import { ApiError, badRequest } from "./api-status.js";
 

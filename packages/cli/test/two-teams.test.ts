@@ -33,7 +33,7 @@ import {
   startPods,
 } from "./team-cluster.js";
 
-const PAGE = readFileSync(new URL("../../../docs/access.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../../docs/operate/access.md", import.meta.url), "utf8");
 const MARKER = "crimson";
 const SHOWN = new RegExp(`${MARKER}|${btoa(MARKER).slice(0, 8)}`);
 
@@ -151,7 +151,7 @@ describe("a team with edit in its namespace", () => {
     expect((await blue.run(getCommand, "namespace red")).err).toContain("is forbidden");
   });
 
-  it("can use only its own hosts under the policy of docs/access.md", async () => {
+  it("can use only its own hosts under the policy of docs/operate/access.md", async () => {
     const [, stdin = ""] = /```yaml\n(.*?)```/s.exec(PAGE) ?? [];
     expect(await cluster.run(applyCommand, "-f -", { stdin })).toMatchObject({ code: 0 });
     const errorOf = async (apiVersion: string, kind: string, spec: object): Promise<string> => {
@@ -324,7 +324,7 @@ describe("a team gets nothing of the other", () => {
   });
 });
 
-describe("docs/access.md", () => {
+describe("docs/operate/access.md", () => {
   const USERS = {
     anonymous: "system:anonymous",
     "local user": "system:anonymous",

@@ -69,10 +69,10 @@ afterAll(async () => {
 });
 
 it.skipIf(process.platform !== "linux")(
-  "lacks exactly the metrics of etcd that docs/monitoring.md lists",
+  "lacks exactly the metrics of etcd that docs/operate/monitoring.md lists",
   () => {
     const names = read("./etcd-metric-names.txt").trim().split("\n");
-    const [, section = ""] = read("../../../docs/monitoring.md").split(
+    const [, section = ""] = read("../../../docs/operate/monitoring.md").split(
       "## Metrics of etcd that the store lacks",
     );
     const cells = [...section.matchAll(/^\| (`.*?) \|/gm)].map(([, cell]) => cell).join(" ");

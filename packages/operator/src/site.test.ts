@@ -1,4 +1,4 @@
-/** The operator that docs/operators.md begins with, against a cluster in memory. */
+/** The operator that docs/develop/operators.md begins with, against a cluster in memory. */
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { CONFIG_MAPS, DEPLOYMENTS, EVENTS } from "@sagong/api/resources";

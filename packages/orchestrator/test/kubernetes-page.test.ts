@@ -1,4 +1,4 @@
-/** Compares docs/kubernetes.md with the kinds that the server provides. */
+/** Compares docs/reference/kubernetes.md with the kinds that the server provides. */
 import { readFileSync } from "node:fs";
 import type { ServedDefinition } from "@sagong/api/resource-catalogue";
 import { BUILT_IN_KINDS } from "@sagong/api/kinds/built-in-kinds";
@@ -6,7 +6,10 @@ import { apiVersionOf } from "@sagong/api/resource";
 import { loadSchema } from "@sagong/api/load-schema";
 import { expect, it } from "vitest";
 
-const PAGE = readFileSync(new URL("../../../docs/kubernetes.md", import.meta.url), "utf8");
+const PAGE = readFileSync(
+  new URL("../../../docs/reference/kubernetes.md", import.meta.url),
+  "utf8",
+);
 
 it("lists every kind, and whether anything acts on it", () => {
   const [, section = ""] = PAGE.split("## Kinds\n");

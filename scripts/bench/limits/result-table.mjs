@@ -80,7 +80,7 @@ export function cellsOf(result) {
   ];
 }
 
-/** The part of docs/limits.md that shows a recorded run. @param {LimitsRecord} record */
+/** The part of docs/reference/limits.md that shows a recorded run. @param {LimitsRecord} record */
 export function resultSection({ machine, load, results }) {
   const rows = [COLUMNS, ...results.map(cellsOf)];
   const widths = COLUMNS.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));

@@ -1,4 +1,4 @@
-/** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. docs/security.md lists them. */
+/** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. docs/store/security.md lists them. */
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
 import { realClock } from "@sagong/base/real";
 import {

@@ -1,6 +1,6 @@
 /**
  * Past vulnerabilities of Kubernetes in the API server's requests to other servers for a user.
- * docs/security.md lists them.
+ * docs/store/security.md lists them.
  */
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";

@@ -5,7 +5,7 @@ import { createProgram, parseArguments } from "../command-line.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 
 const ABOUT = `
-The rules use metrics that Sagong's components serve. docs/monitoring.md has the scrape configuration.
+The rules use metrics that Sagong's components serve. docs/operate/monitoring.md has the scrape configuration.
 
 Examples:
   sagong alerts > /etc/prometheus/sagong.rules.yml

@@ -25,7 +25,7 @@ const COMPOSE =
 describe("sagong import", () => {
   it("gives what the page about it shows", async () => {
     const page = readFileSync(
-      fileURLToPath(new URL("../../../../docs/import.md", import.meta.url)),
+      fileURLToPath(new URL("../../../../docs/develop/import.md", import.meta.url)),
       "utf8",
     );
     const [source = "", manifests] = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)].map(

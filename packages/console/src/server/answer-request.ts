@@ -33,7 +33,7 @@ interface Answer {
 /** Maximum size of a request. An object has at most 3 MiB, as in the API server. */
 const MAX_BODY_BYTES = 4 * 1024 * 1024;
 
-/** The routes beside the calls and the files of the page. Each needs a row in docs/access.md. */
+/** The routes beside the calls and the files of the page. Each needs a row in docs/operate/access.md. */
 export const CONSOLE_PATHS = { stream: "/stream", signIn: "/sign-in" } as const;
 
 const MAX_MESSAGE_BYTES = 64 * 1024;

@@ -1,4 +1,4 @@
-/** Creates `docs/flags.md`. `npm run generate` writes the file. */
+/** Creates `docs/reference/flags.md`. `npm run generate` writes the file. */
 import { FEATURE_GATES } from "./feature-gates.js";
 import { environmentName, FLAG_GROUPS } from "./flag-table.js";
 

@@ -22,7 +22,7 @@ export function storeHelp(): string {
     "",
     `Each flag also has a variable, such as ${environmentName("data-dir")}. The flag overrides it.`,
     "",
-    "etcd's other flags have no effect, and the log says why. docs/flags.md lists them all.",
+    "etcd's other flags have no effect, and the log says why. docs/reference/flags.md lists them all.",
     "",
     "Examples:",
     "  sagong store --data-dir /var/lib/sagong",

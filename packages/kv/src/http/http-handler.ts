@@ -72,7 +72,7 @@ interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** All routes, with the paths below them. Nothing else is served. Each needs a row in docs/access.md. */
+/** All routes, with the paths below them. Nothing else is served. Each needs a row in docs/operate/access.md. */
 export const HTTP_ROUTES: readonly string[] = [
   "/v3",
   "/v3beta",

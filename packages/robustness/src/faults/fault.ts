@@ -42,7 +42,7 @@ export interface UncoveredFault extends FaultEntry {
 
 export interface CoveredFault extends FaultEntry {
   readonly isCovered: true;
-  /** The store's promise during this fault, in addition to those that always apply (docs/guarantees.md). */
+  /** The store's promise during this fault, in addition to those that always apply (docs/store/guarantees.md). */
   readonly promise: string;
   /**
    * Set if the fault removes data that a member's disk had confirmed, or makes the disk lie; see

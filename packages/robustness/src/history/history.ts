@@ -212,7 +212,7 @@ export interface LeaseLookup {
 
 /** A violated guarantee, described for people in one sentence or a few lines. */
 export interface Violation {
-  /** The guarantee's name in docs/guarantees.md, in kebab-case: `linearizable`, `watch-ordered`, … */
+  /** The guarantee's name in docs/store/guarantees.md, in kebab-case: `linearizable`, `watch-ordered`, … */
   readonly guarantee: string;
   readonly text: string;
   readonly atMs?: number;

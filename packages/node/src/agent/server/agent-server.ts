@@ -68,7 +68,7 @@ export interface AgentServerDependencies {
   }) => Promise<ContainerLog | { readonly error: string }>;
 }
 
-/** All routes except streams, with the paths below them. Each needs a row in docs/access.md. */
+/** All routes except streams, with the paths below them. Each needs a row in docs/operate/access.md. */
 export const AGENT_ROUTES: readonly string[] = [
   "/configz",
   "/containerLogs/NAMESPACE/POD/CONTAINER",
