@@ -55,7 +55,6 @@ const DEBIAN = {
   etcd: "etcd-server",
   etcdctl: "etcd-client",
   h2load: "nghttp2-client",
-  haproxy: "haproxy",
   ip: "iproute2",
   iptables: "iptables",
   newuidmap: "uidmap",

@@ -7,14 +7,13 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { Agent, createServer, get, type IncomingMessage, request } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { connectWithKubeconfig } from "@sagong/orchestrator";
 import { ENDPOINT_SLICES, INGRESSES, SERVICES } from "@sagong/api/resources";
 import { realClock } from "@sagong/base/real";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { LocalCluster, processes } from "./support/local-cluster.js";
 import { repositoryRoot } from "./support/repository-root.js";
-import { findTool } from "./support/tools.js";
 import { until } from "./support/until.js";
 
 const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
@@ -133,46 +132,21 @@ describe.skipIf(process.platform !== "linux")("an ingress with much work", () =>
     await until("the successor ends too", WAIT_MS, async () => expect(workers()).toEqual([]));
   });
 
-  it("starts haproxy again when it is killed, and takes it along when it is killed itself", async (test) => {
-    if (findTool("haproxy") === undefined) return test.skip();
-    const mark = `INGRESS_OF=${cluster.kubeconfig}`;
-    const haproxies = (): readonly number[] =>
-      processes()
-        .filter(({ command }) => /^[^\0]*haproxy\0/.test(command))
-        .filter(({ environment }) => environment.includes(mark))
-        .map(({ pid }) => pid);
+  it("accepts --ingress-engine=haproxy, logs a note and forwards requests itself", async () => {
     const place = { host: HOST, port: PORT_OFFSET + 10_090 };
     const flags = ["--ingress-engine=haproxy", `--http-port=${place.port}`, "--https-port=0"];
-    const owner = spawn(
-      process.execPath,
-      [SAGONG, "ingress", `--kubeconfig=${cluster.kubeconfig}`, ...flags],
-      {
-        env: {
-          ...process.env,
-          INGRESS_OF: cluster.kubeconfig,
-          TMPDIR: dirname(cluster.kubeconfig),
-        },
-        stdio: "inherit",
-      },
-    );
-    const answers = async (): Promise<void> => {
+    const args = [SAGONG, "ingress", `--kubeconfig=${cluster.kubeconfig}`, ...flags];
+    const own = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
+    onTestFinished(() => void own.kill("SIGKILL"));
+    let log = "";
+    for (const output of [own.stdout, own.stderr]) output.on("data", (text) => (log += text));
+    await until("the ingress answers", WAIT_MS, async () => {
       const asked = get({ ...place, agent: false });
       const [response] = (await once(asked, "response")) as [IncomingMessage]; // See above.
       response.resume();
       expect(response.statusCode).toBe(200);
-    };
-    await until("haproxy answers", WAIT_MS, answers);
-    const first = haproxies();
-    expect(first.length).toBeGreaterThan(0);
-    for (const pid of first) process.kill(pid, "SIGKILL");
-    await until("its successor answers", WAIT_MS, answers);
-    owner.kill("SIGKILL");
-    await until("the successor ends too", WAIT_MS, async () => expect(haproxies()).toEqual([]));
-    await until("its folder is removed", WAIT_MS, async () =>
-      expect(readdirSync(dirname(cluster.kubeconfig))).not.toContainEqual(
-        expect.stringContaining("sagong-ingress-"),
-      ),
-    );
+      expect(log).toContain("--ingress-engine=haproxy has no effect");
+    });
   });
 });
 

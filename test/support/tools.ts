@@ -15,7 +15,6 @@ export type Tool =
   | "chromium"
   | "etcd"
   | "etcdctl"
-  | "haproxy"
   | "kube-controller-manager"
   | "kube-scheduler"
   | "newuidmap"

@@ -68,12 +68,13 @@ export function transportOption(): Option {
     .default(DEFAULT_TRANSPORT);
 }
 
-/** Option for the program that forwards plain requests of ingresses. The value is `flags.ingressEngine`. */
+/** Logged for `--ingress-engine=haproxy`. */
+export const HAPROXY_NOTE =
+  "--ingress-engine=haproxy has no effect: the ingress forwards all requests itself";
+
+/** A released option that is accepted and has no effect. The value is `flags.ingressEngine`. */
 export function ingressEngineOption(): Option {
-  return new Option(
-    "--ingress-engine <name>",
-    "program that forwards requests from ingresses to pods; haproxy needs less CPU time than sagong, but must be installed",
-  )
+  return new Option("--ingress-engine <name>", "has no effect; accepted for older scripts")
     .choices(["sagong", "haproxy"])
     .default("sagong");
 }

@@ -1,7 +1,6 @@
 // Ingresses and gateways. This separate entry point does not load the other components.
 export { ipFamilyOf } from "@sagong/api/meta/ip-address";
 export { connectWithKubeconfig } from "@sagong/client/connect-with-kubeconfig";
-export { findHaproxy } from "@sagong/network/ingress/haproxy/find-haproxy";
 export {
   INGRESS_DEFAULTS,
   type IngressOptions,

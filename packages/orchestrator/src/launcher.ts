@@ -34,8 +34,6 @@ export {
   revokeCertificates,
 } from "@sagong/client/pki/revocations";
 export { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
-export { findHaproxy } from "@sagong/network/ingress/haproxy/find-haproxy";
-export type { HaproxyProgram } from "@sagong/network/ingress/haproxy/haproxy-process";
 export { runTool } from "@sagong/network/nftables/run-tool";
 export { readSockets } from "@sagong/network/proxy/sockets/read-sockets";
 export {

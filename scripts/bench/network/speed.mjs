@@ -22,8 +22,6 @@ const ALONE_PORT = 10_089;
 const HAPROXY_PORT = 10_081;
 const SAME_FIELDS_PORT = 10_084;
 const NGINX_PORT = 10_083;
-/** HTTP ports of ingresses that use haproxy, by the number of its threads. */
-const ENGINE_PORTS = { 1: 10_085, 2: 10_087 };
 /**
  * Number of measurements of each proxy for ingresses. Many short ones are compared better than a few
  * long ones, because the speed of the machine changes.
@@ -101,12 +99,6 @@ async function compareProxies(bench, { folder, requests }) {
       process: bench.startPart("ingress", [...aloneArgs, "--max-processes=1"]),
     },
   ];
-  for (const [threads, port] of isInstalled("haproxy") ? Object.entries(ENGINE_PORTS) : []) {
-    const ports = [`--http-port=${port}`, `--https-port=${port + 1}`];
-    const flags = ["--ingress-engine=haproxy", `--max-processes=${threads}`];
-    const process = bench.startPart("ingress", [...ports, ...flags]);
-    proxies.push({ name: `ingress, haproxy × ${threads}`, port, process });
-  }
   for (const { name, program, port, settings, args: argsOf } of OTHERS) {
     if (!isInstalled(program)) continue;
     const file = `${folder}/${port}.conf`;

@@ -6,7 +6,6 @@ import { availableParallelism } from "node:os";
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
 import {
   connectWithKubeconfig,
-  findHaproxy,
   INGRESS_DEFAULTS,
   ipFamilyOf,
   startIngress,
@@ -16,6 +15,7 @@ import {
 import { InvalidArgumentError, Option } from "commander";
 import {
   createProgram,
+  HAPROXY_NOTE,
   ingressEngineOption,
   parseArguments,
   wholeNumber,
@@ -39,8 +39,6 @@ interface Flags {
 const PORT_MAX = 65_535;
 /** Default limit of processes. One forwards more than 10,000 requests a second. */
 const PROCESSES_MAX = 4;
-/** CPU cores for each thread of haproxy by default. The other ones are for pods and clients. */
-const CORES_OF_THREAD = 2;
 
 export async function ingressCommand(args: readonly string[], io: Io): Promise<number> {
   const { hosts, httpPort, httpsPort } = INGRESS_DEFAULTS;
@@ -64,7 +62,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     .addOption(
       new Option(
         "--max-processes <n>",
-        "maximum number of processes for requests; another one starts when the others are busy. With haproxy: number of its threads, by default half as many",
+        "maximum number of processes for requests; another one starts when the others are busy",
       )
         .argParser(processes)
         .default(
@@ -87,18 +85,16 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
   if (exit !== undefined) return exit;
   const { kubeconfig, logLevel, listen, maxProcesses, worker, ingressEngine, ...rest } =
     program.opts<Flags>();
-  const isChosen = program.getOptionValueSource("maxProcesses") !== "default";
-  const threads = isChosen ? maxProcesses : Math.ceil(maxProcesses / CORES_OF_THREAD);
   return runDaemon(
     {
       name: "ingress",
       logLevel,
       start: async (surroundings) => {
-        const haproxy = ingressEngine === "haproxy" ? await findHaproxy(io.env) : undefined;
+        if (ingressEngine === "haproxy" && worker === undefined)
+          surroundings.logger.warn(HAPROXY_NOTE);
         const { client } = connectWithKubeconfig(kubeconfig, surroundings);
         const dependencies = { ...surroundings, client };
         const options = { ...rest, hosts: listen };
-        const processesMax = haproxy ? threads : maxProcesses;
         const ingress =
           worker !== undefined && io.parent
             ? await startIngressWorker(io.parent, options, {
@@ -106,7 +102,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
                 logger: surroundings.logger.with({ worker }),
               })
             : await startIngress(
-                { ...options, workers: workerProgram(args, io, processesMax), haproxy },
+                { ...options, workers: workerProgram(args, io, maxProcesses) },
                 dependencies,
               );
         return {

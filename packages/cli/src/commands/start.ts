@@ -25,13 +25,14 @@ import {
   requireImages,
   runProcesses,
 } from "@sagong/cluster/parts";
-import { findHaproxy, loadBridgeFilterWithoutRoot } from "@sagong/orchestrator/launcher";
+import { loadBridgeFilterWithoutRoot } from "@sagong/orchestrator/launcher";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import {
   createProgram,
   historyOption,
+  HAPROXY_NOTE,
   ingressEngineOption,
   ipAddress,
   parseArguments,
@@ -155,8 +156,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     if (kind !== "pods" && options.advertiseAddress !== undefined)
       throw new ClusterError(NOT_REACHED);
     requireImages(runtimeChoice(rest), { isSingle: options.single });
-    const haproxy = rest.ingressEngine === "haproxy" ? await findHaproxy(io.env) : undefined;
     const progress = new Progress(io, clock);
+    if (rest.ingressEngine === "haproxy") progress.say(HAPROXY_NOTE);
     const isInNamespace = kind === "pods" && needsNamespace();
     if (isInNamespace) checkNamespaceFlags(options);
     const outerAddress = kind === "pods" ? podsAddress(options, progress) : undefined;
@@ -196,7 +197,6 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           advertiseAddress,
           isInNamespace,
           masqueradesAll,
-          haproxy,
           hasRun: hasRun(options.dataDir),
         });
         const summary = async (seconds: number): Promise<string> => {

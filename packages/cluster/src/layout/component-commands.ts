@@ -133,7 +133,6 @@ export function partsOf(layout: ClusterLayout): readonly Part[] {
       `--listen=${[...new Set([HOST, layout.address])].join(",")}`,
       `--http-port=${layout.ingressPorts.http}`,
       `--https-port=${layout.ingressPorts.https}`,
-      ...(layout.haproxy ? ["--ingress-engine=haproxy"] : []),
       ...machineArgs,
     ]),
     ...(layout.proxyMode === "none" ? [] : [part("proxy", ["proxy", ...proxyArgs(layout)])]),

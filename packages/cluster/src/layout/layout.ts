@@ -12,7 +12,7 @@
  *   <data-dir>/log/<part>.log    output of each process
  */
 import { join } from "node:path";
-import type { HaproxyProgram, WantedRuntime } from "@sagong/orchestrator/launcher";
+import type { WantedRuntime } from "@sagong/orchestrator/launcher";
 import { DEFAULT_TRANSPORT, type Transport } from "@sagong/rpc";
 import { dnsServiceIp, isReached, loopbackOctet, olderNetwork } from "./network.js";
 import type { ClusterOptions, ProxyMode } from "./options.js";
@@ -86,8 +86,6 @@ export interface ClusterLayout {
   readonly podDns: string | undefined;
   /** HTTP and HTTPS for ingresses and gateways. The cluster also starts if one of these ports is in use. */
   readonly ingressPorts: { readonly http: number; readonly https: number };
-  /** The program for plain requests of ingresses. Undefined: our own engine handles all. */
-  readonly haproxy?: HaproxyProgram | undefined;
   /** Metrics of the service proxy. */
   readonly proxyPort: number;
   readonly apiUrl: string;
@@ -152,7 +150,6 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     certSans: [],
     schedulerConfig,
     historyMs: options.historyMs,
-    haproxy: options.haproxy,
     containerRuntime: options.containerRuntime ?? { kind: "auto" },
     pkiDir: join(dataDir, "pki"),
     storePkiDir: join(dataDir, "pki", "etcd"),

@@ -5,7 +5,7 @@ import {
   RuntimeConfigError,
   servedKinds,
 } from "@sagong/orchestrator/launcher";
-import type { HaproxyProgram, WantedRuntime } from "@sagong/orchestrator/launcher";
+import type { WantedRuntime } from "@sagong/orchestrator/launcher";
 import type { Transport } from "@sagong/rpc";
 import type { NetworkRecord } from "./network.js";
 
@@ -33,8 +33,6 @@ export interface ClusterOptions {
   readonly hasRun?: boolean | undefined;
   /** Method that forwards connections from services to pods. Default: depends on the network. */
   readonly proxyMode?: ProxyMode | undefined;
-  /** The program for plain requests of ingresses. Default: our own engine handles all. */
-  readonly haproxy?: HaproxyProgram | undefined;
   /** The network that the folder was created with; undefined for folders of version 0.1.0. */
   readonly network?: NetworkRecord | undefined;
   /** Address of this machine for pods that have networks of their own. */

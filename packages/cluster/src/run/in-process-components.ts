@@ -273,14 +273,14 @@ export async function runIngress({
   parts,
   ...around
 }: InProcessCluster): Promise<void> {
-  const { address, haproxy, ingressPorts, machine: nodeName } = layout;
+  const { address, ingressPorts, machine: nodeName } = layout;
   const { http: httpPort, https: httpsPort } = ingressPorts;
   const { startIngress } = await import("@sagong/orchestrator/ingress"); // Loaded on demand, see above.
   const client = api.inProcessClient(componentUser("system:kube-ingress"));
   const logger = around.logger.with({ part: "ingress" });
   parts.push(
     await startIngress(
-      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, nodeName, haproxy },
+      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, nodeName },
       { ...around, logger, client },
     ),
   );

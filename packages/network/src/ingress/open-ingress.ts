@@ -15,22 +15,17 @@ import { Http2Client } from "./http/http2-client.js";
 import { IngressServer, type IngressServerOptions } from "./http/ingress-server.js";
 import { RequestHandler } from "./http/request-handler.js";
 import { publicAddresses } from "./ingress-status.js";
-import type { Entry, ServicePortKey } from "./routes/route.js";
-import type { RouteTable } from "./routes/route-table.js";
-import type { ServiceEndpoints } from "./routes/service-endpoints.js";
 import { RouteInformers } from "./route-informers.js";
 
 export interface OpenIngressOptions extends Pick<
   IngressServerOptions,
-  "hosts" | "isBehindProxy" | "ports" | "onListening"
+  "hosts" | "ports" | "onListening"
 > {
   readonly nodeName?: string | undefined;
   /** The certificate for hosts that have none. */
   readonly defaultPair: KeyPair;
   /** Whether this process writes the status of gateways. */
   readonly writesStatus: boolean;
-  /** Called when routes, endpoints or certificates may have changed. */
-  readonly onChange?: () => void;
 }
 
 export interface OpenIngress {
@@ -38,12 +33,6 @@ export interface OpenIngress {
   readonly server: IngressServer;
   /** The service of the ingress. It is only published after its `start`. */
   readonly service: PublishedService;
-  readonly certificates: Certificates;
-  /** Undefined until the routes are known. */
-  readonly table: () => RouteTable | undefined;
-  readonly endpointsOf: (key: ServicePortKey) => ServiceEndpoints;
-  /** Must be called if another program listens on the ports of the ingress. */
-  readonly listensAt: (ports: Readonly<Partial<Record<Entry, number>>>) => void;
   /** Resolves when the routes are known. Until then every response has the status 503. */
   synced(signal: AbortSignal): Promise<void>;
   /** Closes the other parts. Called after the server was closed. */
@@ -51,16 +40,7 @@ export interface OpenIngress {
 }
 
 export function openIngress(
-  {
-    hosts,
-    ports,
-    isBehindProxy = false,
-    nodeName,
-    defaultPair,
-    writesStatus,
-    onListening,
-    onChange = () => {},
-  }: OpenIngressOptions,
+  { hosts, ports, nodeName, defaultPair, writesStatus, onListening }: OpenIngressOptions,
   dependencies: ComponentDependencies,
 ): OpenIngress {
   const { clock, logger } = dependencies;
@@ -69,7 +49,6 @@ export function openIngress(
   const certificates = new Certificates((key) => secrets.get(key), { logger });
   const routes = new RouteInformers(context, {
     onCertificates: (uses) => certificates.use(uses),
-    onChange,
   });
   const service = new PublishedService(context, {
     namespace: "kube-system",
@@ -84,17 +63,10 @@ export function openIngress(
   const http1 = new ConnectionPool({ clock });
   const http2 = new Http2Client({ clock });
   let open: ReturnType<typeof nodePortsOf> = {};
-  const listensAt: OpenIngress["listensAt"] = (now) => {
-    open = now;
-    onListening(now);
-  };
-  const sources: Pick<OpenIngress, "endpointsOf" | "table"> = {
-    table: () => routes.table,
-    endpointsOf: (key) => routes.endpointsOf(key),
-  };
   const handler = new RequestHandler({
     ...dependencies,
-    ...sources,
+    table: () => routes.table,
+    endpointsOf: (key) => routes.endpointsOf(key),
     doors: () => [open, nodePortsOf(service.service)],
     askHttp1: http1.ask,
     askHttp2: http2.ask,
@@ -105,8 +77,10 @@ export function openIngress(
       ports,
       tls: { ...defaultPair, contextOf: (name) => certificates.contextOf(name) },
       handle: (exchange) => handler.handle(exchange),
-      isBehindProxy,
-      onListening: listensAt,
+      onListening: (now) => {
+        open = now;
+        onListening(now);
+      },
     },
     { clock, logger },
   );
@@ -115,9 +89,6 @@ export function openIngress(
     context,
     server,
     service,
-    certificates,
-    ...sources,
-    listensAt,
     synced: async (signal) => {
       if (await servesGateways(context, signal)) {
         const addresses = writesStatus ? () => publicAddresses(service) : undefined;
@@ -126,7 +97,6 @@ export function openIngress(
       await context.synced(signal);
       await gateways?.prepare();
       routes.start(gateways);
-      secrets.onChange(onChange);
     },
     close: async () => {
       http1.close();

@@ -40,21 +40,13 @@ export class RouteInformers {
   /** The same endpoints by the objects in routes, which saves building a key for each request. */
   #endpointsOfRoutes = new WeakMap<ServicePortKey, ServiceEndpoints>();
   readonly #onCertificates: (uses: readonly CertificateUse[]) => void;
-  readonly #onChange: () => void;
   #gateways: GatewayInformers | undefined;
   #table: RouteTable | undefined;
   #isStale = false;
 
   constructor(
     context: ControllerContext,
-    {
-      onCertificates,
-      onChange,
-    }: {
-      readonly onCertificates: (uses: readonly CertificateUse[]) => void;
-      /** Called when routes or endpoints may have changed. */
-      readonly onChange: () => void;
-    },
+    { onCertificates }: { readonly onCertificates: (uses: readonly CertificateUse[]) => void },
   ) {
     this.#clock = context.clock;
     this.#ingresses = context.informer(INGRESSES);
@@ -64,7 +56,6 @@ export class RouteInformers {
     this.#slices = context.informer(ENDPOINT_SLICES);
     this.#slicesByLabel = this.#slices.index(BY_LABEL);
     this.#onCertificates = onCertificates;
-    this.#onChange = onChange;
   }
 
   /**
@@ -80,7 +71,6 @@ export class RouteInformers {
     this.#classes.onChange(later);
     const forget = (key: string): void => {
       if (this.#endpoints.delete(key)) this.#endpointsOfRoutes = new WeakMap();
-      this.#onChange();
     };
     this.#services.onChange((now, before) => forget(keyOfEither(now, before)));
     this.#namespaces.onChange((now, before) => {
@@ -132,7 +122,6 @@ export class RouteInformers {
     const plan = this.#gateways?.plan();
     this.#table = new RouteTable([...ours.flatMap(ingressRoutes), ...(plan?.routes ?? [])]);
     this.#onCertificates([...ours.flatMap(certificatesOf), ...(plan?.certificates ?? [])]);
-    this.#onChange();
   }
 }
 

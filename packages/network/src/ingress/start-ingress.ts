@@ -6,8 +6,6 @@ import { networkInterfaces } from "node:os";
 import { errorText } from "@sagong/base";
 import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
 import { selfSignedPair } from "./http/certificates.js";
-import type { HaproxyProgram } from "./haproxy/haproxy-process.js";
-import type { OpenHaproxy } from "./haproxy/open-haproxy.js";
 import { IngressStatus } from "./ingress-status.js";
 import { openIngress } from "./open-ingress.js";
 import type { Entry } from "./routes/route.js";
@@ -38,11 +36,6 @@ export interface IngressOptions {
   readonly nodeName?: string | undefined;
   /** Starts further processes under load. Default: this process serves all requests. */
   readonly workers?: WorkerProgram | undefined;
-  /**
-   * Sends plain requests through haproxy. This process then handles all others itself, without
-   * `workers`. Default: this process handles all requests.
-   */
-  readonly haproxy?: HaproxyProgram | undefined;
 }
 
 export interface RunningIngress extends RunningComponent {
@@ -60,19 +53,16 @@ export async function startIngress(
     graceMs = INGRESS_DEFAULTS.graceMs,
     nodeName,
     workers: program,
-    haproxy: haproxyProgram,
   }: IngressOptions,
   dependencies: ComponentDependencies,
 ): Promise<RunningIngress> {
   const { clock, logger } = dependencies;
   const defaultPair = selfSignedPair({ clock });
   let ports: RunningIngress["ports"] = {};
-  const place = { hosts, ports: { http: httpPort, https: httpsPort } };
-  let haproxy: OpenHaproxy | undefined;
   const parts = openIngress(
     {
-      ...place,
-      ...(haproxyProgram ? { hosts: [], isBehindProxy: true } : {}),
+      hosts,
+      ports: { http: httpPort, https: httpsPort },
       nodeName,
       defaultPair,
       writesStatus: true,
@@ -80,28 +70,19 @@ export async function startIngress(
         ports = open;
         parts.service.listensAt({ address: reachable(hosts.at(-1)), ports: open });
       },
-      onChange: () => haproxy?.changed(),
     },
     dependencies,
   );
   const { context, server, service } = parts;
   const status = new IngressStatus(context, service);
-  if (haproxyProgram) {
-    const { openHaproxy } = await import("./haproxy/open-haproxy.js"); // Few need it.
-    const threads = program?.processesMax ?? 1;
-    const options = { ...place, program: haproxyProgram, threads, defaultPair };
-    haproxy = await openHaproxy(parts, options, { clock, logger });
-    await haproxy.start();
-  }
   // With other nodes, the ports stay closed until the routes are known. A load balancer then chooses
   // another node, instead of passing on the status 503.
-  const listensLate = nodeName !== undefined && !haproxy;
-  if (!haproxy && !listensLate) await server.listen();
+  const listensLate = nodeName !== undefined;
+  if (!listensLate) await server.listen();
   const closing = new AbortController();
-  const workers =
-    program && !haproxyProgram
-      ? new IngressWorkers(server, { program, defaultPair, graceMs }, { clock, logger })
-      : undefined;
+  const workers = program
+    ? new IngressWorkers(server, { program, defaultPair, graceMs }, { clock, logger })
+    : undefined;
   const start = async (): Promise<void> => {
     await parts.synced(closing.signal);
     if (listensLate) await server.listen();
@@ -122,7 +103,6 @@ export async function startIngress(
     close: async () => {
       closing.abort(new Error("closed"));
       await service.withdraw();
-      await haproxy?.close(graceMs);
       await Promise.all([workers?.close(), server.close(graceMs)]);
       await status.close();
       await parts.close();

@@ -15,14 +15,10 @@ import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { Endpoint } from "@sagong/api/gen/discovery-v1";
 import type { IngressSpec } from "@sagong/api/gen/networking-v1";
 import { ENDPOINT_SLICES, INGRESSES, NAMESPACES, SERVICES } from "@sagong/api/resources";
-import { createLogger, delay, seededRandom } from "@sagong/base";
+import { delay, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type IngressOptions,
-  type RunningIngress,
-  startIngress,
-} from "@sagong/network/ingress/start-ingress";
+import { type RunningIngress, startIngress } from "@sagong/network/ingress/start-ingress";
 import { openMemoryCluster } from "./memory-cluster.js";
 
 export interface IngressCluster {
@@ -37,11 +33,6 @@ export interface IngressCluster {
     port?: Partial<ServicePort>,
   ): Promise<void>;
   route(name: string, spec: IngressSpec): Promise<void>;
-  /**
-   * Resolves when haproxy knows the first route. Before, our own engine handles all requests. Resolves
-   * at once if there is no haproxy.
-   */
-  haproxyRoutes(): Promise<void>;
   /** Sends a request like a browser for `http://HOST/PATH`, but to the ingress's own port. */
   get(url: string, options?: AskOptions): Promise<TestAnswer>;
   /** Repeats a request until the response is the wanted one. */
@@ -69,21 +60,14 @@ const namespace = "default";
 const HOST = "127.0.0.1";
 const POLL_MS = 10;
 
-/** `haproxy`: the program for plain requests. Default: our own engine handles all. */
-export async function openIngressCluster({
-  haproxy,
-}: Pick<IngressOptions, "haproxy"> = {}): Promise<IngressCluster> {
+export async function openIngressCluster(): Promise<IngressCluster> {
   const clock = realClock();
   const cluster = await openMemoryCluster({ clock });
   const { client } = cluster;
   await client.create(NAMESPACES, { metadata: { name: "kube-system" } });
-  let haproxyStarts = 0;
-  const logger = createLogger("info", ({ message }) => {
-    if (message === "haproxy serves requests") haproxyStarts++;
-  });
   const ingress = await startIngress(
-    { hosts: [HOST], httpPort: 0, httpsPort: 0, graceMs: 0, haproxy },
-    { client, clock, random: seededRandom(1), logger },
+    { hosts: [HOST], httpPort: 0, httpsPort: 0, graceMs: 0 },
+    { client, clock, random: seededRandom(1), logger: silentLogger },
   );
   await ingress.synced;
   const servers: NetServer[] = [];
@@ -134,9 +118,6 @@ export async function openIngressCluster({
     },
     route: async (name, spec) => {
       await client.create(INGRESSES, { metadata: { namespace, name }, spec });
-    },
-    haproxyRoutes: async () => {
-      while (haproxy && haproxyStarts < 2) await delay(clock, POLL_MS);
     },
     until: async (url, isWanted) => {
       for (;;) {

@@ -5,7 +5,6 @@ import type { Secret } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { KeyPair } from "@sagong/client/pki/pki";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
-import type { CertificatePair } from "../haproxy/certificate-files.js";
 import type { CertificateUse } from "../routes/certificate-use.js";
 
 interface Known {
@@ -56,19 +55,6 @@ export class Certificates {
     return undefined;
   }
 
-  /** All valid certificates with their keys, in the order of their precedence. */
-  pairs(): readonly CertificatePair[] {
-    return this.#uses.flatMap(({ hosts, secret }) => {
-      const shown = this.#read(secret);
-      if (!shown) return [];
-      const { data = {} } = this.#secretOf(secret) ?? {};
-      const texts = [data["tls.crt"], data["tls.key"]].map((text = "") =>
-        Buffer.from(text, "base64").toString("latin1"),
-      );
-      return { secret, hosts, names: dnsNamesOf(shown.certificate), pem: `${texts.join("\n")}\n` };
-    });
-  }
-
   #read(secret: string): Known["shown"] {
     const object = this.#secretOf(secret);
     const version = object?.metadata.resourceVersion;
@@ -91,14 +77,6 @@ export class Certificates {
       return undefined;
     }
   }
-}
-
-/** The names for which Node accepts the certificate. */
-function dnsNamesOf({ subject, subjectAltName = "" }: X509Certificate): readonly string[] {
-  const names = [...subjectAltName.matchAll(/(?:^|, )DNS:([^,"]+)/g)].map(([, name = ""]) => name);
-  const common = /^CN=(.+)$/m.exec(subject)?.[1];
-  const all = names.length === 0 && common !== undefined ? [common] : names;
-  return all.map((name) => name.toLowerCase());
 }
 
 /** A self-signed certificate for hosts that have none. Clients show a warning. */

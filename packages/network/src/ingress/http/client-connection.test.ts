@@ -14,7 +14,6 @@ async function open(onRequest: (exchange: Exchange) => void = () => {}) {
   const client = new ClientSocket();
   const requests: Exchange[] = [];
   const connection = new ClientConnection(client.socket, {
-    isBehindProxy: false,
     clock,
     timeouts: new ConnectionTimeouts({ clock }),
     onRequest: (exchange) => {

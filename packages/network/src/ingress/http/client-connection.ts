@@ -30,7 +30,7 @@ export const HEADER_BYTES: number = 32 * 1024;
 /** Idle timeout of a connection: the same as nginx's keepalive_timeout. */
 export const IDLE_MS = 75_000;
 /** Time from the first to the last byte of a request's head. */
-export const HEADERS_MS = 30_000;
+const HEADERS_MS = 30_000;
 /**
  * Time for which a client may continue to send after its request was answered. Then the connection
  * is closed.
@@ -51,7 +51,6 @@ const NO_BYTES = Buffer.alloc(0);
 export interface ClientConnectionOptions {
   readonly clock: Clock;
   readonly timeouts: ConnectionTimeouts;
-  readonly isBehindProxy: boolean;
   readonly onRequest: (exchange: Exchange) => void;
   readonly onClose: (connection: ClientConnection) => void;
 }
@@ -62,7 +61,6 @@ export class ClientConnection
   timeoutAtMs: number = Infinity;
   readonly entry: Entry;
   readonly peer: string;
-  readonly isBehindProxy: boolean;
   readonly #socket: Socket;
   readonly #writer: SocketWriter;
   readonly #options: ClientConnectionOptions;
@@ -94,7 +92,6 @@ export class ClientConnection
     this.#socket = socket;
     this.#writer = new SocketWriter(socket);
     this.#options = options;
-    this.isBehindProxy = options.isBehindProxy;
     this.entry = "encrypted" in socket ? "https" : "http";
     this.peer = socket.remoteAddress?.replace(/^::ffff:/, "") ?? "";
     socket.allowHalfOpen = true;

@@ -25,13 +25,12 @@ import {
 } from "@sagong/orchestrator/testing/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { ingressEngines } from "../testing/ingress-engines.js";
 import { selfSignedPair } from "./certificates.js";
 
-describe.each(await ingressEngines(process.env))("an ingress with $name", (engine) => {
+describe("an ingress", () => {
   let cluster: IngressCluster;
   beforeEach(async () => {
-    cluster = await openIngressCluster(engine);
+    cluster = await openIngressCluster();
   });
   afterEach(() => cluster.close());
 
@@ -41,7 +40,6 @@ describe.each(await ingressEngines(process.env))("an ingress with $name", (engin
     await cluster.serve("web", ports, port);
     await cluster.route("web", ruleTo("web", { host: "web.localhost" }));
     await cluster.until(URL_OF_WEB, ({ status }) => status !== 404);
-    await cluster.haproxyRoutes();
   }
 
   const saying = (text: string) =>
@@ -342,7 +340,6 @@ describe.each(await ingressEngines(process.env))("an ingress with $name", (engin
       "a length beside a transfer encoding",
       "POST / HTTP/1.1\r\nHost: web.localhost\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
       400,
-      200, // haproxy removes the length, as RFC 9112 §6.3 allows.
     ],
     [
       "two lengths",
@@ -358,25 +355,20 @@ describe.each(await ingressEngines(process.env))("an ingress with $name", (engin
       "an encoding that would be lost",
       "POST / HTTP/1.1\r\nHost: web.localhost\r\nTransfer-Encoding: gzip, chunked\r\nConnection: close\r\n\r\n0\r\n\r\n",
       501,
-      422,
     ],
     ["a space before a colon", "GET / HTTP/1.1\r\nHost : web.localhost\r\n\r\n", 400],
     ["a host that is markup", "GET / HTTP/1.1\r\nHost: <b>x</b>\r\nConnection: close\r\n\r\n", 400],
-  ])(
-    "a request with %s is refused, or forwarded without doubt",
-    async (_name, text, ...statuses) => {
-      const [own, status = own] = engine.haproxy ? statuses : statuses.slice(0, 1);
-      let asked = 0;
-      await open([
-        await cluster.listen(createServer((_request, response) => void (asked++, response.end()))),
-      ]);
-      const before = asked;
-      const answer = await raw(text);
-      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
-      expect(answer).not.toContain("<b>");
-      expect(asked).toBe(status === 200 ? before + 1 : before);
-    },
-  );
+  ])("a request with %s is refused", async (_name, text, status) => {
+    let asked = 0;
+    await open([
+      await cluster.listen(createServer((_request, response) => void (asked++, response.end()))),
+    ]);
+    const before = asked;
+    const answer = await raw(text);
+    expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} `));
+    expect(answer).not.toContain("<b>");
+    expect(asked).toBe(before);
+  });
 
   it("what belongs to one connection, and what clients claim to be, stays behind", async () => {
     const server = createServer(

@@ -13,8 +13,6 @@ import type { Exchange } from "./exchange.js";
 export interface ExchangeConnection {
   readonly entry: Entry;
   readonly peer: string;
-  /** Whether requests come from haproxy, which says in header fields who the client is. */
-  readonly isBehindProxy: boolean;
   respond(exchange: Http1Exchange, response: ResponseMessage): void;
   detach(): Duplex;
 }
@@ -53,9 +51,8 @@ export class Http1Exchange implements Exchange {
     this.length = Buffer.isBuffer(this.body) ? this.body.length : fields.length;
     this.trailers = begun?.trailers ?? NO_TRAILERS;
     this.upgrade = begun ? undefined : upgradeOf(head);
-    const { isBehindProxy, entry, peer } = connection;
-    this.entry = isBehindProxy && this.header("x-forwarded-proto") === "https" ? "https" : entry;
-    this.peer = isBehindProxy ? (this.header("x-real-ip") ?? "") : peer;
+    this.entry = connection.entry;
+    this.peer = connection.peer;
   }
 
   header(name: string): string | undefined {

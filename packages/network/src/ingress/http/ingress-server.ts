@@ -21,8 +21,6 @@ export interface IngressServerOptions {
   readonly hosts: readonly string[];
   readonly ports: Readonly<Record<Entry, number>>;
   readonly tls: ServerTls;
-  /** Whether haproxy sends all requests, and says in header fields who the client is. Default: false. */
-  readonly isBehindProxy?: boolean;
   readonly handle: (exchange: Exchange) => void;
   /** Called with all open ports when a port is open at the last host. */
   readonly onListening: (ports: Readonly<Partial<Record<Entry, number>>>) => void;
@@ -83,7 +81,6 @@ export class IngressServer {
     });
     const connectionOptions = {
       clock,
-      isBehindProxy: options.isBehindProxy ?? false,
       timeouts: new ConnectionTimeouts({ clock }),
       onClose: (connection: ClientConnection) => void this.#connections.delete(connection),
     };

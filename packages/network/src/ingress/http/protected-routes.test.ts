@@ -14,7 +14,6 @@ import {
   ruleTo,
 } from "@sagong/orchestrator/testing/ingress-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ingressEngines } from "../testing/ingress-engines.js";
 
 const namespace = "default";
 const host = "shop.test";
@@ -28,24 +27,22 @@ const GUARDS = [
   ["/upload", "proxy-body-size", "8m"],
 ] as const;
 
-describe.each(await ingressEngines(process.env))("protected routes of $name", ({ haproxy }) => {
+describe("protected routes", () => {
   let cluster: IngressCluster;
   let port: number;
   beforeAll(async () => {
-    cluster = await openIngressCluster({ haproxy });
+    cluster = await openIngressCluster();
     port = await cluster.listen(createServer((_, response) => response.end()));
     await cluster.serve("web", [port]);
     for (const [i, [path, name, value]] of GUARDS.entries()) {
       await cluster.client.create(INGRESSES, {
         metadata: { namespace, name: `guard-${i}`, annotations: { [`${NGINX}/${name}`]: value } },
-        // A regular expression sends all requests of its host to our own engine.
         spec: ruleTo("web", { host: i === 1 ? "api.test" : host, path }),
       });
     }
     await cluster.route("all", ruleTo("web", { host }));
     await cluster.route("rest", ruleTo("web"));
     await cluster.until("http://other.test/", ({ status }) => status === 200);
-    await cluster.haproxyRoutes();
   });
   afterAll(() => cluster.close());
 

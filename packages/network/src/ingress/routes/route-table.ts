@@ -8,7 +8,7 @@ import { withoutSlash } from "./match-path.js";
 import { matchesRequest, type RoutedRequest } from "./match-request.js";
 import { isProtected } from "./protect-route.js";
 import { loosePath } from "./request-path.js";
-import type { Entry, Route } from "./route.js";
+import type { Route } from "./route.js";
 
 export class RouteTable {
   /** Routes by entry point and host, sorted by precedence. */
@@ -26,11 +26,6 @@ export class RouteTable {
         this.#hasWildcards ||= route.host.startsWith("*");
       }
     }
-  }
-
-  /** The routes of an entry point by host, sorted by precedence. */
-  routesOf(entry: Entry): ReadonlyMap<string, readonly Route[]> {
-    return this.#routes[entry];
   }
 
   /** A protected route also gets the other spellings of its paths, which a broader route could serve. */
