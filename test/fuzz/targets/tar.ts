@@ -62,6 +62,8 @@ export const target: Target = {
   compare: compareWith("tar", async (input, run) => {
     const ours = await read([input]);
     if (!ours || isAmbiguous(input)) return;
+    // GNU tar takes a file for a folder if its name ends with a slash. We follow Go.
+    if (ours.some(({ name }) => name.endsWith("/"))) return;
     const { isOk, output } = run(
       [
         "--list",
@@ -116,7 +118,7 @@ function isAmbiguous(archive: Buffer): boolean {
   for (let at = 0; at < archive.length; at += TAR_BLOCK) {
     const header = archive.toString("latin1", at, at + TAR_BLOCK);
     if (header.slice(258, 262) !== "star") continue;
-    const isFile = /[^1-6]/.test(header.charAt(156)) && !header.slice(0, 100).includes("/\0");
+    const isFile = /[^1-6]/.test(header.charAt(156));
     const size = Number.parseInt(header.slice(124, 136), 8);
     if (!isFile && size !== 0) return true;
     const isLongName = /[LK]/.test(header.charAt(156));

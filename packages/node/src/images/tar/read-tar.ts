@@ -166,7 +166,8 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
     return decodeFileName(bytes);
   };
   const name = fileName("path") || nameAt(block);
-  const type = TYPES[flag];
+  // Before POSIX, only a slash at the end of the name marked a folder.
+  const type = flag === "\0" && name.endsWith("/") ? "directory" : TYPES[flag];
   if (!type || [...records.keys()].some((key) => key.startsWith("GNU.sparse."))) {
     throw new ImageError(
       "unsupported",
@@ -177,8 +178,7 @@ function entryOf(block: Uint8Array, flag: string, records: Records): TarEntry {
   if (!Number.isSafeInteger(size) || size < 0) throw damaged(`an entry has ${size} bytes`);
   return {
     name,
-    // Before POSIX, only a slash at the end of the name marked a folder.
-    type: type === "file" && name.endsWith("/") ? "directory" : type,
+    type,
     linkName: fileName("linkpath") || fileNameAt(block, 157, 100),
     mode: numberAt(block, 100, 8) & 0o7777,
     uid: checkedId("uid", number("uid", numberAt(block, 108, 8))),

@@ -46,10 +46,14 @@ function archive(...files: (NewTarEntry & { readonly text?: string })[]): Buffer
 function extended(flag: string, ...records: string[]): Buffer {
   const text = records.map((one) => `${String(one.length + 9).padStart(7, "0")} ${one}\n`).join("");
   const header = tarHeader({ name: "h", type: "file", size: text.length });
+  return Buffer.concat([withFlag(header, flag), Buffer.from(text), tarPadding(text.length)]);
+}
+
+function withFlag(header: Buffer, flag: string): Buffer {
   header.write(flag, 156);
   const sum = header.fill(" ", 148, 156).reduce((total, byte) => total + byte, 0);
   header.write(sum.toString(8).padStart(7, "0"), 148);
-  return Buffer.concat([header, Buffer.from(text), tarPadding(text.length)]);
+  return header;
 }
 
 describe("readTar()", () => {
@@ -60,6 +64,17 @@ describe("readTar()", () => {
   });
 
   const large = extended("x", `a=${"b".repeat(600_000)}`);
+
+  it("reads a file whose name ends with a slash as a file, as Go does", async () => {
+    const bytes = archive({ name: "a/", type: "file", text: "one" }, { name: "b", type: "file" });
+    expect(await read(bytes)).toMatchObject([{ type: "file", text: "one" }, { name: "b" }]);
+  });
+
+  it("reads such a name without a type as a folder that has no content, as Go does", async () => {
+    const folder = withFlag(tarHeader({ name: "a/", type: "file", size: 3 }), "\0");
+    const bytes = Buffer.concat([folder, archive({ name: "b", type: "file" })]);
+    expect(await read(bytes)).toMatchObject([{ type: "directory", size: 0 }, { name: "b" }]);
+  });
 
   it.each([
     ["a size that is not decimal", [extended("x", "size=0x10")], 'size is "0x10"'],
