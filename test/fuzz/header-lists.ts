@@ -31,6 +31,7 @@ export function plainFields(flat: readonly string[]): string[] {
   return flat.flatMap((name, at) => {
     const value = flat[at + 1] ?? "";
     const isPlain = /^:?[a-z\d-]+$/.test(name) && /^(?! )[ -~\x80-\xff]*(?<! )$/.test(value);
-    return at % 2 === 0 && isPlain ? [name, value] : [];
+    const isBadHost = name === "host" && /[^\w.:-]/.test(value);
+    return at % 2 === 0 && isPlain && !isBadHost ? [name, value] : [];
   });
 }
