@@ -20,7 +20,8 @@ const TEXT_BYTES_MAX = 400;
 /** Reasons for which kube-apiserver refuses an expression that we compile. */
 const THEIR_REFUSALS = [
   // We find these mistakes at run time, or accept them.
-  /instantiation failed|invalid \w+ (?:literal|argument)|expected type .*dyn|string\.format|clause/,
+  /instantiation failed|invalid \w+ (?:literal|argument)|expected type .*dyn/,
+  /too many arguments supplied to string\.format|error during formatting/,
   // The installed release lacks these functions.
   /undeclared reference to '(?:distinct|flatten|lists|reverse|slice|sort|first|last|unwrap)|for 'sign'/,
 ];

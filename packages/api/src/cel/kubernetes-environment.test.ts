@@ -20,6 +20,15 @@ describe("kubernetesEnvironment()", () => {
   it.each<[string, unknown]>([
     // Lists
     ["[1, 2, 3].isSorted() && ![2, 1].isSorted()", true],
+    ["[0.0, 0.0 / 0.0, -1.0].isSorted() && [dyn(1), dyn('a')].isSorted()", true],
+    ["[dyn(1), dyn([0])].isSorted()", "error: no such overload"],
+    ["[dyn(1), dyn(null)].max()", "error: no such overload"],
+    ["[1.0, 0.0 / 0.0].sort().size()", 2],
+    ["[dyn(2), dyn(1.0)].sort()", "error: list elements must have the same type"],
+    ["[dyn([1])].sort()", "error: list elements must be comparable"],
+    ["[dyn('a')].sum()", "error: no such overload"],
+    ["dyn([1.5, 1.0]).sum()", 2.5],
+    ["dyn([duration('1s')]).sum() == duration('1s') && dyn([1u]).sum() == 1u", true],
     ["[1, 3].sum()", 4],
     ["[].sum() == 0", true],
     ["[duration('1m'), duration('1s')].sum() == duration('61s')", true],
@@ -35,6 +44,12 @@ describe("kubernetesEnvironment()", () => {
     ["[[[1], [2]], [[3]]].flatten(1) + [[[[4]]]].flatten(9)", [[1], [2], [3], 4]],
     ["[1, 2].reverse() + lists.range(2)", [2, 1, 0, 1]],
     ["lists.range(100000000000)", "error: range 100000000000 exceeds the limit of 1000000"],
+    // Fields of values that have none
+    ["dyn(optional.of(false)).v.hasValue() || dyn(1).?v.hasValue()", false],
+    ["dyn('a')[?0].hasValue() || has(dyn(null).v) || has(dyn(optional.of(1)).v)", false],
+    ["dyn(1).v", "error: no such key: v"],
+    ["dyn(1)[0]", "error: no such key: 0"],
+    ["has(dyn([1]).v)", "error: no such overload"],
     // Sets
     ["sets.contains([1, 2, 3], [3, 1]) && sets.equivalent([1, 1], [1])", true],
     ["sets.intersects([1], [2, 3])", false],
@@ -79,6 +94,8 @@ describe("kubernetesEnvironment()", () => {
     ["'%s %s'.format([[b'a'], [duration('1h')]])", '[b"a"] [duration("3600s")]'],
     ["'%s'.format([{2: 'z', 10: 'y', 1: 'x'}])", '{1:"x", 10:"y", 2:"z"}'],
     ["'%.2f %f'.format([1234567.5, 1.0 / 0.0])", "1,234,567.50 ∞"],
+    ["'%f %f'.format(['NaN', '-Infinity'])", "NaN -∞"],
+    ["'%d%d'.format([1] + [2]) + '%d'.format([?optional.of(3)])", "123"],
     ["'%.2e'.format([1234567.5])", "1.234568×10⁰⁶"],
     ["jsonpatch.escapeKey('k8s.io/my~label')", "k8s.io~1my~0label"],
     // Macros with two variables
@@ -92,6 +109,9 @@ describe("kubernetesEnvironment()", () => {
     ["'a'.matches('(')", "invalid matches argument"],
     ["duration('soon')", "invalid duration argument"],
     ["timestamp('today')", "invalid timestamp argument"],
+    ["'%d%.2f'.format([1])", "index 1 out of range"],
+    ["'%'.format([1])", "unexpected end of string"],
+    ["'%y'.format([1])", 'unrecognized formatting clause "y"'],
     ["math.abs(-1)", "undeclared reference to 'math'"],
   ])("refuses %s", (text, error) => {
     expect(resultOf(text)).toContain(error);

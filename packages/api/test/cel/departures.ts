@@ -88,6 +88,12 @@ export const DEPARTURES: readonly Departure[] = [
     },
   },
   {
+    why: "In Kubernetes, an optional field of a number or of null is absent. The specification demands an error.",
+    cases: {
+      "optionals/optionals": ["map_null_entry_no_such_key", "map_present_key_invalid_field"],
+    },
+  },
+  {
     why: "Kubernetes has no base64 in CEL.",
     cases: {
       "encoders_ext/encode": ["hello"],

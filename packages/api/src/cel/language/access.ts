@@ -1,4 +1,7 @@
-/** Access to fields and elements of values. */
+/**
+ * Access to fields and elements of values (cel-go, interpreter/attributes.go). A value such as a number
+ * or null has no fields. A test for one is false, although CEL's specification demands an error.
+ */
 import {
   CelError,
   isList,
@@ -17,14 +20,15 @@ export function fieldOf(whole: Value, field: string): Value {
   if (whole instanceof Optional) {
     return whole.value === undefined ? whole : itemAt(whole.value, field, { isOptional: true });
   }
-  return whole instanceof CelError ? whole : NO_OVERLOAD;
+  return whole instanceof CelError ? whole : plainItem(whole, field);
 }
 
 export function hasField(whole: Value, field: string): Value {
   if (whole instanceof MapValue) return whole.has(field);
   if (whole instanceof ObjectValue) return whole.has(field);
   if (whole instanceof Optional) return whole.value !== undefined && hasField(whole.value, field);
-  return whole instanceof CelError ? whole : NO_OVERLOAD;
+  if (whole instanceof CelError) return whole;
+  return isList(whole) ? NO_OVERLOAD : false;
 }
 
 /** `whole[key]`. With `isOptional`, a missing element is not an error. */
@@ -48,9 +52,9 @@ function presentItem(whole: Value, key: Value): Value | undefined {
     if (has instanceof CelError) return has;
     return has ? whole.get(key) : undefined;
   }
-  const index = isList(whole) ? keyOf(key) : undefined;
-  if (isList(whole) && typeof index === "bigint") return whole[Number(index)];
-  return NO_OVERLOAD;
+  if (!isList(whole)) return whole instanceof ObjectValue ? NO_OVERLOAD : undefined;
+  const index = keyOf(key);
+  return typeof index === "bigint" ? whole[Number(index)] : NO_OVERLOAD;
 }
 
 function plainItem(whole: Value, key: Value): Value {
@@ -59,9 +63,9 @@ function plainItem(whole: Value, key: Value): Value {
     if (typeof index !== "bigint") return NO_OVERLOAD;
     return orMissing(whole[Number(index)], `index out of bounds: ${index}`);
   }
-  if (whole instanceof MapValue)
-    return orMissing(whole.get(key), `no such key: ${String(keyOf(key) ?? "")}`);
-  return whole instanceof ObjectValue && typeof key === "string" ? whole.get(key) : NO_OVERLOAD;
+  if (whole instanceof ObjectValue) return typeof key === "string" ? whole.get(key) : NO_OVERLOAD;
+  const found = whole instanceof MapValue ? whole.get(key) : undefined;
+  return orMissing(found, `no such key: ${String(keyOf(key) ?? "")}`);
 }
 
 /** The value, or an error if it is undefined. Null is a normal value. */

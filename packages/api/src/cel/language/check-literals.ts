@@ -1,8 +1,10 @@
 /**
- * Checks literal times, durations and patterns when the expression is compiled, so that an invalid
- * one is reported at once.
+ * Checks literal times, durations, patterns and format strings when the expression is compiled, so
+ * that an invalid one is reported at once.
  */
+import type { Expr } from "./ast.js";
 import type { Checked } from "./checker.js";
+import type { Overload } from "./functions.js";
 import type { SourceError } from "./source-error.js";
 import { CelError, type Value } from "./values.js";
 
@@ -19,6 +21,7 @@ export function checkLiterals({ references }: Checked): readonly SourceError[] {
   const errors: SourceError[] = [];
   for (const [expr, reference] of references) {
     if (expr.kind !== "call" || reference.kind !== "function") continue;
+    if (expr.name === "format") errors.push(...checkFormat(reference.args, reference.overloads));
     const before = READ.get(expr.name);
     const literal = before && reference.args[before.length];
     const [overload] = reference.overloads;
@@ -27,4 +30,17 @@ export function checkLiterals({ references }: Checked): readonly SourceError[] {
       errors.push({ at: literal.at, message: `invalid ${expr.name} argument` });
   }
   return errors;
+}
+
+/** Checks the clauses and their number. Every clause accepts an int, so 0 stands for each argument. */
+function checkFormat(
+  [format, list]: readonly Expr[],
+  [overload]: readonly Overload[],
+): readonly SourceError[] {
+  if (format?.kind !== "literal" || list?.kind !== "list") return [];
+  const result = overload?.call(
+    format.value,
+    list.items.map(() => 0n),
+  );
+  return result instanceof CelError ? [{ at: format.at, message: result.message }] : [];
 }

@@ -90,6 +90,8 @@ function hexText(value: Value): string | undefined {
 
 function numberText(value: Value, ofDouble: (value: number) => string): string | undefined {
   if (typeof value === "number") return ofDouble(value);
+  if (value === "NaN" || value === "Infinity" || value === "-Infinity")
+    return ofDouble(Number(value));
   const whole = wholeText(value, 10);
   return whole && ofDouble(Number(whole));
 }

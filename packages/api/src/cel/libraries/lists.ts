@@ -10,6 +10,7 @@ import {
   traversal,
 } from "../language/functions.js";
 import { Builder, type Macro, variableName } from "../language/macros.js";
+import { typeOf } from "../language/type-of.js";
 import { CelError, Duration, isList, NO_OVERLOAD, Uint, type Value } from "../language/values.js";
 import { duration } from "../standard/times.js";
 import { int, uint } from "../standard/integers.js";
@@ -52,11 +53,7 @@ const OF_KUBERNETES: readonly Overload[] = [
     ),
   ]),
   ...Object.entries(SUMS).map(([type, zero]) =>
-    method(
-      `list<${type}>.sum(): ${type}`,
-      (list: List) => (list.length === 0 ? zero : list.reduce(add)),
-      walked,
-    ),
+    method(`list<${type}>.sum(): ${type}`, (list: List) => sum(list, zero), walked),
   ),
   method(
     "list<A>.indexOf(A): int",
@@ -117,19 +114,34 @@ export const LISTS: Extension = {
   macros: [SORT_BY],
 };
 
-function isSorted(list: List): boolean {
-  return list.every((item, i) => {
-    const is = i === 0 ? 0 : order(list[i - 1] ?? null, item);
-    return typeof is === "number" && is <= 0;
-  });
+/** Whether the value's type has an order. */
+function isComparable(value: Value): boolean {
+  return order(value, value) !== undefined;
+}
+
+/** Like `order()`, but a pair without an order counts as equal, for example a number and NaN. */
+function compare(a: Value, b: Value): number {
+  const is = order(a, b);
+  return typeof is === "number" ? is : 0;
+}
+
+function isSorted(list: List): Value {
+  for (const [i, item] of list.entries()) {
+    if (!isComparable(item)) return NO_OVERLOAD;
+    if (i > 0 && compare(list[i - 1] ?? null, item) > 0) return false;
+  }
+  return true;
 }
 
 function best(list: List, name: string, isBetter: (order: number) => boolean): Value {
   if (list.length === 0) return new CelError(`${name} called on empty list`);
-  return list.reduce((found, item) => {
-    const is = order(item, found);
-    return typeof is === "number" && isBetter(is) ? item : found;
-  });
+  if (!list.every(isComparable)) return NO_OVERLOAD;
+  return list.reduce((found, item) => (isBetter(compare(item, found)) ? item : found));
+}
+
+/** The first item decides the type, because the list may be of type `dyn`. */
+function sum(list: List, zero: Value): Value {
+  return list.reduce(add, SUMS[typeOf(list[0] ?? zero).kind] ?? zero);
 }
 
 function add(a: Value, b: Value): Value {
@@ -164,14 +176,11 @@ function distinct(list: List): List {
 
 function sortBy(list: List, keys: List): Value {
   const pairs = list.map((item, i) => [keys[i] ?? null, item] as const);
-  const hasOrder = keys.every((key) => typeof order(key, keys[0] ?? null) === "number");
-  if (!hasOrder) return new CelError("list elements must have the same type");
-  return pairs
-    .toSorted(([a], [b]) => {
-      const is = order(a, b);
-      return typeof is === "number" ? is : 0;
-    })
-    .map(([, item]) => item);
+  const [first = 0n] = keys;
+  if (!isComparable(first)) return new CelError("list elements must be comparable");
+  if (keys.some((key) => typeOf(key) !== typeOf(first)))
+    return new CelError("list elements must have the same type");
+  return pairs.toSorted(([a], [b]) => compare(a, b)).map(([, item]) => item);
 }
 
 function range(count: bigint): Value {
