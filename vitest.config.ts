@@ -29,7 +29,7 @@ export default defineConfig({
             "examples/**/*.test.ts",
             "test/tidy.test.ts",
           ],
-          exclude: ["examples/site/**"], // test/docs.test.ts runs it, as part of docs/develop/operators.md.
+          exclude: ["examples/site/**"], // test/package/docs.test.ts runs it, as part of docs/develop/operators.md.
           // Generous: tests wait on conditions, and a busy machine is no failure.
           testTimeout: 30_000,
           hookTimeout: 30_000,
@@ -43,7 +43,7 @@ export default defineConfig({
           // Real processes, sockets and clients: one file at a time, or they starve each other.
           name: "system",
           include: ["test/**/*.test.ts"],
-          exclude: ["test/tidy.test.ts", "test/package.test.ts"],
+          exclude: ["test/tidy.test.ts", "test/package/package.test.ts"],
           fileParallelism: false,
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -54,7 +54,7 @@ export default defineConfig({
         test: {
           // Packs and installs, which takes longer than most changes are worth: `npm run all` does it.
           name: "package",
-          include: ["test/package.test.ts"],
+          include: ["test/package/package.test.ts"],
           testTimeout: 600_000,
           hookTimeout: 600_000,
         },

@@ -24,8 +24,7 @@ const tools = hasTools
 build();
 const tsc = `${root}node_modules/typescript/bin/tsc`;
 const steps = [
-  ["types of scripts", tsc, "-p", `${root}scripts/bench`],
-  ["types of scripts", tsc, "-p", `${root}scripts/conformance`],
+  ["types of scripts", tsc, "-p", `${root}scripts`],
   ["lint", `${root}node_modules/oxlint/bin/oxlint`, "--type-aware", "--deny-warnings"],
   ["format", `${root}node_modules/oxfmt/bin/oxfmt`, "--check", "."],
   ["generated code", `${root}scripts/generate.mjs`, "--check"],

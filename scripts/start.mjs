@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { install, root } from "./lib/prepare.mjs";
 
 install({ tools: false });
-const { bundleProgram } = await import("./lib/bundled-program.mjs");
+const { bundleProgram } = await import("./build/bundled-program.mjs");
 await bundleProgram();
 const child = spawn(
   process.execPath,

@@ -41,7 +41,7 @@ export function readCommandLine(help, flags, { mayHaveWords = false } = {}) {
 
 /** Ends the script because of its command line. @param {string} why @returns {never} */
 export function refuse(why) {
-  const name = basename(process.argv[1] ?? "", ".mjs").replace("-", ":");
+  const name = basename(process.argv[1] ?? "", ".mjs");
   console.error(`${name}: ${why} (see --help)`);
   process.exit(2);
 }

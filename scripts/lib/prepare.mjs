@@ -46,7 +46,7 @@ export function install({ tools = true } = {}) {
 export function build(projects = []) {
   const tsc = `${root}node_modules/typescript/bin/tsc`;
   const node = process.execPath;
-  const scripts = ["share-shapes", "build-page"].map((name) => `${root}scripts/${name}.mjs`);
+  const scripts = ["share-shapes", "page"].map((name) => `${root}scripts/build/${name}.mjs`);
   step(
     "Building",
     [node, tsc, "-b", ...projects],

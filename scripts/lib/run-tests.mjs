@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { bundleProgram } from "./bundled-program.mjs";
+import { bundleProgram } from "../build/bundled-program.mjs";
 import { root } from "./prepare.mjs";
 import { systemLanes } from "./system-lanes.mjs";
 import { readReport } from "./test-report.mjs";

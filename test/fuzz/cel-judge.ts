@@ -32,7 +32,9 @@ interface Status {
 
 const RULES_PER_REQUEST = 40;
 const BINARY = join(repositoryRoot(), ".tools/kube-apiserver");
-const STARTER = pathToFileURL(join(repositoryRoot(), "scripts/compare/kube-apiserver.mjs")).href;
+const STARTER = pathToFileURL(
+  join(repositoryRoot(), "scripts/verify/compare/kube-apiserver.mjs"),
+).href;
 
 /** Returns the error of each rule, or "" if it holds. Rules that were not judged are missing. */
 export async function judgeRules(rules: readonly string[]): Promise<ReadonlyMap<string, string>> {

@@ -1,6 +1,6 @@
 /** Sagong's own version, as in package.json. */
 export const SAGONG_VERSION = "0.1.0";
-/** Commit that Sagong was built from. The build writes it (`scripts/lib/stamp-commit.mjs`); empty outside a git checkout. */
+/** Commit that Sagong was built from. The build writes it (`scripts/build/stamp-commit.mjs`); empty outside a git checkout. */
 export const SAGONG_COMMIT = "";
 /**
  * The version of etcd whose API and behaviour the store provides. Clients choose features by it:

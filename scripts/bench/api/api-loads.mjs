@@ -1,6 +1,6 @@
 // @ts-check
-/** The loads of `npm run bench:api`. Each load is a function that returns one row. */
-import { median, quantile } from "../statistics.mjs";
+/** The loads of `npm run bench -- api`. Each load is a function that returns one row. */
+import { median, quantile } from "../shared/statistics.mjs";
 import { DeliveryTimes, stampedData } from "./delivery-times.mjs";
 
 const PODS = "/api/v1/namespaces/default/pods";

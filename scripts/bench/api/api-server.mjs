@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { request } from "node:https";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import { root } from "../../lib/prepare.mjs";
-import { Cluster, cpuMicros, freePorts, residentBytes, supervised } from "../clusters.mjs";
+import { Cluster, cpuMicros, freePorts, residentBytes, supervised } from "../shared/clusters.mjs";
 
 const MEMBERS = 3;
 const START_LIMIT_MS = 60_000;

@@ -9,9 +9,9 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { root } from "../../lib/prepare.mjs";
-import { KubeApiServer } from "../../compare/kube-apiserver.mjs";
-import { Cluster, freePorts } from "../clusters.mjs";
-import { median } from "../statistics.mjs";
+import { KubeApiServer } from "../../verify/compare/kube-apiserver.mjs";
+import { Cluster, freePorts } from "../shared/clusters.mjs";
+import { median } from "../shared/statistics.mjs";
 import { ApiClient } from "./api-client.mjs";
 import { pod } from "./api-loads.mjs";
 

@@ -3,7 +3,7 @@
  * The cost of admission: creates pods with and without matching policies, next to a webhook that
  * applies to other objects.
  */
-import { median } from "../statistics.mjs";
+import { median } from "../shared/statistics.mjs";
 import { creates } from "./api-loads.mjs";
 
 const GROUP = "/apis/admissionregistration.k8s.io/v1";

@@ -6,7 +6,7 @@
  * server. This reduces the influence of other work on the machine.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
-import { median } from "../statistics.mjs";
+import { median } from "../shared/statistics.mjs";
 import { ApiClient } from "./api-client.mjs";
 import { creates, gets } from "./api-loads.mjs";
 

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The objects that `npm run bench:console` shows: pods that no node runs, deployments and warnings.
+ * The objects that `npm run bench -- console` shows: pods that no node runs, deployments and warnings.
  * Their statuses change as if a kubelet and the controllers reported them.
  */
 import { pod } from "../api/api-loads.mjs";

@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { root } from "../../lib/prepare.mjs";
-import { residentBytes } from "../clusters.mjs";
+import { residentBytes } from "../shared/clusters.mjs";
 
 export class ConsoleProcess {
   #child;

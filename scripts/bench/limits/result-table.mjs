@@ -23,7 +23,7 @@ const MIB = 1024 * 1024;
  * @property {Point | undefined} past
  *
  * @typedef {object} LimitsRecord
- * @property {import("../machine.mjs").Machine} machine
+ * @property {import("../shared/machine.mjs").Machine} machine
  * @property {number} load load average of the last minute. Other work also increases CPU times
  * @property {readonly Result[]} results
  */

@@ -8,7 +8,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { openEcho, until, whoAnswers } from "./network-bench.mjs";
-import { median, quantile } from "../statistics.mjs";
+import { median, quantile } from "../shared/statistics.mjs";
 
 const SERVERS = 8;
 const HELD = 20;

@@ -3,8 +3,8 @@
  * Many services: the time until a proxy has applied all of them, the time for one further change,
  * and the proxy's CPU time and memory.
  */
-import { residentBytes } from "../clusters.mjs";
-import { median, quantile } from "../statistics.mjs";
+import { residentBytes } from "../shared/clusters.mjs";
+import { median, quantile } from "../shared/statistics.mjs";
 import { cpuMicrosWithChildren, openEcho, until, whoAnswers } from "./network-bench.mjs";
 
 const CREATED_AT_ONCE = 64;

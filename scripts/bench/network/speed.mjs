@@ -10,8 +10,8 @@ import { createServer, get } from "node:http";
 import { promisify } from "node:util";
 // Imported by path, because the package does not export ingresses.
 import { INGRESSES } from "../../../packages/api/dist/resources.js";
-import { parseOutput, parseTimes } from "../h2load.mjs";
-import { median } from "../statistics.mjs";
+import { parseOutput, parseTimes } from "../shared/h2load.mjs";
+import { median } from "../shared/statistics.mjs";
 import { childrenOf, cpuMicrosWithChildren, MODES, until } from "./network-bench.mjs";
 
 const HOSTS = ["127.1.1.1", "127.1.1.2"];

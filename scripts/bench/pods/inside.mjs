@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * The measurements of `bench:pods`. This program runs beside its containerd in the same namespaces,
+ * The measurements of `bench pods`. This program runs beside its containerd in the same namespaces,
  * where every process belongs to the measurement.
  */
 import { execFile } from "node:child_process";

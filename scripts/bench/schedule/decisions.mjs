@@ -5,7 +5,7 @@
  * are placed one after another and stay.
  */
 import { root } from "../../lib/prepare.mjs";
-import { median, quantile } from "../statistics.mjs";
+import { median, quantile } from "../shared/statistics.mjs";
 import { numbered } from "./many-objects.mjs";
 
 /** @typedef {import("./workloads.mjs").Workload} Workload */

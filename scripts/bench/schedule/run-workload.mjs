@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { root } from "../../lib/prepare.mjs";
 import { ApiClient } from "../api/api-client.mjs";
 import { BenchedServer, holderFlags } from "../api/api-server.mjs";
-import { cpuMicros, residentBytes } from "../clusters.mjs";
+import { cpuMicros, residentBytes } from "../shared/clusters.mjs";
 import { multiply, numbered, storedValue } from "./many-objects.mjs";
 
 /** @typedef {import("./workloads.mjs").Workload} Workload */

@@ -4,7 +4,7 @@
  * progress to the parent. The first message contains the address of the API server. Every later
  * message is answered with a `Report`.
  */
-import { quantile } from "../statistics.mjs";
+import { quantile } from "../shared/statistics.mjs";
 
 /**
  * @typedef {object} Connection

@@ -1,6 +1,6 @@
 // @ts-check
 /**
- * Workloads of `npm run bench:schedule`: the shapes and sizes of kube-scheduler's own benchmark
+ * Workloads of `npm run bench -- schedule`: the shapes and sizes of kube-scheduler's own benchmark
  * (test/integration/scheduler_perf). `target` contains its published minimum rates, unless Sagong's
  * own goal is higher.
  */

@@ -1,4 +1,4 @@
-/** `--in docker` with a script in Docker's place. test/in-container.test.ts has a real engine. */
+/** `--in docker` with a script in Docker's place. test/machines/in-container.test.ts has a real engine. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

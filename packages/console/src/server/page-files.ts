@@ -1,4 +1,4 @@
-/** The files of the page, which `scripts/lib/build-page.mjs` writes. */
+/** The files of the page, which `scripts/build/build-page.mjs` writes. */
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 

@@ -5,7 +5,7 @@ import type { Fault } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 const ONE_VERSION =
-  "all simulated members run this version; test/mixed-versions.test.ts upgrades real members, and rolling-restart restarts one after the other";
+  "all simulated members run this version; test/store/mixed-versions.test.ts upgrades real members, and rolling-restart restarts one after the other";
 /** Usually long enough for a member to restart and catch up. */
 const STEP_MS = 3_000;
 

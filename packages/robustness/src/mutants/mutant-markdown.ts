@@ -6,7 +6,7 @@ import type { MutantClass } from "./mutant.js";
 const INTRODUCTION = `# Mutants
 
 Deliberate mistakes in the real code. The simulation must find each of them. This page is written by
-\`npm run simulate:mutants -- --markdown docs/contribute/mutants.md\`.
+\`npm run verify -- simulate-mutants --markdown docs/contribute/mutants.md\`.
 
 **Caught by** is the first guarantee that the mistake violates. The same run without the mistake violates none.
 **Seconds** is the real time of all runs until the mistake was found, including the starts of their processes.

@@ -1,5 +1,5 @@
 /**
- * The benchmark `npm run bench:rollout`: a rolling update of many pods with the real control plane
+ * The benchmark `npm run bench -- rollout`: a rolling update of many pods with the real control plane
  * and simulated nodes, without faults. Virtual time shows where components wait, and CPU time shows
  * the cost.
  */

@@ -1,6 +1,6 @@
 /**
  * The simulation of the control plane, in the runs in which its mutants are caught: each known mistake
- * would show here. Many more: `npm run simulate:rollout`.
+ * would show here. Many more: `npm run verify -- simulate-rollout`.
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";

@@ -1,4 +1,4 @@
-/** Machines that test/doctor.test.ts cannot make for real. */
+/** Machines that test/machines/doctor.test.ts cannot make for real. */
 import { rootlessObstacles } from "@sagong/orchestrator/doctor";
 import { describe, expect, it } from "vitest";
 import type { MachineFacts } from "../facts/machine.js";

@@ -1,0 +1,18 @@
+// @ts-check
+/** `npm run bench -- NAME [flags]`: runs the benchmark `bench/NAME.mjs`. */
+import { runNamed } from "./lib/run-named.mjs";
+
+await runNamed("bench", {
+  store: "the store beside etcd",
+  client: "our client beside the npm package etcd3, on the same store",
+  growth: "whether a store grows during an hour of overwrites",
+  api: "the API server with writes, gets, lists and watches of many clients",
+  limits: "whether one large or costly request can hold up the API server",
+  history: "the space, memory and compaction time that a day of history costs",
+  schedule: "pods that get a node per second, on thousands of simulated nodes",
+  rollout: "the cost of a rolling update of 1,000 pods, in virtual time",
+  start: "the time from nothing to a running pod, and the idle memory",
+  pods: "the time from an image to a running container, with each runtime (Linux, root)",
+  network: "the cost of services and ingresses, and of endpoints that change (Linux, root)",
+  console: "the web console with 50,000 pods that change: times, frames and memory",
+});

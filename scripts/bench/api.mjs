@@ -1,0 +1,149 @@
+// @ts-check
+/**
+ * `npm run bench -- api`: benchmarks the API server over HTTPS on a store with three members. The
+ * loads are those of ordinary clients: writes, gets, lists, watches, and many objects. The script
+ * starts its own processes on free loopback ports. Other work on the machine affects the times, and
+ * affects the CPU time per request less.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { readCommandLine } from "../lib/command-line.mjs";
+import { prepare } from "../lib/prepare.mjs";
+
+const HELP = `npm run bench -- api [flags]
+
+  --only LOAD…    idle, create, guard, watched, get, list, watch, small; comma-separated
+                  (default: all)
+  --pods N        number of pods to create, read and list (default 10000)
+  --objects N     number of small objects in the load "small" (default 150000)
+  --warm-up N     number of pods to create before the measurement, while V8 compiles (default 20000)
+  --seconds N     duration of the watches (default 5)
+  --before DIR    measure the build of another checkout
+  --profile DIR   write CPU profiles of the API server and the store members to DIR
+  --kube-apiserver FILE
+                  instead of the loads above, create pods in a whole cluster of \`sagong start\`
+                  and in this kube-apiserver on three members of etcd, in alternation
+  --no-build      use the existing build`;
+
+const { flags } = readCommandLine(HELP, {
+  only: { type: "string", default: "idle,create,guard,watched,get,list,watch,small" },
+  pods: { type: "whole", default: 10_000 },
+  objects: { type: "whole", default: 150_000 },
+  "warm-up": { type: "whole", default: 20_000, min: 0 },
+  seconds: { type: "number", default: 5 },
+  before: { type: "string" },
+  profile: { type: "string" },
+  "kube-apiserver": { type: "string" },
+  "no-build": { type: "boolean" },
+});
+if (!flags["no-build"]) prepare();
+if (flags["kube-apiserver"] !== undefined) {
+  const { besideKubeApiServer } = await import("./api/beside-kube-apiserver.mjs");
+  await besideKubeApiServer(flags["kube-apiserver"]);
+  process.exit(0);
+}
+// Imported after the build, which creates these modules.
+const { BenchedServer } = await import("./api/api-server.mjs");
+const { ApiClient } = await import("./api/api-client.mjs");
+const loads = await import("./api/api-loads.mjs");
+const { watchedRequests } = await import("./api/watched-requests.mjs");
+const { guardedCreates } = await import("./api/guarded-creates.mjs");
+
+const CONNECTIONS = 4;
+const IDLE_MS = 5_000;
+/**
+ * V8 compiles during these requests, in this process too. Without them, compilation in the first
+ * second would determine the 99th percentile of the gets.
+ */
+const WARM_UP_GETS = 10_000;
+const chosen = new Set(flags.only.split(","));
+const { pods, seconds, objects } = flags;
+const folder = mkdtempSync(`${tmpdir()}/sagong-bench-api-`);
+const server = await BenchedServer.start({
+  folder,
+  profile: flags.profile,
+  checkout: flags.before,
+});
+/** @type {InstanceType<typeof ApiClient>[]} */
+const clients = [];
+// Remove all processes and the folder, however the program ends.
+for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))
+  process.once(signal, leave);
+process.once("uncaughtException", (error) => {
+  console.error(error);
+  leave();
+});
+try {
+  const client = await connected();
+  const bench = { server, client };
+  await new Promise((resolve) => setTimeout(resolve, IDLE_MS));
+  if (chosen.has("idle")) memory("API server idle", "120 MB");
+  const hasPods = ["create", "get", "list"].some((load) => chosen.has(load));
+  if (hasPods) {
+    // The warm-up uses another namespace, because the lists contain the pods that are measured.
+    const warm = { namespace: "kube-public", count: flags["warm-up"] };
+    if (warm.count > 0) await loads.creates(bench, warm);
+    const row = await loads.creates(bench, { namespace: "default", count: pods });
+    if (chosen.has("create")) show(row);
+  }
+  if (chosen.has("guard")) {
+    const load = { count: Math.min(pods, 1_500), rounds: 5 };
+    for (const row of await guardedCreates(bench, load)) show(row);
+  }
+  if (chosen.has("watched")) {
+    const load = { count: Math.min(pods, 500), rounds: 40 };
+    for (const row of await watchedRequests({ ...bench, folder }, load)) show(row);
+  }
+  if (chosen.has("get")) {
+    await loads.gets(bench, { pods, count: WARM_UP_GETS });
+    show(await loads.gets(bench, { pods, count: 20_000 }));
+  }
+  if (chosen.has("list")) for (const row of await loads.lists(bench, { pods, count: 7 })) show(row);
+  if (hasPods) memory(`API server with ${pods + flags["warm-up"]} pods`, "");
+  if (chosen.has("watch")) {
+    const load = { watchers: 100, perSecond: 1_000, seconds };
+    await loads.watches(bench, load);
+    show(await loads.watches(bench, load));
+  }
+  if (chosen.has("small")) {
+    await loads.fill(bench, objects);
+    await server.stopApi();
+    await server.startApi();
+    const fresh = { server, client: await connected() };
+    await loads.small(fresh, { objects, count: WARM_UP_GETS });
+    show(await loads.small(fresh, { objects, count: 20_000 }));
+    memory(`API server with ${objects} small objects`, "");
+  }
+} finally {
+  await cleanUp();
+}
+
+async function connected() {
+  const client = await ApiClient.connect(server, CONNECTIONS);
+  clients.push(client);
+  return client;
+}
+
+/** @param {import("./api/api-loads.mjs").Row} row */
+function show({ name, figure, target, apiMicros, storeMicros }) {
+  const cpu =
+    apiMicros === undefined || storeMicros === undefined
+      ? ""
+      : `${apiMicros.toFixed(0)} µs API server, ${storeMicros.toFixed(0)} µs store`;
+  console.log(`${name.padEnd(34)} ${figure.padEnd(46)} ${target.padEnd(12)} ${cpu}`);
+}
+
+/** @param {string} name @param {string} target */
+function memory(name, target) {
+  show({ name, target, figure: `${(server.residentBytes / 1e6).toFixed(0)} MB` });
+}
+
+function leave() {
+  void cleanUp().then(() => process.exit(1));
+}
+
+async function cleanUp() {
+  for (const client of clients) client.close();
+  await server.stop();
+  rmSync(folder, { recursive: true, force: true });
+}

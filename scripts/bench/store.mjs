@@ -1,0 +1,122 @@
+// @ts-check
+/**
+ * `npm run bench -- store`: compares the Sagong store with etcd. One cluster at a time runs
+ * under the same load, in alternation. The result has medians, ratios, and the goals.
+ * Both have fsync on, the same flags, and their data on the same disk. `--help` shows the flags and
+ * `--list` the loads.
+ *
+ * Every run is checked against the store afterwards. A run that lost, refused or invented data is
+ * repeated. After several failed attempts the benchmark ends.
+ */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { HELP, isOnPath, readFlags } from "./store/flags.mjs";
+import { prepare } from "../lib/prepare.mjs";
+
+const flags = readFlagsOrExit();
+if (flags.action === "help") {
+  console.log(HELP);
+  process.exit(0);
+}
+if (flags.build) prepare();
+// Imported after the build, which creates these modules.
+const { ALL_LOADS, chooseLoads } = await import("./store/loads/all-loads.mjs");
+const { Bench } = await import("./store/run-suites.mjs");
+const { compareGenerators, summarize } = await import("./store/summary.mjs");
+const { machineFacts } = await import("./shared/machine.mjs");
+const { readRecord, recordText, reportText } = await import("./store/report.mjs");
+const { chartSvg } = await import("./store/chart.mjs");
+
+if (flags.action === "list") {
+  for (const { name, title } of ALL_LOADS) console.log(`${name.padEnd(36)}${title}`);
+  process.exit(0);
+}
+if (flags.from !== undefined) {
+  show(readRecord(flags.from));
+  process.exit(0);
+}
+if (!isOnPath("h2load")) {
+  refuse("h2load is not on the PATH: `npm run tools` installs it (Debian), or nghttp2 (Homebrew)");
+}
+const loads = chooseLoadsOrExit();
+const kinds = kindsOf();
+const dataDir = flags.dataDir ?? tmpdir();
+mkdirSync(dataDir, { recursive: true });
+const folder = mkdtempSync(`${dataDir}/sagong-bench-`);
+const bench = new Bench(flags, kinds, folder);
+// Remove all processes and the folder, however the program ends. The reader of its output may end
+// first, too.
+for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
+  process.once(signal, leave);
+}
+process.stdout.on("error", leave);
+process.stderr.on("error", leave);
+try {
+  const date = flags.date ?? new Date().toISOString().slice(0, 10);
+  const machine = machineFacts({ date, folder, etcd: flags.etcd });
+  await bench.run(loads);
+  const { rounds, seconds, warmUp, valueBytes, keys } = flags;
+  show({
+    machine,
+    options: { rounds, seconds, warmUp, valueBytes, keys },
+    rows: summarize(bench.results, loads),
+    generators: compareGenerators(bench.results),
+    failures: bench.failures,
+    runs: bench.results,
+  });
+  if (bench.failures.length > 0) process.exitCode = 1;
+} catch (error) {
+  // After an interrupt, errors of the stopped processes are expected.
+  if (!bench.isEnding) throw error;
+} finally {
+  await cleanUp();
+}
+
+/** @param {import("./store/report.mjs").Record} record */
+function show(record) {
+  console.log(`\n${reportText(record)}`);
+  if (flags.json !== undefined) writeFileSync(flags.json, recordText(record));
+  if (flags.chart !== undefined) writeFileSync(flags.chart, chartSvg(record.rows, record.machine));
+}
+
+function readFlagsOrExit() {
+  try {
+    return readFlags(process.argv.slice(2));
+  } catch (error) {
+    return refuse(`${error instanceof Error ? error.message : String(error)} (see --help)`);
+  }
+}
+
+function chooseLoadsOrExit() {
+  try {
+    return chooseLoads(ALL_LOADS, flags);
+  } catch (error) {
+    return refuse(error instanceof Error ? error.message : String(error));
+  }
+}
+
+function kindsOf() {
+  /** @type {import("./shared/clusters.mjs").Kind[]} */
+  const all = flags.product === undefined ? ["sagong", "etcd"] : [flags.product];
+  if (flags.before !== undefined) all.push("before");
+  if (!all.includes("etcd") || isOnPath(flags.etcd)) return all;
+  if (flags.etcd !== "etcd") refuse(`--etcd ${flags.etcd}: expected an etcd program`);
+  if (flags.product === "etcd") refuse("etcd is not on the PATH: `npm run tools` installs it");
+  console.error("etcd is not on the PATH (`npm run tools`): measuring ours alone");
+  return all.filter((kind) => kind !== "etcd");
+}
+
+/** @param {string} why @returns {never} */
+function refuse(why) {
+  console.error(`bench store: ${why}`);
+  process.exit(2);
+}
+
+function leave() {
+  void cleanUp().then(() => process.exit(1));
+}
+
+async function cleanUp() {
+  await bench.end();
+  rmSync(folder, { recursive: true, force: true });
+}

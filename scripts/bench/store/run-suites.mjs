@@ -1,0 +1,234 @@
+// @ts-check
+/**
+ * Runs the loads. Each suite has its own clusters. Within one load the products take turns, round
+ * by round. This class owns the clusters and the generator's process, and stops them at the end.
+ */
+import { Cluster, freePorts } from "../shared/clusters.mjs";
+import { Generator } from "./generator.mjs";
+import { SUITE_FLAGS } from "./loads/load.mjs";
+
+/**
+ * @typedef {object} Result one run
+ * @property {import("../shared/clusters.mjs").Kind} kind
+ * @property {number} members
+ * @property {string} load
+ * @property {number} round
+ * @property {import("./loads/load.mjs").Measurement} figures
+ */
+
+/** @typedef {import("./loads/load.mjs").Load} Load */
+/** @typedef {import("./loads/load.mjs").Context} Context */
+
+/** Maximum attempts per run. A run is repeated if the leader changed during it. */
+const ATTEMPTS = 3;
+
+export class Bench {
+  /** @type {Result[]} */
+  results = [];
+  /** Failed measurements with their reason. @type {string[]} */
+  failures = [];
+  #flags;
+  #kinds;
+  #folder;
+  /** @type {Cluster[]} */
+  #clusters = [];
+  /** @type {Generator | undefined} */
+  #generator;
+  #isEnding = false;
+
+  /**
+   * @param {import("./flags.mjs").Flags} flags
+   * @param {readonly import("../shared/clusters.mjs").Kind[]} kinds
+   * @param {string} folder
+   */
+  constructor(flags, kinds, folder) {
+    this.#flags = flags;
+    this.#kinds = kinds;
+    this.#folder = folder;
+  }
+
+  /**
+   * Runs the loads. If a load fails for one product, the failure is added to `failures` and
+   * everything else continues.
+   * @param {readonly Load[]} loads
+   */
+  async run(loads) {
+    for (const members of this.#flags.members) {
+      const meant = loads.filter(({ members: sizes }) => sizes?.includes(members) ?? true);
+      for (const suite of new Set(meant.map((load) => load.suite))) {
+        const ofSuite = meant.filter((load) => load.suite === suite);
+        await this.#orFailure(`${suite}, ${members} members`, () => this.#suite(ofSuite, members));
+      }
+    }
+  }
+
+  get isEnding() {
+    return this.#isEnding;
+  }
+
+  /** Stops every process of this benchmark. */
+  async end() {
+    this.#isEnding = true;
+    await Promise.all([
+      this.#generator?.stop(),
+      ...this.#clusters.map((cluster) => cluster.remove()),
+    ]);
+  }
+
+  /** @param {readonly Load[]} loads of one suite @param {number} members */
+  async #suite(loads, members) {
+    const suite = loads[0]?.suite ?? "";
+    const folder = `${this.#folder}/${suite}-${members}`;
+    try {
+      for (const kind of this.#kinds) await this.#start(kind, { members, suite, folder });
+      for (const load of loads) {
+        await this.#orFailure(`${load.name}, ${members} members`, () => this.#load(load, members));
+      }
+    } finally {
+      await Promise.all(this.#clusters.map((cluster) => cluster.remove()));
+      this.#clusters = [];
+    }
+  }
+
+  /** @param {Load} load @param {number} members */
+  async #load(load, members) {
+    const context = this.#context();
+    await load.calibrate?.(this.#clusters, context);
+    // Round 0 is a warm-up and is not counted: code is compiled, and files and tables grow to their
+    // usual size. A server runs for months, so its first seconds are not representative.
+    const first = load.isCold || load.once ? 1 : 0;
+    const last = load.once ? 1 : this.#flags.rounds;
+    const able = new Set(this.#clusters);
+    for (let round = first; round <= last; round++) {
+      // The second product runs on the machine as the first one left it, so the order alternates.
+      const order = round % 2 === 1 ? this.#clusters : this.#clusters.toReversed();
+      for (const cluster of order.filter((one) => able.has(one))) {
+        const what = `${load.name}, ${members} members of ${cluster.kind}`;
+        const isDone = await this.#orFailure(what, async () => {
+          if (round === 0) return await this.#warmUp(load, cluster, context);
+          const figures = await this.#attempt(load, cluster, context);
+          this.#say(round, load, cluster, figures);
+          this.results.push({ kind: cluster.kind, members, load: load.name, round, figures });
+        });
+        if (!isDone) able.delete(cluster);
+      }
+    }
+  }
+
+  /**
+   * Runs the load until the time of the warm-up has passed. A run that begins cold is shorter than
+   * planned, because the number of its requests is planned at the speed of its beginning.
+   * @param {Load} load
+   * @param {Cluster} cluster
+   * @param {Context} context
+   */
+  async #warmUp(load, cluster, context) {
+    const endMs = performance.now() + this.#flags.warmUp * 1_000;
+    for (let seconds = this.#flags.warmUp; seconds > 0;) {
+      const figures = await this.#attempt(load, cluster, { ...context, seconds, isWarmUp: true });
+      this.#say(0, load, cluster, figures);
+      seconds = (endMs - performance.now()) / 1_000;
+    }
+  }
+
+  /**
+   * Runs `work` and returns false if it failed.
+   * @param {string} what
+   * @param {() => Promise<void>} work
+   */
+  async #orFailure(what, work) {
+    try {
+      await work();
+      return true;
+    } catch (error) {
+      if (this.#isEnding) throw error;
+      const reason = error instanceof Error ? error.message : String(error);
+      this.failures.push(`${what}: ${reason}`);
+      say(`not measured: ${what}: ${reason}`);
+      return false;
+    }
+  }
+
+  /**
+   * @param {import("../shared/clusters.mjs").Kind} kind
+   * @param {{ members: number, suite: string, folder: string }} options
+   */
+  async #start(kind, { members, suite, folder }) {
+    const { profile, before, etcd } = this.#flags;
+    say(`starting ${members === 1 ? "a member" : `${members} members`} of ${kind}`);
+    const cluster = new Cluster(kind, {
+      folder,
+      flags: suite === "stalls" ? SUITE_FLAGS.stalls : SUITE_FLAGS.standard,
+      ports: await freePorts(2 * members),
+      etcd,
+      profile: kind === "sagong" ? profile : undefined,
+      ...(kind === "before" && before !== undefined ? { checkout: before } : {}),
+    });
+    this.#clusters.push(cluster);
+    cluster.start();
+    await cluster.ready();
+  }
+
+  /** @param {Load} load @param {Cluster} cluster @param {Context} context */
+  async #attempt(load, cluster, context) {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await load.run(cluster, context);
+      } catch (error) {
+        if (attempt === ATTEMPTS || this.#isEnding) throw error;
+        const reason = error instanceof Error ? error.message : String(error);
+        say(`${load.name} on ${cluster.kind} again, because ${reason}`);
+        // Starts members again that the load stopped or that crashed. They keep their data.
+        cluster.start();
+        await cluster.ready();
+      }
+    }
+  }
+
+  /** @returns {Context} */
+  #context() {
+    const { seconds, valueBytes, keys } = this.#flags;
+    return {
+      folder: this.#folder,
+      seconds,
+      valueBytes,
+      keys,
+      isWarmUp: false,
+      generator: () => {
+        if (this.#generator === undefined || this.#generator.hasEnded) {
+          this.#generator = new Generator();
+        }
+        return this.#generator;
+      },
+      say,
+    };
+  }
+
+  /**
+   * @param {number} round
+   * @param {Load} load
+   * @param {Cluster} cluster
+   * @param {import("./loads/load.mjs").Measurement} figures
+   */
+  #say(round, load, cluster, figures) {
+    const texts = load.figures.map(
+      ({ key, title, unit }) => `${title}${title && " "}${shortNumber(figures[key])} ${unit}`,
+    );
+    const cpu = figures["cpuMicros"];
+    if (cpu !== undefined) texts.push(`members' CPU ${shortNumber(cpu)} µs each`);
+    const size = `${cluster.members.length}×${cluster.kind}`.padEnd(9);
+    say(`round ${round}  ${size} ${load.name.padEnd(28)} ${texts.join("  ")}`);
+  }
+}
+
+/** @param {string} text */
+function say(text) {
+  console.error(text);
+}
+
+/** Formats a number with three significant digits. @param {number | undefined} value */
+export function shortNumber(value) {
+  if (value === undefined || Number.isNaN(value)) return "-";
+  if (Math.abs(value) >= 100) return Math.round(value).toLocaleString("en");
+  return value.toPrecision(3);
+}

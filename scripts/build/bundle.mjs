@@ -1,0 +1,35 @@
+// @ts-check
+/**
+ * `npm run bundle`: builds the files of the package `sagong` in `dist/`. npm also runs it
+ * (`prepare`) when it packs the clone or installs from its URL.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
+import { copyDeclarations } from "./bundle/copy-declarations.mjs";
+import { licencesOf } from "./bundle/licences.mjs";
+import { build, install, root } from "../lib/prepare.mjs";
+
+if (!isOnlyInstalledInto()) {
+  install(); // `npm pack` in a fresh clone has no dependencies yet, and the bundler is one of them.
+  const { bundlePrograms } = await import("./bundle/bundle-programs.mjs");
+  const { buildPage } = await import("./build-page.mjs");
+  build(["packages/cluster"]); // Creates the type declarations. The bundler reads the sources.
+  const manifest = JSON.parse(readFileSync(`${root}package.json`, "utf8"));
+  const { dependencies, peerDependencies, exports } = manifest;
+  const folder = `${root}dist`;
+  const external = Object.keys({ ...dependencies, ...peerDependencies });
+  const page = await buildPage();
+  const programs = await bundlePrograms({ root, folder, external });
+  const entries = Object.values(exports).map(({ types }) => types.replace("./dist/types/", ""));
+  copyDeclarations({ root, folder: `${folder}/types`, entries });
+  writeFileSync(`${folder}/LICENCES.txt`, licencesOf(root, [...programs, ...page]));
+}
+
+/**
+ * Whether npm runs `prepare` only because of `npm ci` or `npm install` in a clone. Nothing there
+ * needs the package, and a clone that does not compile must still get its dependencies.
+ */
+function isOnlyInstalledInto() {
+  const { npm_lifecycle_event: event, npm_command: command, INIT_CWD: startedIn } = process.env;
+  if (event !== "prepare" || command === "pack" || command === "publish") return false;
+  return startedIn === process.cwd();
+}

@@ -1,0 +1,122 @@
+// @ts-check
+/**
+ * Bundles the JavaScript of the package into readable modules with shared chunks. The command line
+ * still loads code per command. Small libraries of plain JavaScript are included.
+ */
+import { rolldown } from "rolldown";
+import { withSharedShapesAsPrinted } from "../shared-shapes.mjs";
+import { commitOf, withCommit } from "../stamp-commit.mjs";
+import { packageOf } from "./licences.mjs";
+import { mergeChunks } from "./merge-chunks.mjs";
+
+/** Entry → its source file. */
+const ENTRIES = {
+  index: "packages/cluster/src/index.ts",
+  client: "packages/cluster/src/client/index.ts",
+  testing: "packages/cluster/src/testing/index.ts",
+  operator: "packages/operator/src/index.ts",
+  program: "packages/cli/src/program.ts",
+  main: "packages/cli/src/main.ts",
+};
+
+/**
+ * Writes the modules and returns the paths of all included modules.
+ * @param {{ root: string, folder: string, external: readonly string[] }} options
+ * `external`: packages that are installed as dependencies and not included.
+ * @returns {Promise<readonly string[]>}
+ */
+export async function bundlePrograms({ root, folder, external }) {
+  const bundle = await rolldown({
+    cwd: root,
+    input: ENTRIES,
+    platform: "node",
+    external: [...external],
+    // Sagong's modules have no side effects when they are loaded. Therefore a command loads only
+    // the code that it uses, not everything in the same `index.ts`. This halves the code for
+    // `sagong node` and reduces it to a sixth for `sagong kv`.
+    treeshake: { moduleSideEffects: (id) => !id.startsWith(`${root}packages/`) },
+    resolve: { conditionNames: ["sagong-source", "node", "import", "default"] },
+    // Copies files that are read with `new URL("…", import.meta.url)` and corrects their paths.
+    experimental: { resolveNewUrlToAsset: true },
+    // Groups that leave out modules of their imports need it. The entries still export the same names.
+    preserveEntrySignatures: "allow-extension",
+    plugins: [commitPlugin(root), printedPlugin()],
+    onLog: (level, log) => {
+      throw new Error(`Cannot bundle: ${level}: ${log.message}`);
+    },
+  });
+  /** @type {import("rolldown").OutputOptions} */
+  const options = {
+    format: "es",
+    // V8 keeps the text of loaded modules, with two bytes per character if one of them is not Latin.
+    charset: "ascii",
+    comments: { legal: true, annotation: false, jsdoc: false },
+    entryFileNames: "[name].js",
+    chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}.js`,
+    assetFileNames: "[name][extname]",
+  };
+  const { output: split } = await bundle.generate(options);
+  const files = mergeChunks(split.filter((part) => part.type === "chunk"));
+  const fileOf = new Map(
+    files.flatMap((chunks) => {
+      const longest = chunks.reduce((a, b) => (b.code.length > a.code.length ? b : a));
+      const name = longest.fileName.replace(/^chunks\/|\.js$/g, "");
+      return chunks.flatMap(({ moduleIds }) => moduleIds.map((id) => [id, name]));
+    }),
+  );
+  const { output } = await bundle.write({
+    ...options,
+    // A process may load a chunk after its package was replaced. With the hash it cannot get one of another version.
+    chunkFileNames: (chunk) => `chunks/${chunkName(chunk)}-[hash:8].js`,
+    hashCharacters: "hex",
+    dir: folder,
+    cleanDir: true,
+    codeSplitting: {
+      groups: [{ debugName: "files", name: (id) => fileOf.get(id) ?? null }],
+      includeDependenciesRecursively: false,
+    },
+  });
+  await bundle.close();
+  return output.flatMap((part) => (part.type === "chunk" ? part.moduleIds : []));
+}
+
+/** @param {string} root @returns {import("rolldown").Plugin} */
+function commitPlugin(root) {
+  const versions = `${root}packages/base/src/versions.ts`;
+  return {
+    name: "commit",
+    transform: {
+      filter: { id: versions },
+      handler: (code) => withCommit(code, commitOf(root)),
+    },
+  };
+}
+
+/**
+ * Improves the printed code. Removes imports without a name: they only run the other chunk's code, and loading our modules
+ * has no effects.
+ * @returns {import("rolldown").Plugin}
+ */
+function printedPlugin() {
+  return {
+    name: "printed",
+    generateBundle(_, bundle) {
+      for (const part of Object.values(bundle)) {
+        if (part.type !== "chunk") continue;
+        const code = part.code.replaceAll(/^import "\.[^"]*";\n/gm, "");
+        part.code = withSharedShapesAsPrinted(code);
+      }
+    },
+  };
+}
+
+/**
+ * Names a chunk after its last module, which imports the others. If that module is an `index.ts` or
+ * belongs to a library, the chunk has the name of the package.
+ * @param {{ name: string, moduleIds: readonly string[] }} chunk
+ */
+function chunkName({ name, moduleIds }) {
+  const last = moduleIds.at(-1) ?? "";
+  const [, owner] = /\/packages\/([^/]+)\/src\/index\.ts$/.exec(last) ?? [];
+  return owner ?? packageOf(last)?.replaceAll(/[@/]+/g, "-").replace(/^-/, "") ?? name;
+}

@@ -1,0 +1,8 @@
+// @ts-check
+/** Part of `npm run build`: builds the page of the web console if a source has changed. */
+import { buildPage } from "./build-page.mjs";
+import { isCurrent } from "./last-change.mjs";
+import { root } from "../lib/prepare.mjs";
+
+// The last file that is written.
+if (!isCurrent(`${root}packages/console/dist/page/icon.svg`)) await buildPage();

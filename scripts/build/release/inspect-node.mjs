@@ -1,0 +1,64 @@
+// @ts-check
+/** Checks that a Node runs on a machine on which nothing else is installed, and finds its licence. */
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { NODE_MAJOR_MIN } from "../../lib/prepare.mjs";
+import { readElf } from "./read-elf.mjs";
+
+/** glibc and GCC's runtime, which the smallest installation of Debian has. */
+const BARE_LIBRARY = /^(?:lib(?:c|m|dl|pthread|rt|gcc_s|stdc\+\+)|ld-linux[-\w]*)\.so\.\d+$/;
+/** Places of the licence below Node's prefix: that of nodejs.org, and those of packages. */
+const LICENCES = ["LICENSE", "share/doc/nodejs/LICENSE", "share/doc/node/LICENSE"];
+const ADVICE = "set --node to bin/node of a Linux archive from nodejs.org";
+
+/** @typedef {{ path: string, arch: string, version: string, licence: string }} ReleaseNode */
+
+/**
+ * Throws an error with a sentence for the user.
+ * @param {string} given Path of the program.
+ * @param {string} [licence] Path of its licence. Default: the one that is installed with it.
+ * @returns {ReleaseNode}
+ */
+export function inspectNode(given, licence) {
+  const refusal = (/** @type {string} */ why) => new Error(`Cannot use ${given} as Node: ${why}`);
+  if (!existsSync(given)) throw refusal("it does not exist");
+  const path = realpathSync(given);
+  const program = readElf(readFileSync(path));
+  if (!program) throw refusal(`it is no program for Linux on x64 or arm64; ${ADVICE}`);
+  const { arch, libraries } = program;
+  const lacking = libraries.filter((name) => !BARE_LIBRARY.test(name));
+  if (lacking.length > 0) {
+    throw refusal(
+      `it needs ${lacking.join(", ")}, which a bare machine lacks; ${ADVICE}, version 24 or older`,
+    );
+  }
+  const prefix = join(path, "../../..");
+  const runsHere = process.platform === "linux" && arch === process.arch;
+  const version = runsHere ? printedVersion(path) : versionInHeader(prefix);
+  if (version === undefined) throw refusal(`its version is unknown; ${ADVICE}`);
+  if (Number.parseInt(version, 10) < NODE_MAJOR_MIN)
+    throw refusal(`it has version ${version}, expected ${NODE_MAJOR_MIN} or later`);
+  const places = licence === undefined ? LICENCES.map((name) => join(prefix, name)) : [licence];
+  const found = places.find(
+    (place) => existsSync(place) && readFileSync(place, "utf8").includes("Node.js"),
+  );
+  if (found === undefined)
+    throw refusal(`its licence is not in ${places.join(" or ")}; name it with --node-licence`);
+  return { path, arch, version, licence: found };
+}
+
+/** @param {string} path */
+function printedVersion(path) {
+  return /^v(\d+\.\d+\.\d+)/.exec(execFileSync(path, ["--version"], { encoding: "utf8" }))?.[1];
+}
+
+/** @param {string} prefix */
+function versionInHeader(prefix) {
+  const header = join(prefix, "include/node/node_version.h");
+  if (!existsSync(header)) return undefined;
+  const parts = readFileSync(header, "utf8").matchAll(
+    /^#define NODE_(?:MAJOR|MINOR|PATCH)_VERSION (\d+)$/gm,
+  );
+  return [...parts].map(([, number]) => number).join(".") || undefined;
+}

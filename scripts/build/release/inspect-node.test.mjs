@@ -1,0 +1,55 @@
+// @ts-check
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { inspectNode } from "./inspect-node.mjs";
+
+const OTHER = process.arch === "x64" ? { arch: "arm64", code: 183 } : { arch: "x64", code: 62 };
+const [HEADERS, DYNAMIC, NAMES, ADDRESS] = [64, 256, 512, 0x40_00_00];
+
+/** Writes a Node for another processor, of which only the headers exist. @param {string[]} libraries */
+function writeNode(libraries, major = 24) {
+  const dir = mkdtempSync(join(tmpdir(), "sagong-node-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const file = Buffer.alloc(1_024);
+  /** @param {number} at @param {number[]} words */
+  const put = (at, words) =>
+    words.forEach((word, i) => file.writeBigUInt64LE(BigInt(word), at + 8 * i));
+  file.write("\u007FELF\u0002\u0001");
+  file.writeUInt16LE(OTHER.code, 18);
+  put(32, [HEADERS]);
+  file.writeUInt16LE(56, 54);
+  file.writeUInt16LE(2, 56);
+  put(HEADERS, [1, 0, ADDRESS, 0, file.length]);
+  put(HEADERS + 56, [2, DYNAMIC, ADDRESS + DYNAMIC, 0, 16 * (libraries.length + 1)]);
+  put(DYNAMIC, [5, ADDRESS + NAMES, ...libraries.flatMap((_, i) => [1, 32 * i])]);
+  libraries.forEach((name, i) => file.write(name, NAMES + 32 * i));
+  for (const folder of ["bin", "include/node"]) mkdirSync(join(dir, folder), { recursive: true });
+  writeFileSync(join(dir, "bin/node"), file);
+  writeFileSync(join(dir, "LICENSE"), "Node.js is licensed");
+  const parts = Object.entries({ MAJOR: major, MINOR: 1, PATCH: 2 });
+  const header = parts.map(([part, number]) => `#define NODE_${part}_VERSION ${number}\n`);
+  writeFileSync(join(dir, "include/node/node_version.h"), header.join(""));
+  return join(dir, "bin/node");
+}
+
+describe("inspectNode()", () => {
+  it("reads a Node for another processor", () => {
+    const node = writeNode(["libc.so.6", "libstdc++.so.6", "ld-linux-aarch64.so.1"]);
+    expect(inspectNode(node)).toMatchObject({ arch: OTHER.arch, version: "24.1.2" });
+  });
+
+  it("names the libraries that a bare machine lacks", () => {
+    const node = writeNode(["libnode.so.115", "libc.so.6", "libatomic.so.1"]);
+    expect(() => inspectNode(node)).toThrow("needs libnode.so.115, libatomic.so.1, which a bare");
+  });
+
+  it("refuses an old Node, one without a licence, and other files", () => {
+    expect(() => inspectNode(writeNode([], 18))).toThrow("version 18.1.2, expected 20 or later");
+    const node = writeNode([]);
+    expect(() => inspectNode(join(node, "../../../LICENSE"))).toThrow("no program for Linux");
+    rmSync(join(node, "../../../LICENSE"));
+    expect(() => inspectNode(node)).toThrow("name it with --node-licence");
+  });
+});

@@ -1,0 +1,51 @@
+// @ts-check
+/**
+ * Post-processes the output of the compiler. Only files that changed since the last time are
+ * processed.
+ */
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
+import { root } from "../lib/prepare.mjs";
+import { shareShapes } from "./shared-shapes.mjs";
+import { commitOf, withCommit } from "./stamp-commit.mjs";
+
+const CACHE = `${root}node_modules/.cache`;
+/**
+ * File whose modification time is the start of the last run that found changed files.
+ * `packages/cli/bin/sagong.mjs` compares it with the time of the bundle.
+ */
+const STAMP = `${CACHE}/sagong-shapes`;
+
+const begun = new Date();
+const lastMs = statSync(STAMP, { throwIfNoEntry: false })?.mtimeMs;
+let isChanged = stampCommit();
+for (const name of readdirSync(`${root}packages`)) {
+  const folder = `${root}packages/${name}/dist`;
+  if (!statSync(folder, { throwIfNoEntry: false })) continue;
+  if (shareShapes(folder, lastMs)) isChanged = true;
+}
+if (isChanged) {
+  mkdirSync(CACHE, { recursive: true });
+  writeFileSync(STAMP, "");
+  utimesSync(STAMP, begun, begun);
+}
+
+/** Returns whether the file had another commit. It keeps its modification time, like the programs. */
+function stampCommit() {
+  const file = `${root}packages/base/dist/versions.js`;
+  if (!existsSync(file)) return false;
+  const { atime, mtime } = statSync(file);
+  const code = readFileSync(file, "utf8");
+  const stamped = withCommit(code, commitOf(root));
+  if (stamped === code) return false;
+  writeFileSync(file, stamped);
+  utimesSync(file, atime, mtime);
+  return true;
+}

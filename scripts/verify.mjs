@@ -1,0 +1,23 @@
+// @ts-check
+/** `npm run verify -- NAME [flags]`: runs the long check `verify/NAME.mjs`. */
+import { runNamed } from "./lib/run-named.mjs";
+
+await runNamed("verify", {
+  simulate: "the store in virtual time, with faults",
+  "simulate-group": "Raft's core in groups whose members change",
+  "simulate-rollout": "the control plane in virtual time, with each kind of workload",
+  "simulate-mutants": "the simulator itself: it must find each known mistake",
+  chaos: "real members with network, process, clock and disk faults (Linux, root)",
+  fuzz: "our parsers with generated and damaged input",
+  "stress-port": "the store's port with floods, half-open connections and bad messages",
+  "compare-etcd": "random calls on etcd and on our store, with restarts and restores",
+  "compare-kube-apiserver": "kube-apiserver and ours on one store: both read the same objects",
+  "compare-validation": "unusual objects on kube-apiserver and on ours",
+  conformance: "Kubernetes' own conformance tests (Linux, root)",
+  matrix: "one scenario on many kinds of machines (Linux, root)",
+  "matrix-vm": "the same scenario in a virtual machine with systemd (Debian, root)",
+  "in-container": "sagong start and sagong dev with --in podman (Linux, root)",
+  leaks: "whether 1,000 pods leave anything behind (Linux, root)",
+  soak: "a cluster under everyday work for hours: nothing may grow without a bound",
+  "record-release": "records the interface of a release for the compatibility tests",
+});

@@ -1,0 +1,72 @@
+// @ts-check
+/**
+ * `npm run verify -- chaos`: runs real members in network namespaces under faults, and checks everything that
+ * their clients saw. This script creates the namespaces and starts `test/store/chaos/main.ts` in them.
+ * The namespaces, their processes and their disks disappear when that program ends, even if it is
+ * killed.
+ */
+import { spawn } from "node:child_process";
+import { prepare, root } from "../lib/prepare.mjs";
+
+const HELP = `npm run verify -- chaos [flags]
+
+  Runs real members of the store in network namespaces, with clients on all of them, and injects
+  faults. Checks everything that the clients were told. Needs Linux, root, ip, nft and cc.
+
+  --minutes N    duration of the faults after all members serve (default 5)
+  --rounds N     run until each fault has struck N times, instead of --minutes
+  --members N    cluster size: 3 or 5 (default 3)
+  --faults A,B   use only these groups (process, network, clock, disk-errors, disk-lies,
+                 storage-work, progress, service, versions) or names (kill-leader, clock/strobe, …)
+  --list-faults  list all faults, and the faults that are not covered
+  --seed N       seed that determines the faults and their order (default: random)
+  --rate N       client operations per second (default 150)
+  --untimed      accept that writes resume later than three election timeouts after a fault
+                 of the group progress has begun, for a busy machine
+  --json FILE    write the figures and violations to FILE
+  --html FILE    write a page about the run to FILE
+  --keep         keep the history, trace, logs and data even without a violation
+
+  The run prints a line for each fault: its number, its name, its duration, and the time until all
+  members accepted writes again. The first violation ends the run. The same seed gives the same
+  faults in the same order, but their effect may differ.
+
+  Exit code: 0 no violation; 1 violations (all files are kept, and their folder is printed);
+  2 the run could not start or finish.
+
+Examples:
+  npm run verify -- chaos --minutes 20
+  npm run verify -- chaos --members 5 --faults network,kill-leader --seed 7
+  npm run verify -- chaos --rounds 1 --html run.html                 # each fault once, with a page
+  npm run verify -- chaos --rounds 1 --faults lying-sync-everywhere  # must report a violation`;
+
+const NAMESPACES = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
+
+const words = process.argv.slice(2);
+if (words.includes("--help") || words.includes("-h")) {
+  console.log(HELP);
+  process.exit(0);
+}
+prepare();
+// Imported after the build, which creates these modules.
+const { missingForChaos } = await import("../../test/dist/store/chaos/requirements.js");
+const missing = missingForChaos();
+if (missing.length > 0) {
+  console.error(`chaos: needs ${missing.join(", ")}; npm run tools installs programs on Debian`);
+  process.exit(2);
+}
+const child = spawn(
+  "unshare",
+  [...NAMESPACES, process.execPath, `${root}test/dist/store/chaos/main.js`, ...words],
+  { stdio: ["inherit", "inherit", "inherit", "ipc"] },
+);
+let isInterrupted = false;
+for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM"])) {
+  process.on(signal, () => {
+    // The first signal lets the program clean up and report. The second one kills it.
+    if (isInterrupted) child.kill("SIGKILL");
+    else if (child.connected) child.disconnect();
+    isInterrupted = true;
+  });
+}
+child.once("exit", (code, signal) => process.exit(signal ? 2 : (code ?? 2)));

@@ -1,0 +1,10 @@
+// @ts-check
+/**
+ * `npm run verify -- compare-etcd`: runs random programs on the original etcd and on the Sagong store, and
+ * compares the answers. Flags: `--help`.
+ */
+import { prepare } from "../lib/prepare.mjs";
+
+prepare();
+// Imported after the build, which creates these modules.
+await import("../../test/dist/store/oracle/main.js");

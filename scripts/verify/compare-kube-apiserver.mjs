@@ -1,0 +1,126 @@
+// @ts-check
+/**
+ * `npm run verify -- compare-kube-apiserver`: runs a real kube-apiserver and Sagong's API server on one
+ * store. Each writes objects of many kinds, and both must return them alike. The script starts its
+ * own processes on free loopback ports.
+ */
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { request } from "node:https";
+import { tmpdir } from "node:os";
+import { findKubeApiServer } from "./compare/find-kube-apiserver.mjs";
+import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { prepare } from "../lib/prepare.mjs";
+
+const HELP = `npm run verify -- compare-kube-apiserver [--binary FILE]
+
+  --binary FILE   a kube-apiserver of release 1.20 or later (default: that of \`npm run tools\`)`;
+
+const { flags } = readCommandLine(HELP, {
+  binary: { type: "string" },
+});
+const binary = flags.binary ?? findKubeApiServer();
+if (binary === undefined) {
+  refuse("there is no kube-apiserver: `npm run tools` installs one, --binary names another");
+}
+prepare();
+// Imported after the build, which creates these modules.
+const { BenchedServer } = await import("../bench/api/api-server.mjs");
+const { freePorts } = await import("../bench/shared/clusters.mjs");
+const { KubeApiServer } = await import("./compare/kube-apiserver.mjs");
+const { storedObjects } = await import("./compare/stored-objects.mjs");
+
+const folder = mkdtempSync(`${tmpdir()}/sagong-compare-`);
+/**
+ * @typedef {object} Server
+ * @property {string} url
+ * @property {import("node:https").RequestOptions} options
+ * @property {Readonly<Record<string, string>>} [headers]
+ */
+
+/**
+ * @param {Server} server @param {string} path @param {object} [body]
+ * @returns {Promise<{ status: number, answer: { metadata?: { name?: string }, message?: string } }>}
+ */
+async function send({ url, options, headers: own }, path, body) {
+  const headers = { ...own, "content-type": "application/json" };
+  const asked = request(`${url}${path}`, { ...options, headers, method: body ? "POST" : "GET" });
+  asked.end(body && JSON.stringify(body));
+  const [answer] = await once(asked, "response");
+  const parts = [];
+  for await (const part of answer) parts.push(part);
+  return { status: answer.statusCode, answer: JSON.parse(Buffer.concat(parts).toString() || "{}") };
+}
+
+/**
+ * Fields of `theirs` that are missing or different in `ours`. Additional fields of `ours` come from
+ * a later release and do not count.
+ * @param {unknown} theirs @param {unknown} ours @param {string} [path] @returns {readonly string[]}
+ */
+function differences(theirs, ours, path = "") {
+  // Go writes null for empty values.
+  if (theirs === null || /\.(managedFields|selfLink)$/.test(path)) return [];
+  const isList = Array.isArray(theirs) && Array.isArray(ours) && theirs.length === ours.length;
+  const isTree = typeof theirs === "object" && !Array.isArray(theirs);
+  if (theirs === ours) return [];
+  if (!isList && !isTree)
+    return [`${path}: ${JSON.stringify(theirs)}, ours ${JSON.stringify(ours)}`];
+  return Object.entries(Object(theirs)).flatMap(([key, value]) =>
+    differences(value, Object(ours)[key], `${path}.${key}`),
+  );
+}
+
+const around = new BenchedServer(
+  { folder, profile: undefined, checkout: undefined },
+  await freePorts(6),
+);
+const server = around.beside(`${folder}/ours`, [
+  // A storage format that kube-apiserver can read.
+  "--storage-media-type=application/vnd.kubernetes.protobuf",
+]);
+const reference = new KubeApiServer(`${folder}/theirs`);
+let found = 0;
+try {
+  around.store.start();
+  await around.store.ready();
+  await server.startApi();
+  await reference.start({ binary, endpoints: around.store.endpoints });
+  /** @type {Server} */
+  const ours = { url: server.url, options: { ...server.tls, agent: false } };
+  /** @type {Server} */
+  const theirs = {
+    url: reference.url,
+    options: { ...reference.options, agent: false },
+    headers: reference.headers,
+  };
+  for (const [writer, one] of Object.entries({ ours, theirs })) {
+    const namespace = `by-${writer}`;
+    await send(one, "/api/v1/namespaces", { metadata: { name: namespace } });
+    const objects = storedObjects(namespace);
+    let alike = 0;
+    for (const { path, object } of objects) {
+      const { status, answer } = await send(one, path, object);
+      const stored = `${path}/${answer.metadata?.name}`;
+      if (status !== 201) {
+        console.log(`${path}: ${writer} answered ${status}: ${answer.message}`);
+        found++;
+        continue;
+      }
+      const [right, own] = [await send(theirs, stored), await send(ours, stored)];
+      if (/^no kind .* is registered for version/.test(right.answer.message ?? "")) {
+        console.log(`${stored}: stored in a version that came with a later release than theirs`);
+        continue;
+      }
+      const differing = differences(right.answer, own.answer);
+      for (const difference of differing) console.log(`${stored}${difference}`);
+      found += differing.length;
+      if (differing.length === 0) alike++;
+    }
+    console.log(`written by ${writer}: ${alike} of ${objects.length} objects are shown alike`);
+  }
+} finally {
+  await reference.stop();
+  await around.stop();
+  rmSync(folder, { recursive: true, force: true });
+}
+process.exit(found === 0 ? 0 : 1);

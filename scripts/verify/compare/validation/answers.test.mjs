@@ -1,0 +1,38 @@
+/**
+ * Compares the validation of Sagong's API with the answers that a real kube-apiserver gave to the
+ * same requests.
+ */
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { recall } from "./answers.mjs";
+import { InProcessServer } from "./ask-in-process.mjs";
+import { casesOf, nameOf, SAMPLES } from "./cases.mjs";
+import { differencesOf, isExplained } from "./differences.mjs";
+
+/**
+ * The test sends every seventh request, because all of them take half a minute.
+ * `npm run verify -- compare-validation` sends all. The number has no common factor with the number of ways.
+ */
+const EACH = 7;
+
+const { answers } = JSON.parse(readFileSync(new URL("answers.json", import.meta.url), "utf8"));
+
+/** @type {InProcessServer} */
+let server;
+beforeAll(async () => {
+  server = await InProcessServer.start();
+});
+afterAll(() => server.close());
+
+test.each(SAMPLES.map((sample) => [nameOf(sample), sample]))(
+  "%s: an odd field is judged as by kube-apiserver",
+  async (name, sample) => {
+    const all = casesOf(sample);
+    const right = recall(answers[name]);
+    expect(right).toHaveLength(all.length);
+    const some = (list) => list.filter((_, i) => i % EACH === 0);
+    const own = await server.askAll(sample, some(all));
+    const differences = differencesOf(some(all), some(right), own);
+    expect(differences.filter((one) => !isExplained(one))).toEqual([]);
+  },
+);

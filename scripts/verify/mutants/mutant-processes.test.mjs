@@ -1,0 +1,47 @@
+// @ts-check
+/**
+ * Runs a few mutants, so that every change is tested with them before it is merged. Each is in
+ * another layer and is caught within seconds. `npm run verify -- simulate-mutants` runs all of them.
+ */
+import { describe, expect, it } from "vitest";
+import { mutantNamed } from "../../../packages/robustness/dist/mutants/all-mutants.js";
+import { testMutant } from "../../../packages/robustness/dist/mutants/test-mutant.js";
+import { mutantProcesses } from "./mutant-processes.mjs";
+
+const FAST = [
+  "acknowledged-before-written",
+  "election-restriction-skipped",
+  "sent-events-stay-in-the-buffer",
+  "txn-needs-one-comparison",
+  "lease-never-ends",
+];
+const LIMITS = { seeds: 10, budgetMs: 120_000 };
+/** Long enough for a busy machine. */
+const TIMEOUT_MS = 240_000;
+
+describe("mutantProcesses()", () => {
+  const run = mutantProcesses();
+
+  it.each(FAST)(
+    "has runs in which %s is caught, and the code as it is is not",
+    async (name) => {
+      const mutant = mutantNamed(name);
+
+      const verdict = await testMutant(mutant, run, LIMITS);
+
+      expect(verdict.kind).toBe("caught");
+    },
+    TIMEOUT_MS,
+  );
+
+  it("rejects where a mutant cannot be put in", async () => {
+    const request = {
+      mutant: "no-such",
+      simulation: "store",
+      seeds: [1],
+      options: {},
+      budgetMs: 1,
+    };
+    await expect(run(/** @type {const} */ (request))).rejects.toThrow("the mutant no-such");
+  });
+});

@@ -1,0 +1,73 @@
+// @ts-check
+/**
+ * Runs the simulator with or without a mutant. The only argument is a request as JSON (`RunRequest`
+ * in packages/robustness/src/mutants/test-mutant.ts). Each run prints a line of JSON to stdout. The
+ * process ends after the first run with a violation. Exit code 2: the mutant could not be applied.
+ */
+import module from "node:module";
+import { pathToFileURL } from "node:url";
+import { root } from "../../lib/prepare.mjs";
+
+/** @typedef {import("../../../packages/robustness/dist/mutants/test-mutant.js").RunRequest} RunRequest */
+
+const dist = `${root}packages/robustness/dist/`;
+/** @type {RunRequest} */
+const { mutant, simulation, seeds, options, budgetMs } = JSON.parse(process.argv[2] ?? "");
+if (mutant !== undefined) {
+  const loader = pathToFileURL(`${dist}mutants/mutant-loader.js`);
+  loader.searchParams.set("mutant", mutant);
+  module.register(loader.href);
+}
+// Imported last, because the loader changes only modules that are imported after this point.
+const simulate = await simulationOf().catch(refuse);
+const { conclusive } = await import("../../../packages/robustness/dist/mutants/test-mutant.js");
+const { MUTANT_MARK } = await import("../../../packages/robustness/dist/mutants/mutant-loader.js");
+const found = Reflect.get(globalThis, Symbol.for(MUTANT_MARK));
+if (found !== mutant) {
+  refuse(new Error(`Cannot run the mutant ${mutant}: no file of the simulation was changed by it`));
+}
+const startMs = performance.now();
+for (const seed of seeds) {
+  if (performance.now() - startMs > budgetMs) break;
+  const result = await simulate({ ...options, seed }).catch(brokeOff);
+  const violations = conclusive(result.violations);
+  const { digest } = result;
+  const members = "members" in result ? result.members.length : undefined;
+  console.log(JSON.stringify({ seed, violations: violations.slice(0, 1), digest, members }));
+  if (violations.length > 0) break;
+}
+process.exit(0);
+
+async function simulationOf() {
+  if (simulation === "rollout") {
+    return (await import("../../../packages/robustness/dist/rollout/simulate-rollout.js"))
+      .simulateRollout;
+  }
+  if (simulation === "raft") {
+    return (await import("../../../packages/robustness/dist/mutants/simulate-group.js"))
+      .simulateGroup;
+  }
+  if (simulation === "state") {
+    return (await import("../../../packages/robustness/dist/mutants/simulate-state.js"))
+      .simulateState;
+  }
+  return (await import("../../../packages/robustness/dist/simulation/simulate.js")).simulate;
+}
+
+/** @param {unknown} error */
+function brokeOff(error) {
+  const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
+  return {
+    violations: [{ guarantee: "run-ends", text: `the run broke off: ${text}` }],
+    digest: "",
+  };
+}
+
+/**
+ * @param {unknown} error
+ * @returns {never}
+ */
+function refuse(error) {
+  console.error(error instanceof Error ? error.message : String(error));
+  process.exit(2);
+}

@@ -1,0 +1,40 @@
+// @ts-check
+/** `npm run verify -- record-release`: records the interface of a release. See CONTRIBUTING.md. */
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { readCommandLine, refuse } from "../lib/command-line.mjs";
+import { unpackCommit } from "../lib/install-release.mjs";
+import { prepare, root } from "../lib/prepare.mjs";
+
+const HELP = `npm run verify -- record-release COMMIT
+
+  Records the exports, types, commands, flags, ports, routes and exit codes of a release in
+  test/package/compatibility/released. It starts that release at the default ports. Needs Linux.
+  First add the commit to scripts/lib/install-release.mjs and test/support/tools.ts, and run
+  \`npm run tools\`.`;
+
+const { words } = readCommandLine(HELP, {}, { mayHaveWords: true });
+prepare();
+// Imported after the build, which creates these modules.
+const { RELEASES } = await import("../../test/dist/support/tools.js");
+const { clusterFacts } = await import("../../test/dist/package/compatibility/cluster-facts.js");
+const { commandFacts } = await import("../../test/dist/package/compatibility/command-facts.js");
+const { readTypes } = await import("../../test/dist/package/compatibility/read-types.js");
+const { writeRecord } = await import("../../test/dist/package/compatibility/records.js");
+const { versionAt } = await import("../../test/dist/package/compatibility/versions.js");
+
+const commit =
+  RELEASES.find((one) => one === words.join(" ")) ??
+  refuse(`"${words.join(" ")}": expected one of ${RELEASES.join(", ")}`);
+const program = `${root}.tools/released/${commit}/bin/sagong.mjs`;
+if (!existsSync(program)) refuse(`${commit} is not built: run npm run tools`);
+const version = versionAt(program);
+const sources = mkdtempSync(`${root}node_modules/.release-`);
+try {
+  unpackCommit(commit, sources);
+  const types = readTypes(sources);
+  const commands = await commandFacts(version);
+  const cluster = await clusterFacts(version);
+  writeRecord(commit, { types, commands: new Map(commands), cluster: new Map(cluster) });
+} finally {
+  rmSync(sources, { recursive: true });
+}

@@ -1,0 +1,111 @@
+// @ts-check
+/**
+ * `npm run verify -- simulate-mutants`: tests the simulator itself. Each mutant is a known mistake that is
+ * added to the real code when a process loads it. It runs in the simulator until a guarantee
+ * catches it. Exit code 1 if a mutant survives. `--help` shows the flags.
+ */
+import { writeFileSync } from "node:fs";
+import module from "node:module";
+import { availableParallelism } from "node:os";
+import { readCommandLine } from "../lib/command-line.mjs";
+import { prepare } from "../lib/prepare.mjs";
+
+const HELP = `npm run verify -- simulate-mutants [flags]
+
+  --only NAME,…   run only these mutants (default: all)
+  --list          list the mutants with their classes and mistakes
+  --seeds K       maximum number of runs per mutant (default 60)
+  --minutes M     maximum real time per mutant (default 1)
+  --jobs N        number of parallel mutants (default: number of processors)
+  --no-build      use the existing build
+  --markdown FILE also write the table to FILE
+`;
+
+const { flags } = readCommandLine(HELP, {
+  only: { type: "string" },
+  list: { type: "boolean" },
+  seeds: { type: "whole", default: 60 },
+  minutes: { type: "number", default: 1 },
+  jobs: { type: "whole", default: availableParallelism() },
+  "no-build": { type: "boolean" },
+  markdown: { type: "string" },
+});
+if (typeof module.register !== "function") {
+  console.error(
+    `Cannot put mutants into a process: Node ${process.versions.node} has no module.register, expected 20.6 or newer`,
+  );
+  process.exit(2);
+}
+if (!flags["no-build"]) prepare();
+// Imported after the build, which creates these modules.
+const { MUTANTS, mutantNamed } =
+  await import("../../packages/robustness/dist/mutants/all-mutants.js");
+const { ETCD_NOT_COVERED } = await import("../../packages/robustness/dist/mutants/etcd-mutants.js");
+const { testMutant } = await import("../../packages/robustness/dist/mutants/test-mutant.js");
+const { renderMutantTable } =
+  await import("../../packages/robustness/dist/mutants/mutant-table.js");
+const { renderMutantMarkdown } =
+  await import("../../packages/robustness/dist/mutants/mutant-markdown.js");
+const { mutantProcesses } = await import("./mutants/mutant-processes.mjs");
+
+const mutants = chosenMutants();
+if (flags.list) {
+  for (const mutant of mutants) {
+    console.log(`${mutant.name.padEnd(42)}${mutant.class.padEnd(22)}${mutant.mistake}`);
+  }
+  for (const one of ETCD_NOT_COVERED) {
+    console.log(`${"(not covered)".padEnd(42)}${one.class.padEnd(22)}${one.reason}`);
+  }
+  process.exit(0);
+}
+const limits = { seeds: flags.seeds, budgetMs: flags.minutes * 60_000 };
+const hunted = await huntAll(flags.jobs);
+console.log(renderMutantTable(hunted));
+if (flags.markdown !== undefined) {
+  writeFileSync(flags.markdown, renderMutantMarkdown(hunted, ETCD_NOT_COVERED));
+}
+for (const { class: name, reason } of ETCD_NOT_COVERED)
+  console.log(`not covered: ${name}: ${reason}`);
+process.exit(hunted.every(({ verdict }) => verdict.kind === "caught") ? 0 : 1);
+
+function chosenMutants() {
+  if (flags.only === undefined) return MUTANTS;
+  try {
+    return flags.only.split(",").map(mutantNamed);
+  } catch (error) {
+    console.error(error instanceof Error ? error.message : String(error));
+    process.exit(2);
+  }
+}
+
+/**
+ * Runs all mutants. The results have the order of the list.
+ *
+ * @param {number} jobs
+ */
+async function huntAll(jobs) {
+  /** @type {import("../../packages/robustness/dist/mutants/mutant-table.js").Hunted[]} */
+  const done = [];
+  const run = mutantProcesses();
+  let next = 0;
+  const work = async () => {
+    for (let at = next++; at < mutants.length; at = next++) {
+      const mutant = /** @type {(typeof mutants)[number]} */ (mutants[at]);
+      const startMs = performance.now();
+      const verdict = await testMutant(mutant, run, limits);
+      const tookMs = performance.now() - startMs;
+      done[at] = { mutant, verdict, tookMs };
+      const how =
+        verdict.kind === "caught"
+          ? `caught by ${verdict.guarantee} in seed ${verdict.seed}`
+          : verdict.kind;
+      console.error(
+        `${at + 1}/${mutants.length} ${mutant.name}: ${how}, ${(tookMs / 1000).toFixed(1)} s`,
+      );
+      if (verdict.kind === "caught") console.error(`    ${verdict.text.split("\n")[0]}`);
+      if (verdict.kind === "failed") console.error(`    ${verdict.error}`);
+    }
+  };
+  await Promise.all(Array.from({ length: jobs }, work));
+  return done;
+}

@@ -1,0 +1,170 @@
+/** The web console in a real browser, as somebody uses it who runs `sagong console`. */
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import type { Browser, BrowserContext, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { LocalCluster } from "../support/local-cluster.js";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
+import { findTool } from "../support/tools.js";
+
+const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
+const MARKUP = "<img src=x onerror=document.title='taken'>";
+const pod = (name: string, command: readonly string[], more = {}): object => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name, labels: { app: name }, annotations: { note: MARKUP } },
+  spec: { containers: [{ name: "main", image: MARKUP, command, ...more }] },
+});
+const OBJECTS = [
+  pod("web-1", ["sh", "-c", `echo "${MARKUP}"; exec sleep 1000`]),
+  pod("web-2", ["sleep", "1000"]),
+  pod("large", ["sleep", "1000"], { resources: { requests: { cpu: "9000" } } }),
+  pod("waiting", ["sleep", "1000"], { resources: { requests: { cpu: "9000" } } }),
+  {
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name: "strange" },
+    involvedObject: { kind: "Pod", name: "web-1", namespace: "default" },
+    type: "Warning",
+    reason: "Strange",
+    message: MARKUP,
+  },
+];
+
+describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
+  const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  let console: OpenConsole;
+  let browser: Browser;
+  /** Browser that has opened the printed address. */
+  let context: BrowserContext;
+
+  beforeAll(async () => {
+    await cluster.start();
+    await kubectl(
+      ["apply", "-f", "-"],
+      JSON.stringify({ apiVersion: "v1", kind: "List", items: OBJECTS }),
+    );
+    [console, browser] = await Promise.all([openConsole(cluster.kubeconfig), openBrowser()]);
+    context = await browser.newContext();
+    const page = await context.newPage();
+    await page.goto(console.address);
+    await page.getByText(/^kubernetes-admin at/).waitFor();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await console?.close();
+    await cluster.stop();
+  });
+
+  async function kubectl(args: readonly string[], input = ""): Promise<void> {
+    const { code, stderr } = await cluster.kubectl(args, { input });
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
+  }
+
+  /** A new tab of the signed-in browser. */
+  async function openPage(path: string): Promise<Page> {
+    const page = await context.newPage();
+    await page.goto(new URL(`/#/${path}`, console.address).href);
+    await page.getByText(/^kubernetes-admin at/).waitFor();
+    return page;
+  }
+
+  it("signs in one browser with the printed address, and its further tabs", async () => {
+    expect(new URL(context.pages()[0]?.url() ?? "").hash).toBe("#/");
+    expect(await context.cookies()).toEqual([]);
+    const tab = await openPage("");
+    await tab.reload();
+    await tab.getByText(/^kubernetes-admin at/).waitFor();
+
+    const stranger = await (await browser.newContext()).newPage();
+    await stranger.goto(console.address);
+    await stranger.getByRole("alert").getByText("already used").waitFor();
+    expect(await stranger.getByText(/^kubernetes-admin at/).count()).toBe(0);
+  });
+
+  it("finds, filters and sorts objects, and follows their changes", async () => {
+    const page = await openPage("pods");
+    const names = page.locator("tbody th a");
+    await expect.poll(() => names.allInnerTexts()).toEqual(["large", "waiting", "web-1", "web-2"]);
+    await page.keyboard.press("/");
+    await page.keyboard.type("app=web-1");
+    await expect.poll(() => names.allInnerTexts()).toEqual(["web-1"]);
+    await page.keyboard.press("Control+a");
+    await page.keyboard.press("Delete");
+    await page.getByRole("button", { name: /Unhealthy/ }).click();
+    await expect.poll(() => names.allInnerTexts()).toEqual(["large", "waiting"]);
+    await page.getByRole("button", { name: /Unhealthy/ }).click();
+    await page.getByRole("button", { name: "Name", exact: true }).click();
+    await page.getByRole("button", { name: "Name", exact: true }).click();
+    await expect.poll(() => names.allInnerTexts()).toEqual(["web-2", "web-1", "waiting", "large"]);
+    await kubectl(["delete", "pod", "large"]);
+    await expect.poll(() => names.allInnerTexts()).toEqual(["web-2", "web-1", "waiting"]);
+    await names.first().focus();
+    await page.keyboard.press("ArrowDown");
+    await expect.poll(() => page.evaluate("document.activeElement.innerText")).toBe("web-1");
+  });
+
+  it("shows markup in the texts of objects as text", async () => {
+    const page = await openPage("events");
+    await page.getByText(MARKUP).first().waitFor();
+    expect(await page.locator("img").count()).toBe(0);
+    expect(await page.title()).toBe("Sagong");
+  });
+
+  it("says why a pod does not run, and what an edit would change before it is saved", async () => {
+    const page = await openPage("pods/default/web-2");
+    await page.getByText("pod/web-2").first().waitFor();
+    await page.goto(new URL("/#/pods/default/waiting", console.address).href);
+    await page
+      .getByText("is cordoned")
+      .or(page.getByText("does not have enough cpu"))
+      .first()
+      .waitFor();
+    await page.getByRole("button", { name: "Edit" }).click();
+    const editor = page.getByRole("textbox", { name: "YAML of the object" });
+    await editor.waitFor();
+    await page.keyboard.press("Control+Home");
+    await page.keyboard.type("# a comment changes nothing\n");
+    await page.getByRole("button", { name: "Show what would change" }).click();
+    await page.getByText("Nothing would change.").waitFor();
+    await editor.fill(
+      `apiVersion: v1\nkind: Pod\nmetadata:\n  name: other\n  namespace: default\n`,
+    );
+    await page.getByRole("button", { name: "Show what would change" }).click();
+    await page.getByRole("alert").getByText("name must stay").waitFor();
+  });
+
+  it("shows the logs of a pod, and opens a shell in it", async () => {
+    const page = await openPage("pods/default/web-1");
+    await page.getByRole("button", { name: "Show", exact: true }).click();
+    await page.getByRole("log").getByText(MARKUP).waitFor();
+    await page.getByRole("button", { name: "Open a shell" }).click();
+    await page.getByRole("textbox", { name: "Terminal input" }).waitFor();
+    await page.keyboard.type("echo $((6*7))\n");
+    await page.locator(".xterm-accessibility-tree").getByText("42", { exact: true }).waitFor();
+  });
+
+  it("says what draining a node would do, and changes nothing", async () => {
+    const page = await openPage("nodes/-/node-1");
+    await page.getByRole("button", { name: "Simulate it" }).click();
+    await page.getByText("pod/web-2: 0 new pods, 1 deleted").waitFor();
+    await page.getByRole("row", { name: /web-2/ }).waitFor();
+  });
+
+  it.each(["pods", "timeline", "pods/default/web-1", "nodes/-/node-1"])(
+    "has nothing at %s that a screen reader or a keyboard cannot use",
+    async (path) => {
+      const page = await openPage(path);
+      await page.locator("tbody th a, .timeline, .causes li").first().waitFor();
+      await page.evaluate(readFileSync(AXE, "utf8"));
+      for (const colorScheme of ["light", "dark"] as const) {
+        for (const width of [1_440, 390]) {
+          await page.emulateMedia({ colorScheme });
+          await page.setViewportSize({ width, height: 900 });
+          const found = await page.evaluate("axe.run().then(({ violations }) => violations)");
+          expect(found, `${width} pixels, ${colorScheme}`).toEqual([]);
+        }
+      }
+    },
+  );
+});

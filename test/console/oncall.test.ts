@@ -1,0 +1,243 @@
+/**
+ * Five cases of somebody on call, solved in the web console alone: a crash after a changed config
+ * map, a hanging rollout, a deleted namespace, a missing node and a full disk. Each one begins on
+ * the first page, and finds what is wrong, who changed it, and how to repair it.
+ */
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { checkAccessibility } from "./support/check-accessibility.js";
+import { LocalCluster } from "../support/local-cluster.js";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
+import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.js";
+import { findTool } from "../support/tools.js";
+
+const MEBIBYTE = 1024 * 1024;
+const PROBE = { exec: { command: ["true"] }, periodSeconds: 1 };
+
+/** A workload with pods only on node-1, because node-2 fails. */
+function deployment(name: string, replicas: number, container: object): object {
+  const labels = { app: name };
+  const main = { name: "main", image: "shop:1", command: ["sleep", "100000"], ...container };
+  const nodeSelector = { "kubernetes.io/hostname": "node-1" };
+  const template = { metadata: { labels }, spec: { nodeSelector, containers: [main] } };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name, namespace: "shop" },
+    spec: { replicas, selector: { matchLabels: labels }, template },
+  };
+}
+
+const URL = { configMapKeyRef: { name: "settings", key: "URL" } };
+const CONNECT = '[ "$URL" = db:5432 ] && exec sleep 100000; echo "no answer from $URL"; exit 1';
+const SHOP = [
+  { apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } },
+  {
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    metadata: { name: "settings", namespace: "shop" },
+    data: { URL: "db:5432" },
+  },
+  deployment("api", 1, {
+    command: ["sh", "-c", CONNECT],
+    env: [{ name: "URL", valueFrom: URL }],
+  }),
+  deployment("web", 2, { readinessProbe: PROBE }),
+  deployment("mail", 2, {}),
+];
+
+/** The console of a cluster, in a browser of its own. */
+class Console {
+  readonly cluster: LocalCluster;
+  #console: OpenConsole | undefined;
+  #page: Page | undefined;
+
+  constructor(cluster: LocalCluster) {
+    this.cluster = cluster;
+  }
+
+  get page(): Page {
+    if (!this.#page) throw new Error("expected an open console");
+    return this.#page;
+  }
+
+  async open(browser: Browser): Promise<void> {
+    this.#console = await openConsole(this.cluster.kubeconfig);
+    this.#page = await (await browser.newContext()).newPage();
+    await this.page.goto(this.#console.address);
+    await this.page.getByRole("heading", { name: "Overview" }).waitFor();
+  }
+
+  async close(): Promise<void> {
+    await this.#console?.close();
+  }
+
+  /** Loads the first page. Returns the part about a type of objects that are in trouble. */
+  async overview(part: string): Promise<Locator> {
+    await this.page.getByRole("link", { name: "Sagong" }).click();
+    await this.page.setViewportSize({ width: 1_440, height: 900 });
+    await this.page.reload();
+    return this.page.getByRole("region", { name: part });
+  }
+
+  async undo(name = "Undo"): Promise<void> {
+    await this.page
+      .getByRole("button", { name: `${name}…` })
+      .first()
+      .click();
+    await this.page.getByRole("button", { name: `${name} now` }).click();
+  }
+
+  async kubectl(args: readonly string[], input = ""): Promise<string> {
+    const { code, stderr, stdout } = await this.cluster.kubectl(args, { input });
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
+    return stdout;
+  }
+
+  /** A change by a colleague. */
+  as(user: string, ...args: readonly string[]): Promise<string> {
+    return this.kubectl([`--as=${user}`, "--as-group=system:masters", "--namespace=shop", ...args]);
+  }
+
+  async rolledOut(...names: readonly string[]): Promise<void> {
+    for (const name of names) {
+      await this.kubectl([
+        "-n",
+        "shop",
+        "rollout",
+        "status",
+        `deployment/${name}`,
+        "--timeout=60s",
+      ]);
+    }
+  }
+}
+
+describe.skipIf(findTool("chromium") === undefined)("on call with the console alone", () => {
+  const shop = new Console(new LocalCluster(7_000, ["--members=1", "--nodes=2"]));
+  const small = new Console(new LocalCluster(4_000, ["--members=1", "--single"]));
+  let browser: Browser;
+  let hasDisk = false;
+  /** Process of the agent of node-2. */
+  let agent = 0;
+
+  beforeAll(async () => {
+    hasDisk = mountSmallDisk(small.cluster.dataDir);
+    [browser] = await Promise.all([
+      openBrowser(),
+      shop.cluster.start(),
+      hasDisk ? small.cluster.start() : undefined,
+    ]);
+    await shop.kubectl(
+      ["apply", "-f", "-"],
+      JSON.stringify({ apiVersion: "v1", kind: "List", items: SHOP }),
+    );
+    await shop.rolledOut("api", "web", "mail");
+    // The cluster notices this after 50 seconds, which is enough time for the other cases.
+    agent = shop.cluster.pidOf("node\0--node-name=node-2");
+    process.kill(agent, "SIGSTOP");
+    await Promise.all([shop.open(browser), hasDisk ? small.open(browser) : undefined]);
+  });
+  afterAll(async () => {
+    if (agent > 0) process.kill(agent, "SIGCONT");
+    await browser?.close();
+    await Promise.all([shop.close(), small.close()]);
+    await small.cluster.interrupt();
+    unmountDisk(small.cluster.dataDir);
+    await Promise.all([shop.cluster.stop(), small.cluster.stop()]);
+  });
+
+  it("a crash leads to the changed config map, and back", async () => {
+    const { page } = shop;
+    await shop.as("ann", "patch", "configmap", "settings", "-p", '{"data":{"URL":"db:5433"}}');
+    await shop.as("ben", "rollout", "restart", "deployment/api");
+    const pods = await shop.overview("Pods");
+    const crashed = pods.getByRole("listitem").filter({ hasText: "CrashLoopBackOff" });
+    await crashed.getByRole("link").first().click();
+    await page.getByText("no answer from db:5433").first().waitFor();
+    await page
+      .getByText(/was changed .* by ann \(kubectl-patch\): data.URL: db:5432 → db:5433/)
+      .waitFor();
+    await shop.undo();
+    await page.getByText(/changed it again .*, and the container has not started since/).waitFor();
+    await page.getByRole("button", { name: "Delete…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
+    await shop.rolledOut("api");
+  });
+
+  it("a hanging rollout leads to who began it, and back", async () => {
+    const { page } = shop;
+    const readinessProbe = { exec: { command: ["sh", "-c", "echo schema 7 is too old; exit 1"] } };
+    const containers = [{ name: "main", image: "shop:2", readinessProbe }];
+    const patch = JSON.stringify({ spec: { template: { spec: { containers } } } });
+    await shop.as("ben", "patch", "deployment", "web", "-p", patch);
+    const deployments = await shop.overview("Deployments");
+    await deployments.getByRole("link", { name: "web" }).click();
+    await page.getByText("Readiness probe failed: schema 7 is too old").waitFor();
+    await page
+      .getByText(/was changed .* by ben \(kubectl-patch\): .*image: shop:1 → shop:2/)
+      .waitFor();
+    await checkAccessibility(page);
+    await shop.undo();
+    await shop.rolledOut("web");
+  });
+
+  it("a rollout that a quota stops leads to who created the quota", async () => {
+    const { page } = shop;
+    await shop.as("cleo", "create", "quota", "team", "--hard=pods=1");
+    await shop.as("ben", "set", "image", "deployment/mail", "main=shop:2");
+    const deployments = await shop.overview("Deployments");
+    await deployments.getByRole("link", { name: "mail" }).click();
+    await page.getByText(/exceeded quota: team, .*limited: pods=1/).waitFor();
+    await page.getByText(/was created .* by cleo/).waitFor();
+    await page.getByRole("link", { name: "resourcequota/team" }).click();
+    await page.getByRole("heading", { name: "team" }).waitFor();
+    await page.getByRole("button", { name: "Delete…" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
+    await page.getByText("was deleted by kubernetes-admin").waitFor();
+    await shop.rolledOut("mail");
+  });
+
+  it("a deleted namespace comes back with its objects, and names who deleted it", async () => {
+    await shop.as("dave", "delete", "namespace", "shop");
+    const deleted = await shop.overview("Deleted");
+    const row = deleted.getByRole("listitem").filter({ hasText: "Namespace shop" });
+    await row.getByText("was deleted by dave at").waitFor();
+    await checkAccessibility(shop.page);
+    await row.getByRole("button", { name: "Bring it back…" }).click();
+    await row.getByText("Deployment web is created again").waitFor();
+    await row.getByRole("button", { name: "Bring it back now" }).click();
+    await expect
+      .poll(() => shop.kubectl(["get", "deployments", "-n", "shop", "-o", "name"]), {
+        timeout: 60_000,
+      })
+      .toContain("deployment.apps/web");
+    await shop.rolledOut("api", "web");
+  });
+
+  it("a full disk says which machine, what it stops, and when it is over", async () => {
+    if (!hasDisk) return;
+    const { page, cluster } = small;
+    fillDisk(cluster.dataDir, 60 * MEBIBYTE);
+    const nodes = await small.overview("Nodes");
+    await nodes.getByText("Ready,DiskPressure").waitFor();
+    await nodes.getByRole("link", { name: "node-1" }).click();
+    await page.getByText(/has too little disk space for .*; below \S+ it evicts pods/).waitFor();
+    fillDisk(cluster.dataDir, 8 * MEBIBYTE);
+    const store = await small.overview("Store");
+    await store.getByText("its disk is full, so the cluster accepts only deletions").waitFor();
+    emptyDisk(cluster.dataDir);
+    await page.getByText("1 member, healthy").waitFor();
+  });
+
+  it("a missing node says since when, what happens to its pods, and what to do there", async () => {
+    const { page } = shop;
+    const nodes = await shop.overview("Nodes");
+    await nodes.getByRole("link", { name: "node-2" }).click();
+    await page.getByText(/has not reported its status for .*, since 20.*Z/).waitFor();
+    await page.getByText(/its pods are replaced on other nodes in/).waitFor();
+    await page.getByText(/systemctl restart sagong/).waitFor();
+    process.kill(agent, "SIGCONT");
+    await page.getByText("node/node-2 is ready").waitFor();
+  });
+});

@@ -1,0 +1,209 @@
+/** Ports and terminals of pods in the web console, in a real browser. */
+import { once } from "node:events";
+import { type IncomingMessage, request as httpRequest } from "node:http";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { checkAccessibility } from "./support/check-accessibility.js";
+import { LocalCluster } from "../support/local-cluster.js";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
+import { findTool } from "../support/tools.js";
+
+const SERVER =
+  "require('http').createServer((_, answer) => answer.end('hello')).listen(8080, process.env.IP)";
+const WEB = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: {
+    selector: { matchLabels: { app: "web" } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: {
+        containers: [
+          {
+            name: "main",
+            image: "none",
+            command: ["node", "-e", SERVER],
+            env: [{ name: "IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } }],
+            ports: [{ containerPort: 8080, name: "http" }],
+            readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 1 },
+          },
+          { name: "side", image: "none", command: ["sleep", "100000"] },
+        ],
+      },
+    },
+  },
+};
+const SERVICE = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "web" },
+  spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort: "http" }] },
+};
+
+/** A pod that does not end when it is told to. */
+const STUBBORN = {
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "stubborn" },
+  spec: {
+    terminationGracePeriodSeconds: 3600,
+    containers: [
+      {
+        name: "main",
+        image: "none",
+        command: ["sh", "-c", "trap '' TERM; while :; do sleep 1; done"],
+      },
+    ],
+  },
+};
+
+describe.skipIf(findTool("chromium") === undefined)("pods in the console", () => {
+  const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  let console: OpenConsole;
+  let browser: Browser;
+  let page: Page;
+
+  beforeAll(async () => {
+    [browser] = await Promise.all([openBrowser(), cluster.start()]);
+    const list = { apiVersion: "v1", kind: "List", items: [WEB, SERVICE] };
+    await kubectl(["apply", "-f", "-"], JSON.stringify(list));
+    await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
+    console = await openConsole(cluster.kubeconfig);
+    page = await (await browser.newContext()).newPage();
+    await page.goto(console.address);
+    await page.getByText(/^kubernetes-admin at/).waitFor();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await console?.close();
+    await cluster.stop();
+  });
+
+  async function kubectl(args: readonly string[], input = ""): Promise<string> {
+    const { code, stderr, stdout } = await cluster.kubectl(args, { input });
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
+    return stdout;
+  }
+
+  async function goTo(path: string): Promise<void> {
+    await page.goto(new URL(`/#/${path}`, console.address).href);
+  }
+
+  async function openPort(name: string): Promise<string> {
+    const opened = page.waitForEvent("popup");
+    await page.getByRole("button", { name }).press("Enter");
+    const tab = await opened;
+    await tab.getByText("hello").waitFor();
+    const url = tab.url();
+    await tab.close();
+    return url;
+  }
+
+  it("opens a port in a tab of its own, also after the pod was replaced", async () => {
+    await goTo("deployments.apps/default/web");
+    const url = await openPort("Open 8080");
+    expect(new URL(url).origin).not.toBe(new URL(page.url()).origin);
+    await kubectl(["delete", "pod", "-l", "app=web"]);
+    await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
+    expect(await openPort("Open 8080")).toBe(url);
+    await checkAccessibility(page);
+    await page.getByRole("button", { name: "Close 8080" }).press("Enter");
+    await expect.poll(() => page.getByRole("link", { name: url }).count()).toBe(0);
+    await expect(fetch(url)).rejects.toThrow("fetch failed");
+  });
+
+  it("refuses another website that has pointed its name at an open port", async () => {
+    await goTo("services/default/web");
+    const { port } = new URL(await openPort("Open 80"));
+    const headers = { host: `rebound.example:${port}` };
+    const call = httpRequest({ host: "127.0.0.1", port, headers }).end();
+    const [response] = (await once(call, "response")) as [IncomingMessage];
+    response.resume();
+    expect(response.statusCode).toBe(403);
+  });
+
+  it("says why a port cannot be opened", async () => {
+    await kubectl(["create", "service", "clusterip", "lonely", "--tcp=80"]);
+    await goTo("services/default/lonely");
+    await page.getByRole("button", { name: "Open 80" }).click();
+    await page.getByRole("alert").getByText("no pod").waitFor();
+  });
+
+  const shellText = (text: string, tab: Page = page): Locator =>
+    tab.locator(".xterm-accessibility-tree").getByText(text);
+
+  async function run(command: string, output: string, tab: Page = page): Promise<void> {
+    await tab.locator("textarea:focus").waitFor(); // The terminal takes the focus when it is ready.
+    await tab.keyboard.type(`${command}\n`);
+    await shellText(output, tab).first().waitFor();
+  }
+
+  it("opens a shell in each container, which stays open on other pages", async () => {
+    await goTo("deployments.apps/default/web");
+    await page.getByRole("button", { name: "Open a shell in side" }).press("Enter");
+    await run("here=$((6*7))", "here");
+    await page.keyboard.press("Control+Shift+X");
+    await page.getByRole("button", { name: "web side" }).and(page.locator(":focus")).waitFor();
+    await goTo("services/default/web");
+    await page.getByRole("heading", { name: "Ports" }).waitFor();
+    await page.getByRole("textbox", { name: "Terminal input" }).focus();
+    await run("echo still $here", "still 42");
+    await checkAccessibility(page);
+    await page.getByRole("button", { name: "End this shell" }).click();
+  });
+
+  it("offers a new shell with one key after a rollout", async () => {
+    await goTo("pods");
+    await page.getByRole("link", { name: /^web-/ }).first().click();
+    await page.getByRole("button", { name: "Open a shell in main" }).click();
+    await run("echo $((6*7))", "42");
+    await kubectl(["rollout", "restart", "deployment/web"]);
+    await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
+    await shellText("Press Enter for a new shell in web").first().waitFor();
+    await page.keyboard.press("Enter");
+    await run("echo $((6*8))", "48");
+    await page.getByRole("button", { name: "End this shell" }).click();
+  });
+
+  it("deletes a pod by force that does not end", async () => {
+    await kubectl(["apply", "-f", "-"], JSON.stringify(STUBBORN));
+    await kubectl(["wait", "--for=condition=Ready", "pod/stubborn", "--timeout=60s"]);
+    await goTo("pods/default/stubborn");
+    for (const action of ["Delete", "Delete by force"]) {
+      await page.getByRole("button", { name: `${action}…` }).click();
+      await page.getByRole("dialog").getByRole("button", { name: action }).click();
+    }
+    await kubectl(["wait", "--for=delete", "pod/stubborn", "--timeout=60s"]);
+  });
+
+  it("keeps a shell, with its output, while the page's connection is interrupted", async () => {
+    const own = await openConsole(cluster.kubeconfig);
+    const { port: target } = new URL(own.address);
+    const sockets = new Set<Socket>();
+    const proxy = createServer((socket) => {
+      const other = connect(Number(target), "127.0.0.1");
+      for (const one of [socket, other]) sockets.add(one.on("error", () => {}));
+      socket.pipe(other).pipe(socket);
+    });
+    const tab = await (await browser.newContext()).newPage();
+    try {
+      await once(proxy.listen(0, "127.0.0.1"), "listening");
+      const { port } = proxy.address() as AddressInfo; // The server listens on a port.
+      await tab.goto(own.address.replace(`:${target}/`, `:${port}/`));
+      await tab.getByRole("link", { name: "Deployments" }).click();
+      await tab.getByRole("link", { name: "web", exact: true }).click();
+      await tab.getByRole("button", { name: "Open a shell in main" }).click();
+      await run("here=$((6*7)); echo $here", "42", tab);
+      await tab.keyboard.type("sleep 1; echo after $here\n");
+      for (const socket of sockets) socket.destroy();
+      await shellText("after 42", tab).first().waitFor();
+      await run("echo $((here+1))", "43", tab);
+    } finally {
+      await tab.close();
+      proxy.close();
+      await own.close();
+    }
+  });
+});

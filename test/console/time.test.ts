@@ -1,0 +1,196 @@
+/** The web console over time, in a browser: the timeline, an earlier state, and edits beside others. */
+import type { Browser, Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { checkAccessibility } from "./support/check-accessibility.js";
+import { LocalCluster } from "../support/local-cluster.js";
+import { openBrowser, openConsole, type OpenConsole } from "./support/open-console.js";
+import { findTool } from "../support/tools.js";
+
+const NO_BOX = { x: 0, y: 0, width: 0, height: 0 };
+
+interface PodList {
+  readonly items: readonly {
+    readonly metadata: { readonly name: string };
+    readonly status: { readonly containerStatuses?: readonly { readonly restartCount: number }[] };
+  }[];
+}
+
+const SCRIPT = "[ $MODE = good ] && exec sleep 100000; exit 3";
+const WEB = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: {
+    selector: { matchLabels: { app: "web" } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: {
+        containers: [
+          {
+            name: "main",
+            image: "none",
+            command: ["sh", "-c", SCRIPT],
+            env: [{ name: "MODE", value: "good" }],
+          },
+        ],
+      },
+    },
+  },
+};
+
+describe.skipIf(findTool("chromium") === undefined)("the past in the console", () => {
+  const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  let console: OpenConsole;
+  let browser: Browser;
+  let page: Page;
+
+  beforeAll(async () => {
+    [browser] = await Promise.all([openBrowser(), cluster.start()]);
+    await kubectl(["apply", "-f", "-"], JSON.stringify(WEB));
+    await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
+    console = await openConsole(cluster.kubeconfig);
+    page = await (await browser.newContext({ hasTouch: true })).newPage();
+    await page.goto(console.address);
+    await page.getByText(/^kubernetes-admin at/).waitFor();
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await console?.close();
+    await cluster.stop();
+  });
+
+  async function kubectl(args: readonly string[], input = ""): Promise<string> {
+    const { code, stderr, stdout } = await cluster.kubectl(args, { input });
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
+    return stdout;
+  }
+
+  async function visit(path: string): Promise<void> {
+    await page.goto(new URL(`/#/${path}`, console.address).href);
+  }
+
+  it("saves an edit, unless somebody else has changed the same field", async () => {
+    await visit("deployments.apps/default/web");
+    await page.getByRole("button", { name: "Edit" }).click();
+    const editor = page.getByRole("textbox", { name: "YAML of the object" });
+    await editor.waitFor();
+    const yaml = await kubectl(["get", "deployment", "web", "-o", "yaml"]);
+    const edit = async (replicas: number): Promise<void> => {
+      await editor.fill(yaml.replace(/^ {2}replicas: \d+/m, `  replicas: ${replicas}`));
+      await page.getByRole("button", { name: "Show what would change" }).click();
+    };
+    await edit(-1);
+    await page.getByRole("alert").getByText("spec.replicas: Invalid value: -1").waitFor();
+    await kubectl(["scale", "deployment/web", "--replicas=3"]);
+    await edit(2);
+    await page.getByRole("alert").getByText("spec.replicas: 1 → 3").waitFor();
+    await kubectl(["scale", "deployment/web", "--replicas=1"]);
+    await edit(2);
+    await page.getByRole("button", { name: "Save" }).click();
+    await page.getByRole("button", { name: "Edit" }).waitFor();
+    const path = "jsonpath={.spec.replicas}";
+    expect(await kubectl(["get", "deployment", "web", "-o", path])).toBe("2");
+  });
+
+  it("shows changes, warnings and restarts, and groups those that are close together", async () => {
+    await kubectl(["set", "env", "deployment/web", "MODE=bad"]);
+    await visit("timeline?namespace=default");
+    const group = page.getByRole("button", { name: /changes, \d warnings?, \d+ restarts? from/ });
+    await group.click();
+    await page.getByText("restarted: exit code 3").first().waitFor();
+    await page
+      .getByText(/BackOff.*: Back-off restarting failed container main/)
+      .first()
+      .waitFor();
+    await page.getByText(/changed by kubernetes-admin \(kubectl-set\)/).click();
+    await page.getByText(/MODE.*good → bad/).waitFor();
+    await checkAccessibility(page);
+  });
+
+  it("says why a pod was failing, also after it was replaced", async () => {
+    const found = await kubectl(["get", "pods", "-l", "app=web", "-o", "json"]);
+    const pods = JSON.parse(found) as PodList;
+    const failing = pods.items.find(({ status }) => status.containerStatuses?.[0]?.restartCount);
+    await kubectl(["set", "env", "deployment/web", "MODE=good"]);
+    await kubectl(["rollout", "status", "deployment/web", "--timeout=60s"]);
+    await visit("pods");
+    await visit("timeline?namespace=default");
+    const link = page.getByRole("link", { name: "web", exact: true });
+    const row = page.locator(".timeline > ul > li").filter({ has: link });
+    await row.locator(".lane button").last().click();
+    const change = row.locator("details").last();
+    await change.evaluate((element) => element.setAttribute("open", ""));
+    await change.getByText(/bad → good/).waitFor();
+    await change.getByRole("button", { name: "Show the cluster before it" }).click();
+    await page.locator(".time.past").waitFor();
+    await visit(`pods/default/${failing?.metadata.name}`);
+    const state = page.getByRole("region", { name: "State" });
+    await state.getByText("exit code 3").first().waitFor();
+    await page.getByRole("button", { name: "Back to now" }).click();
+    await state.waitFor({ state: "detached" });
+  });
+
+  it("goes back in time with the mouse, by touch and with the keyboard", async () => {
+    await page.setViewportSize({ width: 390, height: 900 });
+    await visit("deployments.apps/default/web");
+    await page.getByRole("button", { name: "Go back in time" }).click();
+    const slider = page.getByRole("slider", { name: "Time to show" });
+    await expect.poll(() => slider.isEnabled()).toBe(true);
+    const position = async (): Promise<number> => Number(await slider.inputValue());
+    const { x, y, width, height } = (await slider.boundingBox()) ?? NO_BOX;
+    const [right, middle, left] = [0.98, 0.5, 0.2].map((share) => x + share * width);
+    const line = y + height / 2;
+
+    await page.mouse.move(right ?? 0, line);
+    await page.mouse.down();
+    await page.mouse.move(middle ?? 0, line, { steps: 5 });
+    await page.mouse.up();
+    await page.locator(".time.past").waitFor();
+    const byMouse = await position();
+    expect(byMouse).toBeLessThan(0);
+
+    const inspector = await page.context().newCDPSession(page);
+    const touch = (type: "touchStart" | "touchMove" | "touchEnd", at?: number): Promise<unknown> =>
+      inspector.send("Input.dispatchTouchEvent", {
+        type,
+        touchPoints: at === undefined ? [] : [{ x: at, y: line }],
+      });
+    await touch("touchStart", middle);
+    await touch("touchMove", left);
+    await touch("touchEnd");
+    await expect.poll(position).toBeLessThan(byMouse);
+    const byTouch = await position();
+
+    await slider.press("PageUp");
+    await expect.poll(position).toBeGreaterThan(byTouch);
+    await page.locator(".time.past").waitFor();
+    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await slider.press("End");
+    await page.getByRole("button", { name: "Edit" }).waitFor();
+    await page.getByRole("button", { name: "Back to now" }).click();
+  });
+
+  it("shows the whole console as it was, and then the present again", async () => {
+    await page.setViewportSize({ width: 1_440, height: 900 });
+    await kubectl(["create", "configmap", "later"]);
+    await visit("configmaps?namespace=default");
+    const later = page.getByRole("link", { name: "later" });
+    await later.waitFor();
+    await visit("timeline?namespace=default");
+    const row = page.getByRole("listitem").filter({ has: later });
+    await row.getByRole("button", { name: /^created by/ }).click();
+    await row.getByRole("button", { name: "Show the cluster before it" }).click();
+    const slider = page.getByRole("slider", { name: "Time to show" });
+    await slider.waitFor();
+    await visit("configmaps?namespace=default");
+    await page.getByRole("link", { name: "kube-root-ca.crt" }).waitFor();
+    expect(await later.count()).toBe(0);
+    await visit("deployments.apps/default/web");
+    await page.getByText("deployment/web").first().waitFor();
+    expect(await page.getByRole("button", { name: "Edit" }).count()).toBe(0);
+    await slider.press("End");
+    await page.getByRole("button", { name: "Edit" }).waitFor();
+    await visit("configmaps?namespace=default");
+    await later.waitFor();
+  });
+});

@@ -1,0 +1,145 @@
+/**
+ * Administration of encryption and audit logs: encrypts the stored data, changes keys, and looks up
+ * who did what.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts } from "@sagong/base/testing";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { repositoryRoot } from "../support/repository-root.js";
+import { storeCluster, type StoreProcess } from "../support/store-process.js";
+import { findTool, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
+const kubectl = findTool("kubectl");
+const LIMIT_MS = 100_000;
+const SECRET = "/registry/secrets/default/word";
+
+describe.skipIf(kubectl === undefined)("a guarded API server (skipped: needs kubectl)", () => {
+  const dir = mkdtempSync(`${tmpdir()}/sagong-guards-`);
+  const [encryption, policy, log] = ["encryption.yaml", "policy.yaml", "audit.log"].map((name) =>
+    join(dir, name),
+  ) as [string, string, string];
+  let member: StoreProcess | undefined;
+  let server: ChildProcess | undefined;
+  let output = "";
+
+  /** Runs a command and returns its output. */
+  async function type(command: string): Promise<string> {
+    const env = {
+      KUBECONFIG: `${dir}/kubeconfig`,
+      ETCDCTL_ENDPOINTS: member?.endpoint ?? "",
+      PATH: `${dir}:${process.env["PATH"]}`,
+    };
+    const { stdout, stderr, code } = await run("sh", ["-c", command], { env, cwd: dir });
+    if (code !== 0) throw new Error(`${command}: ${stderr}\n${output.slice(-2_000)}`);
+    return stdout;
+  }
+
+  /** Configures the encryption keys. The first one encrypts, all of them decrypt. */
+  function useKeys(...names: readonly string[]): void {
+    const keys = names.map((name) => ({
+      name,
+      secret: Buffer.from(name.padEnd(32, ".")).toString("base64"),
+    }));
+    const configuration = {
+      kind: "EncryptionConfiguration",
+      apiVersion: "apiserver.config.k8s.io/v1",
+      resources: [{ resources: ["secrets"], providers: [{ aesgcm: { keys } }, { identity: {} }] }],
+    };
+    writeFileSync(encryption, JSON.stringify(configuration));
+  }
+
+  beforeAll(async () => {
+    symlinkSync(kubectl ?? "", `${dir}/kubectl`);
+    symlinkSync(SAGONG, `${dir}/sagong`);
+    useKeys("old");
+    writeFileSync(
+      policy,
+      `{ kind: Policy, apiVersion: audit.k8s.io/v1, omitStages: [RequestReceived],
+         rules: [{ level: Metadata, verbs: [create, delete] }] }`,
+    );
+    [member] = await storeCluster(join(dir, "store"), { count: 1 });
+    await member?.start();
+    const [port, objectPort] = await freePorts(2);
+    server = spawn(
+      process.execPath,
+      [
+        SAGONG,
+        "apiserver",
+        `--etcd-servers=http://${member?.endpoint}`,
+        `--secure-port=${port}`,
+        `--object-port=${objectPort}`,
+        `--cert-dir=${dir}/pki`,
+        `--kubeconfig=${dir}/kubeconfig`,
+        `--encryption-provider-config=${encryption}`,
+        "--encryption-provider-config-automatic-reload",
+        `--audit-policy-file=${policy}`,
+        `--audit-log-path=${log}`,
+      ],
+      { stdio: ["ignore", "pipe", "pipe"] },
+    );
+    for (const stream of [server.stdout, server.stderr])
+      stream?.on("data", (chunk: Buffer) => (output += chunk.toString("utf8")));
+    await until("the API server answers", LIMIT_MS, () => type("kubectl get namespace default"));
+  });
+
+  afterAll(async () => {
+    if (server && server.exitCode === null && server.signalCode === null) {
+      const exited = once(server, "exit");
+      server.kill("SIGTERM");
+      await exited;
+    }
+    await member?.end("SIGTERM");
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  const stored = (): Promise<string> => type(`sagong kv get --print-value-only ${SECRET}`);
+
+  it("keeps secrets unreadable in the store", async () => {
+    await type("kubectl create secret generic word --from-literal=word=swordfish");
+    const value = await stored();
+    expect(value).toMatch(/^k8s:enc:aesgcm:v1:old:/);
+    expect(value).not.toMatch(/swordfish|c3dvcmRmaXNo/);
+  });
+
+  it("changes their key while it serves", async () => {
+    useKeys("new", "old");
+    await until("they are written with the new key", LIMIT_MS, async () => {
+      await type("kubectl get secrets -o json | kubectl replace -f -");
+      expect(await stored()).toMatch(/^k8s:enc:aesgcm:v1:new:/);
+    });
+    expect(await type("sagong history secret/word")).toContain("kubernetes-admin");
+    useKeys("new");
+    const word = "kubectl get secret word -o jsonpath='{.data.word}' | base64 -d";
+    expect(await type(word)).toBe("swordfish");
+  });
+
+  it("tells afterwards who deleted a deployment", async () => {
+    await type("kubectl create deployment web --image=nginx");
+    await type("kubectl delete deployment web");
+    await until("it is written down", LIMIT_MS, async () => {
+      const events = readFileSync(log, "utf8").trimEnd().split("\n");
+      const found = events.map((line) => JSON.parse(line) as unknown);
+      expect(found).toContainEqual(
+        expect.objectContaining({
+          verb: "delete",
+          user: expect.objectContaining({ username: "kubernetes-admin" }) as unknown,
+          objectRef: expect.objectContaining({ resource: "deployments", name: "web" }) as unknown,
+        }),
+      );
+    });
+    expect(readFileSync(log, "utf8")).not.toMatch(/swordfish|c3dvcmRmaXNo/);
+  });
+
+  it("has the flow schemas and priority levels of Kubernetes", async () => {
+    await until("they are there", LIMIT_MS, async () => {
+      const schemas = await type("kubectl get flowschemas --no-headers");
+      expect(schemas).toMatch(/^system-node-high +node-high +400 +ByUser +\S+ +False$/m);
+    });
+  });
+});

@@ -1,0 +1,132 @@
+/**
+ * Problems with the disk of `sagong start`, with and without `--single`: it becomes full, slowly or
+ * at once; it is read-only; somebody removes the folder. The user sees a clear message, clients get
+ * the cause with each refusal, and everything continues when there is space again.
+ */
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, describe, expect, it } from "vitest";
+import { LocalCluster } from "../support/local-cluster.js";
+import { emptyDisk, fillDisk, mountSmallDisk, unmountDisk } from "../support/small-disk.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const hasTools = findTool("kubectl") !== undefined && findTool("etcdctl") !== undefined;
+const LIMIT_MS = 60_000;
+const PORT_OFFSET = 4_000;
+const MEBIBYTE = 1024 * 1024;
+/**
+ * Deleting this key writes its whole length to the logs, and deletions are never refused because of
+ * a full disk.
+ */
+const LONG_KEY = "k".repeat(60_000);
+
+let cluster: LocalCluster | undefined;
+
+afterEach(async () => {
+  await cluster?.interrupt();
+  if (cluster) unmountDisk(cluster.dataDir);
+  await cluster?.stop();
+  cluster = undefined;
+});
+
+describe.skipIf(!hasTools)("the disk below sagong start", () => {
+  it.each([[[]], [["--single"]]])(
+    "%j: says that it is full, refuses writes with the cause, and goes on by itself",
+    async (args) => {
+      cluster = new LocalCluster(PORT_OFFSET, args);
+      if (!mountSmallDisk(cluster.dataDir)) return;
+      await cluster.start();
+      const { kubectl, etcdctl } = clients(cluster);
+      expect((await etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
+      // Leaves space for writes that members still make: acknowledged data, leases, deletions.
+      fillDisk(cluster.dataDir, 8 * MEBIBYTE);
+      await untilSaid(
+        /is nearly full \(\d MiB free\): the store refuses writes, but reads still work/,
+      );
+      expect(await kubectl(["create", "configmap", "refused"])).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining("the store refuses writes: its disk is full"),
+      });
+      expect((await etcdctl(["put", "a", "c"])).stderr).toContain("database space exceeded");
+      expect((await etcdctl(["get", "a", "--print-value-only"])).stdout).toBe("b\n");
+      expect((await kubectl(["get", "namespaces"])).code).toBe(0);
+
+      // Even the writes that are never refused find no space, so the members must end.
+      fillDisk(cluster.dataDir, 0);
+      await until("a member stops", LIMIT_MS, async () => {
+        const deletions = [1, 2, 3, 4].map(() =>
+          etcdctl(["--command-timeout=1s", "del", LONG_KEY]),
+        );
+        await Promise.all(deletions);
+        expect(cluster?.said).toMatch(
+          /store-\d (?:stopped|ended).* as soon as this is resolved: the disk/,
+        );
+      });
+      emptyDisk(cluster.dataDir);
+      await untilSaid(
+        /There is enough disk space again \(\d+ MiB free\): the store accepts writes/,
+      );
+      await until("all is taken again", LIMIT_MS, async () => {
+        expect((await etcdctl(["put", "a", "d"])).stdout).toBe("OK\n");
+        expect((await kubectl(["create", "configmap", "taken"])).stderr).toMatch(/^$|exists/);
+      });
+      expect(await cluster.interrupt()).toBe(0);
+    },
+  );
+
+  it.each([[[]], [["--single"]]])(
+    "%j: ends with a sentence when the folder is removed",
+    async (args) => {
+      cluster = new LocalCluster(PORT_OFFSET, args);
+      await cluster.start();
+      rmSync(cluster.dataDir, { recursive: true });
+      expect(await cluster.exited).toBe(1);
+      expect(cluster.said).toContain(`stopped because the data in ${cluster.dataDir} was deleted`);
+      expect(cluster.said).not.toMatch(/^\s+at /m);
+      expect(cluster.leftovers()).toEqual([]);
+    },
+  );
+
+  it("loses one member's folder: says what to do, and doing so brings all back", async () => {
+    cluster = new LocalCluster(PORT_OFFSET, ["--single"]);
+    await cluster.start();
+    expect((await cluster.etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
+    rmSync(join(cluster.dataDir, "store-2"), { recursive: true });
+    await untilSaid(/store-2 stopped because .*start once with --refill-members/);
+    expect((await cluster.etcdctl(["put", "a", "c"])).stdout).toBe("OK\n");
+    await cluster.interrupt();
+    await expect(cluster.start()).rejects.toThrow(
+      /sagong start: Cannot start the cluster: the data of store-2 in .* is missing: .*--refill-members/,
+    );
+    await cluster.start(["--refill-members"]);
+    const env = { ETCDCTL_ENDPOINTS: cluster.endpoints[1] ?? "" };
+    await until("store-2 has all", LIMIT_MS, async () => {
+      const own = await cluster?.etcdctl(["get", "a", "--print-value-only", "--consistency=s"], {
+        env,
+      });
+      expect(own?.stdout).toBe("c\n");
+    });
+  });
+
+  it("is refused with a sentence where it is read-only", async () => {
+    cluster = new LocalCluster(PORT_OFFSET, ["--single"]);
+    if (!mountSmallDisk(cluster.dataDir, "ro")) return;
+    await expect(cluster.start()).rejects.toThrow(
+      `sagong start: Cannot write to ${cluster.dataDir}: it is read-only; make it writable, or choose another folder`,
+    );
+  });
+});
+
+function clients(of: LocalCluster) {
+  return {
+    kubectl: (args: readonly string[]) => of.kubectl(args),
+    etcdctl: (args: readonly string[]) => of.etcdctl(args),
+  };
+}
+
+async function untilSaid(sentence: RegExp): Promise<void> {
+  await until(`it says ${String(sentence)}`, LIMIT_MS, async () => {
+    expect(cluster?.said).toMatch(sentence);
+  });
+}

@@ -1,0 +1,193 @@
+/**
+ * A Kubernetes API server as a plain HTTPS client sees it: paths, bodies and headers, without a client library that
+ * could hide a difference.
+ */
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { Agent, request } from "node:https";
+import type { KubeObject, ObjectList, Status } from "@sagong/orchestrator/api";
+import { loadKubeconfig } from "@sagong/orchestrator/client";
+import { until } from "../../support/until.js";
+import { ObjectWatch } from "./object-watch.js";
+
+/** Timeout for every condition that a test waits for, long enough for a busy machine. */
+export const WAIT_MS = 60_000;
+
+export type Method = "DELETE" | "GET" | "HEAD" | "OPTIONS" | "PATCH" | "POST" | "PUT";
+
+export interface Question {
+  readonly method?: Method;
+  /** An object is sent as JSON, a text as it is. */
+  readonly body?: object | string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+export interface Answer {
+  readonly code: number;
+  /** The texts of the answer's `Warning` headers. */
+  readonly warnings: readonly string[];
+  readonly text: string;
+}
+
+/** Any object, with the fields that tests look at without a type of their own. */
+export type AnyObject = KubeObject & {
+  readonly spec?: Readonly<Record<string, unknown>>;
+  readonly status?: Readonly<Record<string, unknown>>;
+};
+
+/** An answer other than success. */
+export class Refusal extends Error {
+  readonly code: number;
+  readonly reason: string | undefined;
+
+  constructor(question: string, answer: Answer) {
+    const status = isJson(answer.text) ? (JSON.parse(answer.text) as Status) : undefined;
+    super(`${question}: ${answer.code} ${status?.message ?? answer.text}`);
+    this.code = answer.code;
+    this.reason = status?.reason;
+  }
+}
+
+export class Api {
+  readonly #server: URL;
+  readonly #agent: Agent;
+  readonly #watches = new Set<ObjectWatch>();
+  #count = 0;
+
+  constructor(kubeconfig: string) {
+    const config = loadKubeconfig({
+      path: kubeconfig,
+      readFile: (path) => readFileSync(path, "utf8"),
+    });
+    this.#server = new URL(config.server);
+    this.#agent = new Agent({
+      keepAlive: true,
+      ca: config.caData,
+      cert: config.certData,
+      key: config.keyData,
+    });
+  }
+
+  /** The whole answer, whatever its code. */
+  async ask(path: string, question: Question = {}): Promise<Answer> {
+    const response = await this.#send(path, question);
+    const chunks: Buffer[] = [];
+    for await (const chunk of response) chunks.push(chunk);
+    const warnings = [response.headers["warning"] ?? []].flat().join(", ");
+    return {
+      code: response.statusCode ?? 0,
+      warnings: [...warnings.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)].map(([, text = ""]) =>
+        text.replaceAll(/\\(.)/g, "$1"),
+      ),
+      text: Buffer.concat(chunks).toString("utf8"),
+    };
+  }
+
+  async get<T = AnyObject>(path: string): Promise<T> {
+    return this.#object(path, {});
+  }
+
+  async items<T = AnyObject>(path: string): Promise<readonly T[]> {
+    const { items } = await this.get<ObjectList<KubeObject>>(path);
+    return items as readonly T[];
+  }
+
+  async create<T = AnyObject>(path: string, body: object): Promise<T> {
+    return this.#object(path, { method: "POST", body });
+  }
+
+  async replace<T = AnyObject>(path: string, body: object): Promise<T> {
+    return this.#object(path, { method: "PUT", body });
+  }
+
+  /** A merge patch, unless `type` names another, as `strategic-merge-patch`. */
+  async patch<T = AnyObject>(path: string, body: object, type = "merge-patch"): Promise<T> {
+    const headers = { "content-type": `application/${type}+json` };
+    return this.#object(path, { method: "PATCH", body, headers });
+  }
+
+  /** Server-side apply, which takes fields from their managers. */
+  async apply<T = AnyObject>(path: string, body: object): Promise<T> {
+    const headers = { "content-type": "application/apply-patch+yaml" };
+    const question = { method: "PATCH", body, headers } as const;
+    return this.#object(`${path}?fieldManager=test&force=true`, question);
+  }
+
+  async remove<T = AnyObject>(path: string, body?: object): Promise<T> {
+    return this.#object(path, { method: "DELETE", ...(body && { body }) });
+  }
+
+  /** Waits until the path answers 404. */
+  async gone(path: string): Promise<void> {
+    await until(`${path} is gone`, WAIT_MS, async () => {
+      const { code, text } = await this.ask(path);
+      if (code !== 404) throw new Error(`${code} ${text}`);
+    });
+  }
+
+  /** Waits until the object satisfies `check`, which throws or gives false until then. */
+  async when<T = AnyObject>(path: string, check: (object: T) => unknown): Promise<T> {
+    return until(path, WAIT_MS, async () => {
+      const object = await this.get<T>(path);
+      if (check(object) === false) throw new Error(JSON.stringify(object));
+      return object;
+    });
+  }
+
+  /** Opens a watch. It ends with this client. */
+  async watch(path: string): Promise<ObjectWatch> {
+    const response = await this.#send(`${path}${path.includes("?") ? "&" : "?"}watch=true`, {});
+    const watch = new ObjectWatch(response);
+    this.#watches.add(watch);
+    return watch;
+  }
+
+  /** Creates a namespace in which pods can run, and gives its path and name. */
+  async namespace(
+    labels: Readonly<Record<string, string>> = {},
+  ): Promise<{ readonly name: string; readonly path: string }> {
+    const name = `test-${++this.#count}`;
+    const path = `/api/v1/namespaces/${name}`;
+    await this.create("/api/v1/namespaces", { metadata: { name, labels } });
+    await this.when(`${path}/serviceaccounts/default`, () => true);
+    return { name, path };
+  }
+
+  close(): void {
+    for (const watch of this.#watches) watch.close();
+    this.#agent.destroy();
+  }
+
+  async #object<T>(path: string, question: Question): Promise<T> {
+    const answer = await this.ask(path, question);
+    if (answer.code >= 300) throw new Refusal(`${question.method ?? "GET"} ${path}`, answer);
+    return JSON.parse(answer.text) as T; // The caller knows the type.
+  }
+
+  async #send(
+    path: string,
+    { method = "GET", body, headers = {} }: Question,
+  ): Promise<IncomingMessage> {
+    const sent = typeof body === "object" ? JSON.stringify(body) : body;
+    const call = request(new URL(path, this.#server), {
+      agent: this.#agent,
+      method,
+      headers: {
+        accept: "application/json",
+        ...(sent !== undefined && {
+          "content-type": "application/json",
+          "content-length": Buffer.byteLength(sent),
+        }),
+        ...headers,
+      },
+    });
+    call.end(sent);
+    const [response] = (await once(call, "response")) as [IncomingMessage]; // Argument of the event.
+    return response;
+  }
+}
+
+function isJson(text: string): boolean {
+  return text.startsWith("{");
+}

@@ -1,0 +1,128 @@
+import type { Pod } from "@sagong/orchestrator/api";
+import { describe, expect, it } from "vitest";
+import { until } from "../../support/until.js";
+import { WAIT_MS } from "./api.js";
+import { podSpec } from "./pod-spec.js";
+import { testCluster } from "./test-cluster.js";
+
+interface Amounts {
+  readonly requests?: Readonly<Record<string, string>>;
+  readonly limits?: Readonly<Record<string, string>>;
+}
+
+/** Equal requests and limits, as in a guaranteed pod. */
+function both(cpu: string, memory: string): Amounts {
+  return { requests: { cpu, memory }, limits: { cpu, memory } };
+}
+
+const containersWith = (amounts: readonly Amounts[]): readonly object[] =>
+  amounts.map((resources, i) => ({
+    name: `c${i + 1}`,
+    image: "none",
+    command: ["sleep", "infinity"],
+    resources,
+  }));
+
+describe.concurrent("pods that are resized", () => {
+  const cluster = testCluster();
+
+  /** Runs a pod with a container for each amount, and gives its path. */
+  async function runPod(amounts: readonly Amounts[]): Promise<string> {
+    const { path } = await cluster.api.namespace();
+    const spec = podSpec([], { containers: containersWith(amounts) });
+    await cluster.api.create(`${path}/pods`, { metadata: { name: "one" }, spec });
+    await expectSize(`${path}/pods/one`, amounts);
+    return `${path}/pods/one`;
+  }
+
+  /** Waits until the containers have these amounts, without a restart. */
+  async function expectSize(path: string, amounts: readonly Amounts[]): Promise<void> {
+    await cluster.api.when<Pod>(path, ({ spec, status }) => {
+      expect(spec?.containers.map(({ resources }) => resources)).toEqual(amounts);
+      expect(status?.containerStatuses).toMatchObject(
+        amounts.map((resources) => ({
+          restartCount: 0,
+          state: { running: {} },
+          resources,
+          ...(resources.requests && { allocatedResources: resources.requests }),
+        })),
+      );
+      const types = status?.conditions?.map(({ type }) => type);
+      expect(types).not.toContain("PodResizeInProgress");
+      expect(types).not.toContain("PodResizePending");
+    });
+  }
+
+  /** Resizes a pod by a patch. */
+  async function expectResize(
+    before: readonly Amounts[],
+    after: readonly Amounts[],
+  ): Promise<void> {
+    const path = await runPod(before);
+    const containers = after.map((resources, i) => ({ name: `c${i + 1}`, resources }));
+    const patch = { spec: { containers } };
+    await cluster.api.patch(`${path}/resize`, patch, "strategic-merge-patch");
+    await expectSize(path, after);
+  }
+
+  // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase: CPU (c1,c3), memory (c2, c3) ; decrease: CPU (c2) [MinimumKubeletVersion:1.34]
+  it("each container of a guaranteed pod becomes smaller or larger by itself", () =>
+    expectResize(
+      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
+      [both("25m", "20Mi"), both("17m", "27Mi"), both("29m", "29Mi")],
+    ));
+
+  // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, c2, decrease cpu & mem on c3 - net increase [MinimumKubeletVersion:1.34]
+  it("a guaranteed pod becomes larger while one of its containers becomes smaller", () =>
+    expectResize(
+      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
+      [both("25m", "25Mi"), both("27m", "27Mi"), both("19m", "19Mi")],
+    ));
+
+  // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase cpu & mem on c1, decrease cpu & mem on c2, c3 - net decrease [MinimumKubeletVersion:1.34]
+  it("a guaranteed pod becomes smaller while one of its containers becomes larger", () =>
+    expectResize(
+      [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
+      [both("25m", "25Mi"), both("17m", "17Mi"), both("19m", "19Mi")],
+    ));
+
+  // Kubernetes: Pod InPlace Resize Container burstable pods - extended 6 containers - various operations performed (including adding limits and requests) [MinimumKubeletVersion:1.34]
+  it("containers of a burstable pod get requests and limits that they had not", () =>
+    expectResize(
+      [
+        {},
+        { requests: { cpu: "20m" } },
+        { requests: { memory: "20Mi" } },
+        { requests: { cpu: "20m", memory: "20Mi" } },
+        { requests: { cpu: "20m" }, limits: { cpu: "30m" } },
+        both("20m", "20Mi"),
+      ],
+      [
+        { requests: { cpu: "20m", memory: "20Mi" } },
+        { requests: { cpu: "20m" }, limits: { cpu: "30m" } },
+        { requests: { memory: "20Mi" }, limits: { memory: "30Mi" } },
+        { requests: { cpu: "25m", memory: "25Mi" }, limits: { cpu: "35m", memory: "35Mi" } },
+        { requests: { cpu: "15m" }, limits: { cpu: "25m" } },
+        both("25m", "25Mi"),
+      ],
+    ));
+
+  // Kubernetes: Pod InPlace Resize Container burstable pods - extended resize with equivalents [MinimumKubeletVersion:1.34]
+  it("amounts below what the kernel can tell apart are taken as they are", () =>
+    expectResize(
+      [{ requests: { cpu: "2m" }, limits: { cpu: "10m" } }],
+      [{ requests: { cpu: "1m" }, limits: { cpu: "5m" } }],
+    ));
+
+  // Kubernetes: Pod InPlace Resize Container resize pod via the replace endpoint [MinimumKubeletVersion:1.34]
+  it("a pod is resized by an update", async () => {
+    const path = await runPod([both("20m", "20Mi")]);
+    const larger = [both("25m", "25Mi")];
+    await until("the pod is replaced", WAIT_MS, async () => {
+      const pod = await cluster.api.get<Pod>(path);
+      const containers = pod.spec?.containers.map((one, i) => ({ ...one, resources: larger[i] }));
+      await cluster.api.replace(`${path}/resize`, { ...pod, spec: { ...pod.spec, containers } });
+    });
+    await expectSize(path, larger);
+  });
+});

@@ -1,0 +1,81 @@
+/**
+ * Every controller works with the rights of its own account. None of its requests is refused. The
+ * log of a controller manager shows refusals at its most detailed level.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { splitComponents } from "@sagong/base";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { LocalCluster, processes } from "../support/local-cluster.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const WORK = fileURLToPath(new URL("support/controller-work.yaml", import.meta.url));
+const LIMIT_MS = 60_000;
+const REFUSED = /User \\?"system:[^ ]* cannot .*/g;
+
+describe.skipIf(findTool("kubectl") === undefined)("controllers with rights of their own", () => {
+  const cluster = new LocalCluster(5_000, ["--members=1"]);
+  let manager: ChildProcess;
+  let said = "";
+
+  /**
+   * Replaces the controller manager of the cluster with one that has the same flags and a detailed
+   * log. The new one waits for leadership before the old one ends, because the cluster immediately
+   * starts another one that could be as quick.
+   */
+  async function startTelling(): Promise<void> {
+    const pid = cluster.pidOf("controller-manager\0");
+    const known = processes().find((one) => one.pid === pid)?.command ?? "";
+    const words = known.split("\0").filter((word) => word !== "");
+    const [[program = "", ...args] = []] = splitComponents(words); // The scheduler shares the process.
+    const own = ["--identity=telling", "--secure-port=0", "--log-level=debug"];
+    manager = spawn(program, [...args, ...own], { stdio: ["ignore", "pipe", "pipe"] });
+    for (const stream of [manager.stdout, manager.stderr])
+      stream?.on("data", (chunk: Buffer) => (said += chunk.toString("utf8")));
+    await until("it waits", LIMIT_MS, async () =>
+      expect(said).toContain("another instance is the leader"),
+    );
+    process.kill(pid, "SIGTERM");
+    await until("it leads", LIMIT_MS, async () => expect(said).toContain("controllers started"));
+  }
+
+  const get = async (...args: readonly string[]): Promise<string> =>
+    (await cluster.kubectl(["get", ...args])).stdout.trim();
+
+  beforeAll(async () => {
+    await cluster.start();
+    await startTelling();
+  });
+
+  afterAll(async () => {
+    const exited = once(manager, "exit");
+    manager.kill("SIGTERM");
+    await exited;
+    await cluster.stop();
+  });
+
+  it("are refused nothing, and are named as those who did it", async () => {
+    expect(await cluster.kubectl(["apply", "-f", WORK])).toMatchObject({ code: 0 });
+    const ready = "jsonpath={.status.readyReplicas}";
+    await until("workloads are ready", LIMIT_MS, async () => {
+      expect(await get("deployment/web", "-n=work", "-o", ready)).toBe("2");
+      expect(await get("statefulset/data", "-n=work", "-o", ready)).toBe("1");
+      expect(await get("daemonset/each", "-n=work", "-o=jsonpath={.status.numberReady}")).toBe("1");
+      expect(await get("pdb/web", "-n=work", "-o=jsonpath={.status.currentHealthy}")).toBe("2");
+      expect(await get("quota/few", "-n=work", "-o=jsonpath={.status.used.pods}")).not.toBe("");
+      expect(await get("clusterrole/sum", "-o=jsonpath={.rules[0].verbs[0]}")).toBe("get");
+      // The job is deleted one second after its end.
+      expect(await get("job/once", "-n=work", "--ignore-not-found")).toBe("");
+    });
+    const fields = ["-o", "jsonpath={.metadata.managedFields[*].manager}", "--show-managed-fields"];
+    expect(await get("deployment/web", "-n=work", ...fields)).toContain("kube-controller-manager");
+    const { stdout } = await cluster.sagong(["history", "deployment", "web", "-n", "work"]);
+    expect(stdout).toContain("system:serviceaccount:kube-system:deployment-controller");
+    expect(await cluster.kubectl(["delete", "-f", WORK, "--ignore-not-found"])).toMatchObject({
+      code: 0,
+    });
+    expect(said.match(REFUSED) ?? []).toEqual([]);
+  });
+});

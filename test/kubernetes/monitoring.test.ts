@@ -1,0 +1,144 @@
+/**
+ * The page docs/operate/monitoring.md as a user follows it, with a real Prometheus: its commands and scrape
+ * configuration, the alerts, and the series that public dashboards select.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname } from "node:path";
+import { freePorts } from "@sagong/base/testing";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { DASHBOARD_SERIES } from "./support/dashboard-series.js";
+import { LocalCluster } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const PORT_OFFSET = 4_000;
+/** Offset in the page's command that changes the ports. */
+const OFFSET_OF_PAGE = "10000";
+const WAIT_MS = 60_000;
+const [prometheus, promtool, kubectl] = (["prometheus", "promtool", "kubectl"] as const).map(
+  (tool) => findTool(tool),
+);
+
+describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheus", () => {
+  const cluster = new LocalCluster(PORT_OFFSET);
+  const folder = `${cluster.dataDir}/monitoring`;
+  let url: string;
+  let server: ChildProcess | undefined;
+
+  beforeAll(async () => {
+    await cluster.start();
+    await typePage(folder, cluster.dataDir);
+    await useEverything(cluster);
+    const [port] = await freePorts(1);
+    url = `http://127.0.0.1:${port}`;
+    const args = ["--config.file=prometheus.yml", `--web.listen-address=127.0.0.1:${port}`];
+    server = spawn(prometheus ?? "", args, { cwd: folder, stdio: "ignore" });
+  });
+  afterAll(async () => {
+    if (server?.kill()) await once(server, "exit");
+    await cluster.stop();
+  });
+
+  async function ask<T>(path: string): Promise<T> {
+    const response = await fetch(`${url}/api/v1/${path}`);
+    const { data } = (await response.json()) as { readonly data: T }; // Prometheus' envelope.
+    return data;
+  }
+
+  /** Waits until each of the expressions has a value. */
+  async function haveValues(expressions: readonly string[]): Promise<void> {
+    await until("every expression has a value", WAIT_MS, async () => {
+      const results = expressions.map(async (expression) => {
+        const { result } = await ask<Result>(`query?query=${encodeURIComponent(expression)}`);
+        return result.length > 0 ? [] : [expression];
+      });
+      expect((await Promise.all(results)).flat()).toEqual([]);
+    });
+  }
+
+  it("reaches every component with the page's configuration", async () => {
+    await until("all targets are up", WAIT_MS, async () => {
+      const { activeTargets: targets } = await ask<Targets>("targets");
+      expect(targets.length).toBeGreaterThan(0);
+      expect(targets.filter(({ health }) => health !== "up")).toEqual([]);
+    });
+  });
+
+  it("has a value for every alert, and none fires in a healthy cluster", async () => {
+    const { groups } = parse(readFileSync(`${folder}/sagong.rules.yml`, "utf8")) as RuleFile; // See rules.ts.
+    const rules = groups.flatMap((group) => group.rules);
+    // Without its comparison, an alert's expression returns the value that it judges.
+    const values = rules.map(({ expr }) => expr.replace(/ (==|>|<) [\d* .]+$/, ""));
+    // Only machines with automatic backups have metrics of them.
+    await haveValues(values.filter((value) => !value.startsWith("sagong_backup_")));
+    const { alerts } = await ask<Alerts>("alerts");
+    const names = alerts.map(({ labels }) => labels["alertname"]);
+    // The machine's disk may be full or slow.
+    expect(names.filter((name) => !name?.includes("Disk"))).toEqual([]);
+  });
+
+  it.each(Object.entries(DASHBOARD_SERIES))("has the series of dashboards: %s", (_, series) =>
+    haveValues(series),
+  );
+
+  it("prints rules that promtool accepts, and that fire for every problem", async () => {
+    const tests = `${folder}/alerts-test.yaml`;
+    copyFileSync(`${repositoryRoot()}/test/kubernetes/support/alerts-test.yaml`, tests);
+    const tested = await run(promtool ?? "", ["test", "rules", tests]);
+    expect(tested).toMatchObject({ code: 0, stderr: "" });
+    const checked = await run(promtool ?? "", ["check", "rules", `${folder}/sagong.rules.yml`]);
+    expect(checked).toMatchObject({ code: 0, stderr: "" });
+  });
+});
+
+interface Labeled {
+  readonly labels: Readonly<Record<string, string>>;
+}
+interface Targets {
+  readonly activeTargets: readonly (Labeled & { readonly health: string })[];
+}
+interface Alerts {
+  readonly alerts: readonly Labeled[];
+}
+interface Result {
+  readonly result: readonly unknown[];
+}
+interface RuleFile {
+  readonly groups: readonly { readonly rules: readonly { readonly expr: string }[] }[];
+}
+
+/** Types the page's commands in a new folder. */
+async function typePage(folder: string, dataDir: string): Promise<void> {
+  mkdirSync(`${folder}/bin`, { recursive: true });
+  symlinkSync(dataDir, `${folder}/.sagong`);
+  symlinkSync(`${repositoryRoot()}/packages/cli/bin/sagong.mjs`, `${folder}/bin/sagong`);
+  const path = `${folder}/bin:${dirname(kubectl ?? "")}:${process.env["PATH"]}`;
+  const typed = await run("sh", ["-ec", commandsOfPage()], { cwd: folder, env: { PATH: path } });
+  expect(typed).toMatchObject({ code: 0, stderr: "" });
+}
+
+/** The page's `sh` blocks, for the test's port offset, and for a Prometheus that looks every second. */
+function commandsOfPage(): string {
+  const page = readFileSync(`${repositoryRoot()}/docs/operate/monitoring.md`, "utf8");
+  return [...page.matchAll(/^```sh\n([\s\S]*?)^```$/gm)]
+    .map(([, code = ""]) => code)
+    .join("\n")
+    .replace(OFFSET_OF_PAGE, String(PORT_OFFSET))
+    .replace("scrape_interval: 30s", "scrape_interval: 1s, evaluation_interval: 1s");
+}
+
+/** Metrics of claims, limits, services and names only have values when something uses them. */
+async function useEverything(cluster: LocalCluster): Promise<void> {
+  const input = readFileSync(`${repositoryRoot()}/test/kubernetes/support/monitored.yaml`, "utf8");
+  const applied = await cluster.kubectl(["apply", "-f", "-"], { input });
+  expect(applied).toMatchObject({ code: 0, stderr: "" });
+  const waited = await cluster.kubectl(["wait", "pod/web", "--for=condition=Ready"]);
+  expect(waited).toMatchObject({ code: 0, stderr: "" });
+  await until("DNS knows the service", WAIT_MS, () => cluster.lookUp("web.default"));
+  for (const scope of ["--namespace=default", "--all-namespaces"])
+    expect((await cluster.kubectl(["get", "pods", scope])).stdout).toContain("web");
+}

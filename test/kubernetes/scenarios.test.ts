@@ -1,0 +1,109 @@
+/** Types the files in `scenarios` into a shell with each supported version of kubectl. */
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { LocalCluster } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { isAsExpected, parseScenario } from "../support/scenario.js";
+import { findTool, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const FOLDER = join(repositoryRoot(), "test/kubernetes/scenarios");
+const LIMIT_MS = 60_000;
+/** Command that prints the node's event if the node cannot enforce container limits. */
+const UNLIMITED =
+  "kubectl get events --all-namespaces --field-selector=reason=LimitsNotEnforced --output=name";
+const NO_GROUPS = "this machine lets us make no control groups";
+const NO_NAMES = "pods ask the cluster's DNS where the node is root's";
+const CLIENTS = [
+  "kubectl-1.31",
+  "kubectl-1.32",
+  "kubectl-1.33",
+  "kubectl-1.34",
+  "kubectl",
+] as const;
+const found = CLIENTS.flatMap((name) => {
+  const path = findTool(name);
+  return path === undefined ? [] : [[name, path] as const];
+});
+
+/** Files in which the versions of kubectl differ most. Each version runs them. */
+const FOR_EACH: ReadonlySet<string> = new Set(["kubectl/apply.txt", "kubectl/objects.txt"]);
+
+/**
+ * The newest kubectl runs all files, the oldest runs all files about kubectl, and the versions
+ * between them run `FOR_EACH`.
+ */
+function filesFor(name: string): readonly string[] {
+  const isTyped = (path: string): boolean =>
+    name === found.at(-1)?.[0] ||
+    (name === found[0]?.[0] && path.startsWith("kubectl/")) ||
+    FOR_EACH.has(path);
+  return readdirSync(FOLDER, { recursive: true, encoding: "utf8" })
+    .filter((path) => path.endsWith(".txt") && isTyped(path))
+    .toSorted();
+}
+
+describe.skipIf(found.length === 0)("scenarios", () => {
+  const cluster = new LocalCluster(5_000, ["--single", "--members=1", "--nodes=2"]);
+  const root = mkdtempSync(join(tmpdir(), "sagong-scenarios-"));
+
+  beforeAll(() => cluster.start());
+  afterAll(async () => {
+    await cluster.stop();
+    rmSync(root, { recursive: true, force: true });
+  });
+
+  describe.each(found)("%s", (name, path) => {
+    it.concurrent.for(filesFor(name))("%s", async (file, { skip }) => {
+      const shell = await openShell(`${basename(file, ".txt")}-${name.replaceAll(".", "-")}`, path);
+      if (file === "import.txt" && process.getuid?.() !== 0) skip(NO_NAMES);
+      if (file === "limits.txt" && (await shell(UNLIMITED)).stdout !== "") skip(NO_GROUPS);
+      for (const step of parseScenario(readFileSync(join(FOLDER, file), "utf8"))) {
+        const attempt = async (): Promise<void> => {
+          const { code, stdout } = await shell(step.command);
+          const { expected, exitCode } = step;
+          const shown = isAsExpected(stdout, expected) ? expected : stdout.trimEnd();
+          // One text, because its beginning is part of the one-line failure.
+          const told = (text: string, exit: number): string =>
+            `${file}:${step.line}: ${step.command}\n${text}\n[exit ${exit}]`;
+          expect(told(shown, code)).toBe(told(expected, exitCode));
+        };
+        await (step.isRepeated ? until(step.command, LIMIT_MS, attempt) : attempt());
+      }
+    });
+  });
+
+  /**
+   * Opens a shell with its own namespace and folder, which are new for each retry. `kubectl` is the
+   * program at `path`.
+   */
+  async function openShell(
+    name: string,
+    path: string,
+  ): Promise<(command: string) => Promise<{ readonly code: number; readonly stdout: string }>> {
+    const namespace = existsSync(join(root, name)) ? `${name}-again` : name;
+    const home = join(root, namespace);
+    mkdirSync(home);
+    symlinkSync(path, join(home, "kubectl"));
+    symlinkSync(join(repositoryRoot(), "packages/cli/bin/sagong.mjs"), join(home, "sagong"));
+    const kubeconfig = join(home, "kubeconfig");
+    copyFileSync(cluster.kubeconfig, kubeconfig);
+    const env = { HOME: home, KUBECONFIG: kubeconfig, PATH: `${home}:${process.env["PATH"]}` };
+    const shell = (command: string): ReturnType<typeof run> =>
+      run("sh", ["-c", `exec 2>&1\n${command}`], { env, cwd: home });
+    await shell(`kubectl create namespace ${namespace}`);
+    await shell(`kubectl config set-context --current --namespace=${namespace}`);
+    return shell;
+  }
+});

@@ -1,0 +1,203 @@
+/**
+ * A control plane on three machines, created with the commands of docs/operate/machines.md. Each machine is
+ * a network namespace. The tests cut off and kill the first machine, bring it back at another address,
+ * and remove and replace a machine.
+ */
+import { once } from "node:events";
+import { renameSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
+import { hasMachines, type Machine } from "../support/machines.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const kubectlPath = findTool("kubectl");
+const TEST_MS = 600_000;
+const NAMES = ["a", "b", "c"] as const;
+type Name = (typeof NAMES)[number];
+
+/** Longer than a command's own timeout, because pods get time to end. */
+const TOOL = { timeoutMs: WAIT_MS };
+/** Address of machine a after it has moved. */
+const NEW_ADDRESS = "10.30.0.11";
+const KEPT = {
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: "kept" },
+  data: { by: "a" },
+};
+
+/**
+ * Affinity that keeps pods off machine a. Kubernetes notices only after forty seconds that this
+ * machine is gone.
+ */
+const ELSEWHERE = {
+  nodeAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: {
+      nodeSelectorTerms: [
+        { matchFields: [{ key: "metadata.name", operator: "NotIn", values: ["a"] }] },
+      ],
+    },
+  },
+};
+const DEPLOYMENT = {
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name: "web" },
+  spec: {
+    replicas: 2,
+    selector: { matchLabels: { app: "web" } },
+    template: {
+      metadata: { labels: { app: "web" } },
+      spec: {
+        affinity: ELSEWHERE,
+        terminationGracePeriodSeconds: 0,
+        containers: [{ name: "c", image: "host", command: ["sleep", "infinity"] }],
+      },
+    },
+  },
+};
+
+describe.skipIf(!hasMachines() || kubectlPath === undefined)("a control plane on machines", () => {
+  let plane: ControlPlane;
+  const machine = (name: Name): Machine => plane.machine(name);
+  const folder = (name: Name): string => plane.folder(name);
+  const start = (name: Name, line: string): Promise<string> => plane.start(name, line);
+  const kubectl = (name: Name, words: string, input?: string): Promise<string> =>
+    plane.kubectl(name, words, input);
+
+  /** HTTP status of the store on machine a at its new address; 000 if it refuses the connection. */
+  async function curl(
+    name: Name,
+    { pki, port }: { readonly pki: string; readonly port: number },
+  ): Promise<string> {
+    const files = `--cacert ${pki}/ca.crt --cert ${pki}/member.crt --key ${pki}/member.key`;
+    const words = `curl -sS -m5 -o /dev/null -w '%{http_code}' ${files} https://${NEW_ADDRESS}:${port}/none`;
+    return (await machine(name).run(["sh", "-c", words])).stdout;
+  }
+  const ready = (name: Name, nodes: string): Promise<string> =>
+    until(`${nodes} ready`, WAIT_MS, () =>
+      kubectl(name, `wait --for=condition=Ready ${nodes} --timeout=20s`),
+    );
+
+  beforeAll(async () => {
+    plane = await ControlPlane.open({ a: "10.30.0.1", b: "10.30.0.2", c: "10.30.0.3" });
+  }, TEST_MS);
+  afterAll(() => plane.close(), TEST_MS);
+
+  it(
+    "begins on one machine, which prints the commands for others",
+    async () => {
+      const said = await start("a", "init --node-name a");
+      const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
+      await start("b", `${join} --node-name b`);
+      await start("c", `${await plane.joinWords("b")} --node-name c`);
+      await ready("c", "node/a node/b node/c");
+      const members = await machine("c").must(`${SAGONG} kv member list`);
+      expect(members.split("\n").map((line) => line.split(", ").slice(1, 3))).toEqual(
+        expect.arrayContaining(NAMES.map((name) => ["started", name])),
+      );
+      const words = `. ${folder("a")}/env && ${SAGONG} kv endpoint health --cluster`;
+      const health = await machine("a").must(words);
+      expect(health.match(/ is healthy/g)).toHaveLength(NAMES.length);
+    },
+    TEST_MS,
+  );
+
+  it("serves the metrics of all components to a Prometheus on another machine", async () => {
+    for (const [place, text] of [
+      ["http://10.30.0.1:2381/metrics", "etcd_server_has_leader 1"],
+      ["http://10.30.0.1:9153/metrics", "coredns_dns_request_duration_seconds"],
+      ["http://10.30.0.1:10249/metrics", "kubeproxy_sync_proxy_rules_duration_seconds"],
+      // The metrics of these two need a token.
+      ["https://10.30.0.1:10257/healthz", "ok"],
+      ["https://10.30.0.1:10259/healthz", "ok"],
+    ])
+      expect(await machine("b").must(`curl -sSfk ${place}`)).toContain(text);
+  });
+
+  it(
+    "goes on when the first machine is cut off and killed",
+    async () => {
+      await until("a write is acknowledged", WAIT_MS, () =>
+        kubectl("a", "apply -f -", JSON.stringify(KEPT)),
+      );
+      await plane.lan.router.must("ip link set to-a down");
+      await plane.kill("a");
+      await until("what was acknowledged is there", WAIT_MS, async () =>
+        expect(await kubectl("b", "get configmap kept -o jsonpath={.data.by}")).toBe("a"),
+      );
+      await until("others take writes", WAIT_MS, () =>
+        kubectl("c", "apply -f -", JSON.stringify(DEPLOYMENT)),
+      );
+      await until("new pods run", WAIT_MS, () =>
+        kubectl("b", "wait --for=condition=Available deployment/web --timeout=20s"),
+      );
+      await until("new machines are not sent to the one that is gone", WAIT_MS, async () =>
+        expect(await plane.joinWords("b")).toMatch(/^join 10\.30\.0\.[23]:6443 /),
+      );
+    },
+    TEST_MS,
+  );
+
+  it(
+    "has the first machine again when that comes back at another address, with what was written meanwhile",
+    async () => {
+      await plane.lan.router.must("ip link set to-a up");
+      await machine("a").must(
+        `ip address delete 10.30.0.1/24 dev eth0 && ip address add ${NEW_ADDRESS}/24 dev eth0 && ip route add default via 10.30.0.254`,
+      );
+      await start("a", `init --advertise-address ${NEW_ADDRESS}`);
+      const own = `--kubeconfig=${folder("a")}/pki/apiserver.kubeconfig`;
+      expect(await kubectl("a", `get deployment web -o name ${own}`)).toBe("deployment.apps/web");
+      await ready("a", "node/a");
+      expect(await machine("b").must(`${SAGONG} kv member list`)).toContain(
+        `started, a, https://${NEW_ADDRESS}:2380`,
+      );
+    },
+    TEST_MS,
+  );
+
+  it(
+    "replaces a machine: it is removed, says so and stops, and joins anew",
+    async () => {
+      await until("c is removed", WAIT_MS, async () => {
+        const words = `${SAGONG} node remove c --data-dir ${folder("a")}`;
+        const { stdout, stderr } = await machine("a").run(["sh", "-c", words], TOOL);
+        // The second message appears if the first answer was lost and the command was repeated.
+        expect(stdout + stderr).toMatch(/c was removed|There is no machine c/);
+      });
+      const removed = plane.running.get("c");
+      if (removed?.child.exitCode === null) await once(removed.child, "exit");
+      expect(removed?.output).toContain("machine c was removed from the cluster");
+      expect(removed?.child.exitCode).toBe(3); // systemd does not restart it then.
+      const old = `${folder("c")}.old`;
+      renameSync(folder("c"), old);
+      await until("the API server refuses what c had", WAIT_MS, async () => {
+        const asked = `${kubectlPath} --kubeconfig=${old}/kubeconfig --server=https://${NEW_ADDRESS}:6443 get nodes`;
+        const { stderr } = await machine("c").run(["sh", "-c", asked]);
+        expect(stderr).toContain("the certificate was revoked: its machine was removed");
+      });
+      for (const port of [2379, 2380]) {
+        await until(`port ${port} refuses what c had`, WAIT_MS, async () => {
+          expect(await curl("b", { pki: `${folder("b")}/pki/etcd`, port })).toMatch(/^40/);
+          expect(await curl("c", { pki: `${old}/pki/etcd`, port })).toBe("000");
+        });
+      }
+      await start("c", `${await plane.joinWords("a")} --node-name c`);
+      await ready("b", "node/c");
+    },
+    TEST_MS,
+  );
+
+  it("does not start machines anew that are one process each, and says what helps", async () => {
+    const words = ["sh", "-c", `${SAGONG} upgrade --data-dir ${folder("b")}`];
+    const { code, stderr } = await machine("b").run(words);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringMatching(
+        /Stopped at [abc]: it runs in one process \(--single\): stop it, and start it again/,
+      ),
+    ]);
+  });
+});

@@ -1,0 +1,88 @@
+/** `sagong start --detach`, `sagong wait --for=cluster` and `sagong stop`, as a script uses them. */
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { processes } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { run } from "../support/tools.js";
+
+const PORT_OFFSET = 6_000;
+const START = ["start", "--detach", "--single", "--members=1", `--port-offset=${PORT_OFFSET}`];
+
+let folder: string;
+const program = `${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
+const sagong = (...args: readonly string[]) =>
+  run(process.execPath, [program, ...args], { cwd: folder, env: { KUBECONFIG: "", HOME: folder } });
+
+beforeEach(() => {
+  folder = mkdtempSync(`${tmpdir()}/sagong-detached-`);
+});
+afterEach(async () => {
+  await sagong("stop");
+  rmSync(folder, { recursive: true });
+});
+
+it("a detached cluster runs until sagong stop, and is started once", async () => {
+  const { code, stdout, stderr } = await sagong(...START);
+  expect({ code, stderr }).toMatchObject({ code: 0 });
+  const [, pid] = /in the background \(process (\d+)\)/.exec(stdout) ?? [];
+  expect(stdout).toContain("sagong stop\n");
+  expect(await sagong("wait", "--for=cluster")).toMatchObject({
+    code: 0,
+    stdout: "cluster condition met\n",
+  });
+  expect((await sagong("get", "nodes", "-o", "name")).stdout).toBe("node/node-1\n");
+  const again = await sagong(...START, "--nodes=2");
+  expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining(`(process ${pid})`) });
+  expect(again.stdout).toContain("already runs");
+  expect(again.stderr).toContain("these flags have no effect: --nodes 2 (it has 1). To use");
+  expect(await sagong("stop")).toMatchObject({ code: 0 });
+  const left = processes().filter(({ command }) => command.includes(folder));
+  expect([...left, ...processes().filter((one) => one.pid === Number(pid))]).toEqual([]);
+  expect((await sagong("stop")).stdout).toBe(`No cluster runs in ${folder}/.sagong.\n`);
+});
+
+it("a detached start that fails says why, and leaves no process", async () => {
+  const dns = 10_053 + PORT_OFFSET;
+  const other = createServer().listen(dns, "127.0.0.1");
+  await once(other, "listening");
+  const failed = await sagong(...START);
+  other.close();
+  expect(failed).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(`sagong start: Cannot start: port ${dns} (for DNS) is in use`),
+  });
+  expect(await sagong("wait", "--for=cluster", "--timeout=0")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(`the cluster in ${folder}/.sagong does not run`),
+  });
+  expect(await sagong(...START, "--restore-from", "missing.db")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("missing.db: ENOENT"),
+  });
+});
+
+it("a backup starts as a new cluster after the folder is lost, whose pods find services", async () => {
+  await sagong(...START);
+  await sagong("create", "configmap", "kept");
+  expect(await sagong("kv", "snapshot", "save", "backup.db")).toMatchObject({ code: 0 });
+  const addressOf = async (service: string) =>
+    (await sagong("get", "service", service, "-n=kube-system", "-o=jsonpath={.spec.clusterIP}"))
+      .stdout;
+  const dns = await addressOf("kube-dns");
+  await sagong("stop");
+  rmSync(`${folder}/.sagong`, { recursive: true });
+  const restart = [...START, `--port-offset=${PORT_OFFSET + 20}`, "--restore-from=backup.db"];
+  expect(await sagong(...restart)).toMatchObject({ code: 0 });
+  expect(await sagong("get", "configmap", "kept", "-o=name")).toMatchObject({ code: 0 });
+  const { stdout } = await run("cat", [`${folder}/.sagong/cluster.json`]);
+  const [octets] = dns.split(".128.");
+  expect(stdout).toContain(`"serviceIps":"${octets}.128.0/17"`);
+  await sagong("stop");
+  expect(await sagong(...restart)).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("it already contains a cluster; start it without"),
+  });
+});

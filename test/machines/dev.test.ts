@@ -1,0 +1,191 @@
+/**
+ * `sagong dev` from the first start to Ctrl-C: a folder with a compose file and three services,
+ * whose author edits files, breaks something, and runs the tests.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { networkInterfaces, tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts } from "@sagong/base/testing";
+import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { processes } from "../support/local-cluster.js";
+import { hasMachines } from "../support/machines.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool, type Outcome, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
+const LIMIT_MS = 240_000;
+const missing =
+  missingForImages(process.env) ?? (findTool("buildah") === undefined ? "buildah" : undefined);
+const title = missing === undefined ? "sagong dev" : `sagong dev (skipped: ${missing})`;
+
+describe.skipIf(missing !== undefined || !hasMachines())(title, { timeout: LIMIT_MS }, () => {
+  const dir = mkdtempSync(join(tmpdir(), "sagong-dev-"));
+  const app = join(dir, "shop");
+  const env = { HOME: dir, KUBECONFIG: "", NO_COLOR: "1" };
+  let [webPort, apiPort, portOffset] = [0, 0, 6_000];
+  let said = "";
+  let dev: ChildProcess;
+
+  const write = (name: string, text: string): void => writeFileSync(join(app, name), text);
+  const answer = async (port: number, path = "/"): Promise<string> =>
+    (await fetch(`http://localhost:${port}${path}`)).text();
+  /** Runs to the end, with the arguments of a new cluster. */
+  const finish = (...words: readonly string[]): Promise<Outcome> =>
+    run(process.execPath, [SAGONG, "dev", `--port-offset=${portOffset}`, ...words], {
+      cwd: app,
+      env,
+      timeoutMs: LIMIT_MS,
+    });
+  const compose = (greeting: string): string => `
+services:
+  web:
+    build: web
+    ports: ["${webPort}:${webPort}"]
+    develop:
+      watch:
+        - { action: sync, path: web/site, target: /site, ignore: [drafts/] }
+        - { action: rebuild, path: web/Dockerfile }
+  api:
+    build: { context: ., dockerfile: api.Dockerfile }
+    command: httpd -f -p ${apiPort} -h /data
+    ports: ["${apiPort}:${apiPort}"]
+    volumes: ["./data:/data"]
+  worker:
+    build: { context: ., dockerfile: api.Dockerfile }
+    command: ["sh", "-c", "while :; do echo ${greeting}; sleep 1; done"]
+    depends_on: [api]
+`;
+
+  beforeAll(async () => {
+    [webPort = 0, apiPort = 0] = await freePorts(2);
+    for (const folder of ["web/site", "data"]) mkdirSync(join(app, folder), { recursive: true });
+    writeShellRoot(join(app, "web/root"));
+    writeShellRoot(join(app, "root"));
+    const base = "FROM scratch\nCOPY root /\nENV PATH=/bin\n";
+    write(
+      "web/Dockerfile",
+      `${base}COPY site /site\nCMD ["httpd", "-f", "-p", "${webPort}", "-h", "/site"]\n`,
+    );
+    write("api.Dockerfile", base);
+    write("web/site/index.html", "first");
+    write("data/index.html", "data");
+    write("compose.yaml", compose("hello"));
+    dev = spawn(process.execPath, [SAGONG, "dev", `--port-offset=${portOffset}`], {
+      cwd: app,
+      env: { ...process.env, ...env },
+      stdio: ["ignore", "pipe", "pipe"],
+    });
+    for (const stream of [dev.stdout, dev.stderr])
+      stream?.on("data", (text) => (said += String(text)));
+    await until("the app is ready", LIMIT_MS, async () => {
+      if (!said.includes("The app is ready")) throw new Error(said);
+    });
+  }, LIMIT_MS);
+
+  afterAll(async () => {
+    if (dev.exitCode === null) {
+      dev.kill("SIGINT");
+      await once(dev, "exit");
+    }
+    await run(process.execPath, [SAGONG, "stop"], { cwd: app, env });
+    for (const service of ["web", "api", "worker", "broken"])
+      await run(process.execPath, [SAGONG, "image", "rm", `shop-${service}`], { env });
+    rmSync(dir, { recursive: true });
+  }, LIMIT_MS);
+
+  it("prints the address of each service, and their logs in one stream", async () => {
+    // Also without a default route, as in a test's own network.
+    expect(said).not.toContain("share this machine's network");
+    expect(said).toContain(`web is ready  http://localhost:${webPort}\n`);
+    expect(said).toContain(`api is ready  http://localhost:${apiPort}\n`);
+    expect(await answer(webPort)).toBe("first");
+    expect(await answer(apiPort)).toBe("data");
+    await until("the worker speaks", LIMIT_MS, async () => {
+      expect(said).toContain("worker | hello\n");
+    });
+  });
+
+  it("brings a saved file into the running container, and nothing that is ignored", async () => {
+    const site = join(app, "web/site");
+    // Editors save a file by replacing it.
+    write("web/site/index.html.new", "second");
+    const startMs = performance.now();
+    renameSync(join(site, "index.html.new"), join(site, "index.html"));
+    await until("the file is there", LIMIT_MS, async () => {
+      expect(await answer(webPort)).toBe("second");
+    });
+    console.log(`a saved file was served after ${(performance.now() - startMs).toFixed(0)} ms`);
+    const dataDir = join(app, ".sagong");
+    const pods = ["get", "pods", "-o", "yaml", `--kubeconfig=${join(dataDir, "kubeconfig")}`];
+    await until("sagong why can name the file", LIMIT_MS, async () => {
+      const { stdout } = await run(process.execPath, [SAGONG, ...pods], { cwd: app, env });
+      expect(stdout).toMatch(/sagong\.dev\/updated-files: [\s\S]*Z index\.html/);
+    });
+    mkdirSync(join(site, "drafts"));
+    write("web/site/drafts/a.txt", "no");
+    mkdirSync(join(site, "news"));
+    write("web/site/news/a.txt", "yes");
+    await until("the new folder is there", LIMIT_MS, async () => {
+      expect(await answer(webPort, "/news/a.txt")).toBe("yes");
+    });
+    expect((await fetch(`http://localhost:${webPort}/drafts/a.txt`)).status).toBe(404);
+    rmSync(join(site, "news"), { recursive: true });
+    await until("the folder is gone", LIMIT_MS, async () => {
+      expect((await fetch(`http://localhost:${webPort}/news/a.txt`)).status).toBe(404);
+    });
+    write("data/index.html", "edited");
+    expect(await answer(apiPort)).toBe("edited");
+  });
+
+  it("deploys an edited compose file, and says why a service fails", async () => {
+    write(
+      "compose.yaml",
+      `${compose("bye")}  broken: { build: { context: ., dockerfile: api.Dockerfile }, command: [sh, -c, "echo no database; exit 3"], depend_on: [api] }\n`,
+    );
+    await until("the misspelt field is reported", LIMIT_MS, async () => {
+      expect(said).toContain("broken.depend_on: is unknown (did you mean depends_on?)");
+    });
+    await until("the worker says the new text", LIMIT_MS, async () => {
+      expect(said).toContain("worker | bye\n");
+    });
+    await until("the reason is printed", LIMIT_MS, async () => {
+      expect(said).toMatch(/^deployment\/broken .*[\s\S]*\| no database/m);
+    });
+    write("compose.yaml", "services: [web]\n");
+    await until("the error is printed", LIMIT_MS, async () => {
+      expect(said).toContain('services is ["web"], expected a map');
+    });
+    expect(await answer(webPort)).toBe("second");
+  });
+
+  it("stops everything that it started on Ctrl-C", async () => {
+    dev.kill("SIGINT");
+    const [code] = await once(dev, "exit");
+    expect(code).toBe(0);
+    const left = processes().filter(({ command }) => command.includes(dir));
+    expect(left.map(({ command }) => command)).toEqual([]);
+    // Without a default route the cluster had an address and an interface of its own.
+    const links = Object.keys(networkInterfaces()).filter((name) => name.startsWith("sagong-"));
+    expect(links).toEqual([]);
+  });
+
+  it("--reset deletes a cluster's data, and --test returns the exit code of a command", async () => {
+    write("compose.yaml", compose("hello"));
+    const refused = await finish("--reset", "--data-dir=data");
+    expect(refused).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining("data: it contains no Sagong cluster"),
+    });
+    expect(await readFile(join(app, "data/index.html"), "utf8")).toBe("edited");
+    write(".sagong/log/mark", "");
+    const test = `test ! -e .sagong/log/mark && wget -qO- http://localhost:${webPort}; exit 7`;
+    const tested = await finish("--reset", "--test", test);
+    expect(tested).toMatchObject({ code: 7, stdout: "second" });
+    expect(processes().filter(({ command }) => command.includes(dir))).toEqual([]);
+  });
+});

@@ -1,0 +1,146 @@
+/** Everyday use of images: Sagong's registry and commands, with skopeo as the other client. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool, type Outcome, run } from "../support/tools.js";
+
+const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
+const dir = mkdtempSync(join(tmpdir(), "sagong-image-commands-"));
+const words = ["registry", "--listen", "127.0.0.1:0", "--data-dir", join(dir, "registry")];
+const registry = spawn(process.execPath, [SAGONG, ...words], {
+  stdio: ["ignore", "ignore", "pipe"],
+});
+const ended = once(registry, "close");
+let host = "";
+
+beforeAll(async () => {
+  let said = "";
+  // The output is read to the end, because a daemon blocks when nobody reads its log.
+  const port = await new Promise<string>((resolve, reject) => {
+    registry.stderr.on("data", (text) => {
+      said += String(text);
+      const [, found] = /registry is listening .*port=(\d+)/.exec(said) ?? [];
+      if (found !== undefined) resolve(found);
+    });
+    registry.once("close", () => reject(new Error(said)));
+  });
+  host = `localhost:${port}`;
+  mkdirSync(join(dir, "site"));
+  writeFileSync(join(dir, "site/index.html"), "<h1>Hello</h1>".repeat(1000));
+});
+afterAll(async () => {
+  registry.kill();
+  await ended;
+  rmSync(dir, { recursive: true, force: true });
+});
+
+/** Runs an image command with its own store, like a separate machine. */
+async function image(store: string, ...args: string[]): Promise<Outcome> {
+  const outcome = await run(process.execPath, [
+    SAGONG,
+    "image",
+    ...args,
+    "--store",
+    join(dir, store),
+  ]);
+  return succeeded(outcome);
+}
+
+function succeeded(outcome: Outcome): Outcome {
+  if (outcome.code !== 0) throw new Error(outcome.stderr);
+  return outcome;
+}
+
+describe("sagong image and sagong registry", () => {
+  it("an image goes from a folder through the registry into a folder", async () => {
+    const name = `${host}/site:1`;
+    await image("one", "build-from-folder", join(dir, "site"), name, "--at", "/srv");
+    await image("one", "push", name);
+    expect((await image("two", "pull", name)).stdout).toMatch(
+      /^localhost:\d+\/site:1\nsha256:[a-f\d]{64}\n$/,
+    );
+    expect((await image("two", "ls")).stdout).toMatch(
+      /^REPOSITORY +TAG +IMAGE ID .*\nlocalhost:\d+\/site +1 /,
+    );
+    await image("two", "unpack", name, join(dir, "out"));
+    expect(readFileSync(join(dir, "out/srv/index.html"), "utf8")).toHaveLength(14_000);
+    await image("two", "rm", name);
+    expect((await image("two", "ls", "--json")).stdout).toBe("");
+  });
+
+  it.skipIf(!findTool("skopeo"))("skopeo pushes and pulls, in every form that it has", async () => {
+    const name = `${host}/forms:1`;
+    await image("one", "build-from-folder", join(dir, "site"), name);
+    await image("one", "save", name, "--output", join(dir, "site.tar"));
+    const skopeo = async (...args: string[]): Promise<Outcome> =>
+      succeeded(await run("skopeo", args));
+    const [source, push] = [
+      `docker-archive:${join(dir, "site.tar")}`,
+      ["copy", "--dest-tls-verify=false"],
+    ];
+    const forms = {
+      docker: ["--format", "v2s2"],
+      zstd: ["--format", "oci", "--dest-compress-format", "zstd"],
+    };
+    for (const [form, flags] of Object.entries(forms)) {
+      const target = `${host}/forms:${form}`;
+      await skopeo(...push, ...flags, source, `docker://${target}`);
+      await image("three", "pull", target);
+      await image("three", "unpack", target, join(dir, form));
+      expect(readFileSync(join(dir, form, "index.html"), "utf8")).toHaveLength(14_000);
+    }
+    const copied = join(dir, "copied.tar");
+    await skopeo(
+      "copy",
+      "--src-tls-verify=false",
+      `docker://${host}/forms:docker`,
+      `docker-archive:${copied}:copied:1`,
+    );
+    expect((await image("four", "load", copied)).stdout).toBe("Loaded image: copied:1\n");
+    const listed = await skopeo("list-tags", "--tls-verify=false", `docker://${host}/forms`);
+    expect(JSON.parse(listed.stdout)).toMatchObject({ Tags: ["docker", "zstd"] });
+  });
+
+  for (const builder of ["buildah", "podman"] as const) {
+    it.skipIf(!findTool(builder))(`${builder} builds a Dockerfile for our store`, async () => {
+      const own = join(dir, builder);
+      const context = join(own, "Shop");
+      mkdirSync(context, { recursive: true });
+      const base = `${host}/${builder}:1`;
+      await image("one", "build-from-folder", join(dir, "site"), base, "--at", "/srv");
+      await image("one", "push", base);
+      writeFileSync(
+        join(context, "Dockerfile"),
+        `FROM ${base} AS release\nARG VERSION\nCOPY Dockerfile /$VERSION\nFROM none.invalid/x AS other\n`,
+      );
+      // The builder keeps its own images and settings in this folder, too.
+      writeFileSync(
+        join(own, "storage.conf"),
+        `[storage]\ndriver = "vfs"\ngraphroot = "${own}/graph"\nrunroot = "${own}/run"\n`,
+      );
+      writeFileSync(
+        join(own, "registries.conf"),
+        `[[registry]]\nlocation = "${host}"\ninsecure = true\n`,
+      );
+      const env = {
+        CONTAINERS_STORAGE_CONF: join(own, "storage.conf"),
+        CONTAINERS_REGISTRIES_CONF: join(own, "registries.conf"),
+      };
+      const build = (...words: string[]): Promise<Outcome> =>
+        run(
+          process.execPath,
+          [SAGONG, "image", "build", "--builder", builder, "--store", join(dir, builder), ...words],
+          { env },
+        );
+      const built = await build("--target", "release", "--build-arg", "VERSION=7", context);
+      expect(built.stdout).toMatch(/^Built shop:latest, [a-f\d]{12}\n$/);
+      expect(built.stderr).toContain("STEP ");
+      await image(builder, "unpack", "shop", join(own, "out"));
+      expect(readdirSync(join(own, "out")).toSorted()).toEqual(["7", "srv"]);
+    });
+  }
+});

@@ -1,0 +1,95 @@
+/**
+ * `--in podman` with the real engine: one cluster under `sagong start`, and then under `sagong dev`.
+ * Only `npm run verify -- in-container` runs it, because it builds two large images.
+ */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { hasMachines } from "../support/machines.js";
+import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const SAGONG = `${process.execPath} ${join(repositoryRoot(), "packages/cli/bin/sagong.mjs")}`;
+const LIMIT_MS = 400_000;
+const COMPOSE = `
+services:
+  web:
+    image: shell:1
+    command: [sh, -c, "httpd -f -v -p 80 -h /site & trap exit TERM; wait"]
+    ports: ["8000:80"]
+    volumes: ["./site:/site", "home:/home/web"]
+volumes: { home: {} }
+`;
+const canRun =
+  process.env["IN_CONTAINER"] === "true" &&
+  missingForImages(process.env) === undefined &&
+  hasMachines() &&
+  findTool("podman") !== undefined;
+
+describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
+  let [dir, project] = ["", ""];
+  let podman: PodmanMachine;
+  const type = (line: string): Promise<string> =>
+    podman.machine.must(`cd ${project} && ${line}`, { env: podman.env, timeoutMs: LIMIT_MS });
+
+  beforeAll(async () => {
+    dir = mkdtempSync(join(tmpdir(), "sagong-in-container-"));
+    project = join(dir, "shop");
+    mkdirSync(join(project, "site"), { recursive: true });
+    writeFileSync(join(project, "site/index.html"), "from the project");
+    writeFileSync(join(project, "compose.yaml"), COMPOSE);
+    writeShellRoot(join(dir, "shell"));
+    writeFileSync(join(dir, "shell/home/web/seed"), "from the image");
+    podman = await openPodmanMachine(dir);
+    await type(`${SAGONG} image build-from-folder ../shell shell:1`);
+  }, LIMIT_MS);
+  afterAll(async () => {
+    await podman?.close();
+    rmSync(dir, { recursive: true, force: true });
+  }, LIMIT_MS);
+
+  it("sagong start serves the store and the API outside, until Ctrl-C", async () => {
+    const flags = `--in podman --base-image ${BASE_IMAGE} --single --members 1 --port-offset 1000`;
+    const [enter = "", ...words] = podman.machine.prefix;
+    const start = spawn(
+      enter,
+      [...words, "sh", "-c", `cd ${project} && exec ${SAGONG} start ${flags}`],
+      {
+        env: { ...process.env, ...podman.env },
+      },
+    );
+    const ended = once(start, "exit");
+    onTestFinished(() => void start.kill("SIGKILL"));
+    let said = "";
+    for (const output of [start.stdout, start.stderr]) output.on("data", (text) => (said += text));
+    await until("the start ends", LIMIT_MS, async () =>
+      expect(said).toMatch(/To stop it: +Ctrl-C|sagong start: /),
+    );
+    expect(said).toContain("https://127.0.0.1:7442");
+    expect(await type(`${SAGONG} wait --for=cluster`)).toBe("cluster condition met");
+    await type(`${SAGONG} kv put greeting hello`);
+
+    start.kill("SIGINT");
+    expect(await ended).toEqual([0, null]);
+    expect(await type("podman ps --all --quiet")).toBe("");
+  });
+
+  it("sagong dev goes on with its data, and gives pods images, folders and volumes", async () => {
+    const test = [
+      "curl -sS localhost:8000",
+      `${SAGONG} exec deployment/web -- cat /home/web/seed`,
+      `${SAGONG} kv get greeting --print-value-only`,
+    ].join(" && echo && ");
+    expect(await type(`${SAGONG} dev --timeout 90s --test '${test}'`)).toBe(
+      "from the project\nfrom the image\nhello",
+    );
+    expect(readdirSync(join(project, ".sagong/volumes"))).toEqual([]);
+    expect(await type("podman ps --all --quiet")).toBe("");
+  });
+});

@@ -1,0 +1,169 @@
+/**
+ * A cluster on one machine, which a second machine joins with `sagong join`. Both machines are
+ * network namespaces. The tests cover who may join, how a pod on the new node is reached, and the
+ * node's state after it stops, returns and is deleted.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { fileURLToPath } from "node:url";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
+import { findTool, type Outcome } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
+const kubectlPath = findTool("kubectl");
+const WAIT_MS = 60_000;
+const A = "10.30.0.1";
+const SERVER = `console.log("up"); require("http").createServer((q, s) => s.end(process.env.HOSTNAME)).listen(80)`;
+
+describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () => {
+  const dir = mkdtempSync(`${tmpdir()}/sagong-join-`);
+  const sagong = `${process.execPath} ${SAGONG}`;
+  const daemons: ChildProcess[] = [];
+  let lan: Lan;
+  let a: Machine;
+  let b: Machine;
+  let node: ChildProcess;
+  /** Arguments after `sagong join` from the output of `--print-join-command`. */
+  let join = "";
+
+  function start(machine: Machine, line: string): ChildProcess {
+    const [program, ...words] = [...machine.prefix, "sh", "-c", `exec ${sagong} ${line}`];
+    const child = spawn(program, words, { stdio: ["ignore", "ignore", "inherit"] });
+    daemons.push(child);
+    return child;
+  }
+
+  async function stop(child: ChildProcess): Promise<void> {
+    if (child.exitCode !== null || child.signalCode !== null) return;
+    child.kill("SIGTERM");
+    await once(child, "exit");
+  }
+
+  const kubectl = (words: string, input = ""): Promise<string> =>
+    a.must(`${kubectlPath} --kubeconfig=${dir}/a/kubeconfig ${words}`, { input });
+  const token = (words: string): Promise<string> =>
+    a.must(`${sagong} token ${words} --kubeconfig=${dir}/a/kubeconfig`);
+  const asB = (words: string): Promise<Outcome> => b.run(["sh", "-c", `${sagong} ${words}`]);
+  const startB = (): ChildProcess =>
+    start(b, `join ${join} --node-name=b --data-dir=${dir}/b --log-level=warn`);
+  const tokenId = (): string => /--token (\w+)/.exec(join)?.[1] ?? "";
+  const ready = (name: string): Promise<string> =>
+    until(`${name} is ready`, WAIT_MS, () =>
+      kubectl(`wait --for=condition=Ready ${name} --timeout=30s`),
+    );
+
+  beforeAll(async () => {
+    lan = await openLan({ a: [`${A}/24`], b: ["10.30.0.2/24"] });
+    [a, b] = lan.machines as readonly [Machine, Machine];
+    // Every real machine has a default route. The kernel needs a route to service addresses before
+    // it rewrites them.
+    for (const machine of [a, b]) await machine.must("ip route add default via 10.30.0.254");
+    start(
+      a,
+      `start --network=pods --advertise-address=${A} --single --members=1 --data-dir=${dir}/a`,
+    );
+    join = await until("a token", WAIT_MS, () => token("create --print-join-command"));
+    join = join.replace(/^sagong join /, "");
+  });
+
+  afterAll(async () => {
+    for (const child of daemons.toReversed()) await stop(child);
+    await lan.close();
+    rmSync(dir, { recursive: true, force: true });
+  });
+
+  it("makes another machine a node whose pods answer at a service's address everywhere", async () => {
+    node = startB();
+    await ready("node/b");
+    const container = { name: "c", image: "host", command: ["node", "-e", SERVER] };
+    const metadata = { name: "web", labels: { app: "web" } };
+    const spec = { nodeName: "b", containers: [container], terminationGracePeriodSeconds: 0 };
+    await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata, spec }));
+    await ready("pod/web");
+    await kubectl("expose pod web --port=8000 --target-port=80");
+    const ip = await kubectl("get service web -o 'jsonpath={.spec.clusterIP}'");
+    for (const machine of [a, b]) {
+      await until(`an answer on ${machine.name}`, WAIT_MS, async () => {
+        expect(await machine.must(`curl -sS -m5 http://${ip}:8000`)).toBe("web");
+      });
+    }
+  });
+
+  it("gives it a certificate by which kubectl logs and exec reach it", async () => {
+    await until("the pod's log", WAIT_MS, async () => expect(await kubectl("logs web")).toBe("up"));
+    expect(await kubectl("exec web -- hostname")).toBe("web");
+  });
+
+  it("serves the metrics of its service proxy to other machines", async () => {
+    expect(await a.must("curl -sS -m5 http://10.30.0.2:10249/metrics")).toContain("kubeproxy_");
+  });
+
+  it("lets its pods find services by name", async () => {
+    await until("the pod finds its service", WAIT_MS, async () => {
+      expect(await kubectl("exec web -- curl -sS -m5 http://web.default:8000")).toBe("web");
+    });
+  });
+
+  it("shows callers without a certificate where the cluster is, and nothing else", async () => {
+    const get = (path: string): Promise<string> =>
+      b.must(`curl -ksS -m5 -o /dev/null -w '%{http_code}' https://${A}:6443${path}`);
+    const maps = "/api/v1/namespaces/kube-public/configmaps";
+    expect(await get(`${maps}/cluster-info`)).toBe("200");
+    for (const path of [maps, `${maps}/other`, "/api/v1/nodes", "/api", "/openapi/v3"]) {
+      expect([path, await get(path)]).toEqual([path, "403"]);
+    }
+  });
+
+  it("takes no machine that means another cluster, or has another one's name", async () => {
+    const other = join.replace(/sha256:\w+/, `sha256:${"0".repeat(64)}`);
+    const outcomes = await Promise.all(
+      [other, `${join} --node-name=node-1`].map((words) =>
+        asB(`join ${words} --data-dir=${dir}/other`),
+      ),
+    );
+    expect(outcomes.map(({ code }) => code)).toEqual([1, 1]);
+    const [meant, named] = outcomes.map(({ stderr }) => stderr);
+    expect(meant).toContain("This is not the intended cluster");
+    expect(named).toContain(`the machine at ${A} has this name; choose another with --node-name`);
+  });
+
+  it("leaves the services when it stops, and returns without a token", async () => {
+    await stop(node);
+    const reason = `'jsonpath={.status.conditions[?(@.type=="Ready")].message}'`;
+    expect(await kubectl(`get node b -o ${reason}`)).toBe("node is shutting down");
+    const serving = "'jsonpath={.items[*].endpoints[*].conditions.serving}'";
+    const ofWeb = "-l kubernetes.io/service-name=web";
+    expect(await kubectl(`get endpointslices ${ofWeb} -o ${serving}`)).toBe("false");
+    await token(`delete ${tokenId()}`);
+    const ip = await kubectl("get service web -o 'jsonpath={.spec.clusterIP}'");
+    const ask = `curl -sS -m5 http://${ip}:8000`;
+    expect((await a.run(["sh", "-c", ask])).code).not.toBe(0);
+    node = start(b, `join --data-dir=${dir}/b --log-level=warn`);
+    await until("the pod answers again", WAIT_MS, async () =>
+      expect(await a.must(ask)).toBe("web"),
+    );
+  });
+
+  it("is not disturbed by a second start in its folder", async () => {
+    const { code, stderr } = await asB(`join --data-dir=${dir}/b`);
+    expect([code, stderr]).toEqual([1, expect.stringContaining("stop that process first")]);
+  });
+
+  it("does not become another node with the certificate of one that was deleted", async () => {
+    await stop(node);
+    await kubectl("delete node b");
+    const { code, stderr } = await asB(`join --node-name=c --data-dir=${dir}/b`);
+    expect([code, stderr]).toEqual([
+      1,
+      expect.stringContaining("its certificate belong to node b"),
+    ]);
+    const own = `${kubectlPath} --kubeconfig=${dir}/b/kubeconfig`;
+    const object = JSON.stringify({ apiVersion: "v1", kind: "Node", metadata: { name: "c" } });
+    const created = await b.run(["sh", "-c", `${own} create -f -`], { input: object });
+    expect(created.stderr).toContain('node "b" is not allowed to modify node "c"');
+  });
+});

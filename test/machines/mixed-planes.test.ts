@@ -1,0 +1,94 @@
+/**
+ * A control plane with a machine of the last released version and one of this version, while clients
+ * write. Then the first machine is upgraded, and the second one goes back to the released version.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connectCluster } from "@sagong/cluster/client";
+import { afterEach, describe, expect, it } from "vitest";
+import { ObjectLoad } from "./support/object-load.js";
+import { PlaneMachine } from "./support/plane-machine.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { spreadDeployment } from "./support/spread-deployment.js";
+import { storeCluster, type StoreProcess } from "../support/store-process.js";
+import { findRelease, findTool, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const RELEASE = findRelease("9b27a4f2") ?? "";
+const CURRENT = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
+const LIMIT_MS = 100_000;
+const TEST_MS = 600_000;
+const REPLICAS = 2;
+
+describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
+  "a control plane with machines of two versions",
+  () => {
+    const dir = mkdtempSync(join(tmpdir(), "sagong-planes-"));
+    let store: StoreProcess | undefined;
+    let machines: readonly PlaneMachine[] = [];
+    afterEach(async () => {
+      for (const machine of machines) await machine.close();
+      await store?.end("SIGTERM");
+      rmSync(dir, { recursive: true, force: true });
+    });
+
+    it(
+      "refuses no write, loses no object and keeps all pods running",
+      async () => {
+        [store] = await storeCluster(dir, { count: 1 });
+        await store?.start();
+        const storeUrl = `http://${store?.endpoint}`;
+        machines = await PlaneMachine.create(2, { storeUrl, dir });
+        const [a, b] = machines as readonly [PlaneMachine, PlaneMachine]; // Two were created.
+        await a.start(RELEASE, [b]);
+        await b.start(CURRENT, [a]);
+        const client = connectCluster({ kubeconfig: a.kubeconfig });
+        await client.apply([spreadDeployment(REPLICAS, { command: ["sleep", "infinity"] })]);
+        const before = await runningPods(a, REPLICAS);
+
+        const load = new ObjectLoad(machines.map(({ kubeconfig }) => kubeconfig));
+        let replicas = REPLICAS;
+        for (const [machine, program] of [
+          [a, CURRENT],
+          [b, RELEASE],
+        ] as const) {
+          await machine.change(program);
+          // All components have to work together for another pod.
+          replicas += 1;
+          await kubectl(a, "scale", "deployment/web", `--replicas=${replicas}`);
+          await runningPods(a, replicas);
+        }
+        const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
+        const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
+        console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
+        expect(failures).toEqual([]);
+        const maps = await client.configMaps.list();
+        await client.close();
+        const found = new Set(maps.map(({ metadata }) => metadata.name));
+        expect(acknowledged.filter((name) => !found.has(name))).toEqual([]);
+        expect(await runningPods(a, replicas)).toEqual(expect.arrayContaining([...before]));
+        expect(machines.flatMap(({ ended }) => ended)).toEqual([]);
+      },
+      TEST_MS,
+    );
+  },
+);
+
+/** Names of the pods, with the start time of their containers. Resolves when so many are ready. */
+function runningPods(machine: PlaneMachine, count: number): Promise<readonly string[]> {
+  const fields = `{range .items[?(@.status.containerStatuses[0].ready==true)]}{.metadata.name} {.status.containerStatuses[0].state.running.startedAt}{"\\n"}{end}`;
+  return until(`${count} pods are ready`, LIMIT_MS, async () => {
+    const text = await kubectl(machine, "get", "pods", "-o", `jsonpath=${fields}`);
+    const pods = text.trim().split("\n");
+    expect(pods).toHaveLength(count);
+    return pods;
+  });
+}
+
+async function kubectl({ kubeconfig }: PlaneMachine, ...words: readonly string[]): Promise<string> {
+  const program = findTool("kubectl") ?? "";
+  const { code, stdout, stderr } = await run(program, [`--kubeconfig=${kubeconfig}`, ...words]);
+  if (code !== 0) throw new Error(stderr);
+  return stdout;
+}

@@ -1,0 +1,116 @@
+/**
+ * A control plane on three machines loses two of them, then the last one, and is rebuilt from a
+ * backup: with the commands of docs/operate/machines.md.
+ */
+import { once } from "node:events";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { ControlPlane, SAGONG, WAIT_MS } from "./support/control-plane.js";
+import { hasMachines } from "../support/machines.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const TEST_MS = 600_000;
+const PASSWORD = { secretKeyRef: { name: "login", key: "password" } };
+const OBJECTS = {
+  apiVersion: "v1",
+  kind: "List",
+  items: [
+    {
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "login" },
+      stringData: { password: "kept" },
+    },
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "web" },
+      spec: {
+        selector: { matchLabels: { app: "web" } },
+        template: {
+          metadata: { labels: { app: "web" } },
+          spec: {
+            terminationGracePeriodSeconds: 0,
+            containers: [
+              {
+                name: "c",
+                image: "host",
+                command: ["sleep", "infinity"],
+                env: [{ name: "PASSWORD", valueFrom: PASSWORD }],
+              },
+            ],
+          },
+        },
+      },
+    },
+  ],
+};
+
+describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost control plane", () => {
+  let plane: ControlPlane;
+  const backup = (): string => plane.folder("cluster.tar");
+  /** Runs a command in the pod, which also needs the secret. */
+  const expectWorkload = (name: string): Promise<void> =>
+    until("the workload runs", WAIT_MS, async () =>
+      expect(await plane.kubectl(name, "exec deployment/web -- printenv PASSWORD")).toBe("kept"),
+    );
+  const nodes = (name: string): Promise<string> => plane.kubectl(name, "get nodes -o name");
+
+  beforeAll(async () => {
+    plane = await ControlPlane.open({ a: "10.31.0.1", b: "10.31.0.2", c: "10.31.0.3" });
+    await plane.start("a", "init --node-name a --apiserver-cert-extra-sans api.test");
+    for (const name of ["b", "c"]) {
+      await plane.start(name, `${await plane.joinWords("a")} --node-name ${name}`);
+    }
+    await until("the objects are written", WAIT_MS, () =>
+      plane.kubectl("a", "apply -f -", JSON.stringify(OBJECTS)),
+    );
+    await expectWorkload("a");
+    await plane
+      .machine("c")
+      .must(`${SAGONG} backup save ${backup()} --data-dir ${plane.folder("c")}`);
+  }, TEST_MS);
+  afterAll(() => plane.close(), TEST_MS);
+
+  it(
+    "continues on the last machine, which says for which others it waits",
+    async () => {
+      await plane.destroy("a");
+      await plane.destroy("b");
+      const last = plane.running.get("c");
+      await until("c says what it waits for", WAIT_MS, async () =>
+        expect(last?.output).toContain(
+          "Waiting for a (10.31.0.1) and b (10.31.0.2): the control plane needs 2 of its 3 machines.",
+        ),
+      );
+      last?.child.kill("SIGTERM");
+      if (last?.child.exitCode === null) await once(last.child, "exit");
+      const said = await plane.start("c", "join --force-new-cluster");
+      expect(said).toContain("Continuing without a and b: never start them again with their data");
+      expect(await nodes("c")).toBe("node/c");
+      await expectWorkload("c");
+    },
+    TEST_MS,
+  );
+
+  it(
+    "is rebuilt from a backup on new machines",
+    async () => {
+      await plane.destroy("c");
+      await plane.start("a", `init --node-name a --restore-from ${backup()}`);
+      expect(await nodes("a")).toBe("node/a");
+      const servers = "get endpoints kubernetes -o jsonpath={.subsets[*].addresses[*].ip}";
+      expect(await plane.kubectl("a", servers)).toBe("10.31.0.1");
+      await expectWorkload("a");
+      const ca = `--cacert ${plane.folder("a")}/pki/ca.crt`;
+      const named = "--resolve api.test:6443:10.31.0.1 https://api.test:6443/readyz";
+      expect(await plane.machine("a").must(`curl -sS ${ca} ${named}`)).toBe("ok");
+
+      await plane.start("b", `${await plane.joinWords("a")} --node-name b`);
+      const members = await plane.machine("b").must(`${SAGONG} kv member list`);
+      const names = members.split("\n").map((line) => line.split(", ")[2]);
+      expect(new Set(names)).toEqual(new Set(["a", "b"]));
+    },
+    TEST_MS,
+  );
+});

@@ -1,0 +1,81 @@
+/**
+ * Runs the pages for operators as they are written. The `sh` blocks of a page are typed into one
+ * shell, one after another, in a separate folder. A `text` block directly after one is the expected
+ * output (`…` as in scenario.ts). The ports are replaced by the test's own. A command that needs
+ * another running program is in a `bash` block, which is not run.
+ */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { freePorts } from "@sagong/base/testing";
+import { repositoryRoot } from "../../support/repository-root.js";
+import { isAsExpected } from "../../support/scenario.js";
+
+export interface PageStep {
+  readonly code: string;
+  /** Expected output; undefined if the page shows none. The command must then succeed. */
+  readonly shown: string | undefined;
+}
+
+const STEP = /^```sh\n([\s\S]*?)^```$(?:\n\n^```text\n([\s\S]*?)^```$)?/gm;
+const PORT = /(?<=127\.0\.0\.1:)\d+/g;
+const END = "== end of the step, with";
+
+/** Steps of several pages of docs/store that continue each other. */
+export async function readPages(names: readonly string[]): Promise<readonly PageStep[]> {
+  const text = names
+    .map((name) => readFileSync(join(repositoryRoot(), `docs/store/${name}.md`), "utf8"))
+    .join("\n");
+  const named = [...new Set(text.match(PORT))];
+  const free = await freePorts(named.length);
+  const own = new Map(named.map((port, i) => [port, String(free[i])]));
+  const page = text.replaceAll(PORT, (port) => own.get(port) ?? port);
+  return [...page.matchAll(STEP)].map(([, code = "", shown]) => ({ code, shown }));
+}
+
+export class PageShell {
+  readonly #root = mkdtempSync(join(tmpdir(), "sagong-page-"));
+  readonly #shell: ChildProcessWithoutNullStreams;
+  #output = "";
+
+  constructor() {
+    const [bin, work] = [join(this.#root, "bin"), join(this.#root, "work")];
+    mkdirSync(bin);
+    mkdirSync(work);
+    symlinkSync(join(repositoryRoot(), "packages/cli/bin/sagong.mjs"), join(bin, "sagong"));
+    const env = { ...process.env, HOME: work, PATH: `${bin}:${process.env["PATH"]}` };
+    // A separate process group, which contains everything that the page starts.
+    this.#shell = spawn("sh", [], { cwd: work, env, detached: true });
+    this.#shell.stdout.on("data", (chunk: Buffer) => {
+      this.#output += chunk.toString("utf8");
+    });
+  }
+
+  /** Resolves with `shown` if the output matches the page, and otherwise with the real output. */
+  async follow({ code, shown }: PageStep): Promise<string | undefined> {
+    const { screen, exitCode } = await this.#type(code);
+    const isAsShown = shown === undefined ? exitCode === 0 : isAsExpected(screen, shown.trimEnd());
+    return isAsShown ? shown : screen;
+  }
+
+  async #type(code: string): Promise<{ readonly screen: string; readonly exitCode: number }> {
+    this.#output = "";
+    this.#shell.stdin.write(`{ ${code}\n} 2>&1 </dev/null\necho "${END} $?"\n`);
+    for (;;) {
+      const [screen = "", end] = this.#output.split(END);
+      if (end?.endsWith("\n")) return { screen, exitCode: Number(end) };
+      await once(this.#shell.stdout, "data");
+    }
+  }
+
+  /** Stops everything that the page has started. */
+  async close(): Promise<void> {
+    const { pid } = this.#shell;
+    const closed = once(this.#shell, "close");
+    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+    await closed;
+    rmSync(this.#root, { recursive: true, force: true });
+  }
+}

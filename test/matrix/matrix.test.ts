@@ -1,0 +1,45 @@
+/** One scenario on the kinds of machines that people have. `npm run verify -- matrix` runs other rows. */
+import { readFileSync, rmSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { canRunMatrix, makeKit } from "./kit.js";
+import { DIMENSIONS, nameOf, ROWS, valuesOf } from "./rows.js";
+import { runRow } from "./run-row.js";
+import { RUNS } from "./vm/guest-names.js";
+import { repositoryRoot } from "../support/repository-root.js";
+
+const LIMIT_MS = 600_000;
+
+describe.skipIf(!canRunMatrix())("the matrix", () => {
+  let kit: string;
+
+  beforeAll(async () => {
+    kit = await makeKit();
+  }, LIMIT_MS);
+  afterAll(() => rmSync(kit, { recursive: true }));
+
+  it.each(ROWS.map((row) => [nameOf(row), row] as const))(
+    "runs pods and leaves nothing on the machine %s",
+    (_name, row) => runRow(kit, row),
+    LIMIT_MS,
+  );
+});
+
+describe("the rows of the matrix", () => {
+  /** The cells of the first table below a heading of docs/reference/platforms.md, without its head. */
+  function tableBelow(heading: string): readonly (readonly string[])[] {
+    const page = readFileSync(`${repositoryRoot()}/docs/reference/platforms.md`, "utf8");
+    const [table = ""] = /^(?:\|.*\n)+/m.exec(page.split(`\n## ${heading}\n`)[1] ?? "") ?? [];
+    const lines = table.trim().split("\n").slice(2);
+    return lines.map((line) => line.match(/[^|`\s][^|`]*(?<! )/g) ?? []);
+  }
+
+  it("have each value", () => {
+    expect(new Set(ROWS.flatMap(valuesOf))).toEqual(new Set(Object.values(DIMENSIONS).flat()));
+  });
+
+  it("are those in docs/reference/platforms.md", () => {
+    expect(tableBelow("The matrix")).toEqual(ROWS.map(valuesOf));
+    const runs = tableBelow("A freshly booted machine").map((cells) => cells.slice(0, 2));
+    expect(runs).toEqual(Object.entries(RUNS));
+  });
+});

@@ -1,0 +1,23 @@
+/** Runs `npm run bench -- network --churn` for some seconds. */
+import { join } from "node:path";
+import { canMakeNetworks } from "@sagong/base/testing";
+import { describe, expect, it } from "vitest";
+import { repositoryRoot } from "../support/repository-root.js";
+import { run } from "../support/tools.js";
+
+/** Timeout for one whole cluster per proxy on a busy machine. */
+const TIMEOUT_MS = 300_000;
+
+describe.skipIf(!canMakeNetworks())("endpoints that come and go", () => {
+  it("cost no connection, by either proxy", { timeout: TIMEOUT_MS }, async () => {
+    const program = join(repositoryRoot(), "scripts/bench/network.mjs");
+    const words = [program, "--churn", "--seconds=4", "--no-build"];
+    const { code, stdout, stderr } = await run(process.execPath, words, { timeoutMs: TIMEOUT_MS });
+    expect([code, stderr]).toEqual([0, ""]);
+    for (const mode of ["nftables", "userspace"]) {
+      expect(stdout).toMatch(
+        new RegExp(`^${mode}: [1-9]\\d* changes, [1-9]\\d* new connections`, "m"),
+      );
+    }
+  });
+});

@@ -1,0 +1,206 @@
+/**
+ * An ingress that has more work than one process can do. Clients with requests, a stream and a
+ * WebSocket must not notice that processes come and go.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { Agent, createServer, get, type IncomingMessage, request } from "node:http";
+import type { AddressInfo, Socket } from "node:net";
+import { join } from "node:path";
+import { connectWithKubeconfig } from "@sagong/orchestrator";
+import { ENDPOINT_SLICES, INGRESSES, SERVICES } from "@sagong/api/resources";
+import { realClock } from "@sagong/base/real";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { LocalCluster, processes } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { until } from "../support/until.js";
+
+const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
+const INGRESS = join(repositoryRoot(), "test/network/support/busy-ingress.mjs");
+const HOST = "127.0.0.1";
+const WAIT_MS = 60_000;
+/** State of a listening socket in /proc/net/tcp. */
+const LISTEN = "0A";
+/** Pause of a client between two requests. More requests would keep the second process. */
+const PAUSE_MS = 100;
+const CLIENTS = 4;
+
+const PORT_OFFSET = 4_000;
+
+describe.skipIf(process.platform !== "linux")("an ingress with much work", () => {
+  const cluster = new LocalCluster(PORT_OFFSET, ["--single", "--members=1"]);
+  /** Responses of `/stream`, which never end by themselves. */
+  const streams = new Set<{ write(text: string): void }>();
+  const pod = createServer((incoming, response) => {
+    if (incoming.url !== "/stream") return void response.end("hello");
+    streams.add(response);
+    response.write("begin");
+  });
+  pod.on("upgrade", (_request, socket: Socket) => {
+    socket.write(
+      "HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n",
+    );
+    socket.pipe(socket);
+  });
+  let ingress: ChildProcess;
+  let port = 0;
+
+  const workers = (): readonly number[] =>
+    processes()
+      .filter(
+        ({ command }) => command.includes(cluster.kubeconfig) && command.includes("--worker="),
+      )
+      .map(({ pid }) => pid);
+
+  async function workerListens(): Promise<number> {
+    const [worker = 0] = workers();
+    expect(listeningSockets(worker)).toBeGreaterThan(0);
+    return worker;
+  }
+
+  beforeAll(async () => {
+    await cluster.start();
+    await once(pod.listen(0, HOST), "listening");
+    const { client } = connectWithKubeconfig(cluster.kubeconfig, { clock: realClock() });
+    const metadata = { namespace: "default", name: "web" };
+    await client.create(SERVICES, { metadata, spec: { ports: [{ port: 80 }] } });
+    await client.create(ENDPOINT_SLICES, {
+      metadata: { ...metadata, labels: { "kubernetes.io/service-name": "web" } },
+      addressType: "IPv4",
+      ports: [{ name: "", port: (pod.address() as AddressInfo).port, protocol: "TCP" }],
+      endpoints: [{ addresses: [HOST], conditions: { ready: true } }],
+    });
+    await client.create(INGRESSES, {
+      metadata,
+      spec: { defaultBackend: { service: { name: "web", port: { number: 80 } } } },
+    });
+    await client.close();
+    ingress = spawn(process.execPath, [INGRESS, cluster.kubeconfig, SAGONG], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    if (ingress.stdout) port = Number(await once(ingress.stdout, "data"));
+  });
+  afterAll(async () => {
+    ingress.kill("SIGKILL");
+    pod.closeAllConnections();
+    pod.close();
+    await cluster.stop();
+  });
+
+  it("gets another process, which ends when it is not needed, and loses no request", async () => {
+    const clients = new KeptClients(port);
+    ingress.kill("SIGUSR2"); // Busy.
+    const worker = await until("a worker answers", WAIT_MS, workerListens);
+    // Only the worker can accept these connections.
+    ingress.kill("SIGSTOP");
+    const [stream] = (await once(
+      get({ host: HOST, port, path: "/stream", agent: false }),
+      "response",
+    )) as [IncomingMessage];
+    const upgrade = { connection: "upgrade", upgrade: "websocket" };
+    const asked = request({ host: HOST, port, headers: upgrade, agent: false }).end();
+    const [, socket] = (await once(asked, "upgrade")) as [IncomingMessage, Socket]; // Node's types have no events.
+    ingress.kill("SIGCONT");
+
+    ingress.kill("SIGUSR2"); // Idle.
+    await until("the worker accepts no more", WAIT_MS, async () =>
+      expect(listeningSockets(worker)).toBe(0),
+    );
+    socket.write("still there");
+    expect(String(await once(socket, "data"))).toBe("still there");
+    expect(String(await once(stream, "data"))).toBe("begin");
+    for (const response of streams) response.write("more");
+    expect(String(await once(stream, "data"))).toBe("more");
+    expect(workers()).toHaveLength(1);
+    expect(await clients.stop()).toEqual([]);
+    socket.destroy();
+    stream.destroy();
+    await until("the worker ends", WAIT_MS, async () => expect(workers()).toEqual([]));
+  });
+
+  it("replaces a killed worker, and leaves none behind when it is killed itself", async () => {
+    const clients = new KeptClients(port);
+    ingress.kill("SIGUSR2"); // Busy.
+    const first = await until("a worker answers", WAIT_MS, workerListens);
+    process.kill(first, "SIGKILL");
+    await until("its successor answers", WAIT_MS, async () => {
+      expect(await workerListens()).not.toBe(first);
+    });
+    await clients.stop();
+    ingress.kill("SIGKILL");
+    await until("the successor ends too", WAIT_MS, async () => expect(workers()).toEqual([]));
+  });
+
+  it("accepts --ingress-engine=haproxy, logs a note and forwards requests itself", async () => {
+    const place = { host: HOST, port: PORT_OFFSET + 10_090 };
+    const flags = ["--ingress-engine=haproxy", `--http-port=${place.port}`, "--https-port=0"];
+    const args = [SAGONG, "ingress", `--kubeconfig=${cluster.kubeconfig}`, ...flags];
+    const own = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "pipe"] });
+    onTestFinished(() => void own.kill("SIGKILL"));
+    let log = "";
+    for (const output of [own.stdout, own.stderr]) output.on("data", (text) => (log += text));
+    await until("the ingress answers", WAIT_MS, async () => {
+      const asked = get({ ...place, agent: false });
+      const [response] = (await once(asked, "response")) as [IncomingMessage]; // See above.
+      response.resume();
+      expect(response.statusCode).toBe(200);
+      expect(log).toContain("--ingress-engine=haproxy has no effect");
+    });
+  });
+});
+
+/** Number of sockets from which a process accepts connections. */
+function listeningSockets(pid: number): number {
+  const sockets = readFileSync("/proc/net/tcp", "utf8").split("\n").slice(1);
+  const listening = sockets.flatMap((line) => {
+    const [, , , state, , , , , , inode] = line.trim().split(/\s+/); // proc(5)
+    return state === LISTEN ? [`socket:[${inode}]`] : [];
+  });
+  const open = readdirSync(`/proc/${pid}/fd`).map((fd) => linkOf(`/proc/${pid}/fd/${fd}`));
+  return open.filter((link) => listening.includes(link)).length;
+}
+
+function linkOf(path: string): string {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return ""; // The process has closed the file in the meantime.
+  }
+}
+
+/** Clients that send one request after the other, and keep their connections open. */
+class KeptClients {
+  readonly #agent = new Agent({ keepAlive: true, maxSockets: CLIENTS });
+  readonly #port: number;
+  readonly #loops: readonly Promise<void>[];
+  readonly #faults: string[] = [];
+  #isStopping = false;
+
+  constructor(port: number) {
+    this.#port = port;
+    this.#loops = Array.from({ length: CLIENTS }, () => this.#run());
+  }
+
+  /** Resolves with the requests that failed. */
+  async stop(): Promise<readonly string[]> {
+    this.#isStopping = true;
+    await Promise.all(this.#loops);
+    this.#agent.destroy();
+    return this.#faults;
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopping) {
+      try {
+        const sent = get({ host: HOST, port: this.#port, agent: this.#agent });
+        const [response] = (await once(sent, "response")) as [IncomingMessage]; // See above.
+        if (response.statusCode !== 200) this.#faults.push(`status ${response.statusCode}`);
+        await response.toArray();
+      } catch (error) {
+        this.#faults.push(String(error));
+      }
+      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+    }
+  }
+}

@@ -1,0 +1,61 @@
+/** Programs that were written for a release keep working: its recorded interface is still there. */
+import { realpathSync } from "node:fs";
+import { beforeAll, describe, expect, it } from "vitest";
+import { clusterFacts } from "./compatibility/cluster-facts.js";
+import { commandFacts } from "./compatibility/command-facts.js";
+import { brokenTypes } from "./compatibility/compare-types.js";
+import { CORRECTIONS } from "./compatibility/corrections.js";
+import { brokenFacts, type Facts } from "./compatibility/facts.js";
+import { readTypes } from "./compatibility/read-types.js";
+import { readRecord } from "./compatibility/records.js";
+import type { TypeGraph } from "./compatibility/type-graph.js";
+import { versionOfClone } from "./compatibility/versions.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { RELEASES } from "../support/tools.js";
+
+const CLONE = await versionOfClone();
+const RECORDS = RELEASES.map((commit) => ({ commit, ...readRecord(commit) }));
+
+describe("exports and types", () => {
+  let now: TypeGraph;
+  beforeAll(() => void (now = readTypes(realpathSync(repositoryRoot()))));
+
+  it.each(RECORDS)("of $commit are kept", ({ commit, types }) => {
+    expect(brokenTypes(types, now)).toEqual(corrected(commit, "types"));
+  });
+});
+
+describe("commands and flags", () => {
+  let now: Facts;
+  beforeAll(async () => void (now = new Map(await commandFacts(CLONE))));
+
+  it.each(RECORDS)("of $commit are kept", ({ commit, commands }) => {
+    expect(brokenFacts(commands, now)).toEqual(corrected(commit, "commands"));
+  });
+});
+
+describe.runIf(process.platform === "linux")("ports, routes and exit codes", () => {
+  let now: Facts;
+  beforeAll(async () => void (now = new Map(await clusterFacts(CLONE))), 300_000);
+
+  it.each(RECORDS)("of $commit are kept", ({ commit, cluster }) => {
+    expect(brokenFacts(cluster, now)).toEqual(corrected(commit, "cluster"));
+  });
+});
+
+it("finds what ade8ad53 has broken", () => {
+  const [old, later] = [readRecord("9b27a4f2"), readRecord("ade8ad53")];
+  expect(brokenTypes(old.types, later.types)).toEqual(
+    expect.arrayContaining([
+      "PodSpec.workloadRef is gone",
+      'sagong/client type EtcdErrorCode has lost "noDowngrade"',
+    ]),
+  );
+  expect(brokenFacts(old.cluster, later.cluster)).toContain("port 7443 is gone");
+});
+
+function corrected(commit: string, part: string): readonly string[] {
+  return CORRECTIONS.filter((one) => one.part === part && one.of.includes(commit)).flatMap(
+    ({ changes }) => changes,
+  );
+}

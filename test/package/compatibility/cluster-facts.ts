@@ -1,0 +1,61 @@
+/** Starts a version's cluster as a user would, and notes its ports, routes and exit codes. Needs Linux. */
+import assert from "node:assert/strict";
+import { LocalCluster } from "../../support/local-cluster.js";
+import { until } from "../../support/until.js";
+import { exitFacts } from "./exit-facts.js";
+import type { Fact } from "./facts.js";
+import { ALL_ROUTES, BASIC_ROUTES, grpcFacts, listeningPorts, Prober } from "./port-facts.js";
+import type { Version } from "./versions.js";
+
+const OFFSET = 1_000;
+const WAIT_MS = 30_000;
+const STORE_PORT = 2379;
+const API_PORT = 6443;
+
+export async function clusterFacts(version: Version): Promise<readonly Fact[]> {
+  let defaults: readonly number[] = [];
+  const plain = await withCluster(version.program, 0, async (cluster, ports) => {
+    const prober = new Prober(cluster.dataDir);
+    const facts = [
+      ...(await exitFacts(version, cluster)),
+      ...(await prober.resourceFacts(`https://127.0.0.1:${API_PORT}`)),
+    ];
+    defaults = ports();
+    for (const port of defaults) facts.push(...(await prober.routeFacts(port, ALL_ROUTES)));
+    return [...facts, ...(await grpcFacts(STORE_PORT))];
+  });
+  const moved = await withCluster(version.program, OFFSET, async ({ dataDir }, ports) => {
+    const prober = new Prober(dataDir);
+    // DNS and ingresses open their ports after the cluster is ready.
+    const late = defaults.filter((port) => port > API_PORT).map((port) => port + OFFSET);
+    await until("all ports are open", WAIT_MS, async () =>
+      assert.deepEqual(
+        late.filter((port) => !ports().includes(port)),
+        [],
+      ),
+    );
+    return (await Promise.all(ports().map((port) => prober.routeFacts(port, BASIC_ROUTES)))).flat();
+  });
+  return [...plain, ...moved];
+}
+
+async function withCluster(
+  program: string,
+  offset: number,
+  use: (cluster: LocalCluster, ports: () => readonly number[]) => Promise<readonly Fact[]>,
+): Promise<readonly Fact[]> {
+  const before = new Set(listeningPorts());
+  const ports = (): readonly number[] => listeningPorts().filter((port) => !before.has(port));
+  const cluster = new LocalCluster(offset, ["--container-runtime=process"], {
+    command: [process.execPath, program],
+    cwd: process.cwd(),
+    env: {},
+    isGroup: false,
+  });
+  try {
+    await cluster.start();
+    return await use(cluster, ports);
+  } finally {
+    await cluster.stop();
+  }
+}

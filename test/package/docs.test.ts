@@ -1,0 +1,30 @@
+/** Every example under `docs/` compiles, runs, ends, and prints the output that the page shows. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { docExamples, ExampleProject } from "./support/doc-examples.js";
+import { repositoryRoot } from "../support/repository-root.js";
+
+const examples = docExamples();
+
+it.each(["site.ts", "site.test.ts"])("docs/develop/operators.md shows examples/site/%s", (file) => {
+  const read = (path: string): string => readFileSync(join(repositoryRoot(), path), "utf8");
+  expect(read("docs/develop/operators.md")).toContain(`\n${read(`examples/site/${file}`)}\`\`\`\n`);
+});
+
+describe("examples under docs/", () => {
+  // The workspace package has the same entries as the published package.
+  const project = new ExampleProject(examples, "packages/cluster");
+
+  beforeAll(() => project.compile());
+  afterAll(() => project.remove());
+
+  it.each(examples)("$name runs as printed", async (example) => {
+    expect(await project.run(example)).toEqual({
+      code: 0,
+      stderr: "",
+      prints: example.prints,
+      leftovers: [],
+    });
+  });
+});

@@ -1,0 +1,208 @@
+/**
+ * The package `sagong` for a user without a clone: its content, and a deployment that runs from an
+ * empty folder. The package is installed from a tarball and from a git URL, and leaves no files
+ * elsewhere.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SAGONG_VERSION } from "@sagong/base";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { BareRoot, hasBareRoots } from "./support/bare-root.js";
+import { differencesAsScripts } from "./support/differences-as-scripts.js";
+import { LocalCluster } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { installRunners, runExample, RUNNERS } from "./support/runner-examples.js";
+import { Stranger } from "./support/stranger.js";
+import { findTool, run } from "../support/tools.js";
+import { until } from "../support/until.js";
+
+const root = repositoryRoot();
+const PORT_OFFSET = 1_000;
+/** Shipped files: the program, shared chunks, the web console's page, data, types, licences. */
+const SHIPPED =
+  /^(?:package\.json|README\.md|LICENSE|bin\/sagong\.mjs|dist\/(?:[a-z-]+\.js|console\.(?:css|html)|icon\.svg|container-monitor\.pl|pod-probe\.cjs|chunks\/[a-z0-9-]+\.js|types\/.+\.d\.ts|(?:gateway|kubernetes|snapshot)-[0-9.]+\.json|LICENCES\.txt))$/;
+const PACKED_BYTES_MAX = 2_500_000;
+/** Packing compiles and bundles, while other tests run. */
+const PACK_LIMIT_MS = 300_000;
+
+interface Packed {
+  readonly filename: string;
+  readonly size: number;
+  readonly unpackedSize: number;
+  readonly files: readonly { readonly path: string; readonly size: number }[];
+}
+
+const folder = mkdtempSync(join(tmpdir(), "sagong-package-"));
+let packed: Packed;
+
+beforeAll(async () => {
+  const args = ["pack", "--json", "--pack-destination", folder];
+  const options = { cwd: root, timeoutMs: PACK_LIMIT_MS };
+  const { code, stdout, stderr } = await run("npm", args, options);
+  if (code !== 0) throw new Error(`npm pack failed:\n${stderr}`);
+  [packed] = JSON.parse(stdout) as [Packed]; // npm documents this format.
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe("npm pack", () => {
+  it("gives what runs, its types and licences, and nothing else", () => {
+    const { files, size, unpackedSize } = packed;
+    for (const { path, size: bytes } of files) console.log(`${String(bytes).padStart(8)} ${path}`);
+    console.log(`${files.length} files, ${unpackedSize} bytes, ${size} packed`);
+    expect(files.map(({ path }) => path).filter((path) => !SHIPPED.test(path))).toEqual([]);
+    expect(size).toBeLessThan(PACKED_BYTES_MAX);
+  });
+
+  it("has modules that export the same as scripts, for the cache of compiled code", async () => {
+    const modules = readdirSync(join(root, "dist/chunks")).map((name) => `./chunks/${name}`);
+    expect(modules.length).toBeGreaterThan(100);
+    expect(await differencesAsScripts(join(root, "dist"), modules)).toEqual([]);
+  });
+
+  it("has objects that share their shape, and no changes elsewhere", async () => {
+    const script = join(root, "scripts/build/shared-shapes.mjs"); // Scripts have no declarations.
+    const { withSharedShapes } = (await import(script)) as {
+      readonly withSharedShapes: (code: string) => string;
+    };
+    const others = readdirSync(join(root, "dist/chunks")).filter((name) => {
+      const code = readFileSync(join(root, "dist/chunks", name), "utf8");
+      return withSharedShapes(code.replaceAll("...undefined, ", "")) !== code;
+    });
+    expect(others).toEqual([]);
+  });
+
+  it("has no code of libraries that only build or test", () => {
+    const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");
+    const inside = [...text.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name = ""]) => name);
+    expect(inside).toContain("yaml");
+    const { devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+    expect(inside.filter((name) => name in devDependencies)).toEqual([]);
+  });
+});
+
+describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
+  it("from a tarball: runs a deployment, and its types suit a strict compiler", async () => {
+    const user = new Stranger();
+    try {
+      await user.install(join(folder, packed.filename));
+      await runDeployment(user);
+      await compile(user);
+    } finally {
+      user.remove();
+    }
+  });
+
+  it("from a tarball: tests of every runner start clusters, and leave nothing", async () => {
+    const user = new Stranger();
+    try {
+      await user.install(join(folder, packed.filename));
+      await installRunners(user);
+      for (const runner of RUNNERS) expect(await runExample(user, runner)).toMatch(runner.passed);
+      // Files of jest do not count.
+      expect(user.leftovers().filter((name) => name.startsWith("sagong"))).toEqual([]);
+    } finally {
+      user.remove();
+    }
+  });
+
+  it("from a git URL: runs a deployment", async () => {
+    const clone = mkdtempSync(join(folder, "clone-"));
+    expect((await run("git", ["clone", "--quiet", root, clone])).code).toBe(0);
+    const user = new Stranger();
+    try {
+      await user.install(`git+file://${clone}`);
+      await runDeployment(user);
+    } finally {
+      user.remove();
+    }
+  });
+});
+
+describe.skipIf(!hasBareRoots())("npm run release", () => {
+  it("gives an archive that runs a cluster on a machine without Node", async () => {
+    const machine = new BareRoot(join(folder, "bare"));
+    const out = join(machine.folder, "release");
+    const script = join(root, "scripts/build/release.mjs");
+    const made = await run(process.execPath, [script, "--no-build", "--out", out], {
+      timeoutMs: PACK_LIMIT_MS,
+    });
+    expect(made).toMatchObject({ code: 0, stderr: "" });
+    expect(readdirSync(out).toSorted()).toEqual([
+      "SHA256SUMS",
+      "install.sh",
+      `sagong-${SAGONG_VERSION}-linux-${process.arch}.tar.gz`,
+    ]);
+    const { code, stdout, stderr } = await machine.run(
+      `sh /release/install.sh
+      cd /usr/local/lib/sagong/current
+      ls LICENSE NODE-LICENSE dist/LICENCES.txt node_modules/classic-level/LICENSE
+      ./node -e 'require("bcrypt")'
+      cd /tmp
+      sagong start --detach --single --members 1 --container-runtime process
+      sagong kv put a b
+      sagong get nodes
+      ps -o args
+      sagong stop
+      sh /usr/local/lib/sagong/current/install.sh --remove
+      find /usr/local -name '*sagong*' | wc -l`,
+      PACK_LIMIT_MS,
+    );
+    expect(code === 0 ? "" : stdout + stderr).toBe("");
+    expect(stdout).toMatch(/OK\n.*\nnode-1 +Ready/);
+    // Services and restarted components get these paths, which outlive each version.
+    const current = "/usr/local/lib/sagong/current";
+    expect(stdout).toContain(`${current}/node ${current}/bin/sagong.mjs start --single`);
+    expect(stdout).toMatch(/Removed Sagong from \/usr\/local\..*\n0\n$/);
+  });
+});
+
+async function runDeployment(user: Stranger): Promise<void> {
+  const cluster = new LocalCluster(
+    PORT_OFFSET,
+    ["--single", "--container-runtime=process"],
+    user.sagong,
+  );
+  try {
+    await cluster.start();
+    const manifest = join(root, "test/support/web.yaml");
+    expect((await cluster.kubectl(["apply", "-f", manifest])).stderr).toBe("");
+    const address = await until("a pod is ready", 60_000, async () => {
+      const path = "jsonpath={.items[?(@.status.containerStatuses[0].ready==true)].status.podIP}";
+      const { stdout } = await cluster.kubectl(["get", "pods", "-o", path]);
+      expect(stdout).not.toBe("");
+      return stdout.split(" ")[0];
+    });
+    const answer = await run("curl", ["-sS", `http://${address}:8080/`]);
+    expect(answer).toMatchObject({ stdout: expect.stringMatching(/^hello from web-/), stderr: "" });
+    const ended = (): Promise<void> =>
+      until("every process has ended", 30_000, async () => expect(cluster.leftovers()).toEqual([]));
+    await cluster.interrupt(); // npx ends immediately, before the cluster.
+    await ended();
+    await cluster.start();
+    process.kill(cluster.pid, "SIGKILL"); // Kills only npx. The shell below it stays.
+    await ended();
+    expect(user.leftovers()).toEqual([]);
+  } finally {
+    await cluster.stop();
+  }
+}
+
+/**
+ * Compiles every entry with both ways of module resolution. Also compiles for an older target
+ * without Node's types, which would add declarations that the target lacks.
+ */
+async function compile(user: Stranger): Promise<void> {
+  const source = ["sagong", "sagong/client", "sagong/operator", "sagong/testing"]
+    .map((entry, i) => `export * as entry${i} from "${entry}";\n`)
+    .join("");
+  writeFileSync(join(user.project, "entries.ts"), source);
+  const tsc = join(root, "node_modules/typescript/bin/tsc");
+  for (const module of [["NodeNext"], ["ESNext", "--moduleResolution", "Bundler"]]) {
+    const types = ["--types", "node", "--typeRoots", join(root, "node_modules/@types")];
+    const args = [tsc, "--strict", "--noEmit", "--module", ...module, ...types, "entries.ts"];
+    expect((await user.run(process.execPath, args)).stdout).toBe("");
+  }
+  const plain = [tsc, "--strict", "--noEmit", "--module", "NodeNext", "--target", "ES2022"];
+  expect((await user.run(process.execPath, [...plain, "entries.ts"])).stdout).toBe("");
+}

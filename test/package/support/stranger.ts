@@ -1,0 +1,58 @@
+/**
+ * A user in another project who installs and runs `sagong`. The empty project folder has its own
+ * home and temporary folder, so that all files outside of the project are detected.
+ */
+import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { homedir, tmpdir } from "node:os";
+import { join } from "node:path";
+import type { SagongProgram } from "../../support/local-cluster.js";
+import { type Outcome, run } from "../../support/tools.js";
+
+/** An installation from a git URL builds the package, while other tests run. */
+const INSTALL_LIMIT_MS = 400_000;
+
+export class Stranger {
+  readonly #folder: string = realpathSync(mkdtempSync(join(tmpdir(), "sagong-stranger-")));
+  readonly project: string = join(this.#folder, "project");
+  readonly #env = {
+    HOME: join(this.#folder, "home"),
+    TMPDIR: join(this.#folder, "tmp"),
+    // npm uses the real user's configuration and cache.
+    npm_config_userconfig: join(homedir(), ".npmrc"),
+    npm_config_cache: join(homedir(), ".npm"),
+    KUBECACHEDIR: join(this.#folder, "kubectl"),
+  };
+
+  constructor() {
+    for (const folder of [this.project, this.#env.HOME, this.#env.TMPDIR]) mkdirSync(folder);
+    writeFileSync(join(this.project, "package.json"), JSON.stringify({ type: "module" }));
+  }
+
+  /** Command for `sagong` in this project. */
+  get sagong(): SagongProgram {
+    return { command: ["npx", "sagong"], cwd: this.project, env: this.#env, isGroup: true };
+  }
+
+  /** Installs a package. Rejects with npm's output. */
+  async install(spec: string): Promise<void> {
+    const outcome = await this.run("npm", ["install", spec], INSTALL_LIMIT_MS);
+    if (outcome.code !== 0) throw new Error(`npm install ${spec} failed:\n${outcome.stderr}`);
+  }
+
+  run(program: string, args: readonly string[], timeoutMs?: number): Promise<Outcome> {
+    return run(program, args, {
+      cwd: this.project,
+      env: this.#env,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    });
+  }
+
+  /** All files in the home and temporary folders. */
+  leftovers(): readonly string[] {
+    return [this.#env.HOME, this.#env.TMPDIR].flatMap((folder) => readdirSync(folder));
+  }
+
+  remove(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+}

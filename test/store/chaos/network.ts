@@ -1,0 +1,186 @@
+/**
+ * The members' network. Each member has its own namespace. A bridge connects them in the namespace
+ * of the run, where the clients are. nftables rules in the members' namespaces cut links and drop
+ * packets.
+ *
+ * N1 everything is created inside the namespaces that `scripts/verify/chaos.mjs` created with `unshare`.
+ * It disappears with the last process of the run, however that process ended.
+ * N2 traffic between members goes through the proxy (peer-proxy.ts). Therefore a member has three
+ * addresses: its own, the proxy's address under which the others know it, and the address from
+ * which the proxy connects on its behalf. A cut applies to all three.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdirSync } from "node:fs";
+
+const PREFIX = "10.77.0";
+const CLIENTS_ADDRESS = `${PREFIX}.254`;
+const BRIDGE = "chaos0";
+const NAMESPACES = "/run/netns";
+const CLIENT_PORT = 2379;
+const PEER_PORT = 2380;
+/** Resolution of the packet loss rules. */
+const LOSS_STEPS = 1000;
+
+/** One end of a link: the name of a member, or all clients. */
+export type Place = string;
+export const CLIENTS: Place = "clients";
+
+export class ChaosNetwork {
+  readonly #names: readonly string[];
+  readonly #cuts = new Set<string>();
+  /** Share of lost packets by link, from 0 to 1. */
+  readonly #losses = new Map<string, number>();
+
+  /** Creates the network. Throws with the error output of the system's tools. */
+  constructor(names: readonly string[]) {
+    this.#names = names;
+    mkdirSync(NAMESPACES, { recursive: true });
+    system("mount", ["-t", "tmpfs", "chaos", NAMESPACES]);
+    system("ip", ["link", "set", "lo", "up"]);
+    system("ip", ["link", "add", BRIDGE, "type", "bridge"]);
+    system("ip", ["link", "set", BRIDGE, "up"]);
+    // The first address is the one from which clients connect.
+    const proxied = names.flatMap((name) => [this.proxyAddress(name), this.callerAddress(name)]);
+    for (const address of [CLIENTS_ADDRESS, ...proxied]) {
+      system("ip", ["addr", "add", `${address}/24`, "dev", BRIDGE]);
+    }
+    for (const name of names) this.#join(name);
+  }
+
+  get names(): readonly string[] {
+    return this.#names;
+  }
+
+  /** Command prefix that runs a program in the member's namespace. */
+  launchPrefix(name: string): readonly string[] {
+    return ["nsenter", `--net=${NAMESPACES}/${name}`];
+  }
+
+  clientEndpoint(name: string): string {
+    return `${this.#address(name)}:${CLIENT_PORT}`;
+  }
+
+  peerEndpoint(name: string): string {
+    return `${this.#address(name)}:${PEER_PORT}`;
+  }
+
+  /** Address at which the proxy accepts connections to this member. */
+  proxyAddress(name: string): string {
+    return `${PREFIX}.${100 + this.#number(name)}`;
+  }
+
+  /** Address from which the proxy connects on behalf of this member. */
+  callerAddress(name: string): string {
+    return `${PREFIX}.${200 + this.#number(name)}`;
+  }
+
+  proxyEndpoint(name: string): string {
+    return `${this.proxyAddress(name)}:${PEER_PORT}`;
+  }
+
+  /** Name of the member with this address. */
+  nameAt(address: string): string {
+    const name = this.#names.find((candidate) => this.#address(candidate) === address);
+    if (name === undefined) throw new Error(`nobody has the address ${address}`);
+    return name;
+  }
+
+  /** Drops all packets in the given directions only. */
+  cut(links: readonly (readonly [from: Place, to: Place])[]): void {
+    for (const [from, to] of links) this.#cuts.add(link(from, to));
+    this.#apply();
+  }
+
+  /** Drops a share of the packets. TCP sends them again. */
+  lose(links: readonly (readonly [from: Place, to: Place])[], share: number): void {
+    for (const [from, to] of links) this.#losses.set(link(from, to), share);
+    this.#apply();
+  }
+
+  mend(links: readonly (readonly [from: Place, to: Place])[]): void {
+    for (const [from, to] of links) {
+      this.#cuts.delete(link(from, to));
+      this.#losses.delete(link(from, to));
+    }
+    this.#apply();
+  }
+
+  heal(): void {
+    if (this.#cuts.size === 0 && this.#losses.size === 0) return;
+    this.#cuts.clear();
+    this.#losses.clear();
+    this.#apply();
+  }
+
+  #join(name: string): void {
+    const port = `to-${name}`;
+    system("ip", ["netns", "add", name]);
+    system("ip", ["link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", name]);
+    system("ip", ["link", "set", port, "master", BRIDGE, "up"]);
+    system("ip", ["-n", name, "addr", "add", `${this.#address(name)}/24`, "dev", "eth0"]);
+    for (const device of ["lo", "eth0"]) system("ip", ["-n", name, "link", "set", device, "up"]);
+  }
+
+  #apply(): void {
+    for (const name of this.#names) {
+      const [prefix = "", ...words] = this.launchPrefix(name);
+      system(prefix, [...words, "nft", "-f", "-"], this.#rulesOf(name));
+    }
+  }
+
+  /** All nftables rules of one member's namespace. They replace the previous rules atomically. */
+  #rulesOf(name: string): string {
+    const others = [...this.#names.filter((other) => other !== name), CLIENTS];
+    const input = others.flatMap((other) => {
+      const from = `ip saddr { ${this.#addressesOf(other).join(", ")} }`;
+      const loss = this.#losses.get(link(other, name));
+      return [
+        ...(this.#cuts.has(link(other, name)) ? [`${from} drop`] : []),
+        ...(loss === undefined
+          ? []
+          : [`${from} numgen random mod ${LOSS_STEPS} < ${Math.round(loss * LOSS_STEPS)} drop`]),
+      ];
+    });
+    const output = others
+      .filter((other) => this.#cuts.has(link(name, other)))
+      .map((other) => `ip daddr { ${this.#addressesOf(other).join(", ")} } drop`);
+    return [
+      "table inet chaos {}",
+      "delete table inet chaos",
+      "table inet chaos {",
+      "  chain input {",
+      "    type filter hook input priority 0; policy accept;",
+      ...input.map((rule) => `    ${rule}`),
+      "  }",
+      "  chain output {",
+      "    type filter hook output priority 0; policy accept;",
+      ...output.map((rule) => `    ${rule}`),
+      "  }",
+      "}",
+      "",
+    ].join("\n");
+  }
+
+  #addressesOf(place: Place): readonly string[] {
+    if (place === CLIENTS) return [CLIENTS_ADDRESS];
+    return [this.#address(place), this.proxyAddress(place), this.callerAddress(place)];
+  }
+
+  #address(name: string): string {
+    return `${PREFIX}.${this.#number(name)}`;
+  }
+
+  #number(name: string): number {
+    const index = this.#names.indexOf(name);
+    if (index < 0) throw new Error(`no member ${name}`);
+    return index + 1;
+  }
+}
+
+function link(from: Place, to: Place): string {
+  return `${from} > ${to}`;
+}
+
+function system(program: string, args: readonly string[], input = ""): void {
+  execFileSync(program, args, { input, stdio: ["pipe", "ignore", "pipe"] });
+}

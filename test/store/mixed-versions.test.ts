@@ -1,0 +1,88 @@
+/**
+ * A released version and this one in one cluster, while clients write: members are replaced
+ * by the new version one after the other, and then by the old one again.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
+import { afterEach, describe, expect, it } from "vitest";
+import { storeCluster, type StoreProcess } from "../support/store-process.js";
+import { findRelease, RELEASES } from "../support/tools.js";
+import { until } from "../support/until.js";
+import { WriteLoad } from "./support/write-load.js";
+
+const LIMIT_MS = 100_000;
+const TEST_MS = 600_000;
+/** Members compare their data each second, and stop all writes if it differs. */
+const COMPARES = { "corrupt-check-time": "1s", "feature-gates": "InitialCorruptCheck=true" };
+
+describe.each(RELEASES)("a store with members of this version and of %s", (commit) => {
+  const release = findRelease(commit) ?? "";
+  let root = "";
+  let members: readonly StoreProcess[] = [];
+  afterEach(async () => {
+    await Promise.all(members.map((member) => member.end("SIGKILL")));
+    rmSync(root, { recursive: true, force: true });
+  });
+
+  it.skipIf(release === "")(
+    "loses and refuses no write while it is upgraded, and back again",
+    async () => {
+      root = mkdtempSync(join(tmpdir(), "sagong-versions-"));
+      members = await storeCluster(root, { count: 3, flags: COMPARES });
+      const current = members.map(({ program }) => program);
+      for (const member of members) member.program = release;
+      await Promise.all(members.map((member) => member.start()));
+      for (const member of members) await isHealthy(member);
+
+      const load = new WriteLoad(members.map(({ endpoint }) => endpoint));
+      let output = "";
+      for (const programs of [current, members.map(() => release)]) {
+        for (const [i, member] of members.entries()) {
+          await member.end("SIGTERM");
+          output += member.output;
+          member.program = programs[i] ?? "";
+          await member.start();
+          await isHealthy(member);
+        }
+      }
+      const { acknowledged, failures, longestGapMs } = await load.stop();
+      const figures = `${acknowledged.length} writes acknowledged, ${failures.length} failed`;
+      console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
+      expect(failures).toEqual([]);
+      for (const member of members) expect(await missingKeys(member, acknowledged)).toEqual([]);
+      expect(output).toContain("compared");
+      expect(output).not.toContain("differ");
+    },
+    TEST_MS,
+  );
+});
+
+/** Resolves when the member answers a linearizable read, as `etcdctl endpoint health` asks for. */
+async function isHealthy({ endpoint }: StoreProcess): Promise<void> {
+  const client = clientOf(endpoint);
+  const ask = () => client.range({ key: encodeUtf8("health") }, { timeoutMs: LIMIT_MS });
+  await until(`${endpoint} is healthy`, LIMIT_MS, ask);
+  await client.close();
+}
+
+/** Acknowledged keys that the member itself does not have. */
+async function missingKeys(
+  { endpoint }: StoreProcess,
+  acknowledged: readonly string[],
+): Promise<readonly string[]> {
+  const client = clientOf(endpoint);
+  const key = encodeUtf8("w/");
+  const request = { key, rangeEnd: prefixEnd(key), keysOnly: true };
+  const { kvs } = await client.range(request, { timeoutMs: LIMIT_MS });
+  await client.close();
+  const found = new Set(kvs.map((one) => decodeUtf8(one.key)));
+  return acknowledged.filter((one) => !found.has(one));
+}
+
+function clientOf(endpoint: string): EtcdClient {
+  return createEtcdClient({ endpoints: [`http://${endpoint}`] }, { clock: realClock() });
+}

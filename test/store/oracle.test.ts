@@ -1,0 +1,43 @@
+/**
+ * Runs the same random programs on a Sagong member and on the original etcd, which must answer
+ * alike, with each kind of rebuild in between. `npm run verify -- compare-etcd` runs more of them, and accepts
+ * the flags of a difference that this test reports.
+ */
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { compareServers } from "./oracle/compare.js";
+import { type Pair, startPair } from "./oracle/pair.js";
+import { REBUILDS } from "./oracle/step.js";
+import { findTool } from "../support/tools.js";
+
+const etcd = findTool("etcd");
+
+describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", () => {
+  let pair: Pair | undefined;
+
+  beforeAll(async () => {
+    pair = await startPair(etcd ?? "");
+  });
+
+  afterAll(async () => {
+    await pair?.stop();
+  });
+
+  // Programs 2n and 2n + 1, of which the second has the nth kind of rebuild.
+  it.each(REBUILDS)("answers as we do, also after our rebuild by %s", async (how) => {
+    if (!pair) throw new Error("the servers have not started");
+    const first = 2 * REBUILDS.indexOf(how);
+    const choice = { seed: 1, first, programs: 2, rebuildEvery: 2, shorteningMs: 0 };
+    const { difference, totals } = await compareServers([pair], choice);
+    expect(difference).toBeUndefined();
+    expect([...totals.rebuilds]).toEqual([[how, 1]]);
+  });
+
+  it("shows a mistake in the loader that only a rebuild reveals", async () => {
+    const mutated = await startPair(etcd ?? "", "restart-orders-by-main-revision");
+    onTestFinished(() => mutated.stop());
+    // Program 1 has found the mutant before.
+    const choice = { seed: 1, first: 1, programs: 10, rebuildEvery: 1, shorteningMs: 0 };
+    const { difference } = await compareServers([mutated], choice);
+    expect(difference).toMatch(/rebuilt .*, served /);
+  });
+});

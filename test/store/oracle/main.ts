@@ -1,0 +1,108 @@
+/**
+ * The main program of `npm run verify -- compare-etcd`. Exit codes: 0 no difference, 1 a difference was
+ * found, 2 the comparison could not run.
+ */
+import { errorText } from "@sagong/base";
+import { parseArgs } from "node:util";
+import { findTool } from "../../support/tools.js";
+import { type Choice, compareServers, type Totals } from "./compare.js";
+import { type Pair, startPair } from "./pair.js";
+import { REBUILDS } from "./step.js";
+
+const PROGRAMS_DEFAULT = 200;
+const PROGRESS_MS = 30_000;
+
+const HELP = `npm run verify -- compare-etcd [flags]
+
+  Runs random programs of RPCs on the original etcd and on the Sagong store, which must answer alike.
+  Some programs make our store rebuild its state in between, by one of:
+  ${REBUILDS.join(", ")}.
+
+  --calls N          run programs until this many calls are compared
+  --programs N       number of programs, each with about 200 calls (default ${PROGRAMS_DEFAULT} without --calls)
+  --rebuild-every N  one of N programs has a rebuild; 0 for none (default 20)
+  --seed N           seed that determines the programs (default: random)
+  --path N           run only the program that an earlier difference reported
+  --shorten N        seconds to spend on shortening a program with a difference (default 120)
+  --pairs N          number of pairs of servers that work at the same time (default 4)
+  --etcd FILE        path of the original etcd (default: the installed one)
+  --mutant NAME      put a known mistake into our store, which the comparison must find`;
+
+async function main(): Promise<number> {
+  const { values } = parseArgs({
+    options: {
+      calls: { type: "string" },
+      programs: { type: "string" },
+      "rebuild-every": { type: "string" },
+      seed: { type: "string" },
+      path: { type: "string" },
+      shorten: { type: "string" },
+      pairs: { type: "string" },
+      etcd: { type: "string" },
+      mutant: { type: "string" },
+      help: { type: "boolean", short: "h", default: false },
+    },
+  });
+  if (values.help) {
+    console.log(HELP);
+    return 0;
+  }
+  const whole = (flag: Exclude<keyof typeof values, "help">, min: number): number | undefined => {
+    const text = values[flag];
+    if (text === undefined) return undefined;
+    if (Number.isSafeInteger(Number(text)) && Number(text) >= min) return Number(text);
+    throw new Error(`--${flag} is ${text}, expected a whole number from ${min}`);
+  };
+  const [calls, first] = [whole("calls", 1), whole("path", 0)];
+  const programs = whole("programs", 1) ?? (calls === undefined ? PROGRAMS_DEFAULT : undefined);
+  const choice: Choice = {
+    seed: whole("seed", 0) ?? Date.now() % 1_000_000,
+    rebuildEvery: whole("rebuild-every", 0) ?? 20,
+    first,
+    programs: first === undefined ? programs : 1,
+    calls,
+    shorteningMs: 1000 * (whole("shorten", 0) ?? 120),
+  };
+  const count = first === undefined ? (whole("pairs", 1) ?? 4) : 1;
+  const etcd = values.etcd ?? findTool("etcd");
+  if (etcd === undefined) return 2;
+  const pairs: Pair[] = [];
+  try {
+    while (pairs.length < count) pairs.push(await startPair(etcd, values.mutant));
+    return await compare(pairs, choice);
+  } finally {
+    await Promise.all(pairs.map((pair) => pair.stop()));
+  }
+}
+
+async function compare(pairs: readonly Pair[], choice: Choice): Promise<number> {
+  console.log(`Programs from seed ${choice.seed}, against etcd 3.${pairs[0]?.minor}`);
+  const startedMs = performance.now();
+  let toldMs = startedMs;
+  const summary = ({ calls, programs, cut }: Totals): string => {
+    const seconds = (performance.now() - startedMs) / 1000;
+    const speed = `${seconds.toFixed(1)} s, ${Math.round(calls / seconds)} calls a second`;
+    return `${calls} calls compared in ${speed}. Known bugs ended ${cut} of ${programs} programs early`;
+  };
+  const onProgress = (totals: Totals): void => {
+    if (performance.now() < toldMs + PROGRESS_MS) return;
+    toldMs = performance.now();
+    console.error(summary(totals));
+  };
+  const { difference, totals } = await compareServers(pairs, { ...choice, onProgress });
+  console.log(summary(totals));
+  for (const how of REBUILDS) console.log(`${totals.rebuilds.get(how) ?? 0} × rebuild by ${how}`);
+  for (const [bug, times] of totals.knownBugs) console.log(`${times} × ${bug}`);
+  console.log(difference ?? "No difference");
+  return difference === undefined ? 0 : 1;
+}
+
+try {
+  process.exitCode = await main();
+} catch (error) {
+  console.error(`verify compare-etcd: ${errorText(error)}`);
+  for (let cause = error; cause instanceof Error && cause.cause; cause = cause.cause) {
+    console.error(`because ${errorText(cause.cause)}`);
+  }
+  process.exitCode = 2;
+}

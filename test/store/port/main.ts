@@ -1,0 +1,128 @@
+/**
+ * The main program of `npm run verify -- stress-port`: starts a Sagong store, sends everything to it that may
+ * reach its port, and measures the cost.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { encodeUtf8 } from "@sagong/base";
+import { KvService, PutRequest } from "@sagong/kv/testing";
+import { createChannel } from "@sagong/rpc";
+import { storeCluster, type StoreProcess } from "../../support/store-process.js";
+import { askBadly, askBadlyInJson } from "./ask-badly.js";
+import { describePort } from "./described-methods.js";
+import { type Beginning, BEGINNINGS, Flood } from "./flood.js";
+import { floodWithFrames, FRAME_FLOODS } from "./frame-floods.js";
+
+const HELP = `npm run verify -- stress-port [flags]
+
+  Starts a store on loopback, sends invalid and malicious requests to it, and prints the effect on
+  other clients.
+
+  --idle N       number of idle connections (default 10000)
+  --half-open N  number of connections of each kind with an incomplete request (default 1000)
+  --frames N     number of frames in each flood on one connection (default 1000000)
+  --seeds N      number of rounds with bad requests to every method (default 10)`;
+const PUTS = 200;
+const MESSAGES_OF_METHOD = 20;
+
+async function main(): Promise<number> {
+  const number = (usual: string) => ({ type: "string", default: usual }) as const;
+  const { values } = parseArgs({
+    options: {
+      idle: number("10000"),
+      "half-open": number("1000"),
+      frames: number("1000000"),
+      seeds: number("10"),
+      help: { type: "boolean", short: "h", default: false },
+    },
+  });
+  if (values.help) {
+    console.log(HELP);
+    return 0;
+  }
+  const count = (flag: "idle" | "half-open" | "frames" | "seeds"): number => {
+    const value = Number(values[flag]);
+    if (Number.isSafeInteger(value) && value >= 0) return value;
+    throw new Error(`--${flag} is ${values[flag]}, expected a whole number from 0`);
+  };
+  const wanted = {
+    idle: count("idle"),
+    halfOpen: count("half-open"),
+    frames: count("frames"),
+    seeds: count("seeds"),
+  };
+  const dir = mkdtempSync(join(tmpdir(), "sagong-stress-port-"));
+  const [member] = await storeCluster(dir, { count: 1 });
+  if (!member) throw new Error("no member");
+  try {
+    await member.start();
+    return await stress(member, wanted);
+  } finally {
+    await member.end("SIGTERM");
+    rmSync(dir, { recursive: true, force: true });
+  }
+}
+
+interface Wanted {
+  readonly idle: number;
+  readonly halfOpen: number;
+  readonly frames: number;
+  readonly seeds: number;
+}
+
+async function stress(member: StoreProcess, wanted: Wanted): Promise<number> {
+  const { endpoint } = member;
+  await report("at first", member);
+  const kinds = Object.keys(BEGINNINGS) as Beginning[]; // The keys are of this type.
+  for (const kind of kinds) {
+    const flood = new Flood(endpoint);
+    await flood.open(kind === "idle" ? wanted.idle : wanted.halfOpen, kind);
+    await report(`${flood.openCount} × ${kind}`, member);
+    flood.close();
+  }
+  for (const [name, flooding] of Object.entries(FRAME_FLOODS)) {
+    const taken = await floodWithFrames(endpoint, flooding, wanted.frames);
+    await report(`${name}, ended after ${taken}`, member);
+  }
+  const channel = createChannel({ endpoint: `http://${endpoint}` });
+  const port = await describePort(channel);
+  await channel.close();
+  const faults = [...(await askBadlyInJson({ endpoint, port }))];
+  for (let seed = 1; seed <= wanted.seeds; seed++) {
+    faults.push(...(await askBadly({ endpoint, port, seed, count: MESSAGES_OF_METHOD })));
+  }
+  await report(`${wanted.seeds} × ${MESSAGES_OF_METHOD} bad messages a method`, member);
+  for (const fault of faults) console.log(fault);
+  return faults.length === 0 ? 0 : 1;
+}
+
+/**
+ * Prints the memory and file descriptors of the store, and the response time for another client.
+ */
+async function report(what: string, { pid, endpoint }: StoreProcess): Promise<void> {
+  const channel = createChannel({ endpoint: `http://${endpoint}` });
+  const tookMs: number[] = [];
+  for (let i = 0; i < PUTS; i++) {
+    const startedMs = performance.now();
+    const request = PutRequest.create({ key: encodeUtf8(`key-${i}`) });
+    await channel.unary(KvService.methods.put, request, { timeoutMs: 10_000 });
+    tookMs.push(performance.now() - startedMs);
+  }
+  await channel.close();
+  // At this point the server has accepted all earlier connections.
+  const status = readFileSync(`/proc/${pid}/status`, "latin1");
+  const mebibytes = Math.round(Number(/^VmRSS:\s+(\d+)/m.exec(status)?.[1]) / 1_024);
+  const files = readdirSync(`/proc/${pid}/fd`).length;
+  tookMs.sort((a, b) => a - b);
+  const at = (share: number): string => `${tookMs[Math.floor(share * PUTS)]?.toFixed(1)} ms`;
+  console.log(`${what}: ${mebibytes} MiB, ${files} files, puts ${at(0.5)}, p99 ${at(0.99)}`);
+}
+
+try {
+  process.exitCode = await main();
+} catch (error) {
+  console.error(`verify stress-port: ${error instanceof Error ? error.message : String(error)}`);
+  process.exitCode = 2;
+}
