@@ -33,7 +33,7 @@ export function inspectNode(given, licence) {
       `it needs ${lacking.join(", ")}, which a bare machine lacks; ${ADVICE}, version 24 or older`,
     );
   }
-  const prefix = join(path, "../../..");
+  const prefix = join(path, "../..");
   const runsHere = process.platform === "linux" && arch === process.arch;
   const version = runsHere ? printedVersion(path) : versionInHeader(prefix);
   if (version === undefined) throw refusal(`its version is unknown; ${ADVICE}`);

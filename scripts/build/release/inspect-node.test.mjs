@@ -48,8 +48,8 @@ describe("inspectNode()", () => {
   it("refuses an old Node, one without a licence, and other files", () => {
     expect(() => inspectNode(writeNode([], 18))).toThrow("version 18.1.2, expected 20 or later");
     const node = writeNode([]);
-    expect(() => inspectNode(join(node, "../../../LICENSE"))).toThrow("no program for Linux");
-    rmSync(join(node, "../../../LICENSE"));
+    expect(() => inspectNode(join(node, "../../LICENSE"))).toThrow("no program for Linux");
+    rmSync(join(node, "../../LICENSE"));
     expect(() => inspectNode(node)).toThrow("name it with --node-licence");
   });
 });

@@ -31,7 +31,7 @@ const NUMBERS: Arbitrary<Uint8Array> = fc
   )
   .map(varint);
 const TEXTS: Arbitrary<Uint8Array> = fc.oneof(
-  fc.constantFrom("", "\0", "k", "kk", "http://", "-1", "../../..", "k".repeat(70_000)).map(utf8),
+  fc.constantFrom("", "\0", "k", "kk", "http://", "-1", "../..", "k".repeat(70_000)).map(utf8),
   fc.uint8Array({ maxLength: 12 }),
 );
 
