@@ -5,7 +5,7 @@ const conditions = ["sagong-source", "node", "import", "module", "default"];
 /** Examples import the package as its users do. */
 const alias = [
   { find: /^sagong\/operator$/, replacement: "@sagong/operator" },
-  { find: /^sagong\/testing$/, replacement: "@sagong/cluster/testing" },
+  { find: /^sagong\/testing$/, replacement: "@sagong/orchestrator/testing" },
 ];
 
 export default defineConfig({

@@ -57,16 +57,16 @@ const PLATFORM_FILES: readonly { readonly path: RegExp; readonly why: string }[]
     why: "the entry point of a worker, which ends together with its parent, even during a run",
   },
   {
-    path: /^packages\/(?:rpc|orchestrator)\/src\/testing\/[a-z-]+-suite\.ts$/,
+    path: /^packages\/(?:rpc\/src\/testing|fixtures\/src)\/[a-z-]+-suite\.ts$/,
     why: "suites run on real transports and stores, whose time is real",
   },
   {
-    path: /^packages\/(?:cluster\/src\/(?:store|(?:(?:testing\/)?start|client\/objects\/connect)-cluster)|operator\/src\/run\/run-controllers)\.ts$/,
+    path: /^packages\/(?:orchestrator\/src\/(?:store|(?:(?:testing\/)?start|client\/objects\/connect)-cluster)|operator\/src\/run\/run-controllers)\.ts$/,
     why: "the library's entry points, which programs call without an environment",
   },
   { path: /^packages\/console\/src\/page\/clock\.ts$/, why: "the browser's clock" },
   {
-    path: /^packages\/cluster\/src\/run\/supervisor\.ts$/,
+    path: /^packages\/orchestrator\/src\/run\/supervisor\.ts$/,
     why: "child processes inherit the environment",
   },
 ];
@@ -192,7 +192,7 @@ describe("tidy", () => {
 
   it("what the package sagong exports is explained where an editor looks", () => {
     const faults: string[] = [];
-    const entries = ["cluster", "cluster/client", "cluster/testing", "operator"];
+    const entries = ["orchestrator", "orchestrator/client", "orchestrator/testing", "operator"];
     for (const entry of entries) {
       const path = `packages/${entry.replace(/^\w+/, "$&/src")}/index.ts`;
       for (const [, names = "", from = ""] of read(path).matchAll(

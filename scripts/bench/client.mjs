@@ -18,14 +18,14 @@ const ROUND_MS = 700;
 const ETCD3 = `${root}.tools/etcd3/node_modules/etcd3`;
 
 if (!existsSync(ETCD3)) throw new Error("etcd3 is not installed: run npm run tools");
-build(["packages/cluster"]);
-const { connectStore } = await import("../../packages/cluster/dist/client/index.js");
+build(["packages/orchestrator"]);
+const { connectStore } = await import("../../packages/orchestrator/dist/client/index.js");
 const { Etcd3 } = createRequire(import.meta.url)(ETCD3);
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-bench-client-"));
 /** The server has its own process, so that only the clients are measured. */
 const SERVER = `
-  import { startStore } from ${JSON.stringify(`${root}packages/cluster/dist/index.js`)};
+  import { startStore } from ${JSON.stringify(`${root}packages/orchestrator/dist/index.js`)};
   const { endpoints } = await startStore({ dataDir: ${JSON.stringify(join(dir, "data"))} });
   console.log(endpoints[0]);
 `;

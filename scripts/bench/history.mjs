@@ -22,7 +22,8 @@ prepare();
 const { createEtcdClient } = await import("@sagong/kv/client");
 const { realClock } = await import("@sagong/base/real");
 const { encodeUtf8, silentLogger } = await import("@sagong/base");
-const { History, KvStorage } = await import("@sagong/orchestrator/parts");
+const { History } = await import("@sagong/apiserver");
+const { KvStorage } = await import("@sagong/apiserver/storage");
 
 const MIB = 1024 * 1024;
 const INTERVAL_SECONDS = 300;

@@ -28,8 +28,8 @@ const { flags } = readCommandLine(HELP, {
 prepare();
 run(["scripts/build/bundle.mjs"]); // Builds the package as programs import it.
 // Imported after the build, which creates these modules.
-const { connectWithKubeconfig } = await import("@sagong/orchestrator");
-const { NODES, PODS } = await import("@sagong/orchestrator/api");
+const { connectWithKubeconfig } = await import("@sagong/client");
+const { NODES, PODS } = await import("@sagong/api");
 const { realClock } = await import("@sagong/base/real");
 
 const MEBIBYTE = 1024 * 1024;

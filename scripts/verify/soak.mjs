@@ -61,7 +61,7 @@ if (learnMinutes >= minutes)
 if (process.platform !== "linux") fail("soak needs Linux, which reports the memory of processes");
 prepare();
 // Imported after the build, which creates this module.
-const { connectCluster } = await import("../../packages/cluster/dist/client/index.js");
+const { connectCluster } = await import("../../packages/orchestrator/dist/client/index.js");
 
 const folder = mkdtempSync(join(tmpdir(), "sagong-soak-"));
 const dataDir = join(folder, "data");

@@ -1,8 +1,13 @@
 /** Compares our results of CEL expressions with those of kube-apiserver. */
-import { kubernetesEnvironment } from "@sagong/api/cel/kubernetes-environment";
-import { compile } from "@sagong/api/cel/language/compile";
-import { CostExceeded } from "@sagong/api/cel/language/run";
-import { CelError, isList, Uint, type Value } from "@sagong/api/cel/language/values";
+import {
+  CelError,
+  compile,
+  CostExceeded,
+  isList,
+  kubernetesEnvironment,
+  Uint,
+  type Value,
+} from "@sagong/api/cel";
 import { judgeRules } from "./cel-judge.js";
 import { type Comparison, Fault, unlessRefused } from "./target.js";
 

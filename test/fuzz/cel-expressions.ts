@@ -1,7 +1,5 @@
 /** Generates CEL expressions of a wanted type, from all functions that the environment declares. */
-import { kubernetesEnvironment } from "@sagong/api/cel/kubernetes-environment";
-import type { Overload } from "@sagong/api/cel/language/functions";
-import { typeText } from "@sagong/api/cel/language/types";
+import { kubernetesEnvironment, type Overload, typeText } from "@sagong/api/cel";
 import type { Dice } from "./dice.js";
 
 const words = (text: string): string[] => text.split(" ");

@@ -7,19 +7,23 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
+import { SERVICE_ACCOUNTS, SERVICES } from "@sagong/api";
 import { ObjectService } from "@sagong/api/gen/grpc/object";
-import { SERVICE_ACCOUNTS, SERVICES } from "@sagong/api/resources";
-import { OWN_PATHS } from "@sagong/apiserver/server/own-paths";
+import { OWN_PATHS } from "@sagong/apiserver";
 import { encodeUtf8 as bytes } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { markdownTable, type TableRow } from "@sagong/base/testing";
-import { createGrpcObjectClient } from "@sagong/client/grpc/grpc-object-client";
-import { openPki } from "@sagong/client/pki/pki";
+import { createGrpcObjectClient } from "@sagong/client/grpc";
+import { openPki } from "@sagong/client/pki";
 import { CALL_NAMES, CONSOLE_PATHS, startConsole } from "@sagong/console";
 import { AlarmAction, AlarmType, ClusterService, createEtcdClient } from "@sagong/kv/client";
 import { HTTP_ROUTES, servedMethods } from "@sagong/kv/testing";
-import { AGENT_ROUTES } from "@sagong/node/agent/server/agent-server";
+import { AGENT_ROUTES } from "@sagong/node";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { LocalCluster } from "../support/local-cluster.js";
+import { repositoryRoot } from "../support/repository-root.js";
+import { findTool } from "../support/tools.js";
+import { until } from "../support/until.js";
 import {
   type AnyMethod,
   type Credentials,
@@ -28,10 +32,6 @@ import {
   tryHttp,
   type Verdict,
 } from "./support/access-attempts.js";
-import { LocalCluster } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
-import { findTool } from "../support/tools.js";
-import { until } from "../support/until.js";
 
 const PAGE = readFileSync(`${repositoryRoot()}/docs/operate/access.md`, "utf8");
 const OFFSET = 3_000;

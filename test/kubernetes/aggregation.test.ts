@@ -3,7 +3,7 @@
  * and gone after its registration is deleted. Also a deployment that is scaled by resource metrics.
  */
 import { readFileSync } from "node:fs";
-import { type ExtensionServer, extensionServer } from "@sagong/orchestrator/testing";
+import { type ExtensionServer, extensionServer } from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";

@@ -8,12 +8,13 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
+import type { KubeObject } from "@sagong/api";
 import { freePorts } from "@sagong/base/testing";
-import { type ClusterClient, connectCluster, type KubeObject } from "@sagong/cluster/client";
+import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
 
 const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const LIMIT_MS = 60_000;

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
-import { openPki, writeKubeconfig } from "@sagong/orchestrator/launcher";
+import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";

@@ -6,7 +6,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
-import { findKubeconfig } from "@sagong/orchestrator/client";
+import { findKubeconfig } from "@sagong/client/rest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { LocalCluster, processes } from "../support/local-cluster.js";

@@ -9,7 +9,7 @@ import { readFile } from "node:fs/promises";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { processes } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
-import { openPki } from "@sagong/orchestrator/launcher";
+import { openPki } from "@sagong/client/pki";
 import { describe, expect, it, onTestFinished } from "vitest";
 import {
   DoctorMachine,

@@ -7,13 +7,13 @@ import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { hasMachines } from "../support/machines.js";
-import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { BASE_IMAGE, openPodmanMachine, type PodmanMachine } from "./support/podman-machine.js";
 
 const SAGONG = `${process.execPath} ${join(repositoryRoot(), "packages/cli/bin/sagong.mjs")}`;
 const LIMIT_MS = 400_000;

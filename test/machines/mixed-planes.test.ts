@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connectCluster } from "@sagong/cluster/client";
+import { connectCluster } from "@sagong/orchestrator/client";
 import { afterEach, describe, expect, it } from "vitest";
 import { ObjectLoad } from "./support/object-load.js";
 import { PlaneMachine } from "./support/plane-machine.js";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";

@@ -5,7 +5,7 @@
 import { chownSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { type ReadableCheckout, readableCheckout } from "../support/readable-checkout.js";

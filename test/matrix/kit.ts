@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { hasMachines, Machine } from "../support/machines.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";

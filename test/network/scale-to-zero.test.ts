@@ -1,5 +1,5 @@
 /** A workload without traffic goes to zero replicas. Its next client gets an answer, and no error. */
-import { startCluster } from "@sagong/cluster/testing";
+import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it } from "vitest";
 import { until } from "../support/until.js";
 

@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
-import { openPki, writeKubeconfig } from "@sagong/orchestrator";
+import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool } from "../support/tools.js";

@@ -9,7 +9,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "n
 import { basename, dirname, join } from "node:path";
 import { shellQuoted } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   hasDebianPrograms,

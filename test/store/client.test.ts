@@ -6,16 +6,16 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
+import { EtcdError } from "@sagong/kv/client";
+import { startStore, type Store } from "@sagong/orchestrator";
 import {
   type Change,
   connectStore,
-  EtcdError,
   json,
   key,
   type StoreClient,
   type Watch,
-} from "@sagong/cluster/client";
-import { startStore, type Store } from "@sagong/cluster";
+} from "@sagong/orchestrator/client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";

@@ -2,7 +2,7 @@
  * Finds imports from TypeScript projects that are not referenced by the importing project. Without
  * the reference, `tsc -b` may compile the importing project first, and a fresh clone fails to build.
  */
-import { dirname, join, normalize } from "node:path";
+import { basename, dirname, join, normalize } from "node:path";
 
 type ReadFile = (path: string) => string;
 
@@ -80,7 +80,7 @@ function patternOf(glob: string): RegExp {
   return new RegExp(`^${pattern}(?:/|$)`);
 }
 
-/** Source files of the names under which packages are imported. `*` stands for any path. */
+/** Source files of the names under which packages are imported. `*` stands for any file. */
 function readExports(tracked: readonly string[], read: ReadFile): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const path of tracked) {
@@ -105,6 +105,6 @@ function sourceOf(
   if (specifier.startsWith(".")) {
     return normalize(join(dirname(file), specifier)).replace(/\.js$/, ".ts");
   }
-  const [, name = "", path = ""] = /^(@sagong\/[^/]+)\/?(.*)$/.exec(specifier) ?? [];
-  return exports.get(specifier) ?? exports.get(`${name}/*`)?.replace("*", path);
+  const pattern = exports.get(`${dirname(specifier)}/*`);
+  return exports.get(specifier) ?? pattern?.replace("*", basename(specifier));
 }

@@ -1,6 +1,10 @@
+const STORE = ["base", "rpc", "raft", "kv"];
+const API = ["base", "rpc", "api", "client"];
+const COMPONENTS = [...API, "apiserver", "scheduler", "network", "controllers", "node"];
+
 /**
- * The packages that each package may import. The order is that of the data flow: a package imports only packages above
- * it in the table.
+ * The packages that the source of each package may import. The order is that of the data flow: a package imports only
+ * packages above it in the table. Tests may also import `fixtures`.
  */
 export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   base: [],
@@ -9,37 +13,17 @@ export const PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>> = {
   kv: ["base", "rpc", "raft"],
   api: ["base", "rpc"],
   client: ["base", "rpc", "api"],
-  apiserver: ["base", "rpc", "kv", "api", "client"],
-  scheduler: ["base", "rpc", "api", "client"],
-  network: ["base", "rpc", "api", "client"],
-  controllers: ["base", "rpc", "api", "client", "scheduler"],
-  node: ["base", "rpc", "api", "client", "scheduler", "network"],
-  insight: [
-    "base",
-    "rpc",
-    "api",
-    "client",
-    "apiserver",
-    "scheduler",
-    "network",
-    "controllers",
-    "node",
-  ],
-  console: ["base", "rpc", "kv", "api", "client", "apiserver", "scheduler", "insight"],
-  orchestrator: [
-    "base",
-    "rpc",
-    "api",
-    "client",
-    "apiserver",
-    "scheduler",
-    "network",
-    "controllers",
-    "node",
-    "insight",
-  ],
-  operator: ["base", "rpc", "api", "client", "insight"],
-  robustness: ["base", "rpc", "raft", "kv", "orchestrator"],
-  cluster: ["base", "rpc", "kv", "console", "orchestrator", "operator"],
-  cli: ["base", "rpc", "raft", "kv", "console", "orchestrator", "operator", "cluster"],
+  apiserver: [...API, "kv"],
+  scheduler: API,
+  network: API,
+  controllers: [...API, "scheduler"],
+  node: [...API, "scheduler", "network"],
+  insight: COMPONENTS,
+  console: [...API, "kv", "apiserver", "scheduler", "insight"],
+  operator: [...API, "insight"],
+  compose: ["base", "api", "client"],
+  fixtures: [...COMPONENTS, "insight"],
+  robustness: [...STORE, ...COMPONENTS],
+  orchestrator: [...COMPONENTS, "kv", "insight", "console", "operator"],
+  cli: [...STORE, ...COMPONENTS, "insight", "console", "operator", "compose", "orchestrator"],
 };

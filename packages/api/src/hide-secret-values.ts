@@ -5,7 +5,7 @@
  */
 import { encodeUtf8 } from "@sagong/base";
 import { encodeBase64 } from "./codec/base64.js";
-import { equalTrees, isTree, type Tree } from "./patch/json-tree.js";
+import { equalTrees, isTree, type Tree } from "./codec/json-tree.js";
 
 /** Placeholder of a value, as in `kubectl diff`. */
 export const HIDDEN = "***";

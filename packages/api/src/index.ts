@@ -1,104 +1,131 @@
-/** The Kubernetes API for programs: its types, its errors, and helpers for tools. */
+/** Resources, API errors and users: the terms that every component uses. */
+export { type AcceptedType, acceptedTypes } from "./accept-header.js";
+export { allContainers } from "./all-containers.js";
 export {
+  alreadyExists,
   ApiError,
+  badRequest,
+  certificateRevoked,
+  conflict,
+  continueExpired,
+  detailsOf,
+  expired,
+  forbidden,
   ifFound,
+  internalError,
+  invalid,
+  invalidOptions,
   isApiError,
   isCertificateRevoked,
+  isNamespaceTerminating,
+  methodNotAllowed,
+  namespaceTerminating,
+  notFound,
+  notKnownYet,
+  notServed,
+  noUniqueName,
+  preconditionFailed,
   qualifiedResource,
+  REASON_CODES,
   type StatusReason,
+  versionTooLarge,
 } from "./api-status.js";
+export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";
+export { type LogOptions, parseLogOptions } from "./log-options.js";
+export { qosClass } from "./pod-qos.js";
+export { isTrue } from "./query-value.js";
 export {
   apiVersionOf,
-  type KubeObject,
+  type Given,
+  INITIAL_EVENTS_END,
+  isServed,
   keyOf,
   keyText,
+  type KubeObject,
   type ObjectKey,
   type ObjectList,
   type Resource,
   type WatchEvent,
 } from "./resource.js";
 export {
+  type CatalogueChange,
+  ResourceCatalogue,
+  type ResourceIdentity,
+  type ServedDefinition,
+} from "./resource-catalogue.js";
+export {
+  ACCOUNT_FOLDER,
+  CERTIFICATE_SIGNING_REQUESTS,
+  CLUSTER_ROLE_BINDINGS,
+  CLUSTER_ROLES,
   CONFIG_MAPS,
+  CONTROLLER_REVISIONS,
   CRON_JOBS,
+  CSI_DRIVERS,
+  CSI_NODES,
   DAEMON_SETS,
   DEPLOYMENTS,
+  DEVICE_CLASSES,
   ENDPOINT_SLICES,
   ENDPOINTS,
   EVENTS,
+  GATEWAY_CLASSES,
+  GATEWAYS,
   HORIZONTAL_POD_AUTOSCALERS,
+  HTTP_ROUTES,
+  INGRESS_CLASSES,
+  INGRESSES,
   JOBS,
   LEASES,
+  LIMIT_RANGES,
   NAMESPACES,
+  NETWORK_POLICIES,
   NODES,
+  PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   POD_DISRUPTION_BUDGETS,
   PODS,
+  PRIORITY_CLASSES,
+  REFERENCE_GRANTS,
   REPLICA_SETS,
+  REPLICATION_CONTROLLERS,
+  RESOURCE_CLAIM_TEMPLATES,
+  RESOURCE_CLAIMS,
+  RESOURCE_QUOTAS,
+  RESOURCE_SLICES,
+  ROLE_BINDINGS,
+  ROLES,
+  ROOT_CA_NAME,
+  RUNTIME_CLASSES,
   SECRETS,
   SERVICE_ACCOUNTS,
   SERVICES,
   STATEFUL_SETS,
+  STORAGE_CLASSES,
+  VOLUME_ATTACHMENTS,
+  VOLUME_SNAPSHOT_CLASSES,
+  VOLUME_SNAPSHOT_CONTENTS,
+  VOLUME_SNAPSHOTS,
 } from "./resources.js";
-// Object types, generated from the schema
-export type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "./gen/apps-v1.js";
-export type { HorizontalPodAutoscaler } from "./gen/autoscaling-v2.js";
-export type { CronJob, Job } from "./gen/batch-v1.js";
-export type { Lease } from "./gen/coordination-v1.js";
-export type {
-  Affinity,
-  ConfigMap,
-  Container,
-  ContainerState,
-  ContainerStateTerminated,
-  ContainerStatus,
-  Endpoints,
-  EnvVar,
-  Event,
-  Namespace,
-  Node,
-  NodeSelectorRequirement,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  PodSpec,
-  PodTemplateSpec,
-  Probe,
-  Secret,
-  Service,
-  ServiceAccount,
-  Toleration,
-  TopologySpreadConstraint,
-  Volume,
-} from "./gen/core-v1.js";
-export type { Ingress } from "./gen/networking-v1.js";
-export type { PodDisruptionBudget } from "./gen/policy-v1.js";
-export type { EndpointSlice } from "./gen/discovery-v1.js";
-export type { LabelSelector, ObjectMeta, OwnerReference, Status } from "./gen/meta-v1.js";
-// Helpers that must behave like the server
-export { compareIntegers, type Integer, parseInteger } from "./codec/integer.js";
-export { readJson, writeJson } from "./codec/json.js";
-export { REVISION_ANNOTATION, revisionOf } from "./meta/deployment-revision.js";
-export { nodeOfVolume } from "./types/volume-binding.js";
-export { type FieldFacts, Schema, type TypeRef } from "./schema/schema.js";
-export { equalTrees, isTree, type Tree } from "./patch/json-tree.js";
-export { fieldChangeText } from "./patch/field-change-text.js";
+export { RuntimeConfigError, servedKinds } from "./runtime-config.js";
 export {
-  type FileUpdate,
-  UPDATED_FILES,
-  updatedFilesText,
-  UPDATES_MAX,
-} from "./types/updated-files.js";
-export { evaluatePath, renderTemplate, valueText } from "./json-path/eval-json-path.js";
-export {
-  type JsonPath,
-  parseJsonPath,
-  parseRelaxedPath,
-  type TemplateNode,
-} from "./json-path/parse-json-path.js";
-export { strategicMergePatch } from "./patch/strategic-merge-patch.js";
-export { mergePatch, mergePatchBetween } from "./patch/merge-patch.js";
-export { milliOf, parseQuantity, unitsOf } from "./meta/quantity.js";
-export { preferredVersions } from "./meta/version-order.js";
-export { ageOf, humanDuration } from "./printing/duration.js";
-export { matchesLabels, selectorText } from "./selectors/label-selector.js";
-export { HIDDEN, hideChangedValues, hideSecretValues, isSecret } from "./hide-secret-values.js";
+  DEFAULT_NODE_PORTS,
+  DEFAULT_SERVICE_IPS,
+  isServiceIp,
+  kubernetesServiceIp,
+  lastHostOf,
+  nodePortsText,
+  parseNodePorts,
+  parseServiceIps,
+  parseServiceRanges,
+  type PortRange,
+  rangeFor,
+  serviceIpAt,
+  ServiceRangeError,
+  type ServiceRanges,
+  type ServiceRangeTexts,
+  serviceRangeTexts,
+} from "./service-ranges.js";
+export { NO_PAUSE, type Pause, runAtOnce, runInTurns, type Steps } from "./steps.js";
+export { includesToleration, matchesTaint, mergedTolerations, tolerates } from "./tolerations.js";
+export type { AccessAttributes, User } from "./user.js";

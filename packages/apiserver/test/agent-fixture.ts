@@ -1,14 +1,13 @@
 /** The server of a node agent behind the API server. Its pods are servers of the test. */
+import { once } from "node:events";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { once } from "node:events";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import type { StatsSummary } from "@sagong/client/agent/stats-summary";
-import { AgentServer } from "@sagong/node/agent/server/agent-server";
-import { type ContainerRuntime, RuntimeError } from "@sagong/node/agent/runtime/runtime";
-import { StreamServer } from "@sagong/node/agent/server/streams/stream-server";
+import type { StatsSummary } from "@sagong/client/agent";
+import { AgentServer, StreamServer } from "@sagong/node";
+import { type ContainerRuntime, RuntimeError } from "@sagong/node/runtime";
 import { at, type ServerFixture, textAt, type Tree } from "./fixture.js";
 import { PODS } from "./objects.js";
 

@@ -1,13 +1,13 @@
 /** APIs of aggregated servers: the responses that users see, and the identities that those servers see. */
 import { once } from "node:events";
 import { connect } from "node:tls";
-import { API_SERVICES } from "@sagong/api/kinds/apiregistration/api-service";
-import { ENDPOINT_SLICES } from "@sagong/api/resources";
+import { ENDPOINT_SLICES } from "@sagong/api";
+import { API_SERVICES } from "@sagong/api/kinds";
 import {
   type ExtensionServer,
   extensionServer,
   registerExtension,
-} from "@sagong/orchestrator/testing/extension-server";
+} from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture, type Tree } from "./fixture.js";
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { MetricsRegistry, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { webhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { AuditPolicy } from "../src/audit/audit-policy.js";
 import type { AuditTrail } from "../src/audit/audit-trail.js";

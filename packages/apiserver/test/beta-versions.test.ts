@@ -1,4 +1,4 @@
-import { servedKinds } from "@sagong/api/runtime-config";
+import { servedKinds } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture } from "./fixture.js";
 

@@ -1,8 +1,8 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect as connectHttp2 } from "node:http2";
-import { once } from "node:events";
 import { connect as connectTls } from "node:tls";
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
+import { decodeProtobuf } from "@sagong/api/codec";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 import { CONFIG_MAPS, configMap, DEPLOYMENTS, deployment } from "./objects.js";

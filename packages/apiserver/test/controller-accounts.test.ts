@@ -1,14 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { controllerUser } from "@sagong/api/access/account-user";
-import { CONFIG_MAPS, DEPLOYMENTS, PODS, SECRETS } from "@sagong/api/resources";
+import { CONFIG_MAPS, DEPLOYMENTS, PODS, SECRETS } from "@sagong/api";
+import { controllerUser } from "@sagong/api/access";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import {
-  createGrpcObjectClient,
-  type GrpcObjectClient,
-} from "@sagong/client/grpc/grpc-object-client";
+import { createGrpcObjectClient, type GrpcObjectClient } from "@sagong/client/grpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type RunningApiServer, startApiServer } from "../src/server/start-api-server.js";
 import { openOneMemberStore } from "./storage/one-member-store.js";

@@ -1,4 +1,4 @@
-import { LEASES, NAMESPACES } from "@sagong/api/resources";
+import { LEASES, NAMESPACES } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 import { testKinds } from "./kind-cases.js";

@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
-import { serveCustomResources } from "@sagong/orchestrator/testing/custom-resources";
-import { webhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 

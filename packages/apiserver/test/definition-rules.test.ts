@@ -1,6 +1,6 @@
 /** Validation of CustomResourceDefinitions, with Kubernetes' error messages. */
-import { mergePatch } from "@sagong/api/patch/merge-patch";
-import { openDefinition } from "@sagong/orchestrator/testing/custom-resources";
+import { mergePatch } from "@sagong/api/patch";
+import { openDefinition } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 

@@ -1,9 +1,8 @@
 /** Evictions requested by clients, while the controller updates the PodDisruptionBudgets. */
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { DisruptionController } from "@sagong/controllers/disruption/reconciler";
+import { ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { DisruptionController } from "@sagong/controllers";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Answer, at, openServer, type ServerFixture } from "./fixture.js";
 import { pod, PODS } from "./objects.js";

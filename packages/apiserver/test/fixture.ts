@@ -6,24 +6,23 @@
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
+import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { Agent, request as httpsRequest } from "node:https";
-import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, type LogRecord, createLogger, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type KeyPair, openFrontProxy, openPki } from "@sagong/client/pki/pki";
-import { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import type { RemoteObjects } from "../src/aggregation/remote-objects.js";
+import { type KeyPair, openFrontProxy, openPki, openServiceAccountKey } from "@sagong/client/pki";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { openAggregation } from "../src/aggregation/open-aggregation.js";
-import { AccessControl } from "../src/server/access-control.js";
-import { ApiServer, type ApiServerListenOptions } from "../src/server/api-server.js";
+import type { RemoteObjects } from "../src/aggregation/remote-objects.js";
 import type { AuditTrail } from "../src/audit/audit-trail.js";
 import { ServiceAccountTokens } from "../src/authentication/service-account-tokens.js";
 import type { PriorityAndFairness } from "../src/fairness/priority-and-fairness.js";
 import type { Registry } from "../src/registry/registry.js";
+import { AccessControl } from "../src/server/access-control.js";
+import { ApiServer, type ApiServerListenOptions } from "../src/server/api-server.js";
 
 export interface SentRequest {
   readonly method?: string;

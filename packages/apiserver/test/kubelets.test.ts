@@ -12,13 +12,15 @@ import { join } from "node:path";
 import { Duplex, PassThrough } from "node:stream";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openPki } from "@sagong/client/pki/pki";
-import { openForwardedPort } from "@sagong/client/streaming/forwarded-port";
-import { SpdyConnection } from "@sagong/client/streaming/spdy/spdy-connection";
-import { openChannels } from "@sagong/client/streaming/websocket-channels";
-import { TUNNEL_PROTOCOL } from "@sagong/client/streaming/websocket-tunnel";
-import type { ContainerRuntime } from "@sagong/node/agent/runtime/runtime";
-import { StreamServer } from "@sagong/node/agent/server/streams/stream-server";
+import { openPki } from "@sagong/client/pki";
+import {
+  openChannels,
+  openForwardedPort,
+  SpdyConnection,
+  TUNNEL_PROTOCOL,
+} from "@sagong/client/streaming";
+import { StreamServer } from "@sagong/node";
+import type { ContainerRuntime } from "@sagong/node/runtime";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { openServer, type ServerFixture } from "./fixture.js";

@@ -1,6 +1,6 @@
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
+import { decodeProtobuf } from "@sagong/api/codec";
 import { realClock } from "@sagong/base/real";
-import { serveCustomResources } from "@sagong/orchestrator/testing/custom-resources";
+import { serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { type Answer, openServer, type ServerFixture } from "./fixture.js";
 

@@ -1,5 +1,5 @@
 /** Requests past the limits of docs/reference/limits.md get an error that names the limit. */
-import { envelopeHead, fieldHead } from "@sagong/api/codec/encode-protobuf";
+import { envelopeHead, fieldHead } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES, MAX_BODY_VALUES, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture } from "./fixture.js";

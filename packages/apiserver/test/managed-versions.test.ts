@@ -4,8 +4,8 @@
  */
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 import { realClock } from "@sagong/base/real";
-import { serveCustomResources } from "@sagong/orchestrator/testing/custom-resources";
-import { webhookServer, type WebhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { type Answer, at, openServer, type ServerFixture, textAt, type Tree } from "./fixture.js";
 

@@ -1,12 +1,12 @@
 /** Custom metrics of an aggregated server, read with the autoscaler's client. */
 import type { MetricSpec } from "@sagong/api/gen/autoscaling-v2";
-import { API_SERVICES } from "@sagong/api/kinds/apiregistration/api-service";
-import { ExternalMetrics } from "@sagong/controllers/horizontal-pod-autoscaler/external-metrics";
+import { API_SERVICES } from "@sagong/api/kinds";
+import { ExternalMetrics } from "@sagong/controllers";
 import {
   type ExtensionServer,
   extensionServer,
   registerExtension,
-} from "@sagong/orchestrator/testing/extension-server";
+} from "@sagong/fixtures/extension-server";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { InProcessClient } from "../src/registry/in-process-client.js";
 import { openServer, type ServerFixture } from "./fixture.js";

@@ -1,6 +1,6 @@
 /** Responses in protobuf, which client-go prefers. */
 import { once } from "node:events";
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
+import { decodeProtobuf } from "@sagong/api/codec";
 import { Reader } from "@sagong/rpc/message";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";

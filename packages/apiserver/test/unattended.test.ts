@@ -1,6 +1,5 @@
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { NODES } from "@sagong/api/resources";
+import { NODES } from "@sagong/api";
+import { CONFIG_MAP, type KindDefinition } from "@sagong/api/kinds";
 import { expect, it } from "vitest";
 import { at, openServer } from "./fixture.js";
 

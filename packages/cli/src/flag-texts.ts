@@ -1,5 +1,5 @@
 /** Texts of a program's flags, which the component shows at /flagz. */
-import type { FlagTexts } from "@sagong/orchestrator/components";
+import type { FlagTexts } from "@sagong/client/controller";
 import type { Command as Program } from "commander";
 import { defaultValueText } from "./option-description.js";
 

@@ -1,4 +1,4 @@
-import { parseSocketAddress, type SocketAddress } from "@sagong/orchestrator/dns";
+import { parseSocketAddress, type SocketAddress } from "@sagong/network/dns";
 import { InvalidArgumentError, Option } from "commander";
 
 /** `--listen` of a server on this machine. */

@@ -12,11 +12,11 @@ import {
   splitComponents,
 } from "@sagong/base";
 import { backgroundClock, CONNECT_OPTIONS, exitWithNpm, limitHeapGrowth } from "@sagong/base/real";
-import type { ParentChannel } from "@sagong/orchestrator/ingress";
+import type { ParentChannel } from "@sagong/network/ingress";
+import { COMMANDS, DAEMONS } from "./commands.js";
 import { commandFirst } from "./commands/command-first.js";
 import { sagongHelp } from "./commands/help.js";
 import { platformObstacle } from "./commands/platform-obstacle.js";
-import { COMMANDS, DAEMONS } from "./commands.js";
 import type { Runnable } from "./daemon/run-together.js";
 import { type EscapedOutput, escapedOutput } from "./escaped-output.js";
 import { nodeCommand } from "./service/node-command.js";

@@ -2,7 +2,7 @@
  * The environment of a command. A command is `(args, io) => exit code` and uses neither `process`
  * nor the console, so that tests can run it and read its output.
  */
-import type { ParentChannel } from "@sagong/orchestrator/ingress";
+import type { ParentChannel } from "@sagong/network/ingress";
 import type { Exemption } from "./escaped-output.js";
 
 export interface Io {

@@ -1,7 +1,7 @@
 /** Commands that create and change objects by arguments or in an editor, or that preview changes. */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CONFIG_MAPS, DEPLOYMENTS } from "@sagong/orchestrator/api";
+import { CONFIG_MAPS, DEPLOYMENTS } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { annotateCommand } from "../src/objects/annotate.js";
 import { applyCommand } from "../src/objects/apply.js";

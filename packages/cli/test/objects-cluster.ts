@@ -7,18 +7,16 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
+import { startApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { startControllerManager } from "@sagong/controllers";
 import { loadStoreConfig, startStore } from "@sagong/kv";
-import {
-  type ObjectClient,
-  openProcessRuntime,
-  startApiServer,
-  startControllerManager,
-  startNodeAgent,
-  startScheduler,
-} from "@sagong/orchestrator";
-import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/orchestrator/api";
+import { startNodeAgent } from "@sagong/node";
+import { openProcessRuntime } from "@sagong/node/runtime";
+import { startScheduler } from "@sagong/scheduler";
 import { escapedOutput } from "../src/escaped-output.js";
 import type { Command, Io } from "../src/terminal.js";
 

@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { CONFIG_MAPS, DEPLOYMENTS, PODS } from "@sagong/orchestrator/api";
+import { CONFIG_MAPS, DEPLOYMENTS, PODS } from "@sagong/api";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import { deleteCommand } from "../src/objects/delete.js";

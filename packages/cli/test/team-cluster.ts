@@ -1,12 +1,14 @@
 /** Teams in one cluster: each has a "restricted" namespace, and a user with `edit` in it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { isApiError, NAMESPACES, NODES, PODS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { createGrpcObjectClient } from "@sagong/client/grpc";
+import { ApiCalls, discover } from "@sagong/client/objects";
+import { writeKubeconfig } from "@sagong/client/pki";
+import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
 import { startConsole } from "@sagong/console";
-import { createGrpcObjectClient, type ObjectClient, writeKubeconfig } from "@sagong/orchestrator";
-import { isApiError, NAMESPACES, NODES, PODS } from "@sagong/orchestrator/api";
-import { loadKubeconfig, RestConnection } from "@sagong/orchestrator/client";
-import { ApiCalls, discover } from "@sagong/orchestrator/objects";
 import { expect, vi } from "vitest";
 import { applyCommand } from "../src/objects/apply.js";
 import type { Command } from "../src/terminal.js";

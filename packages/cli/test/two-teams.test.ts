@@ -3,9 +3,9 @@
  * reads or changes anything of the other. Every name and value of the team "red" contains a marker.
  */
 import { readFileSync } from "node:fs";
+import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/api";
 import { defined } from "@sagong/base";
 import { markdownTable } from "@sagong/base/testing";
-import { DEPLOYMENTS, NAMESPACES, SECRETS } from "@sagong/orchestrator/api";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { COMMANDS } from "../src/commands.js";
 import { annotateCommand } from "../src/objects/annotate.js";

@@ -1,5 +1,4 @@
-import { ApiError } from "@sagong/api/api-status";
-import { PODS } from "@sagong/api/resources";
+import { ApiError, PODS } from "@sagong/api";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { measureClient } from "./client-metrics.js";

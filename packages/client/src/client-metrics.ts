@@ -1,5 +1,5 @@
 /** Metrics of requests to the API server, with the names of client-go (k8s.io/component-base). */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import {
   type CallObserver,
   type Clock,

@@ -1,10 +1,10 @@
 /** Creates the `ObjectClient` for a kubeconfig, for components in processes of their own. */
 import { readFileSync } from "node:fs";
-import { controllerUser } from "@sagong/api/access/account-user";
+import { controllerUser } from "@sagong/api/access";
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { measureClient } from "./client-metrics.js";
-import { createGrpcObjectClient } from "./grpc/grpc-object-client.js";
 import { currentCertificate, type ShownPair } from "./current-certificate.js";
+import { createGrpcObjectClient } from "./grpc/grpc-object-client.js";
 import type { ObjectClient } from "./object-client.js";
 import { type Kubeconfig, loadKubeconfig } from "./rest/kubeconfig.js";
 import { RestConnection } from "./rest/rest-connection.js";

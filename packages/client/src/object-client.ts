@@ -3,8 +3,8 @@
  * the node agent do not depend on a specific API server. Implementations: in-process, Sagong's gRPC
  * object service, and Kubernetes REST. All errors are `ApiError`s with Kubernetes' reasons.
  */
+import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api/resource";
 
 export interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
@@ -78,7 +78,7 @@ export interface DeleteOptions extends RequestOptions {
 }
 
 /** Annotation of the BOOKMARK after the initial events (KEP-3157). */
-export { INITIAL_EVENTS_END } from "@sagong/api/resource";
+export { INITIAL_EVENTS_END } from "@sagong/api";
 
 export interface OtherResources {
   readonly resources: readonly Resource[];

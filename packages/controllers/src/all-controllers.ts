@@ -3,12 +3,16 @@
  * and those that start later.
  */
 import type { KeyObject } from "node:crypto";
-import type { ControllerAccount } from "@sagong/api/access/controller-accounts";
-import { isServed, type Resource } from "@sagong/api/resource";
-import { RESOURCE_CLAIMS, VOLUME_ATTACHMENTS, VOLUME_SNAPSHOTS } from "@sagong/api/resources";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
+import {
+  isServed,
+  type Resource,
+  RESOURCE_CLAIMS,
+  VOLUME_ATTACHMENTS,
+  VOLUME_SNAPSHOTS,
+} from "@sagong/api";
+import type { ControllerAccount } from "@sagong/api/access";
+import type { NodeClient } from "@sagong/client/agent";
+import type { Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { AttachDetachController } from "./attach-detach/reconciler.js";
 import { BootstrapSigner } from "./bootstrap-signer/reconciler.js";
 import { BootstrapTokenCleaner } from "./bootstrap-token-cleaner/reconciler.js";
@@ -19,29 +23,29 @@ import {
   type CertificateSigningOptions,
 } from "./certificate-signing/reconciler.js";
 import { ClusterRoleAggregationController } from "./cluster-role-aggregation/reconciler.js";
-import { AgentDrivers } from "./csi-drivers/agent-drivers.js";
+import { ConfigRestartController } from "./config-restart/reconciler.js";
+import { CronJobController } from "./cron-job/reconciler.js";
 import { CsiAttacher } from "./csi-attacher/reconciler.js";
+import { AgentDrivers } from "./csi-drivers/agent-drivers.js";
 import { CsiProvisioner } from "./csi-provisioner/reconciler.js";
 import { CsiResizer } from "./csi-resizer/reconciler.js";
 import { CsiSnapshotter } from "./csi-snapshotter/reconciler.js";
-import { CronJobController } from "./cron-job/reconciler.js";
 import { DaemonSetController } from "./daemon-set/reconciler.js";
 import { DeploymentController } from "./deployment/reconciler.js";
 import { DisruptionController } from "./disruption/reconciler.js";
 import { StaleTargetController } from "./disruption/stale-disruption-targets.js";
-import { EndpointSliceController } from "./endpoint-slice/reconciler.js";
 import { EndpointSliceMirroringController } from "./endpoint-slice-mirroring/reconciler.js";
+import { EndpointSliceController } from "./endpoint-slice/reconciler.js";
 import { EphemeralVolumeController } from "./ephemeral-volume/reconciler.js";
 import { GarbageCollector } from "./garbage-collector/reconciler.js";
 import { HorizontalPodAutoscalerController } from "./horizontal-pod-autoscaler/reconciler.js";
 import { JobController } from "./job/reconciler.js";
 import { LoadBalancerController } from "./load-balancer/reconciler.js";
 import { NamespaceController } from "./namespace/reconciler.js";
-import { NodeLifecycleController, type NodeLifecycleOptions } from "./node-lifecycle/reconciler.js";
 import type { NodeRangeSettings } from "./node-ipam/node-ranges.js";
 import { NodeIpamController } from "./node-ipam/reconciler.js";
+import { NodeLifecycleController, type NodeLifecycleOptions } from "./node-lifecycle/reconciler.js";
 import { PersistentVolumeController } from "./persistent-volume/reconciler.js";
-import { PolicyStatusController } from "./validating-admission-policy-status/reconciler.js";
 import { PodGarbageCollector } from "./pod-gc/reconciler.js";
 import { ReplicaSetController } from "./replica-set/reconciler.js";
 import { ReplicationManager } from "./replication-controller/reconciler.js";
@@ -49,12 +53,12 @@ import { ResourceClaimController } from "./resource-claim/reconciler.js";
 import { ResourceQuotaController } from "./resource-quota/reconciler.js";
 import { RootCaPublisher } from "./root-ca-publisher/reconciler.js";
 import { ServiceAccountController } from "./service-account/reconciler.js";
+import { StartOrderController } from "./start-order/reconciler.js";
 import { StatefulSetController } from "./stateful-set/reconciler.js";
 import type { TokenSecretParts } from "./token-secret/plan.js";
 import { TokenSecretController } from "./token-secret/reconciler.js";
-import { ConfigRestartController } from "./config-restart/reconciler.js";
-import { StartOrderController } from "./start-order/reconciler.js";
 import { TtlAfterFinishedController } from "./ttl-after-finished/reconciler.js";
+import { PolicyStatusController } from "./validating-admission-policy-status/reconciler.js";
 import { VolumeSnapshotController } from "./volume-snapshot/reconciler.js";
 
 export interface ControllerSettings {

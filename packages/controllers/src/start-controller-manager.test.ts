@@ -1,17 +1,18 @@
-import { DEPLOYMENTS, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api/resources";
+import { DEPLOYMENTS, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import type { RunningComponent } from "@sagong/client/controller/component";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import type { ObjectClient } from "@sagong/client";
+import type { RunningComponent } from "@sagong/client/controller";
 import {
   elapse,
   elapseUntil,
+  type MemoryCluster,
+  openMemoryCluster,
   settle,
   whileElapsing,
-} from "@sagong/orchestrator/testing/virtual-time";
+} from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { unreliable } from "./testing/unreliable-client.js";
 import { startControllerManager } from "./start-controller-manager.js";
+import { unreliable } from "./testing/unreliable-client.js";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

@@ -1,14 +1,16 @@
 /** Runs all controllers in one process. Only the elected instance works. */
 import { setMaxListeners } from "node:events";
-import type { Resource } from "@sagong/api/resource";
+import type { Resource } from "@sagong/api";
 import { delay, errorText, TaskGroup } from "@sagong/base";
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
 import {
+  type ComponentDependencies,
+  type Controller,
+  type ControllerContext,
+  EventRecorder,
   type PreparedComponent,
+  type RunningComponent,
   startElectedComponent,
-} from "@sagong/client/controller/elected-component";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
+} from "@sagong/client/controller";
 import {
   type ControllerParts,
   type ControllerSettings,

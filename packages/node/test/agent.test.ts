@@ -1,17 +1,17 @@
 import { readFileSync } from "node:fs";
+import { CONFIG_MAPS, NODES, PODS, SECRETS } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, NODES, PODS, SECRETS } from "@sagong/api/resources";
 import {
-  eventually,
-  PROCESS_TEST_TIMEOUT_MS,
   type AgentCluster,
   conditionOf,
+  eventually,
+  FOREVER,
   linesOf,
   openAgentCluster,
-  statusOf,
+  PROCESS_TEST_TIMEOUT_MS,
   sh,
-  FOREVER,
-} from "@sagong/orchestrator/testing/agent-cluster";
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

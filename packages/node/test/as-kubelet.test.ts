@@ -1,15 +1,15 @@
+import { EVENTS, PODS, SERVICES } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { EVENTS, PODS, SERVICES } from "@sagong/api/resources";
 import {
   type AgentCluster,
   conditionOf,
   eventually,
+  FOREVER,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  statusOf,
   sh,
-  FOREVER,
-} from "@sagong/orchestrator/testing/agent-cluster";
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

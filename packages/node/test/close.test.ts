@@ -4,7 +4,7 @@ import {
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
   processesIn,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

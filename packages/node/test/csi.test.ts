@@ -8,14 +8,14 @@ import {
   PERSISTENT_VOLUMES as VOLUMES,
   SECRETS,
   VOLUME_ATTACHMENTS,
-} from "@sagong/api/resources";
-import { attachmentName } from "@sagong/client/controller/volume-attachment";
+} from "@sagong/api";
+import { attachmentName } from "@sagong/client/controller";
 import {
   type AgentCluster,
   eventually,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import {
   attach,

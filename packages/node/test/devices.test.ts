@@ -1,13 +1,13 @@
 import { join } from "node:path";
+import { NODES, RESOURCE_CLAIMS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { NODES, RESOURCE_CLAIMS } from "@sagong/api/resources";
-import { consumerOf } from "@sagong/api/types/pod-resource-claims";
+import { consumerOf } from "@sagong/api/types";
 import {
   type AgentCluster,
   eventually,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import {
   type DeviceDriver,

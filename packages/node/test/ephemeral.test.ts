@@ -1,12 +1,12 @@
+import { PODS } from "@sagong/api";
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { PODS } from "@sagong/api/resources";
 import {
   type AgentCluster,
   conditionOf,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
   statusOf,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
+import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, NAMESPACES } from "@sagong/api/resources";
 import {
   type AgentCluster,
   FOREVER,
@@ -8,7 +8,7 @@ import {
   PROCESS_TEST_TIMEOUT_MS,
   sh,
   statusOf,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

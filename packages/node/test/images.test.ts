@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { EVENTS, NAMESPACES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import { eventually, openAgentCluster } from "@sagong/orchestrator/testing/agent-cluster";
+import { EVENTS, NAMESPACES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
+import { eventually, openAgentCluster } from "@sagong/fixtures/agent-cluster";
 import { expect, it, onTestFinished } from "vitest";
 import { startGuardedRegistry } from "../src/agent/runtime/cri/testing/guarded-registry.js";
 import { missingForImages } from "../src/agent/runtime/oci/testing/shell-image.js";

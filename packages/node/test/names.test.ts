@@ -1,10 +1,10 @@
 import { hostname } from "node:os";
 import {
   type AgentCluster,
+  FOREVER,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-  FOREVER,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { canOwnFiles } from "../src/agent/runtime/process/view/own-files.js";
 

@@ -1,15 +1,15 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { freePort } from "@sagong/base/testing";
+import { SERVICES } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { SERVICES } from "@sagong/api/resources";
+import { freePort } from "@sagong/base/testing";
 import {
   type AgentCluster,
   conditionOf,
   eventually,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

@@ -3,7 +3,7 @@ import {
   conditionOf,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import type { Signals } from "../src/agent/pressure/node-pressure.js";
 

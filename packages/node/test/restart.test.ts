@@ -5,17 +5,17 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { identifyProcess, realClock } from "@sagong/base/real";
 import {
-  eventually,
-  PROCESS_TEST_TIMEOUT_MS,
+  type AgentCluster,
   conditionOf,
+  eventually,
+  FOREVER,
   linesOf,
   openAgentCluster,
+  PROCESS_TEST_TIMEOUT_MS,
   processesIn,
-  statusOf,
   sh,
-  FOREVER,
-} from "@sagong/orchestrator/testing/agent-cluster";
-import type { AgentCluster } from "@sagong/orchestrator/testing/agent-cluster";
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { endOrphanedPods } from "../src/agent/pods/end-orphaned-pods.js";
 

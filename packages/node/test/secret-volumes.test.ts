@@ -7,8 +7,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { SECRETS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { SECRETS } from "@sagong/api/resources";
 import {
   type AgentCluster,
   eventually,
@@ -17,7 +17,7 @@ import {
   PROCESS_TEST_TIMEOUT_MS,
   sh,
   statusOf,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { mayMount } from "../src/agent/pod/volumes/mounts.js";
 

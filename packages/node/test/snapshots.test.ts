@@ -4,7 +4,6 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import {
   CSI_DRIVERS,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
@@ -14,14 +13,15 @@ import {
   VOLUME_SNAPSHOT_CLASSES,
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import {
   type AgentCluster,
   eventually,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
-} from "@sagong/orchestrator/testing/agent-cluster";
-import { startDriverControllers } from "@sagong/orchestrator/testing/driver-controllers";
+} from "@sagong/fixtures/agent-cluster";
+import { startDriverControllers } from "@sagong/fixtures/driver-controllers";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import {
   startStorageDriver,

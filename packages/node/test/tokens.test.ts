@@ -1,10 +1,10 @@
-import { ACCOUNT_FOLDER } from "@sagong/api/resources";
+import { ACCOUNT_FOLDER } from "@sagong/api";
 import {
   type AgentCluster,
   openAgentCluster,
-  PROCESS_TEST_TIMEOUT_MS,
   type PodSpecParts,
-} from "@sagong/orchestrator/testing/agent-cluster";
+  PROCESS_TEST_TIMEOUT_MS,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { parse } from "yaml";
 import { canOwnFiles } from "../src/agent/runtime/process/view/own-files.js";

@@ -2,17 +2,17 @@ import { execFile } from "node:child_process";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { CONFIG_MAPS, SECRETS } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, SECRETS } from "@sagong/api/resources";
 import {
   type AgentCluster,
   conditionOf,
-  openAgentCluster,
-  PROCESS_TEST_TIMEOUT_MS,
-  type PodSpecParts,
-  statusOf,
   FOREVER,
-} from "@sagong/orchestrator/testing/agent-cluster";
+  openAgentCluster,
+  type PodSpecParts,
+  PROCESS_TEST_TIMEOUT_MS,
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

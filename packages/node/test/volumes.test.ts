@@ -1,21 +1,21 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { CONFIG_MAPS, SECRETS } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, SECRETS } from "@sagong/api/resources";
 import { realClock } from "@sagong/base/real";
 import {
+  type AgentCluster,
   eventually,
   linesOf,
-  PROCESS_TEST_TIMEOUT_MS,
-  type AgentCluster,
   openAgentCluster,
-  statusOf,
+  PROCESS_TEST_TIMEOUT_MS,
   sh,
-} from "@sagong/orchestrator/testing/agent-cluster";
+  statusOf,
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
+import { isMounted, mayMount } from "../src/agent/pod/volumes/mounts.js";
 import { buildImage } from "../src/images/archive/build-image.js";
 import { ImageStore } from "../src/images/store/image-store.js";
-import { isMounted, mayMount } from "../src/agent/pod/volumes/mounts.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -5,9 +5,10 @@ export {
   kind,
   type Kind,
   type KindOptions,
+  type StatusOf,
 } from "./kind/kind.js";
 export type { Conversion, OlderVersion } from "./kind/older-versions.js";
-export type { Field, FieldSchema, Rule, Shape } from "./kind/shape.js";
+export type { Field, FieldSchema, ObjectOf, Rule, Shape } from "./kind/shape.js";
 export type { StandardSchema } from "./kind/standard-schema.js";
 export {
   type Controller,

@@ -1,12 +1,17 @@
 /** The operator that docs/develop/operators.md begins with, against a cluster in memory. */
-import type { ConfigMap } from "@sagong/api/gen/core-v1";
+import { CONFIG_MAPS, DEPLOYMENTS, EVENTS } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
-import { CONFIG_MAPS, DEPLOYMENTS, EVENTS } from "@sagong/api/resources";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
+import type { ConfigMap } from "@sagong/api/gen/core-v1";
+import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { serveCustomResources } from "@sagong/orchestrator/testing/custom-resources";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { elapse, settle, whileElapsing } from "@sagong/orchestrator/testing/virtual-time";
+import { serveCustomResources } from "@sagong/fixtures/custom-resources";
+import {
+  elapse,
+  type MemoryCluster,
+  openMemoryCluster,
+  settle,
+  whileElapsing,
+} from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { controller, type Instance, kind } from "./index.js";
 import { type RunningControllers, startControllers } from "./run/start-controllers.js";

@@ -1,26 +1,92 @@
-// Internal parts of the orchestrator for the simulator, which runs them with virtual time and
-// replaces some of them with faulty variants.
-export { Registry, type RegistryDependencies } from "@sagong/apiserver/registry/registry";
-export type {
-  ListRequest,
-  Storage,
-  StorageBatch,
-  StorageChange,
-  StorageCondition,
-  StorageEvent,
-  StorageWatch,
-  Stored,
-  StoredItem,
-  StoredList,
-} from "@sagong/apiserver/storage/storage";
-export { History } from "@sagong/apiserver/history/history";
-export { KvStorage } from "@sagong/apiserver/storage/kv-storage";
-export { MemoryStorage } from "@sagong/apiserver/storage/memory-storage";
-export { InProcessClient } from "@sagong/apiserver/registry/in-process-client";
-export { Informer } from "@sagong/client/informer/informer";
-export { EventRecorder } from "@sagong/client/controller/event-recorder";
-export { StatusManager } from "@sagong/node/agent/pods/status-manager";
-export { Heartbeat } from "@sagong/node/agent/node-status/heartbeat";
-export type { NodeFacts } from "@sagong/node/agent/node-status/node-object";
-export { POD_METRICS, type PodMetrics } from "@sagong/api/kinds/metrics/resource-metrics";
-export { loadSchema } from "@sagong/api/load-schema";
+/** Parts of a cluster, for the command line. Not a public API. */
+export type { BackupSchedule } from "./backup/backup-schedule.js";
+export { saveBackup } from "./backup/save-backup.js";
+export { freePortOffset, isPortFree, takenIngressPorts, takenPorts } from "./layout/check-ports.js";
+export { claimAddresses } from "./layout/claim-addresses.js";
+export { claimDataDir } from "./layout/claim-data-dir.js";
+export {
+  recordedMachine,
+  recordedMembers,
+  recordedNetwork,
+  recordedNodes,
+} from "./layout/cluster-record.js";
+export { partsOf, POD_SHUTDOWN_MS } from "./layout/component-commands.js";
+export {
+  type ClusterProcess,
+  clusterProcess,
+  isInUse,
+  leavingProcess,
+  lockDataDir,
+  noteReady,
+  noteStop,
+  othersLeft,
+} from "./layout/data-dir-lock.js";
+export { explainDiskError } from "./layout/disk-error.js";
+export {
+  lastPortOffset,
+  readEnvironmentFile,
+  SCHEDULER_CONFIG,
+  writeEnvironmentFile,
+} from "./layout/environment-file.js";
+export { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout/layout.js";
+export { hasRun } from "./layout/lost-members.js";
+export {
+  defaultAddress,
+  isAssigned,
+  machineAddress,
+  unroutedRanges,
+} from "./layout/machine-address.js";
+export type { MachineSettings } from "./layout/machine-record.js";
+export {
+  hostNetwork,
+  isReached,
+  NETWORK_KINDS,
+  type NetworkKind,
+  podNetwork,
+} from "./layout/network.js";
+export { networkOfStore } from "./layout/network-of-store.js";
+export {
+  checkClusterOptions,
+  ClusterError,
+  type ClusterOptions,
+  PORT_OFFSET_MAX,
+  PROXY_MODES,
+} from "./layout/options.js";
+export {
+  claimDevFolder,
+  emptyDevFolder,
+  keepPresentFiles,
+  ownEntries,
+  removeOwnFiles,
+  unexpectedEntries,
+} from "./layout/own-files.js";
+export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
+export { removeDataDir } from "./layout/remove-data-dir.js";
+export { removeFolder } from "./layout/remove-folder.js";
+export { replaceMemberData } from "./layout/replace-member-data.js";
+export {
+  type ControlPlaneAdmin,
+  type ControlPlaneAdminDependencies,
+  openControlPlaneAdmin,
+} from "./machine/control-plane-admin.js";
+export { joinCommands } from "./machine/join-commands.js";
+export { MachineRemovedError, MachineTasks } from "./machine/machine-tasks.js";
+export {
+  type FirstMachineOptions,
+  joinMachine,
+  type OpenedMachine,
+  openMachine,
+  storeArgsOfRunning,
+} from "./machine/open-machine.js";
+export { removeMachine } from "./machine/remove-machine.js";
+export { restoreMachine } from "./machine/restore-machine.js";
+export { runMachine } from "./machine/run-machine.js";
+export { upgradeMachines } from "./machine/upgrade-machines.js";
+export { ALLOCATOR_SETTINGS } from "./run/allocator-settings.js";
+export { clusterReady, stopCluster } from "./run/cluster-process.js";
+export { DiskWatch } from "./run/disk-watch.js";
+export { hasSpaceAlarm } from "./run/has-space-alarm.js";
+export { imageObstacle, requireImages } from "./run/node-namespaces.js";
+export { Progress } from "./run/progress.js";
+export { runProcesses } from "./run/run-processes.js";
+export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";

@@ -2,10 +2,10 @@
 import { once } from "node:events";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { acceptWebsocket } from "@sagong/client/streaming";
 import { loadStoreConfig, memoryMemberDisk, type RunningStore, startStore } from "@sagong/kv";
 import { afterEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { acceptWebsocket } from "../src/web-socket.js";
 
 let store: RunningStore | undefined;
 afterEach(() => store?.close());

@@ -2,17 +2,23 @@
  * Knows which devices are allocated: those in the status of claims, and those that this scheduler
  * has allocated but not written yet. The next decision therefore takes both into account.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import {
+  DEVICE_CLASSES,
+  isServed,
+  keyText,
+  type Resource,
+  RESOURCE_CLAIMS,
+  RESOURCE_SLICES,
+} from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type {
   AllocationResult,
   DeviceClass,
   ResourceClaim,
   ResourceSlice,
 } from "@sagong/api/gen/resource-v1";
-import { isServed, keyText, type Resource } from "@sagong/api/resource";
-import { DEVICE_CLASSES, RESOURCE_CLAIMS, RESOURCE_SLICES } from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import type { Informer } from "@sagong/client/informer/informer";
+import type { ControllerContext } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { DeviceView } from "./framework/cluster-view.js";
 import { devicesIn } from "./plugins/dynamic-resources/device-pools.js";
 

@@ -1,9 +1,8 @@
 /** Assigns the claims of a pod to its node before the pod is bound. */
+import { keyOf, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PERSISTENT_VOLUME_CLAIMS } from "@sagong/api/resources";
-import { findVolume, SELECTED_NODE } from "@sagong/api/types/volume-binding";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { findVolume, SELECTED_NODE } from "@sagong/api/types";
+import type { ObjectClient } from "@sagong/client";
 import type { StorageView } from "./framework/cluster-view.js";
 import { isMadeByNode, unboundClaims } from "./plugins/volume-binding/volume-binding.js";
 

@@ -1,9 +1,8 @@
+import { keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import { VirtualClock } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Binder } from "./binder.js";
 

@@ -1,10 +1,8 @@
 /** Binds pods to their nodes through the API server (kube-scheduler's DefaultBinder). */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Binding, Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import { type Clock, errorText } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 
 export type BindOutcome =
   | { readonly kind: "bound" }

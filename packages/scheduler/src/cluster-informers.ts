@@ -2,6 +2,21 @@
  * Informers for all objects that scheduling decisions depend on. Also updates the cache with the
  * changes that do not pass through the queue.
  */
+import {
+  CSI_NODES,
+  keyText,
+  type KubeObject,
+  NAMESPACES,
+  NODES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  POD_DISRUPTION_BUDGETS,
+  PODS,
+  type Resource,
+  SERVICES,
+  STORAGE_CLASSES,
+  VOLUME_ATTACHMENTS,
+} from "@sagong/api";
 import type {
   Namespace,
   Node,
@@ -13,22 +28,8 @@ import type {
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import type { CSINode, StorageClass, VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { type KubeObject, keyText, type Resource } from "@sagong/api/resource";
-import {
-  CSI_NODES,
-  NAMESPACES,
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  POD_DISRUPTION_BUDGETS,
-  PODS,
-  SERVICES,
-  STORAGE_CLASSES,
-  VOLUME_ATTACHMENTS,
-} from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import type { Informer } from "@sagong/client/informer/informer";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import type { ControllerContext } from "@sagong/client/controller";
+import type { IndexDefinition, Informer } from "@sagong/client/informer";
 import { AllocatedDevices } from "./allocated-devices.js";
 import type { ClusterCache } from "./framework/cluster-cache.js";
 import type { StorageView } from "./framework/cluster-view.js";

@@ -2,15 +2,12 @@
  * Evicts pods that must make room for a more important one. Each victim gets the condition
  * DisruptionTarget with the reason, is deleted with its own grace period, and gets an event.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
+import { timeText } from "@sagong/api/meta";
 import type { Clock } from "@sagong/base";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { type EventRecorder, referenceTo } from "@sagong/client/controller";
 import { PREEMPTED } from "./framework/preemption/plan-preemption.js";
 
 export interface EvictorDependencies {

@@ -1,10 +1,9 @@
+import { keyOf, PODS } from "@sagong/api";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { Informer } from "@sagong/client/informer";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Binder } from "./binder.js";
 import { PodConditionWriter } from "./pod-condition-writer.js";

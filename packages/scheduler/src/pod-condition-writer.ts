@@ -10,15 +10,13 @@
  *     version that was checked.
  */
 import { setMaxListeners } from "node:events";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, keyText, PODS } from "@sagong/api";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
+import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger } from "@sagong/base";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { WorkQueue } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 
 /** Reasons of the condition in the API (core/v1, PodReason…). */
 export type Unscheduled = "Unschedulable" | "SchedulingGated" | "SchedulerError";

@@ -1,4 +1,4 @@
-import { POD_DISRUPTION_BUDGETS, PODS, PRIORITY_CLASSES } from "@sagong/api/resources";
+import { POD_DISRUPTION_BUDGETS, PODS, PRIORITY_CLASSES } from "@sagong/api";
 import {
   advanceUntil,
   conditionOf,
@@ -6,7 +6,7 @@ import {
   NAMESPACE,
   SchedulerRig,
   withBinding,
-} from "@sagong/orchestrator/testing/scheduler-rig";
+} from "@sagong/fixtures/scheduler-rig";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 describe("preemption", () => {

@@ -4,10 +4,10 @@
  *
  * PR1 A pod whose victims still exist gets no further victims (see `planPreemption()`).
  */
+import { keyOf, keyText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import { errorText, type Logger, TaskGroup } from "@sagong/base";
-import type { Informer } from "@sagong/client/informer/informer";
+import type { Informer } from "@sagong/client/informer";
 import { Evictor, type EvictorDependencies } from "./evictor.js";
 import type { ClusterCache } from "./framework/cluster-cache.js";
 import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";

@@ -1,19 +1,16 @@
-import { ApiError } from "@sagong/api/api-status";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import {
+  ApiError,
   DEVICE_CLASSES,
   NODES,
   PODS,
   RESOURCE_CLAIMS as CLAIMS,
   RESOURCE_SLICES,
-} from "@sagong/api/resources";
-import type { RunningComponent } from "@sagong/client/controller/component";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
+import type { ObjectClient } from "@sagong/client";
+import type { RunningComponent } from "@sagong/client/controller";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { runScheduler } from "./start-scheduler.js";
 import { nodeOf } from "./testing/cluster-objects.js";

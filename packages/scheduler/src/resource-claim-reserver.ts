@@ -5,14 +5,12 @@
  *
  * CR1 A claim whose pod has a node keeps its devices.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { ifFound, isApiError, keyOf, PODS, RESOURCE_CLAIMS as CLAIMS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS, RESOURCE_CLAIMS as CLAIMS } from "@sagong/api/resources";
-import { CLAIM_FINALIZER, consumerOf, isReservedFor } from "@sagong/api/types/pod-resource-claims";
+import { CLAIM_FINALIZER, consumerOf, isReservedFor } from "@sagong/api/types";
 import type { Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { AllocatedDevices } from "./allocated-devices.js";
 import { podKey } from "./framework/pod-info.js";
 import {

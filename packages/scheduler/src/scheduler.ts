@@ -8,9 +8,9 @@
  * S2 A failed binding is removed from the cache before the pod is tried again.
  */
 import { setImmediate } from "node:timers/promises";
-import { loadDeviceSelectors } from "@sagong/api/cel/load-device-selectors";
+import { keyOf, keyText } from "@sagong/api";
+import { loadDeviceSelectors } from "@sagong/api/cel";
 import type { Node, ObjectReference, Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
   type Clock,
   errorText,
@@ -19,10 +19,10 @@ import {
   type Random,
   TaskGroup,
 } from "@sagong/base";
-import type { EventRecorder, RecordedEvent } from "@sagong/client/controller/event-recorder";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import type { EventRecorder, RecordedEvent } from "@sagong/client/controller";
+import { bindVolumes } from "./bind-volumes.js";
 import { Binder } from "./binder.js";
-import { ResourceClaimReserver } from "./resource-claim-reserver.js";
 import type { ClusterInformers } from "./cluster-informers.js";
 import type { Extenders } from "./extenders/extenders.js";
 import { type Choice, chooseNode, type ChooseOptions } from "./framework/choose-node.js";
@@ -30,7 +30,6 @@ import { ClusterCache } from "./framework/cluster-cache.js";
 import { type ClusterChange, nodeEvents, podEvents } from "./framework/cluster-event.js";
 import type { CandidateNode, Plugins } from "./framework/plugin.js";
 import { type PodInfo, podInfoOf, podKey } from "./framework/pod-info.js";
-import { bindVolumes } from "./bind-volumes.js";
 import { dynamicResources, usesClaims } from "./plugins/dynamic-resources/dynamic-resources.js";
 import {
   PodConditionWriter,
@@ -40,6 +39,7 @@ import {
 import { Preemptor } from "./preemptor.js";
 import { type Backoff, hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
 import type { Refuser } from "./queue/unschedulable-pods.js";
+import { ResourceClaimReserver } from "./resource-claim-reserver.js";
 import {
   type AttemptResult,
   type SchedulerMetrics,

@@ -1,8 +1,7 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, LEASES, PODS, SERVICES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { LEASES, PODS, SERVICES } from "@sagong/api/resources";
 import { loadSchema } from "@sagong/api/load-schema";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import {
   advanceUntil,
   conditionOf,
@@ -10,7 +9,7 @@ import {
   NAMESPACE,
   SchedulerRig,
   withBinding,
-} from "@sagong/orchestrator/testing/scheduler-rig";
+} from "@sagong/fixtures/scheduler-rig";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readSchedulerConfiguration } from "./config/read-configuration.js";
 import type { podOf } from "./testing/cluster-objects.js";

@@ -2,14 +2,15 @@
  * Starts a scheduler that works while it holds its lease. Default name of the lease:
  * `kube-scheduler`.
  */
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
 import {
+  type ComponentDependencies,
+  ControllerContext,
+  EventRecorder,
   type PreparedComponent,
+  type RunningComponent,
+  runWithoutElection,
   startElectedComponent,
-} from "@sagong/client/controller/elected-component";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { runWithoutElection } from "@sagong/client/controller/run-without-election";
+} from "@sagong/client/controller";
 import { ClusterInformers } from "./cluster-informers.js";
 import { DEFAULT_LEADER } from "./config/leader-election.js";
 import type { SchedulerSettings } from "./config/read-configuration.js";

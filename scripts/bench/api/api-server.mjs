@@ -22,7 +22,9 @@ const TXN_OPERATIONS = 2_048;
  * @returns {Promise<readonly string[]>}
  */
 export async function holderFlags(checkout) {
-  const folder = `${checkout}/packages/cluster/dist/layout`;
+  // Older checkouts have these files in the package "cluster".
+  const owner = existsSync(`${checkout}/packages/cluster/src`) ? "cluster" : "orchestrator";
+  const folder = `${checkout}/packages/${owner}/dist/layout`;
   // Older checkouts, which `--before` measures, have the flags in parts.js.
   const name = existsSync(`${folder}/component-commands.js`) ? "component-commands" : "parts";
   const { OBJECT_HOLDER_FLAGS = [] } = await import(`${folder}/${name}.js`);

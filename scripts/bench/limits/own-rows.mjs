@@ -1,7 +1,7 @@
 // @ts-check
 /** The routes that only Sagong has, and its object service. */
 import * as limits from "@sagong/api/limits";
-import { CONFIG_MAPS } from "@sagong/api/resources";
+import { CONFIG_MAPS } from "@sagong/api";
 import { MANY_OBJECTS, sharedMaps } from "./read-rows.mjs";
 import {
   configMap,

@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { createConnection } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
-import { createGrpcObjectClient } from "@sagong/client/grpc/grpc-object-client";
+import { createGrpcObjectClient } from "@sagong/client/grpc";
 import { BenchedServer } from "../api/api-server.mjs";
 
 /** Pause between the requests of the other client. */

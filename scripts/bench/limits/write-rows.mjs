@@ -1,6 +1,6 @@
 // @ts-check
 /** Creates and updates of built-in kinds, in each media type. */
-import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
+import { encodeMessage, envelopeHead } from "@sagong/api/codec";
 import * as limits from "@sagong/api/limits";
 import { loadSchema } from "@sagong/api/load-schema";
 import {

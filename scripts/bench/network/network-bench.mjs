@@ -7,9 +7,9 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
-import { connectWithKubeconfig } from "@sagong/orchestrator";
-import { ENDPOINT_SLICES, SERVICES } from "@sagong/orchestrator/api";
+import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
+import { connectWithKubeconfig } from "@sagong/client";
 import { root } from "../../lib/prepare.mjs";
 import { BenchedServer } from "../api/api-server.mjs";
 

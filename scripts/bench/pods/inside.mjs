@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { buildImage, ImageStore, pushImage, startRegistry } from "@sagong/orchestrator/images";
+import { buildImage, ImageStore, pushImage, startRegistry } from "@sagong/node/images";
 
 const RUNTIMES = "../../../packages/node/dist/agent/runtime";
 const { openProcessRuntime } = await import(`${RUNTIMES}/process/process-runtime.js`);

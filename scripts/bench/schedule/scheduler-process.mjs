@@ -38,9 +38,10 @@ process.once("disconnect", () => process.exit(0));
 
 /** @param {Connection} connection */
 async function run({ checkout, endpoint, tls }) {
-  const { createGrpcObjectClient, startScheduler } = await import(
-    `${checkout}/packages/orchestrator/dist/index.js`
+  const { createGrpcObjectClient } = await import(
+    `${checkout}/packages/client/dist/grpc/grpc-object-client.js`
   );
+  const { startScheduler } = await import(`${checkout}/packages/scheduler/dist/start-scheduler.js`);
   const { seededRandom } = await import(`${checkout}/packages/base/dist/index.js`);
   const { realClock, streamLogger } = await import(`${checkout}/packages/base/dist/real/index.js`);
   const clock = realClock();

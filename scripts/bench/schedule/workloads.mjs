@@ -5,7 +5,7 @@
  * own goal is higher.
  */
 
-/** @typedef {import("@sagong/orchestrator/api").Pod} Pod */
+/** @typedef {import("@sagong/api/gen/core-v1").Pod} Pod */
 
 /**
  * @typedef {object} Workload

@@ -11,9 +11,9 @@ import { mergeChunks } from "./merge-chunks.mjs";
 
 /** Entry → its source file. */
 const ENTRIES = {
-  index: "packages/cluster/src/index.ts",
-  client: "packages/cluster/src/client/index.ts",
-  testing: "packages/cluster/src/testing/index.ts",
+  index: "packages/orchestrator/src/index.ts",
+  client: "packages/orchestrator/src/client/index.ts",
+  testing: "packages/orchestrator/src/testing/index.ts",
   operator: "packages/operator/src/index.ts",
   program: "packages/cli/src/program.ts",
   main: "packages/cli/src/main.ts",

@@ -21,7 +21,7 @@ const DISPOSABLE_LIBRARY = '/// <reference lib="esnext.disposable" />\n';
 
 /**
  * @param {{ root: string, folder: string, entries: readonly string[] }} options
- * `entries`: their paths in `folder`, for example `cluster/client/index.d.ts`.
+ * `entries`: their paths in `folder`, for example `orchestrator/client/index.d.ts`.
  */
 export function copyDeclarations({ root, folder, entries }) {
   const packages = join(root, "packages");
@@ -111,8 +111,8 @@ function resolve(packages, from, specifier) {
  */
 function exportOf(packages, name, subpath) {
   const { exports } = JSON.parse(readFileSync(join(packages, name, "package.json"), "utf8"));
-  const { types } = exports[subpath] ?? exports["./*"];
-  return join(name, types.replace("*", subpath.slice("./".length)));
+  const { types } = exports[subpath] ?? exports["./gen/*"];
+  return join(name, types.replace("*", subpath.slice("./gen/".length)));
 }
 
 /**

@@ -15,17 +15,17 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { basename, dirname, join } from "node:path";
 import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { buildImage, hostPlatform, ImageStore } from "@sagong/orchestrator/images";
-import { writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { buildImage, hostPlatform, ImageStore } from "@sagong/node/images";
+import { writeShellRoot } from "@sagong/node/testing";
 import { copyPrograms } from "../../../test/dist/support/debian-images.js";
 import { selfSigned } from "../../../test/dist/support/self-signed.js";
 import { root } from "../../lib/prepare.mjs";
 import { DEBIAN_PROGRAMS, findProgram } from "./requirements.mjs";
 
-/** @typedef {import("@sagong/orchestrator/images").BuildOptions["config"]} Config */
+/** @typedef {import("@sagong/node/images").BuildOptions["config"]} Config */
 
 const SITE = "/usr/local/apache2/htdocs";
 const SERVE_SITE = { Cmd: ["httpd", "-f", "-p", "80", "-h", SITE] };

@@ -7,7 +7,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { realClock } from "@sagong/base/real";
-import { ImageStore } from "@sagong/orchestrator/images";
+import { ImageStore } from "@sagong/node/images";
 
 const HOST = "localhost:5000";
 const FOLDER = "e2e-test-images";

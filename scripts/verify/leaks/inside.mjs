@@ -7,12 +7,12 @@ import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { setTimeout as delay } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { isApiError, PODS, SERVICE_ACCOUNTS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
-import { connectWithKubeconfig } from "@sagong/orchestrator";
-import { isApiError, PODS, SERVICE_ACCOUNTS } from "@sagong/orchestrator/api";
-import { ImageStore } from "@sagong/orchestrator/images";
+import { connectWithKubeconfig } from "@sagong/client";
+import { ImageStore } from "@sagong/node/images";
 
 const { buildTestImage, TEST_IMAGE } =
   await import("../../../packages/node/dist/agent/runtime/cri/testing/test-images.js");

@@ -4,7 +4,7 @@
  * namespaces, custom resources, watches and reads. Each action repeats at its own interval.
  */
 
-/** @typedef {import("../../../packages/cluster/dist/client/index.js").ClusterClient} ClusterClient */
+/** @typedef {import("../../../packages/orchestrator/dist/client/index.js").ClusterClient} ClusterClient */
 
 const SECOND_MS = 1_000;
 const READY = { timeoutMs: 120 * SECOND_MS };

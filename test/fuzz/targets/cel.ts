@@ -1,10 +1,14 @@
 /** CEL as Kubernetes has it: parser, type checker, cost estimate and all functions. */
-import { kubernetesEnvironment } from "@sagong/api/cel/kubernetes-environment";
-import { compile } from "@sagong/api/cel/language/compile";
-import { estimateCost } from "@sagong/api/cel/language/estimate";
-import { CostExceeded } from "@sagong/api/cel/language/run";
-import { typeText } from "@sagong/api/cel/language/types";
-import { CelError, Uint, type Value } from "@sagong/api/cel/language/values";
+import {
+  CelError,
+  compile,
+  CostExceeded,
+  estimateCost,
+  kubernetesEnvironment,
+  typeText,
+  Uint,
+  type Value,
+} from "@sagong/api/cel";
 import { compareExpressions } from "../cel-comparison.js";
 import { CEL_TYPES, expression } from "../cel-expressions.js";
 import type { Dice } from "../dice.js";

@@ -1,6 +1,5 @@
 /** Files with variables (`.env`, `env_file`). Long runs compare with `docker-compose config`. */
-import { ImportError } from "@sagong/orchestrator/import";
-import { parseDotenv } from "@sagong/orchestrator/testing/parsers";
+import { ImportError, parseDotenv } from "@sagong/compose";
 import type { Dice } from "../dice.js";
 import { mutate, nest } from "../mutate.js";
 import { compareWith } from "../programs.js";

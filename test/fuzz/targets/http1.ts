@@ -1,14 +1,15 @@
 /** HTTP/1.1 of the ingress. It may refuse more than llhttp, but must never frame a message differently. */
-import { HeadReader } from "@sagong/network/ingress/http1/head-reader";
-import { ChunkedDecoder } from "@sagong/network/ingress/http1/message/chunked-decoder";
-import { FieldScanner } from "@sagong/network/ingress/http1/message/field-lines";
-import { REQUEST_ROLES, RESPONSE_ROLES } from "@sagong/network/ingress/http1/message/field-roles";
-import { MessageError } from "@sagong/network/ingress/http1/message/message-error";
-import { parseRequestHead } from "@sagong/network/ingress/http1/message/request-head";
 import {
   type BodyEnd,
+  ChunkedDecoder,
+  FieldScanner,
+  HeadReader,
+  MessageError,
+  parseRequestHead,
   parseResponseHead,
-} from "@sagong/network/ingress/http1/message/response-head";
+  REQUEST_ROLES,
+  RESPONSE_ROLES,
+} from "@sagong/network/ingress";
 import type { Dice } from "../dice.js";
 import { type FramedMessage, readWithLlhttp } from "../llhttp.js";
 import { mutate } from "../mutate.js";

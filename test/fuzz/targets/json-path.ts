@@ -1,10 +1,10 @@
 /** JSONPath of `-o jsonpath` and of the columns of custom resources. Long runs compare with kubectl. */
-import { renderTemplate } from "@sagong/api/json-path/eval-json-path";
 import {
   JsonPathError,
   parseJsonPath,
   parseRelaxedPath,
-} from "@sagong/api/json-path/parse-json-path";
+  renderTemplate,
+} from "@sagong/api/json-path";
 import type { Dice } from "../dice.js";
 import { mutate, nest } from "../mutate.js";
 import { compareWith } from "../programs.js";

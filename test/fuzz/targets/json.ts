@@ -1,9 +1,14 @@
 /** JSON of the API server and its clients. Compared with `JSON.parse`, and the fast path with the slow one. */
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { JsonParser, JsonSyntaxError } from "@sagong/api/codec/json-parser";
-import { compactJson } from "@sagong/api/codec/json-text";
-import { duplicateFields, parseJson } from "@sagong/api/codec/parse-json";
-import { splitJsonStream } from "@sagong/client/objects/json-stream";
+import {
+  compactJson,
+  duplicateFields,
+  JsonParser,
+  JsonSyntaxError,
+  parseJson,
+  readJson,
+  writeJson,
+} from "@sagong/api/codec";
+import { splitJsonStream } from "@sagong/client/objects";
 import { jsonText } from "../json-texts.js";
 import { mutate, nest } from "../mutate.js";
 import { expectSame, Fault, type Target, unlessRefused } from "../target.js";

@@ -1,11 +1,17 @@
 /** The protobuf codec of Kubernetes' objects. protobufjs reads the same bytes, with types from our schema. */
-import { ApiError } from "@sagong/api/api-status";
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
-import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { layoutOf, type MessageLayout, shortName } from "@sagong/api/codec/message-layout";
+import { ApiError } from "@sagong/api";
+import {
+  decodeProtobuf,
+  encodeMessage,
+  envelopeHead,
+  layoutOf,
+  type MessageLayout,
+  readJson,
+  shortName,
+  writeJson,
+} from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
-import { isListType, type TypeRef } from "@sagong/api/schema/schema";
+import { isListType, type TypeRef } from "@sagong/api/schema";
 import protobuf from "protobufjs";
 import type { Dice } from "../dice.js";
 import { mutate } from "../mutate.js";

@@ -5,18 +5,16 @@ import {
   dataFrame,
   FrameReader,
   goawayFrame,
+  HEADER_DICTIONARY,
+  HeaderReader,
+  type Headers,
+  HeaderWriter,
   openFrame,
   pingFrame,
   replyFrame,
   resetFrame,
-} from "@sagong/client/streaming/spdy/frame";
-import {
-  HeaderReader,
-  type Headers,
-  HeaderWriter,
-} from "@sagong/client/streaming/spdy/header-block";
-import { HEADER_DICTIONARY } from "@sagong/client/streaming/spdy/header-dictionary";
-import { SpdyError } from "@sagong/client/streaming/spdy/spdy-error";
+  SpdyError,
+} from "@sagong/client/streaming";
 import type { Dice } from "../dice.js";
 import { mutate } from "../mutate.js";
 import { expectSame, Fault, type Target, unlessRefused } from "../target.js";

@@ -1,8 +1,14 @@
 /** Tar archives of images and backups. Long runs compare the entries with GNU tar. */
-import { ImageError } from "@sagong/node/images/image-error";
-import { encodeFileName } from "@sagong/node/images/tar/file-name";
-import { readTar, TAR_BLOCK, type TarEntry } from "@sagong/node/images/tar/read-tar";
-import { TAR_END, tarHeader, tarPadding } from "@sagong/node/images/tar/write-tar";
+import {
+  encodeFileName,
+  ImageError,
+  readTar,
+  TAR_BLOCK,
+  TAR_END,
+  type TarEntry,
+  tarHeader,
+  tarPadding,
+} from "@sagong/node/images";
 import type { Dice } from "../dice.js";
 import { mutate, overwrite } from "../mutate.js";
 import { compareWith } from "../programs.js";

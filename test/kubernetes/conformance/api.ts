@@ -6,8 +6,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { Agent, request } from "node:https";
-import type { KubeObject, ObjectList, Status } from "@sagong/orchestrator/api";
-import { loadKubeconfig } from "@sagong/orchestrator/client";
+import type { KubeObject, ObjectList } from "@sagong/api";
+import type { Status } from "@sagong/api/gen/meta-v1";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { until } from "../../support/until.js";
 import { ObjectWatch } from "./object-watch.js";
 

@@ -2,7 +2,7 @@
  * The life of objects of one kind, through every verb that Kubernetes serves for it. The tests of single kinds give a
  * sample and say what is special.
  */
-import type { ObjectMeta } from "@sagong/orchestrator/api";
+import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { expect } from "vitest";
 import { until } from "../../support/until.js";
 import { type AnyObject, type Api, WAIT_MS } from "./api.js";

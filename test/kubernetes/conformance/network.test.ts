@@ -1,6 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import type { EndpointSlice, Endpoints, Pod, Service } from "@sagong/orchestrator/api";
+import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { beforeAll, describe, expect, it } from "vitest";
 import { until } from "../../support/until.js";
 import { type Method, WAIT_MS } from "./api.js";

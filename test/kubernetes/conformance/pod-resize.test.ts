@@ -1,4 +1,4 @@
-import type { Pod } from "@sagong/orchestrator/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { until } from "../../support/until.js";
 import { WAIT_MS } from "./api.js";

@@ -1,5 +1,5 @@
 /** One cluster for all tests of a file. Pods run as processes of this machine. */
-import { type Cluster, type ClusterSettings, startCluster } from "@sagong/cluster/testing";
+import { type Cluster, type ClusterSettings, startCluster } from "@sagong/orchestrator/testing";
 import { afterAll, beforeAll } from "vitest";
 import { findTool, run } from "../../support/tools.js";
 import { Api } from "./api.js";

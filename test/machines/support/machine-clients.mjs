@@ -15,7 +15,7 @@ import { execFile } from "node:child_process";
 import { get } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import { promisify } from "node:util";
-import { connectCluster, connectStore } from "@sagong/cluster/client";
+import { connectCluster, connectStore } from "@sagong/orchestrator/client";
 
 /**
  * @typedef {object} Seen

@@ -5,7 +5,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { errorText } from "@sagong/base";
-import { type ClusterClient, connectCluster } from "@sagong/cluster/client";
+import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
 import { findTool, run } from "../../support/tools.js";
 
 /** Pauses between writes, so that the control planes get enough CPU time. */

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { freePorts } from "@sagong/base/testing";
-import { ApiBalancer, isServerReady, SERVER_NAME } from "@sagong/orchestrator/joining";
+import { ApiBalancer, isServerReady, SERVER_NAME } from "@sagong/network/balancer";
 import { until } from "../../support/until.js";
 
 const LIMIT_MS = 100_000;

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { findExecutable, toolFolders } from "@sagong/base/real";
-import { writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { writeShellRoot } from "@sagong/node/testing";
 import { copyPrograms } from "../../support/debian-images.js";
 import { Machine } from "../../support/machines.js";
 

@@ -6,7 +6,8 @@
  */
 import { seededRandom } from "@sagong/base";
 import { realClock, streamLogger } from "@sagong/base/real";
-import { connectWithKubeconfig, startIngress } from "@sagong/orchestrator/ingress";
+import { connectWithKubeconfig } from "@sagong/client";
+import { startIngress } from "@sagong/network/ingress";
 
 const [kubeconfig = "", sagong = ""] = process.argv.slice(2);
 const QUICKER = 20;

@@ -1,7 +1,7 @@
 /** A machine with only busybox and the libraries that every Linux with glibc has. It has no Node. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { missingForImages, writeShellRoot } from "@sagong/orchestrator/testing/shell-image";
+import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { copyPrograms } from "../../support/debian-images.js";
 import { type Outcome, run } from "../../support/tools.js";
 

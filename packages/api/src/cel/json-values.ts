@@ -1,6 +1,6 @@
 /** JSON as values of expressions. Nothing is copied: parts that an expression does not read stay as they are. */
 import { integerOf, isInteger } from "../codec/integer.js";
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { keyOf, MapValue, type Value } from "./language/values.js";
 
 /** Converts JSON to a CEL value. Whole numbers become ints, not doubles; objects become maps. */

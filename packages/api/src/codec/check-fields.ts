@@ -4,15 +4,15 @@
  * decoder.
  */
 import { MAX_QUANTITY_CHARACTERS } from "../limits.js";
-import { writeJson } from "./json.js";
-import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.js";
-import { zeroValue } from "../schema/zero-value.js";
 import { parseQuantity, QUANTITY_ERROR } from "../meta/quantity.js";
 import { canonicalTime } from "../meta/time-text.js";
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isListType, type Schema, type TypeFacts, type TypeRef } from "../schema/schema.js";
+import { zeroValue } from "../schema/zero-value.js";
 import { base64FaultAt, canonicalBase64, isBase64 } from "./base64.js";
 import { isInteger, isNumber } from "./integer.js";
+import { writeJson } from "./json.js";
 import type { Occurrences, WholeFloats } from "./json-parser.js";
+import { isTree, type Tree } from "./json-tree.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 

@@ -1,7 +1,7 @@
 /** JSON as Go writes it for Kubernetes: fields sorted by name, and <, >, & escaped. Pure. */
-import { writeJson } from "./json.js";
 import { compareText } from "@sagong/base";
-import { isTree } from "../patch/json-tree.js";
+import { writeJson } from "./json.js";
+import { isTree } from "./json-tree.js";
 
 /** JSON on one line, without a newline at the end. */
 export function compactJson(value: unknown): string {

@@ -2,7 +2,7 @@
 import { compareText } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { compactJson } from "../codec/json-text.js";
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import type { Filter, JsonPath, Operand, Step, TemplateNode } from "./parse-json-path.js";
 import { VisitBudget } from "./visit-budget.js";
 

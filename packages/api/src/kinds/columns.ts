@@ -1,6 +1,6 @@
 /** Columns that several kinds share, with kubectl's texts. */
 import type { LabelSelector } from "../gen/meta-v1.js";
-import { ageOf } from "../printing/duration.js";
+import { ageOf } from "../meta/duration.js";
 import type { KubeObject } from "../resource.js";
 import { selectorText } from "../selectors/label-selector.js";
 import type { Column } from "./kind-definition.js";

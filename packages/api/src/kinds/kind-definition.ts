@@ -15,6 +15,7 @@ import type { Integer } from "../codec/integer.js";
 import type { CheckedTree, FieldCheck } from "../codec/check-fields.js";
 import type { Node } from "../gen/core-v1.js";
 import type { KubeObject, Resource } from "../resource.js";
+import type { SelectableField } from "../selectors/field-selector.js";
 import type { ServiceRanges } from "../service-ranges.js";
 import type { Steps } from "../steps.js";
 import type { User } from "../user.js";
@@ -240,12 +241,6 @@ export interface Column<T extends KubeObject> {
   readonly priority: 0 | 1;
   /** The cell's value. Null if the object has none. */
   cell(object: T, nowMs: number): string | Integer | boolean | null;
-}
-
-export interface SelectableField<S extends KubeObject> {
-  readonly name: string;
-  /** The value that selectors compare. Empty if the field is missing. */
-  read(object: S): string;
 }
 
 /** A part of an object, or an action on it, with its own URL. */

@@ -1,7 +1,7 @@
 /** Strategies and rules that several kinds share. */
+import { equalTrees } from "../codec/json-tree.js";
 import type { PodTemplateSpec } from "../gen/core-v1.js";
 import { dnsLabelError } from "../meta/names.js";
-import { equalTrees } from "../patch/json-tree.js";
 import type { KubeObject } from "../resource.js";
 import { podWarnings } from "../types/pod-warnings.js";
 import type { Rules, Strategy } from "./kind-definition.js";

@@ -1,6 +1,6 @@
 /** The fields that an applied configuration sets. */
 import { compareText } from "@sagong/base";
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import {
   difference,
   type FieldSet,
@@ -11,8 +11,8 @@ import {
   LEAF,
 } from "./field-set.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { fieldStep } from "./path-element.js";
 import { itemsByStep } from "./list-items.js";
+import { fieldStep } from "./path-element.js";
 
 export function appliedFields(shape: FieldShape, object: object): FieldSet {
   return difference(fieldsBelow(shape, object) ?? LEAF, METADATA);

@@ -1,11 +1,11 @@
 /** Property tests of server-side apply with random configurations of a deployment and a fixed seed. */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { equalTrees } from "../codec/json-tree.js";
 import { loadSchema } from "../load-schema.js";
 import type { KubeObject } from "../resource.js";
-import { equalTrees } from "../patch/json-tree.js";
-import { applyConfiguration, type Applied } from "./apply-configuration.js";
 import { appliedFields } from "./applied-fields.js";
+import { applyConfiguration, type Applied } from "./apply-configuration.js";
 import { type FieldSet, intersection, isEmptySet, pathsOf, union } from "./field-set.js";
 import { FieldShapes } from "./field-shape.js";
 import { InitialFields } from "./initial-fields.js";

@@ -3,11 +3,11 @@
  * skipped, so the cost depends on the size of the change.
  */
 import { compareText } from "@sagong/base";
-import { equalTrees, fieldOf, isTree, type Tree } from "../patch/json-tree.js";
+import { equalTrees, fieldOf, isTree, type Tree } from "../codec/json-tree.js";
 import { type FieldSet, type GrowingSet, inOrder, ITSELF, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue, type StructShape, WHOLE } from "./field-shape.js";
-import { fieldStep } from "./path-element.js";
 import { isSameItem, type ItemList, itemsByStep, itemStep } from "./list-items.js";
+import { fieldStep } from "./path-element.js";
 
 /** The difference as two sets. No field is in both. */
 export interface FieldChanges {

@@ -1,9 +1,9 @@
 /** Finds lists in an applied configuration with duplicate items (structured-merge-diff, typed/validate.go). */
+import { isTree } from "../codec/json-tree.js";
 import { MAX_LISTED_ERRORS } from "../limits.js";
-import { isTree } from "../patch/json-tree.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { fieldStep, pathText } from "./path-element.js";
 import { type ItemList, itemStep } from "./list-items.js";
+import { fieldStep, pathText } from "./path-element.js";
 
 /** Each error with its path, for example `.spec.ports: duplicate entries for key [port=80,protocol="TCP"]`. */
 export function duplicateItems(shape: FieldShape, config: unknown): readonly string[] {

@@ -4,7 +4,7 @@
  * whole. Created on demand from the markers in the schema, only as deep as the objects go.
  */
 import { compareText } from "@sagong/base";
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import {
   type FieldFacts,
   isListType,

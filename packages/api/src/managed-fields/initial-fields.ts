@@ -2,7 +2,7 @@
  * Computes the fields of a new object, which all belong to its creator. Pods from the same template
  * have the same fields. A comparison that allocates nothing detects this, and the set is reused.
  */
-import { fieldOf, isTree } from "../patch/json-tree.js";
+import { fieldOf, isTree } from "../codec/json-tree.js";
 import { compareFields, type FieldChanges } from "./compare-fields.js";
 import { type FieldShape, shapeOfValue, type StructShape } from "./field-shape.js";
 import { isSameItem } from "./list-items.js";

@@ -5,10 +5,10 @@
  */
 import { readJson } from "../codec/json.js";
 import { compactJson } from "../codec/json-text.js";
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import type { KubeObject } from "../resource.js";
-import type { FieldConflict } from "./apply-conflict.js";
 import { appliedFields } from "./applied-fields.js";
+import type { FieldConflict } from "./apply-conflict.js";
 import { compareFields } from "./compare-fields.js";
 import { difference, hasPath } from "./field-set.js";
 import type { ObjectApiVersion } from "./object-api-version.js";

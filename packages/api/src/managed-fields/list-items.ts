@@ -1,7 +1,7 @@
 /** Lists whose items have their own owners. Each item is identified by a step. */
+import { isTree } from "../codec/json-tree.js";
 import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
-import { isTree } from "../patch/json-tree.js";
 import { keyStep, valueStep } from "./path-element.js";
 
 export type ItemList = Extract<FieldShape, { readonly type: "keyed" | "set" }>;

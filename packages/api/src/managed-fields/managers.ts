@@ -3,8 +3,8 @@
  * manager that updates has one entry per API version. A manager that applies has a single entry.
  */
 import { compareText } from "@sagong/base";
+import { equalTrees, isTree } from "../codec/json-tree.js";
 import type { ManagedFieldsEntry } from "../gen/meta-v1.js";
-import { equalTrees, isTree } from "../patch/json-tree.js";
 import {
   type FieldSet,
   type GrowingSet,

@@ -3,8 +3,8 @@
  * Lists get the order of the configuration. Items that only the object has stay in front of the
  * next item that both have.
  */
+import { fieldOf, isTree } from "../codec/json-tree.js";
 import { places } from "../patch/element-order.js";
-import { fieldOf, isTree } from "../patch/json-tree.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
 import { type ItemList, itemStep } from "./list-items.js";
 

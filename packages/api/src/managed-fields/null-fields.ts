@@ -3,11 +3,11 @@
  * that is owned as a whole, such as a scalar, is removed. A struct, map or list keeps what others
  * have added to it.
  */
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import { type FieldSet, type GrowingSet, inOrder, isEmptySet, LEAF } from "./field-set.js";
 import { type FieldShape, shapeOfValue } from "./field-shape.js";
-import { fieldStep } from "./path-element.js";
 import { itemsByStep } from "./list-items.js";
+import { fieldStep } from "./path-element.js";
 
 export interface NullFields {
   readonly all: FieldSet;

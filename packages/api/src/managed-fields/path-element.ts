@@ -2,11 +2,11 @@
  * One step of a field's path in FieldsV1: `f:name` for a field or map entry, `k:{"a":1}` for a list
  * item with these keys, `v:"x"` for a value of a set, `i:0` for a position in a list.
  */
-import { readJson, writeJson } from "../codec/json.js";
 import { compareText } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
+import { readJson, writeJson } from "../codec/json.js";
 import { escaped } from "../codec/json-text.js";
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 
 export function fieldStep(name: string): string {
   return `f:${name}`;

@@ -1,9 +1,9 @@
 /** Removes fields from an object. */
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import { type FieldSet, hasItself } from "./field-set.js";
 import { type FieldShape, shapeOfValue, WHOLE } from "./field-shape.js";
-import { fieldStep } from "./path-element.js";
 import { itemStep } from "./list-items.js";
+import { fieldStep } from "./path-element.js";
 
 export function removeFields<T extends object>(shape: FieldShape, object: T, gone: FieldSet): T {
   return without(shape, object, gone) as T; // Never empty: the object's name has no owner.

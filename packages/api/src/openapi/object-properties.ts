@@ -1,5 +1,5 @@
 /** References between OpenAPI definitions, and the properties that all objects and all lists have. */
-import type { Tree } from "../patch/json-tree.js";
+import type { Tree } from "../codec/json-tree.js";
 import { descriptionOf } from "./descriptions.js";
 
 export type Dialect = "v2" | "v3";

@@ -1,5 +1,5 @@
 /** The parts of OpenAPI v3 documents that describe types, in the form that API servers use. */
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 
 export interface TypeSchema {
   readonly description?: string;

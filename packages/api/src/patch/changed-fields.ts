@@ -1,6 +1,6 @@
 /** Finds the fields that differ between two versions of an object. Ignores fields that the server manages. Pure. */
+import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
 import { hideChangedValues, isSecret } from "../hide-secret-values.js";
-import { equalTrees, isTree, type Tree } from "./json-tree.js";
 
 export interface FieldChange {
   /** The path, for example `spec.template.spec.containers[main].image`. */

@@ -3,7 +3,7 @@
  * list is copied once, before its first change. Unchanged parts are shared with the original.
  */
 import { ApiError } from "../api-status.js";
-import { fieldOf, isTree } from "./json-tree.js";
+import { fieldOf, isTree } from "../codec/json-tree.js";
 
 export type JsonPath = readonly string[];
 

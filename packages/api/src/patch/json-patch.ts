@@ -1,11 +1,11 @@
 /** JSON patch (RFC 6902), with limits on its size. The time is linear in the patch and the document. */
-import { writeJson } from "../codec/json.js";
 import { ApiError, badRequest } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";
+import { writeJson } from "../codec/json.js";
+import { copyTree, equalTrees, isTree } from "../codec/json-tree.js";
 import { MAX_COPIED_BYTES, MAX_PATCH_OPERATIONS } from "../limits.js";
 import { runAtOnce, type Steps } from "../steps.js";
 import { JsonDraft, type JsonPath } from "./json-draft.js";
-import { copyTree, equalTrees, isTree } from "./json-tree.js";
 
 /** Applies the patch. Throws `ApiError` if the patch is malformed or does not fit the document. */
 export function jsonPatch(document: unknown, patch: unknown): unknown {

@@ -1,8 +1,8 @@
 /** Merges lists for strategic merge patches: sets of scalars, and lists whose items have a key. */
-import { writeJson } from "../codec/json.js";
 import { plainError } from "../api-status.js";
+import { writeJson } from "../codec/json.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { inOrder, places } from "./element-order.js";
-import { isTree, type Tree } from "./json-tree.js";
 
 export function mergeScalars(
   live: readonly unknown[],

@@ -1,5 +1,5 @@
 /** JSON merge patch (RFC 7386), with Kubernetes' handling of null in lists. */
-import { equalTrees, fieldOf, isTree, type Tree } from "./json-tree.js";
+import { equalTrees, fieldOf, isTree, type Tree } from "../codec/json-tree.js";
 
 export function mergePatch(document: unknown, patch: unknown): unknown {
   if (Array.isArray(patch)) return withoutNulls(patch);

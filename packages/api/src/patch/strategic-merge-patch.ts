@@ -9,13 +9,13 @@
  *
  * The document itself is never changed. The result shares its unchanged parts.
  */
+import { badRequest, plainError } from "../api-status.js";
 import { checkTree } from "../codec/check-size.js";
 import { writeJson } from "../codec/json.js";
-import { badRequest, plainError } from "../api-status.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { MAX_REMERGED_VALUES, tooMany } from "../limits.js";
 import type { Schema, TypeRef } from "../schema/schema.js";
 import { inOrder } from "./element-order.js";
-import { isTree, type Tree } from "./json-tree.js";
 import { keyOfItem, liveOrder, mergeKeyed, mergeScalars, withinOrder } from "./merge-lists.js";
 import { type PatchField, patchFieldOf } from "./patch-field.js";
 

@@ -4,7 +4,7 @@
  */
 import { numberOf } from "../codec/integer.js";
 import { pathBelow, type WholeFloats } from "../codec/json-parser.js";
-import { isTree } from "./json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 
 /** Puts a symbol in the place of each of these numbers. Equal texts have the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {

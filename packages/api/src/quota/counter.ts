@@ -9,10 +9,10 @@ import { qualifiedResource } from "../api-status.js";
 import type { ScopedResourceSelectorRequirement } from "../gen/core-v1.js";
 import type { KubeObject, Resource } from "../resource.js";
 import type { ResourceList } from "../types/pod-totals.js";
-import { CLAIM_COUNTER } from "../kinds/core/persistent-volume-claim-quota.js";
-import { POD_COUNTER } from "../kinds/core/pod-quota.js";
-import { RESOURCE_CLAIM_COUNTER } from "../kinds/resource/resource-claim-quota.js";
-import { SERVICE_COUNTER } from "../kinds/core/service-quota.js";
+import { CLAIM_COUNTER } from "./persistent-volume-claim-quota.js";
+import { POD_COUNTER } from "./pod-quota.js";
+import { RESOURCE_CLAIM_COUNTER } from "./resource-claim-quota.js";
+import { SERVICE_COUNTER } from "./service-quota.js";
 
 export interface QuotaCounter<T extends KubeObject = KubeObject> {
   /** Whether a quota's `hard` can limit objects of this kind under this name. */

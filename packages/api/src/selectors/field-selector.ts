@@ -5,10 +5,21 @@
  * itself.
  */
 import { badRequest, isApiError } from "../api-status.js";
-import type { KindDefinition, SelectableField } from "../kinds/kind-definition.js";
 import type { KubeObject } from "../resource.js";
 
 export type FieldMatcher = (object: KubeObject) => boolean;
+
+export interface SelectableField<S extends KubeObject> {
+  readonly name: string;
+  /** The value that selectors compare. Empty if the field is missing. */
+  read(object: S): string;
+}
+
+/** The part of a kind's definition that field selectors need. */
+interface SelectableKind {
+  readonly namespaced: boolean;
+  readonly selectableFields: readonly SelectableField<KubeObject>[];
+}
 
 const NAME: SelectableField<KubeObject> = {
   name: "metadata.name",
@@ -23,10 +34,7 @@ const NAMESPACE: SelectableField<KubeObject> = {
  * Parses a selector. The returned matcher takes objects in their stored form. Throws `ApiError`
  * BadRequest if the text is malformed or the kind does not support a field.
  */
-export function parseFieldSelector(
-  kind: Pick<KindDefinition, "namespaced" | "selectableFields">,
-  text: string,
-): FieldMatcher {
+export function parseFieldSelector(kind: SelectableKind, text: string): FieldMatcher {
   const requirements = fieldTerms(text).map(({ name, ...rest }) => ({
     field: fieldOf(kind, name),
     ...rest,
@@ -84,7 +92,7 @@ function unescaped(value: string): string {
 }
 
 function fieldOf(
-  { namespaced, selectableFields }: Pick<KindDefinition, "namespaced" | "selectableFields">,
+  { namespaced, selectableFields }: SelectableKind,
   name: string,
 ): SelectableField<KubeObject> {
   // Kinds without selectable fields of their own always accept metadata.namespace, even if they are

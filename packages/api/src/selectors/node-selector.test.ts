@@ -1,4 +1,4 @@
-import { nodeOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { NodeSelectorRequirement, NodeSelectorTerm } from "../gen/core-v1.js";
 import { matchesTerm } from "./node-selector.js";

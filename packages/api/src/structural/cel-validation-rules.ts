@@ -8,7 +8,7 @@ import type { TypeProvider } from "../cel/language/environment.js";
 import { CostExceeded, type Inputs } from "../cel/language/run.js";
 import { CelError, Optional, type Value } from "../cel/language/values.js";
 import { isInteger } from "../codec/integer.js";
-import { equalTrees, isTree } from "../patch/json-tree.js";
+import { equalTrees, isTree } from "../codec/json-tree.js";
 import { runAtOnce, type Steps } from "../steps.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { type CompiledRule, RuleCompiler } from "./compile-rule.js";

@@ -2,12 +2,12 @@
  * Validates each default against its own schema. Otherwise nobody could create an object with an
  * invalid default.
  */
-import { equalTrees } from "../patch/json-tree.js";
+import { equalTrees } from "../codec/json-tree.js";
 import { FieldErrors } from "../validation/field-errors.js";
+import { ValidationRules } from "./cel-validation-rules.js";
 import { pruneDefault } from "./prune.js";
 import { hasDefault, type StructuralNode } from "./structural-node.js";
 import { checkUniqueItems } from "./unique-items.js";
-import { ValidationRules } from "./cel-validation-rules.js";
 import { checkValue, ValueRules } from "./value-rules.js";
 
 export function checkDefaults(node: StructuralNode, path: string, errors: FieldErrors): void {

@@ -3,7 +3,7 @@
  * it is served, always with the same schema, so a valid schema is not checked again. Call
  * `loadSchemaRules()` first.
  */
-import { equalTrees } from "../patch/json-tree.js";
+import { equalTrees } from "../codec/json-tree.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 import { schemaRules } from "./load-schema-rules.js";

@@ -5,7 +5,7 @@
  */
 import { CelError } from "../cel/language/values.js";
 import { pattern } from "../cel/standard/pattern.js";
-import { equalTrees, isTree } from "../patch/json-tree.js";
+import { equalTrees, isTree } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 

@@ -2,9 +2,9 @@
  * Validates objects inside of an object (`x-kubernetes-embedded-resource`): they need a kind, a
  * version and valid metadata.
  */
+import { isTree, type Tree } from "../codec/json-tree.js";
 import type { ObjectMeta } from "../gen/meta-v1.js";
 import { dnsLetterLabelErrors } from "../meta/names.js";
-import { isTree, type Tree } from "../patch/json-tree.js";
 import { FieldErrors } from "../validation/field-errors.js";
 import { validateMeta } from "../validation/validate-meta.js";
 import { OBJECT_META } from "./object-meta.js";

@@ -3,7 +3,7 @@
  * fields that are missing, or are null although the schema does not allow it. A default is itself
  * completed only by the defaults of its own schema.
  */
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { hasDefault, type StructuralNode } from "./structural-node.js";
 
 /** Returns the completed value. Unchanged parts are not copied, and all uses of a default share it. */

@@ -1,6 +1,6 @@
 /** Finds the previous value of a list item in an update. This is only possible for lists with keys. */
 import { writeJson } from "../codec/json.js";
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
 /** The value before an update, or undefined if it cannot be determined. FieldErrors that it already had are allowed. */

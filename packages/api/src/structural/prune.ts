@@ -2,7 +2,7 @@
  * Removes fields that the schema does not have
  * (k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning). Unchanged parts are not copied.
  */
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { OBJECT_META } from "./object-meta.js";
 import { hasDefault, META_FIELDS, type StructuralNode } from "./structural-node.js";
 

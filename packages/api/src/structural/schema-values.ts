@@ -1,7 +1,6 @@
 /** JSON as values of expressions, with the types of a schema (schema/cel/values.go). */
-import { decodeBase64 } from "../codec/base64.js";
-import { isInteger, isNumber } from "../codec/integer.js";
 import { jsonValue } from "../cel/json-values.js";
+import type { CelType } from "../cel/language/types.js";
 import {
   CelError,
   MapValue,
@@ -9,9 +8,10 @@ import {
   UnorderedList,
   type Value,
 } from "../cel/language/values.js";
-import type { CelType } from "../cel/language/types.js";
 import { parseDuration, parseTimestamp } from "../cel/standard/times.js";
-import { equalTrees, isTree, type Tree } from "../patch/json-tree.js";
+import { decodeBase64 } from "../codec/base64.js";
+import { isInteger, isNumber } from "../codec/integer.js";
+import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
 import type { DeclaredSchema } from "./declared-schema.js";
 
 export function schemaValue(json: unknown, schema: DeclaredSchema): Value {

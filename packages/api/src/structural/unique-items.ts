@@ -1,7 +1,7 @@
 /** Checks that sets have no duplicate values, and lists with keys no duplicate keys. */
 import { writeJson } from "../codec/json.js";
 import { sorted } from "../codec/json-text.js";
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import type { StructuralNode } from "./structural-node.js";
 

@@ -5,9 +5,10 @@
  */
 import { RE2JS } from "re2js";
 import { type Integer, isInteger, isNumber } from "../codec/integer.js";
-import { equalTrees, isTree, type Tree } from "../patch/json-tree.js";
-import { type Before, previousItems } from "./previous-items.js";
+import { equalTrees, isTree, type Tree } from "../codec/json-tree.js";
+import { formatCheck } from "../meta/value-formats.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
+import { type Before, previousItems } from "./previous-items.js";
 import {
   invalidValue,
   missingField,
@@ -18,7 +19,6 @@ import {
   ValueResult,
   wrongType,
 } from "./value-error.js";
-import { formatCheck } from "./value-formats.js";
 
 /**
  * The prepared rules of a schema. Rules for parts are created on demand, because most objects have

@@ -2,7 +2,7 @@
 import { ipFamilyOf, isLoopback, specialIpError } from "../meta/ip-address.js";
 import { legacyIpError } from "../meta/ip-range.js";
 import { dnsSubdomainError } from "../meta/names.js";
-import type { Check } from "./checks.js";
+import type { Check } from "../validation/checks.js";
 
 export const checkIp: Check<string> = (ip, at, errors) => {
   const error = legacyIpError(ip);

@@ -1,4 +1,4 @@
-import { podErrors } from "@sagong/orchestrator/testing/pod-errors";
+import { podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 import { NAME_PART } from "../testing/name-forms.js";
 

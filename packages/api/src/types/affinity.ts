@@ -14,9 +14,9 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
 } from "../meta/names.js";
+import { all, type Check, each, fields, formed, required } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, type Check, each, fields, formed, required } from "./checks.js";
-import { checkLabelSelector, checkOperands } from "./label-selector.js";
+import { checkLabelSelector, checkOperands } from "../validation/label-selector.js";
 import { checkLabelKeys } from "./label-keys.js";
 
 function checkNodeLabel(

@@ -3,15 +3,15 @@ import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.js"
 import type { EndpointPort } from "../gen/discovery-v1.js";
 import type { Schema } from "../schema/schema.js";
 import type { FieldErrors } from "../validation/field-errors.js";
+import { LABEL_SELECTOR } from "../validation/label-selector.js";
+import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
 import { CONTAINER } from "./container.js";
-import { LABEL_SELECTOR } from "./label-selector.js";
 import { mapOf, mapTypes, pathText } from "./map-types.js";
 import { POD_SPEC } from "./pod-spec.js";
 import { POD_TEMPLATE } from "./pod-template.js";
 import { PROBE } from "./probe.js";
 import { GRPC_ACTION, HTTP_GET_ACTION } from "./probe-and-lifecycle-handlers.js";
 import { QUANTITY, RESOURCE_LIST } from "./quantity.js";
-import { defaulted, type TypeDefinition } from "./type-definition.js";
 import {
   AZURE_DISK_SOURCE,
   CLAIM_SPEC,

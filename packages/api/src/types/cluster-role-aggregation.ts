@@ -3,8 +3,8 @@
  * clusterrole-aggregation. Pure.
  */
 import { compareText } from "@sagong/base";
+import { equalTrees } from "../codec/json-tree.js";
 import type { ClusterRole, PolicyRule } from "../gen/rbac-v1.js";
-import { equalTrees } from "../patch/json-tree.js";
 import { matchesLabels } from "../selectors/label-selector.js";
 
 /**

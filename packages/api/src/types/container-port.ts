@@ -1,8 +1,17 @@
 /** Ports of containers, and the host ports that lead to them. */
 import type { Container, ContainerPort } from "../gen/core-v1.js";
 import { portNameErrors } from "../meta/formats.js";
+import {
+  all,
+  between,
+  type Check,
+  each,
+  fields,
+  formed,
+  oneOf,
+  whole,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, between, type Check, each, fields, formed, oneOf, whole } from "./checks.js";
 
 export const PROTOCOLS: readonly string[] = ["SCTP", "TCP", "UDP"];
 export const checkPortNumber: Check<number> = between(1, 65_535);

@@ -1,4 +1,4 @@
-import { containerErrors, podErrors } from "@sagong/orchestrator/testing/pod-errors";
+import { containerErrors, podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 import { LABEL } from "../testing/name-forms.js";
 

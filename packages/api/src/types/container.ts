@@ -10,16 +10,16 @@ import type {
   Volume,
 } from "../gen/core-v1.js";
 import { dnsLabelErrors } from "../meta/names.js";
+import { type Check, each, fields, formed, oneOf, required } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, each, fields, formed, oneOf, required } from "./checks.js";
+import { type TypeDefinition, withDefaults } from "../validation/type-definition.js";
 import { checkPorts } from "./container-port.js";
 import { checkVariables, checkVariableSources } from "./env-var.js";
-import { checkLifecycle } from "./probe-and-lifecycle-handlers.js";
-import { checkMounts } from "./volume-mounts.js";
 import { PROBES } from "./probe.js";
+import { checkLifecycle } from "./probe-and-lifecycle-handlers.js";
 import { checkClaims, checkContainerResources } from "./resource-requirements.js";
 import { checkSecurityContext } from "./security-context.js";
-import { type TypeDefinition, withDefaults } from "./type-definition.js";
+import { checkMounts } from "./volume-mounts.js";
 
 export const CONTAINER: TypeDefinition<Container> = {
   complete: (container) =>

@@ -1,8 +1,8 @@
 /** Fields of a pod that its containers can read through variables and files (the downward API). */
 import type { ObjectFieldSelector, ResourceFieldSelector } from "../gen/core-v1.js";
 import { qualifiedNameErrors } from "../meta/names.js";
+import { type Check, isEmpty } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, isEmpty } from "./checks.js";
 
 const ANYWHERE = ["metadata.name", "metadata.namespace", "metadata.uid"];
 /** Only for variables, which keep the value from the container's start and hold a single text. */

@@ -8,8 +8,8 @@ import type {
 } from "../gen/core-v1.js";
 import { backstepErrors, configKeyErrors, variableNameErrors } from "../meta/formats.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
+import { all, type Check, each, fields, formed, required, whole } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, type Check, each, fields, formed, required, whole } from "./checks.js";
 import { checkVariableField, checkVariableResource } from "./downward-api.js";
 
 const TOO_MANY = "may not have more than one field specified at a time";

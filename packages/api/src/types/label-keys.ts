@@ -5,8 +5,7 @@
 import type { LabelSelector } from "../gen/meta-v1.js";
 import { indexIn, isIn } from "../list-search.js";
 import { qualifiedNameErrors } from "../meta/names.js";
-import type { Check } from "./checks.js";
-import { each, formed } from "./checks.js";
+import { type Check, each, formed } from "../validation/checks.js";
 
 interface Keyed {
   readonly labelSelector?: LabelSelector | undefined;

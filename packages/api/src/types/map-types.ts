@@ -3,7 +3,7 @@
  * before their contents, and scalars with their own type, such as quantities. Unchanged parts are
  * not copied.
  */
-import { isTree } from "../patch/json-tree.js";
+import { isTree } from "../codec/json-tree.js";
 import { isListType, type Schema, type TypeRef } from "../schema/schema.js";
 
 /** The place of a part, as a linked list. `pathText` formats it for messages. */

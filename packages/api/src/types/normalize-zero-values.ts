@@ -8,7 +8,7 @@
  * A field whose Go type is a pointer keeps its zero and can be missing: `replicas: 0` does not mean
  * that `replicas` is not set.
  */
-import { isTree, type Tree } from "../patch/json-tree.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
 import { type FieldFacts, isListType, type Schema, type TypeRef } from "../schema/schema.js";
 import { zeroValue } from "../schema/zero-value.js";
 import { mapTypes } from "./map-types.js";

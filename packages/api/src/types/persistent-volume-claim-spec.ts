@@ -5,10 +5,10 @@ import type {
   TypedObjectReference,
 } from "../gen/core-v1.js";
 import { dnsLabelErrors, dnsSubdomainErrors } from "../meta/names.js";
+import { all, type Check, fields, formed, oneOf, required } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
+import { checkLabels, checkLabelSelector } from "../validation/label-selector.js";
 import { validateAnnotations } from "../validation/validate-annotations.js";
-import { all, type Check, fields, formed, oneOf, required } from "./checks.js";
-import { checkLabels, checkLabelSelector } from "./label-selector.js";
 import { amountOf } from "./resource-requirements.js";
 
 const ACCESS_MODES = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];

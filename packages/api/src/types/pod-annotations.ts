@@ -2,8 +2,8 @@
 import type { PodSpec } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
 import { relativePathErrors } from "../meta/formats.js";
+import { formed } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { formed } from "./checks.js";
 import { MIRROR_ANNOTATION } from "./mirror-pod.js";
 
 const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";

@@ -1,8 +1,8 @@
 /** Host names and DNS settings of pods (k8s.io/kubernetes validatePodDNSConfig). */
 import type { HostAlias, PodDNSConfig, PodSpec } from "../gen/core-v1.js";
 import { dnsSubdomainErrors } from "../meta/names.js";
+import { type Check, each, fields, formed, isEmpty } from "../validation/checks.js";
 import { checkIp } from "./address.js";
-import { type Check, each, fields, formed, isEmpty } from "./checks.js";
 
 export const checkHostAliases: Check<readonly HostAlias[]> = each(
   fields<HostAlias>({ ip: checkIp, hostnames: each(formed(dnsSubdomainErrors)) }),

@@ -1,6 +1,6 @@
 /** Fields that apply to only one operating system (k8s.io/kubernetes validateOS). */
 import type { PodSecurityContext, PodSpec, SecurityContext } from "../gen/core-v1.js";
-import type { Check } from "./checks.js";
+import type { Check } from "../validation/checks.js";
 
 const NAMES = ["linux", "windows"];
 

@@ -1,7 +1,7 @@
 /** Resources for a whole pod must be enough for all its containers together (KEP-2837). */
 import type { PodSpec } from "../gen/core-v1.js";
 import { quantityLike } from "../meta/canonical-quantity.js";
-import type { Check } from "./checks.js";
+import type { Check } from "../validation/checks.js";
 import { podTotals } from "./pod-totals.js";
 import { checkPodResource, isHugePages } from "./resource-name.js";
 import { amountOf, checkRequirements } from "./resource-requirements.js";

@@ -5,8 +5,6 @@
 import type { PodResourceClaim, PodSpec, Volume } from "../gen/core-v1.js";
 import { isIn } from "../list-search.js";
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../meta/names.js";
-import type { FieldErrors } from "../validation/field-errors.js";
-import { checkAffinity } from "./affinity.js";
 import {
   all,
   between,
@@ -17,8 +15,11 @@ import {
   formed,
   oneOf,
   required,
-} from "./checks.js";
-import { checkLabels } from "./label-selector.js";
+} from "../validation/checks.js";
+import type { FieldErrors } from "../validation/field-errors.js";
+import { checkLabels } from "../validation/label-selector.js";
+import { type TypeDefinition, withDefaults } from "../validation/type-definition.js";
+import { checkAffinity } from "./affinity.js";
 import { checkContainers } from "./pod-containers.js";
 import { checkDns, checkHostAliases } from "./pod-network.js";
 import { checkOs } from "./pod-os.js";
@@ -28,7 +29,6 @@ import { checkPodSecurityContext } from "./security-context.js";
 import { checkSysctls } from "./sysctl.js";
 import { checkTolerations } from "./toleration.js";
 import { checkSpread } from "./topology-spread.js";
-import { type TypeDefinition, withDefaults } from "./type-definition.js";
 import { checkVolumeSource } from "./volume-source.js";
 
 export const POD_SPEC: TypeDefinition<PodSpec> = {

@@ -1,11 +1,11 @@
 /** Pod templates of controllers (k8s.io/kubernetes ValidatePodTemplateSpec). */
 import type { PodTemplateSpec } from "../gen/core-v1.js";
 import type { FieldErrors } from "../validation/field-errors.js";
+import { checkLabels } from "../validation/label-selector.js";
+import type { TypeDefinition } from "../validation/type-definition.js";
 import { validateAnnotations } from "../validation/validate-annotations.js";
-import { checkLabels } from "./label-selector.js";
 import { checkPodAnnotations } from "./pod-annotations.js";
 import { checkPodSpec } from "./pod-spec.js";
-import type { TypeDefinition } from "./type-definition.js";
 
 export const POD_TEMPLATE: TypeDefinition<PodTemplateSpec> = { check: checkPodTemplate };
 

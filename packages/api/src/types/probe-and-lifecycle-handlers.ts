@@ -10,10 +10,18 @@ import type {
   TCPSocketAction,
 } from "../gen/core-v1.js";
 import { headerNameErrors } from "../meta/formats.js";
+import {
+  type Check,
+  fields,
+  formed,
+  oneOf,
+  required,
+  source,
+  whole,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, fields, formed, oneOf, required, source, whole } from "./checks.js";
+import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
 import { checkPortReference } from "./container-port.js";
-import { defaulted, type TypeDefinition } from "./type-definition.js";
 
 export const HTTP_GET_ACTION: TypeDefinition<HTTPGetAction> = defaulted<HTTPGetAction>({
   path: "/",

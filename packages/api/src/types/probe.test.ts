@@ -1,4 +1,4 @@
-import { containerErrors } from "@sagong/orchestrator/testing/pod-errors";
+import { containerErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 
 const exec = { command: ["true"] };

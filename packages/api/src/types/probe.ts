@@ -1,10 +1,10 @@
 /** Probes: their intervals, thresholds and handlers. */
 import type { Probe } from "../gen/core-v1.js";
+import { all, type Check, fields, positive } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
+import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
 import { notNegative } from "../validation/validate-amount.js";
-import { all, type Check, fields, positive } from "./checks.js";
 import { checkQuestion } from "./probe-and-lifecycle-handlers.js";
-import { defaulted, type TypeDefinition } from "./type-definition.js";
 
 export const PROBE: TypeDefinition<Probe> = defaulted<Probe>({
   timeoutSeconds: 1,

@@ -1,6 +1,6 @@
 /** Quantities in canonical form. */
 import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.js";
-import type { TypeDefinition } from "./type-definition.js";
+import type { TypeDefinition } from "../validation/type-definition.js";
 
 export const QUANTITY: TypeDefinition<string> = { complete: canonicalQuantity };
 

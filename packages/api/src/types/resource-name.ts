@@ -1,6 +1,6 @@
 /** Names of resources, depending on where they are used (pkg/apis/core/helper, validateResourceName). */
 import { qualifiedNameErrors } from "../meta/names.js";
-import type { Check } from "./checks.js";
+import type { Check } from "../validation/checks.js";
 
 const OF_CONTAINERS = ["cpu", "memory", "ephemeral-storage"];
 /** Resources that count objects. */

@@ -1,10 +1,10 @@
 /** Requests and limits of containers and pods (k8s.io/kubernetes validateResourceRequirements). */
 import type { ResourceClaim, ResourceRequirements } from "../gen/core-v1.js";
 import { isIn } from "../list-search.js";
-import { parseQuantity } from "../meta/quantity.js";
 import { dnsLabelErrors } from "../meta/names.js";
+import { parseQuantity } from "../meta/quantity.js";
+import { type Check, formed } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, formed } from "./checks.js";
 import { checkContainerResource, isHugePages, isOvercommitted, isWhole } from "./resource-name.js";
 
 const NANO_PER_UNIT = 1_000_000_000n;

@@ -1,4 +1,4 @@
-import { containerErrors, podErrors } from "@sagong/orchestrator/testing/pod-errors";
+import { containerErrors, podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 
 const ID = "must be between 0 and 2147483647, inclusive";

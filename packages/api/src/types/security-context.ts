@@ -8,8 +8,8 @@ import type {
 } from "../gen/core-v1.js";
 import { relativePathErrors } from "../meta/formats.js";
 import { dnsSubdomainErrors } from "../meta/names.js";
+import { all, between, type Check, each, fields, formed, oneOf } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, between, type Check, each, fields, formed, oneOf } from "./checks.js";
 
 /** User and group ids: non-negative int32 values. */
 const ID = between(0, 0x7fff_ffff);

@@ -1,8 +1,8 @@
 /** Taints of nodes and tolerations of pods (k8s.io/kubernetes ValidateTolerations). */
 import type { Taint, Toleration } from "../gen/core-v1.js";
 import { labelValueErrors, qualifiedNameErrors } from "../meta/names.js";
+import { type Check, each, fields, formed, oneOf, required, whole } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { type Check, each, fields, formed, oneOf, required, whole } from "./checks.js";
 
 const OPERATORS = ["Equal", "Exists"];
 const EFFECT = oneOf("NoSchedule", "PreferNoSchedule", "NoExecute");

@@ -1,9 +1,18 @@
 /** Distribution of pods over zones and nodes (k8s.io/kubernetes validateTopologySpreadConstraints). */
 import type { TopologySpreadConstraint } from "../gen/core-v1.js";
+import {
+  all,
+  type Check,
+  each,
+  fields,
+  oneOf,
+  positive,
+  required,
+  whole,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, type Check, each, fields, oneOf, positive, required, whole } from "./checks.js";
+import { checkLabelSelector } from "../validation/label-selector.js";
 import { checkLabelKeys } from "./label-keys.js";
-import { checkLabelSelector } from "./label-selector.js";
 
 const POLICY = oneOf("Honor", "Ignore");
 

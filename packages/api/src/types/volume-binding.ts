@@ -63,7 +63,7 @@ export function isHeldBy(volume: PersistentVolume, { metadata }: PersistentVolum
 }
 
 /** Whether the volume is reserved for this claim: by name, and also by uid if the volume has one. */
-export function isReservedFor(
+export function isVolumeReservedFor(
   { spec }: PersistentVolume,
   { metadata }: PersistentVolumeClaim,
 ): boolean {
@@ -95,7 +95,7 @@ export function findVolume(
   const fitting = volumes.filter(
     (volume) => fits(volume, claim) && (!node || isWithinReach(volume, node)),
   );
-  const reserved = fitting.find((volume) => isReservedFor(volume, claim));
+  const reserved = fitting.find((volume) => isVolumeReservedFor(volume, claim));
   if (reserved) return reserved;
   const free = fitting.filter(({ spec }) => !spec?.claimRef);
   return free.toSorted((a, b) => (sizeOf(a) < sizeOf(b) ? -1 : 1))[0];

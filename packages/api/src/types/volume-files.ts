@@ -13,10 +13,19 @@ import type {
   VolumeProjection,
 } from "../gen/core-v1.js";
 import { volumePathErrors } from "../meta/formats.js";
+import {
+  all,
+  type Check,
+  each,
+  fields,
+  formed,
+  isEmpty,
+  oneOf,
+  required,
+} from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { all, type Check, each, fields, formed, isEmpty, oneOf, required } from "./checks.js";
+import { checkLabelSelector } from "../validation/label-selector.js";
 import { checkFileField, checkFileResource } from "./downward-api.js";
-import { checkLabelSelector } from "./label-selector.js";
 
 const MODE: Check<number> = (mode, at, errors) => {
   if (mode < 0 || mode > 0o777)

@@ -2,8 +2,8 @@
 import type { Container, Volume, VolumeDevice, VolumeMount } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";
 import { backstepErrors, relativePathErrors } from "../meta/formats.js";
+import { formed, oneOf } from "../validation/checks.js";
 import type { FieldErrors } from "../validation/field-errors.js";
-import { formed, oneOf } from "./checks.js";
 
 const PROPAGATIONS = oneOf("Bidirectional", "HostToContainer", "None");
 const RECURSIONS = oneOf("Disabled", "Enabled", "IfPossible");

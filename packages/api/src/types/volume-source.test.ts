@@ -1,4 +1,4 @@
-import { containerErrors, podErrors } from "@sagong/orchestrator/testing/pod-errors";
+import { containerErrors, podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 
 const MODE = "must be a number between 0 and 0777 (octal), both inclusive";

@@ -43,7 +43,7 @@ import {
   oneOf,
   required,
   source,
-} from "./checks.js";
+} from "../validation/checks.js";
 import { checkClaimTemplate } from "./persistent-volume-claim-spec.js";
 import {
   checkConfigFiles,

@@ -10,8 +10,8 @@ import type {
   ServiceAccountTokenProjection,
   Volume,
 } from "../gen/core-v1.js";
+import { defaulted, type TypeDefinition } from "../validation/type-definition.js";
 import { defaultPullPolicy } from "./container.js";
-import { defaulted, type TypeDefinition } from "./type-definition.js";
 
 export const VOLUME: TypeDefinition<Volume> = {
   complete: (volume) => {

@@ -1,5 +1,5 @@
 /** Checks for numbers, and for numbers or percentages (`3` or `25%`). */
-import { equalTrees } from "../patch/json-tree.js";
+import { equalTrees } from "../codec/json-tree.js";
 import type { FieldErrors } from "./field-errors.js";
 
 export type Amount = number | string | undefined;

@@ -11,8 +11,8 @@ import {
   pathSegmentErrors,
   qualifiedNameErrors,
 } from "../meta/names.js";
-import { checkLabels } from "../types/label-selector.js";
 import type { FieldErrors } from "./field-errors.js";
+import { checkLabels } from "./label-selector.js";
 import { validateAnnotations } from "./validate-annotations.js";
 
 export interface MetaRules {

@@ -1,8 +1,8 @@
 /** Checks optional label selectors. */
 import type { LabelSelector } from "../gen/meta-v1.js";
 import type { Given } from "../resource.js";
-import { checkLabelSelector } from "../types/label-selector.js";
 import type { FieldErrors } from "./field-errors.js";
+import { checkLabelSelector } from "./label-selector.js";
 
 export function validateSelector(
   selector: Given<LabelSelector> | undefined,

@@ -1,5 +1,4 @@
-import { POD } from "@sagong/api/kinds/core/pod";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { type KindDefinition, POD } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../registry/write-context.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";

@@ -2,18 +2,17 @@
  * Runs the admission plug-ins for writes, one after the other. The relevant plug-ins are determined
  * once per kind of write. A plug-in that has nothing to check costs only a function call.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
+import { type KubeObject, qualifiedResource } from "@sagong/api";
 import type {
   AdmissionPlugin,
   AdmissionReader,
   AdmissionRequest,
   AdmissionRounds,
 } from "./admission.js";
-import { WriteKindCache, type KindOfWrite } from "./write-kind-cache.js";
 import { isHostProcessCheck } from "./pod-security/host-processes.js";
 import { POD_SECURITY } from "./pod-security/pod-security.js";
 import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.js";
+import { WriteKindCache, type KindOfWrite } from "./write-kind-cache.js";
 
 interface Concerned {
   readonly admitting: readonly Required<Pick<AdmissionPlugin, "admit">>[];

@@ -1,4 +1,4 @@
-import { type ApiError, forbidden } from "@sagong/api/api-status";
+import { type ApiError, forbidden } from "@sagong/api";
 import type { AdmissionRequest } from "./admission.js";
 
 /** An error with admission's usual text. An object without a name is identified by its generateName. */

@@ -3,12 +3,10 @@
  * share one chain of plug-ins. `admit` runs after defaults and before the kind's strategy and
  * rules, `validate` after them.
  */
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { Pause } from "@sagong/api/steps";
+import type { KubeObject, ObjectKey, Pause, Resource, ResourceCatalogue } from "@sagong/api";
+import type { Authorizer } from "@sagong/api/access";
+import type { KindDefinition } from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
 import type { Clock, Random } from "@sagong/base";
 import type { DeleteOptions } from "../registry/delete-object.js";
 import type { WriteContext } from "../registry/write-context.js";

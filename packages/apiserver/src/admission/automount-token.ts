@@ -2,8 +2,8 @@
  * Access of pods to the API server. Adds a volume with a token of the pod's service account, the CA
  * certificate and the namespace, and mounts it in each container where clients expect it. Pure.
  */
+import { ACCOUNT_FOLDER, ROOT_CA_NAME } from "@sagong/api";
 import type { Container, Pod, ServiceAccount, Volume } from "@sagong/api/gen/core-v1";
-import { ACCOUNT_FOLDER, ROOT_CA_NAME } from "@sagong/api/resources";
 
 const PREFIX = "kube-api-access-";
 /**

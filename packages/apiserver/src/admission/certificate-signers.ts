@@ -3,12 +3,12 @@
  * certificates of a signer require a right for that signer, in addition to the right to write.
  * Change nothing.
  */
+import type { KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { isAuthorized } from "./check-authorization.js";
 import { admissionForbidden } from "./admission-forbidden.js";
+import { isAuthorized } from "./check-authorization.js";
 
 const REQUESTS = ["certificatesigningrequests.certificates.k8s.io"];
 

@@ -2,16 +2,12 @@
  * CertificateSubjectRestriction: refuses certificate requests for cluster admins. Records the user
  * who created the request. Sets `spec.username`, `uid`, `groups` and `extra`.
  */
-import { invalid } from "@sagong/api/api-status";
+import { invalid } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { userInfo } from "@sagong/api/kinds/authentication/user-info";
-import { pemBlock } from "@sagong/api/kinds/certificates/certificate-signing-request-rules";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { pemBlock, userInfo } from "@sagong/api/kinds";
+import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
-import {
-  type CertificateRequest,
-  readCertificateRequest,
-} from "@sagong/client/pki/certificate-request";
+import { type CertificateRequest, readCertificateRequest } from "@sagong/client/pki";
 import type { AdmissionPlugin, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

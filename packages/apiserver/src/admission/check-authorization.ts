@@ -1,5 +1,5 @@
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import type { AccessAttributes, User } from "@sagong/api";
+import type { Authorizer } from "@sagong/api/access";
 
 export async function isAuthorized(
   authorizer: Authorizer,

@@ -1,8 +1,7 @@
 /** DefaultIngressClass: sets the default class for an ingress without one. May set `spec.ingressClassName`. */
+import { INGRESS_CLASSES } from "@sagong/api";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
-import { defaultIngressClassOf } from "@sagong/api/kinds/networking/ingress-class";
-import { CLASS_ANNOTATION } from "@sagong/api/kinds/networking/ingress-rules";
-import { INGRESS_CLASSES } from "@sagong/api/resources";
+import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
 import type { AdmissionPlugin } from "./admission.js";
 
 export const DEFAULT_INGRESS_CLASS: AdmissionPlugin = {

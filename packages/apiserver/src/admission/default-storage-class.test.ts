@@ -1,7 +1,6 @@
-import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "@sagong/api/resources";
+import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { settle, whileElapsing } from "@sagong/orchestrator/testing/virtual-time";
+import { openMemoryCluster, settle, whileElapsing } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
 it("a claim gets the default class where it names neither class nor volume", async () => {

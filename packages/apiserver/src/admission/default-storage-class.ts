@@ -2,10 +2,10 @@
  * DefaultStorageClass: sets the default class for a claim without one, before quotas for classes
  * are checked. May set `spec.storageClassName`.
  */
+import { STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { defaultClassOf } from "@sagong/api/kinds/storage/storage-class";
-import { STORAGE_CLASSES } from "@sagong/api/resources";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
+import { defaultClassOf } from "@sagong/api/kinds";
+import { classNameOf } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
 
 export const DEFAULT_STORAGE_CLASS: AdmissionPlugin = {

@@ -1,7 +1,6 @@
-import { NAMESPACES, RESOURCE_CLAIMS } from "@sagong/api/resources";
+import { NAMESPACES, RESOURCE_CLAIMS } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { whileElapsing } from "@sagong/orchestrator/testing/virtual-time";
+import { openMemoryCluster, whileElapsing } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
 it("only a labelled namespace may look after devices that others have", async () => {

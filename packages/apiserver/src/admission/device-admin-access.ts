@@ -3,10 +3,9 @@
  * request it only in namespaces that an administrator has labelled for that (k8s.io/kubernetes
  * pkg/registry/resource, AuthorizedForAdmin). Changes nothing.
  */
-import { invalid } from "@sagong/api/api-status";
+import { invalid, NAMESPACES } from "@sagong/api";
 import type { ResourceClaim, ResourceClaimTemplate } from "@sagong/api/gen/resource-v1";
-import { NAMESPACES } from "@sagong/api/resources";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin } from "./admission.js";
 
 const LABEL = "resource.kubernetes.io/admin-access";

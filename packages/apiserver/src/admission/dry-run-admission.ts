@@ -1,4 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import type { AdmissionReader, AdmissionRequest } from "./admission.js";
 import { AdmissionChain } from "./admission-chain.js";
 

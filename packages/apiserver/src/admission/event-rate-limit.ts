@@ -1,5 +1,5 @@
 /** EventRateLimit: limits the rate of events. Changes nothing. */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import type { AdmissionPlugin, AdmissionRequest } from "./admission.js";
 import { AdmissionSettingsError } from "./settings-error.js";

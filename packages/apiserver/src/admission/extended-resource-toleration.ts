@@ -2,9 +2,9 @@
  * ExtendedResourceToleration: pods that request a device may run on nodes that are reserved for it.
  * Adds tolerations.
  */
+import { mergedTolerations } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { mergedTolerations } from "@sagong/api/tolerations";
-import { isExtended } from "@sagong/api/types/resource-name";
+import { isExtended } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
 
 export const EXTENDED_RESOURCE_TOLERATION: AdmissionPlugin = {

@@ -1,4 +1,4 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 
 /**

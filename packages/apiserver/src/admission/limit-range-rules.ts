@@ -5,8 +5,7 @@ import type {
   PersistentVolumeClaim,
   Pod,
 } from "@sagong/api/gen/core-v1";
-import { podTotals, type ResourceList } from "@sagong/api/types/pod-totals";
-import { amountOf } from "@sagong/api/types/resource-requirements";
+import { amountOf, podTotals, type ResourceList } from "@sagong/api/types";
 
 interface PodResources {
   readonly requests: ResourceList;

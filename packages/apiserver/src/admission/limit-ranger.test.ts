@@ -1,8 +1,7 @@
+import { LIMIT_RANGES, PERSISTENT_VOLUME_CLAIMS, PODS } from "@sagong/api";
 import type { LimitRangeItem, Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { LIMIT_RANGES, PERSISTENT_VOLUME_CLAIMS, PODS } from "@sagong/api/resources";
 import { VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { settle, whileElapsing } from "@sagong/orchestrator/testing/virtual-time";
+import { type MemoryCluster, openMemoryCluster, settle, whileElapsing } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
 const KEY = { namespace: "default", name: "web" };

@@ -3,12 +3,12 @@
  * containers without requests or limits. May add to `resources` of containers, and records that in
  * an annotation.
  */
+import { LIMIT_RANGES } from "@sagong/api";
 import type { Container, LimitRange, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { LIMIT_RANGES } from "@sagong/api/resources";
-import type { ResourceList } from "@sagong/api/types/pod-totals";
+import type { ResourceList } from "@sagong/api/types";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { whyClaimRefused, whyPodRefused } from "./limit-range-rules.js";
 import { admissionForbidden } from "./admission-forbidden.js";
+import { whyClaimRefused, whyPodRefused } from "./limit-range-rules.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 

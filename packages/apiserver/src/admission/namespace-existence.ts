@@ -1,6 +1,5 @@
 /** Plug-ins for writes to missing namespaces: one refuses them, the other creates the namespace. */
-import { isApiError, notFound } from "@sagong/api/api-status";
-import { NAMESPACES } from "@sagong/api/resources";
+import { isApiError, NAMESPACES, notFound } from "@sagong/api";
 import type { AdmissionPlugin } from "./admission.js";
 import { readNamespace } from "./read-namespace.js";
 

@@ -2,9 +2,7 @@
  * NamespaceLifecycle: refuses new objects in a namespace that is missing or being deleted, and the
  * deletion of system namespaces. Changes nothing.
  */
-import { namespaceTerminating, notFound } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
-import { NAMESPACES } from "@sagong/api/resources";
+import { type KubeObject, NAMESPACES, namespaceTerminating, notFound } from "@sagong/api";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

@@ -1,15 +1,6 @@
-import {
-  CERTIFICATE_SIGNING_REQUESTS,
-  LEASES,
-  NAMESPACES,
-  NODES,
-  PODS,
-} from "@sagong/api/resources";
-import { NODE_REQUEST } from "@sagong/orchestrator/testing/certificate-requests";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { CERTIFICATE_SIGNING_REQUESTS, LEASES, NAMESPACES, NODES, PODS } from "@sagong/api";
+import { NODE_REQUEST } from "@sagong/fixtures/certificate-requests";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
 let cluster: ControllerCluster;

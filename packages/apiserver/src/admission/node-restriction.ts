@@ -3,21 +3,19 @@
  * a node can neither impersonate another one nor attract pods (k8s.io/kubernetes
  * plugin/pkg/admission/noderestriction). Changes nothing.
  */
-import { nodeNameOf } from "@sagong/api/access/node-user";
-import { qualifiedResource } from "@sagong/api/api-status";
+import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import { nodeNameOf } from "@sagong/api/access";
+import { equalTrees } from "@sagong/api/codec";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+import { MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
+import { admissionForbidden } from "./admission-forbidden.js";
 import { certificateContent } from "./certificate-subject-restriction.js";
 import { forbiddenLabels } from "./node-labels.js";
-import { admissionForbidden } from "./admission-forbidden.js";
 
 const LEASE_NAMESPACE = "kube-node-lease";
 const NODE_SIGNERS: readonly string[] = [

@@ -3,11 +3,11 @@
  * delete the object. To block the deletion of an owner, the user must be allowed to set the owner's
  * finalizers. Changes nothing.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { isAuthorized } from "./check-authorization.js";
 import { admissionForbidden } from "./admission-forbidden.js";
+import { isAuthorized } from "./check-authorization.js";
 
 export const OWNER_REFERENCES: AdmissionPlugin = {
   name: "OwnerReferencesPermissionEnforcement",

@@ -1,7 +1,7 @@
 /** PersistentVolumeClaimResize: a claim may only grow if its storage class allows that. Changes nothing. */
+import { STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { STORAGE_CLASSES } from "@sagong/api/resources";
-import { amountOf } from "@sagong/api/types/resource-requirements";
+import { amountOf } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

@@ -1,19 +1,20 @@
-import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
   EVENTS,
+  type KubeObject,
   NAMESPACES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
+  type Resource,
   RUNTIME_CLASSES,
   SERVICES,
-} from "@sagong/api/resources";
-import { WAIT_FOR } from "@sagong/api/types/wait-for-annotation";
+} from "@sagong/api";
+import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
+import { WAIT_FOR } from "@sagong/api/types";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import type { AdmissionSettings } from "./admission-settings.js";
 import { createAdmission } from "./create-admission.js";

@@ -2,11 +2,11 @@
  * PodResizeValidator and NodeDeclaredFeatureValidator: refuse a resize that the pod's node can never
  * carry out, because it is too small or its agent is too old. Change nothing.
  */
+import { NODES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta/quantity";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { NODES } from "@sagong/api/resources";
-import { podTotals } from "@sagong/api/types/pod-totals";
+import { milliOf, unitsOf } from "@sagong/api/meta";
+import { podTotals } from "@sagong/api/types";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

@@ -2,13 +2,12 @@
  * PodTolerationRestriction: adds default tolerations to the pods of a namespace, and limits the
  * allowed ones. Adds to `spec.tolerations`.
  */
-import { readJson } from "@sagong/api/codec/json";
+import { includesToleration, mergedTolerations, qosClass } from "@sagong/api";
+import { readJson } from "@sagong/api/codec";
 import type { Namespace, Pod, Toleration } from "@sagong/api/gen/core-v1";
-import { qosClass } from "@sagong/api/pod-qos";
-import { includesToleration, mergedTolerations } from "@sagong/api/tolerations";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
-import { readNamespace } from "./read-namespace.js";
 import { admissionForbidden } from "./admission-forbidden.js";
+import { readNamespace } from "./read-namespace.js";
 import { AdmissionSettingsError } from "./settings-error.js";
 
 const DEFAULTS = "scheduler.alpha.kubernetes.io/defaultTolerations";

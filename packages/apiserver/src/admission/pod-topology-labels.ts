@@ -2,8 +2,8 @@
  * PodTopologyLabels: copies the labels for zone and region from a node to its pods (KEP-4742).
  * Existing labels are kept.
  */
+import { NODES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
 import type { AdmissionPlugin } from "./admission.js";
 
 const KEYS = ["topology.kubernetes.io/region", "topology.kubernetes.io/zone"];

@@ -3,11 +3,11 @@
  * only one default class. May change `spec.priority`, `spec.priorityClassName` and
  * `spec.preemptionPolicy`.
  */
+import { PRIORITY_CLASSES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PriorityClass } from "@sagong/api/gen/scheduling-v1";
-import { SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds/scheduling/system-priorities";
-import { PRIORITY_CLASSES } from "@sagong/api/resources";
-import { withDefaults } from "@sagong/api/types/type-definition";
+import { SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
+import { withDefaults } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

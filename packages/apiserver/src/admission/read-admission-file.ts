@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import { PLUGIN_TABLE } from "./plugin-table.js";
 import { AdmissionSettingsError } from "./settings-error.js";

@@ -1,5 +1,5 @@
+import { NAMESPACES } from "@sagong/api";
 import type { Namespace } from "@sagong/api/gen/core-v1";
-import { NAMESPACES } from "@sagong/api/resources";
 import type { AdmissionReader } from "./admission.js";
 
 /** Reads a namespace from the cache, or from the store if it is not cached. */

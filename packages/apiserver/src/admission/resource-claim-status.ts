@@ -4,12 +4,10 @@
  * Schedulers write the allocation and reservations. Each driver reports its own devices, on its own
  * node or on all. Changes nothing.
  */
-import { invalid } from "@sagong/api/api-status";
+import { invalid, type KubeObject, type User } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { AllocatedDeviceStatus, ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import type { User } from "@sagong/api/user";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { isAuthorized } from "./check-authorization.js";
 

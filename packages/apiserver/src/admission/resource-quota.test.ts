@@ -1,10 +1,12 @@
+import type { KubeObject } from "@sagong/api";
 import type { ResourceQuota, ResourceQuotaSpec } from "@sagong/api/gen/core-v1";
-import { PERSISTENT_VOLUME_CLAIM } from "@sagong/api/kinds/core/persistent-volume-claim";
-import { POD } from "@sagong/api/kinds/core/pod";
-import { SERVICE } from "@sagong/api/kinds/core/service";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { RESOURCE_CLAIM } from "@sagong/api/kinds/resource/resource-claim";
-import type { KubeObject } from "@sagong/api/resource";
+import {
+  type KindDefinition,
+  PERSISTENT_VOLUME_CLAIM,
+  POD,
+  RESOURCE_CLAIM,
+  SERVICE,
+} from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { chargeQuotas } from "./resource-quota.js";

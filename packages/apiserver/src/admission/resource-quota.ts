@@ -4,11 +4,16 @@
  * the result.
  */
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
-import { counterOf, mayGrow, type QuotaCounter } from "@sagong/api/quota/counter";
-import { growthOf, partOf, sumOf } from "@sagong/api/quota/resource-list";
-import { covers } from "@sagong/api/quota/scopes";
-import type { ResourceList } from "@sagong/api/types/pod-totals";
-import { amountOf } from "@sagong/api/types/resource-requirements";
+import {
+  counterOf,
+  covers,
+  growthOf,
+  mayGrow,
+  partOf,
+  type QuotaCounter,
+  sumOf,
+} from "@sagong/api/quota";
+import { amountOf, type ResourceList } from "@sagong/api/types";
 import type { AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

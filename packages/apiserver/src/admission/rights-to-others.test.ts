@@ -1,11 +1,10 @@
-import { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import { CERTIFICATE_SIGNING_REQUEST } from "@sagong/api/kinds/certificates/certificate-signing-request";
-import { RESOURCE_CLAIM } from "@sagong/api/kinds/resource/resource-claim";
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import { servedKinds } from "@sagong/api/runtime-config";
-import type { User } from "@sagong/api/user";
+import { type KubeObject, ResourceCatalogue, servedKinds, type User } from "@sagong/api";
+import {
+  CERTIFICATE_SIGNING_REQUEST,
+  CONFIG_MAP,
+  type KindDefinition,
+  RESOURCE_CLAIM,
+} from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { CERTIFICATE_APPROVAL, CERTIFICATE_SIGNING } from "./certificate-signers.js";

@@ -3,8 +3,17 @@
  * the right to `escalate` or `bind` it (k8s.io/kubernetes pkg/registry/rbac, policybased). Part of
  * every chain. Changes nothing.
  */
-import { isAdmin } from "@sagong/api/access/union-authorizer";
-import { forbidden, notFound } from "@sagong/api/api-status";
+import {
+  CLUSTER_ROLES,
+  forbidden,
+  type KubeObject,
+  NO_PAUSE,
+  notFound,
+  ROLES,
+  runInTurns,
+} from "@sagong/api";
+import { isAdmin } from "@sagong/api/access";
+import { equalTrees } from "@sagong/api/codec";
 import type {
   ClusterRole,
   ClusterRoleBinding,
@@ -12,10 +21,6 @@ import type {
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
 import { MAX_GRANTED_ACTIONS, MAX_LISTED_ERRORS, tooMany } from "@sagong/api/limits";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import { CLUSTER_ROLES, ROLES } from "@sagong/api/resources";
-import { NO_PAUSE, runInTurns } from "@sagong/api/steps";
 import {
   countActions,
   quotedList,

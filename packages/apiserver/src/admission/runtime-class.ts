@@ -2,11 +2,10 @@
  * RuntimeClass: applies the pod's runtime class, which defines additional resource usage and
  * suitable nodes. Sets `spec.overhead`, `spec.nodeSelector` and `spec.tolerations`.
  */
+import { mergedTolerations, RUNTIME_CLASSES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { RuntimeClass } from "@sagong/api/gen/node-v1";
-import { RUNTIME_CLASSES } from "@sagong/api/resources";
-import { mergedTolerations } from "@sagong/api/tolerations";
-import { amountOf } from "@sagong/api/types/resource-requirements";
+import { amountOf } from "@sagong/api/types";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
 

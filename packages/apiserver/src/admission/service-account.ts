@@ -6,15 +6,15 @@
  *
  * Also refuses secrets that the account does not allow, in new pods and in ephemeral containers.
  */
+import { SERVICE_ACCOUNTS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { generateName } from "@sagong/api/meta/generate-name";
-import { SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+import { generateName } from "@sagong/api/meta";
+import { MIRROR_ANNOTATION } from "@sagong/api/types";
 import { podReferences } from "../authorization/node/pod-references.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
+import { admissionForbidden } from "./admission-forbidden.js";
 import { wantsToken, withToken } from "./automount-token.js";
 import { ephemeralSecretError, limitsSecrets, secretError } from "./mountable-secrets.js";
-import { admissionForbidden } from "./admission-forbidden.js";
 
 /** A controller creates this account in every namespace. The first pods may be created before it. */
 const DEFAULT_ACCOUNT = "default";

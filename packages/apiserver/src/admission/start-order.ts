@@ -3,7 +3,7 @@
  * The controller manager removes it when the other workloads have started.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { parseWaitFor, WAIT_FOR } from "@sagong/api/types/wait-for-annotation";
+import { parseWaitFor, WAIT_FOR } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";

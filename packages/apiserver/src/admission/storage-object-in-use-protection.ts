@@ -2,7 +2,7 @@
  * StorageObjectInUseProtection: keeps claims and volumes until no pod uses them. Adds a finalizer,
  * which the volume controllers remove.
  */
-import { CLAIM_PROTECTION, VOLUME_PROTECTION } from "@sagong/api/types/volume-binding";
+import { CLAIM_PROTECTION, VOLUME_PROTECTION } from "@sagong/api/types";
 import type { AdmissionPlugin } from "./admission.js";
 
 export const STORAGE_OBJECT_IN_USE_PROTECTION: AdmissionPlugin = {

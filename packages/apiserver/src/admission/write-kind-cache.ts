@@ -1,5 +1,5 @@
 /** Caches data per kind of write: an operation on objects of one kind or on one of their subresources. */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import type { KindDefinition } from "@sagong/api/kinds";
 
 export interface KindOfWrite {
   readonly kind: KindDefinition;

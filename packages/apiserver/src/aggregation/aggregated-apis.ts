@@ -4,10 +4,10 @@
  * Follows the APIServices, and regularly checks for each one with a service whether its server
  * answers and what it serves. Without any, there is only a watch of APIServices.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery/remote-versions";
+import { isApiError } from "@sagong/api";
+import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
 import type { APIService, APIServiceCondition } from "@sagong/api/gen/apiregistration-v1";
-import { API_SERVICES, LOCALLY_AVAILABLE } from "@sagong/api/kinds/apiregistration/api-service";
+import { API_SERVICES, LOCALLY_AVAILABLE } from "@sagong/api/kinds";
 import {
   type Clock,
   delay,
@@ -16,9 +16,9 @@ import {
   type MetricsRegistry,
   TaskGroup,
 } from "@sagong/base";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { writeStatus } from "@sagong/client/controller";
+import { Informer } from "@sagong/client/informer";
 import { type Availability, checkAvailability } from "./check-availability.js";
 import { readDiscovery } from "./read-discovery.js";
 import { readOpenApi, type RemoteOpenApi } from "./read-openapi.js";

@@ -2,13 +2,12 @@
  * Checks whether the server of an APIService answers, with the reasons that kube-aggregator reports
  * (pkg/controllers/status/remote).
  */
-import { ifFound } from "@sagong/api/api-status";
+import { ENDPOINT_SLICES, ifFound, SERVICES } from "@sagong/api";
 import type { APIServiceCondition } from "@sagong/api/gen/apiregistration-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { ENDPOINT_SLICES, SERVICES } from "@sagong/api/resources";
+import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { RemoteApi } from "./remote-api.js";
 import type { RemoteClient } from "./remote-client.js";
 

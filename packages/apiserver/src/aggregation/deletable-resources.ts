@@ -1,7 +1,7 @@
 /** The resources of aggregated servers that can be listed and deleted. Pure. */
-import type { RemoteVersion } from "@sagong/api/discovery/remote-versions";
-import type { Resource } from "@sagong/api/resource";
-import type { OtherResources } from "@sagong/client/object-client";
+import type { Resource } from "@sagong/api";
+import type { RemoteVersion } from "@sagong/api/discovery";
+import type { OtherResources } from "@sagong/client";
 
 /** A resource in another server's discovery (apidiscovery.k8s.io/v2 APIResourceDiscovery). */
 interface Described {

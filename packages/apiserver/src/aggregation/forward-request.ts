@@ -3,16 +3,16 @@
  * fast as the client reads. Also supports watches and protocol upgrades (kube-aggregator,
  * handler_proxy.go).
  */
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import { errorText, type Clock } from "@sagong/base";
-import { type Answered, answerOf } from "@sagong/client/streaming/upgrade-response";
+import { type Answered, answerOf } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
+import { type RequestHeaderNames, tellsIdentity } from "../authentication/request-headers.js";
+import { forwardBody } from "../server/forward-body.js";
 import { sendText } from "../server/http-exchange.js";
 import { pipeConnections } from "../server/pipe-connections.js";
-import { forwardBody } from "../server/forward-body.js";
 import { answerHeaders, requestHeaders } from "../server/proxy/proxied-headers.js";
 import { sendBody } from "../server/proxy/send-body.js";
-import { type RequestHeaderNames, tellsIdentity } from "../authentication/request-headers.js";
 import type { RequestUrl } from "../server/request-info.js";
 import type { RemoteApi } from "./remote-api.js";
 import type { RemoteClient } from "./remote-client.js";

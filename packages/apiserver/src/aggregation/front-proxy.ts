@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import type { Clock } from "@sagong/base";
-import { FRONT_PROXY_NAME, type KeyPair, openFrontProxy } from "@sagong/client/pki/pki";
+import { FRONT_PROXY_NAME, type KeyPair, openFrontProxy } from "@sagong/client/pki";
 import type {
   AuthenticationOptions,
   RequestHeaderSettings,

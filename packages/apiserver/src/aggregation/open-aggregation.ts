@@ -1,15 +1,15 @@
 /** Creates the API aggregation of a server, with its connections to services and its client certificate. */
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { ObjectClient } from "@sagong/client";
+import type { KeyPair } from "@sagong/client/pki";
 import type { RequestHeaderNames } from "../authentication/request-headers.js";
 import type { Registry } from "../registry/registry.js";
 import { connectToService } from "../webhook/connect-to-service.js";
 import { AggregatedApis } from "./aggregated-apis.js";
 import { type ForwardedRequest, forwardRequest } from "./forward-request.js";
 import type { RemoteApi } from "./remote-api.js";
-import { type RemoteObjects, remoteObjects } from "./remote-objects.js";
 import { RemoteClient } from "./remote-client.js";
+import { type RemoteObjects, remoteObjects } from "./remote-objects.js";
 
 export interface Aggregation {
   /** Must be started when the server listens. */

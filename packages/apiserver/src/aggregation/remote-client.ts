@@ -4,11 +4,11 @@
  */
 import type { ClientRequest, IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { request as httpsRequest } from "node:https";
-import { writeJson } from "@sagong/api/codec/json";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Clock } from "@sagong/base";
-import type { KeyPair } from "@sagong/client/pki/pki";
-import { userHeaders } from "@sagong/client/rest/user-headers";
+import type { KeyPair } from "@sagong/client/pki";
+import { userHeaders } from "@sagong/client/rest";
 import { type ConnectToService, ServiceAgent } from "../webhook/service-agent.js";
 import type { RemoteApi } from "./remote-api.js";
 

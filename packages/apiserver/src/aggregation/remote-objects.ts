@@ -2,14 +2,19 @@
  * Objects of aggregated API servers for Sagong's components, so that they can use the same client
  * for all objects.
  */
-import { ApiError } from "@sagong/api/api-status";
-import { readJson } from "@sagong/api/codec/json";
+import {
+  ApiError,
+  type KubeObject,
+  type ObjectKey,
+  type ObjectList,
+  type Resource,
+  type User,
+} from "@sagong/api";
+import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import type { KubeObject, ObjectKey, ObjectList, Resource } from "@sagong/api/resource";
-import type { User } from "@sagong/api/user";
 import { errorText } from "@sagong/base";
-import type { DeleteOptions, ListOptions, OtherResources } from "@sagong/client/object-client";
-import { queryText, resourcePath } from "@sagong/client/rest/rest-path";
+import type { DeleteOptions, ListOptions, OtherResources } from "@sagong/client";
+import { queryText, resourcePath } from "@sagong/client/rest";
 import type { AggregatedApis } from "./aggregated-apis.js";
 import { deletableResources } from "./deletable-resources.js";
 import type { RemoteApi } from "./remote-api.js";

@@ -2,9 +2,8 @@
  * kube-apiserver's `--audit-policy-file`, which defines how much of each request is recorded. The
  * first matching rule decides. Without a matching rule, nothing is recorded. Pure.
  */
-import { writeJson } from "@sagong/api/codec/json";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { parseKubernetesYaml, writeJson } from "@sagong/api/codec";
 
 export const AUDIT_LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
 export type AuditLevel = (typeof AUDIT_LEVELS)[number];

@@ -3,7 +3,7 @@
  * too slow, events are lost, and requests never wait.
  */
 import { type Clock, delay, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
+import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "../webhook/post-to-webhook.js";
 import { type AuditSink, lostEvents } from "./audit-trail.js";
 

@@ -1,5 +1,5 @@
-import { microTimeText } from "@sagong/api/meta/time-text";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { microTimeText } from "@sagong/api/meta";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { AuditEvent } from "./audit-event.js";

@@ -4,9 +4,9 @@
  * The other texts are checked for characters that JSON must escape. If there are any,
  * `JSON.stringify` encodes the event.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import type { User } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import type { User } from "@sagong/api/user";
 import type { AuditedObject, AuditEvent } from "./audit-event.js";
 
 /** Characters that need no escaping in JSON. */

@@ -1,9 +1,9 @@
 /** Collects the audit data of a request while it is processed, and writes its events. */
 import { isIP } from "node:net";
-import type { Decision, DecisionListener } from "@sagong/api/access/authorizer";
+import type { User } from "@sagong/api";
+import type { Decision, DecisionListener } from "@sagong/api/access";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { microTimeText } from "@sagong/api/meta/time-text";
-import type { User } from "@sagong/api/user";
+import { microTimeText } from "@sagong/api/meta";
 import type { Clock } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
 import type { AuditedObject, AuditEvent } from "./audit-event.js";

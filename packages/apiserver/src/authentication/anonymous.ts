@@ -1,5 +1,5 @@
 /** Anonymous requests (`--anonymous-auth`), allowed everywhere or only at certain paths. */
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import type { Authenticator, SentRequest } from "./authenticator.js";
 
 /** The user of requests without a certificate or a token. */

@@ -1,6 +1,6 @@
 /** Tokens without an audience. They are valid for the API itself, whichever of its names is requested. */
-import type { TokenUser } from "@sagong/api/kinds/kind-definition";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import type { TokenUser } from "@sagong/api/kinds";
 import type { TokenAuthenticator } from "./authenticator.js";
 
 export interface ApiTokens {

@@ -1,5 +1,5 @@
 /** Authentication options, with the meaning of kube-apiserver's flags. Certificates and keys are PEM texts. */
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { KeyPair } from "@sagong/client/pki";
 import type { JwtOptions } from "./oidc/jwt-authenticator.js";
 import type { RequestHeaderNames } from "./request-headers.js";
 import type { WebhookTokensOptions } from "./webhook-tokens.js";

@@ -1,10 +1,9 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { X509Certificate } from "node:crypto";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { CertificateAuthorities } from "@sagong/client/pki/certificate-authorities";
-import { type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki/pki";
+import { CertificateAuthorities, type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { Anonymous, ANONYMOUS } from "./anonymous.js";
 import { AuthenticationError, AuthenticatorChain, TokenAuthenticators } from "./authenticator.js";

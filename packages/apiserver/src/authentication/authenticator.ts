@@ -9,9 +9,8 @@
  * `open-authentication.ts` creates the chain from the server's options. Each authenticator has its own
  * file. Impersonation (`impersonation.ts`) comes afterwards, and authorization is separate.
  */
-import { ApiError } from "@sagong/api/api-status";
-import type { TokenUser } from "@sagong/api/kinds/kind-definition";
-import type { User } from "@sagong/api/user";
+import { ApiError, type User } from "@sagong/api";
+import type { TokenUser } from "@sagong/api/kinds";
 import type { HttpRequest } from "@sagong/rpc";
 
 /** The parts of a request that authenticators need. */

@@ -3,8 +3,8 @@
  * Browsers cannot set headers for WebSockets, so they send the token next to the actual protocol
  * (apiserver, pkg/authentication/request/websocket).
  */
-import type { User } from "@sagong/api/user";
-import { headerValues } from "@sagong/client/rest/header-values";
+import type { User } from "@sagong/api";
+import { headerValues } from "@sagong/client/rest";
 import {
   authenticated,
   AuthenticationError,

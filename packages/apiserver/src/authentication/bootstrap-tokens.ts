@@ -2,16 +2,10 @@
  * Authenticates joining machines by bootstrap tokens, which are stored in secrets of kube-system
  * (`--enable-bootstrap-token-auth`).
  */
-import { ifFound } from "@sagong/api/api-status";
-import { SECRETS } from "@sagong/api/resources";
-import type { User } from "@sagong/api/user";
+import { ifFound, SECRETS, type User } from "@sagong/api";
 import type { Clock } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  BOOTSTRAP_NAMESPACE,
-  bootstrapSecretName,
-  bootstrapUser,
-} from "@sagong/client/pki/bootstrap-token";
+import type { ObjectClient } from "@sagong/client";
+import { BOOTSTRAP_NAMESPACE, bootstrapSecretName, bootstrapUser } from "@sagong/client/pki";
 import type { ApiTokens } from "./api-tokens.js";
 
 export class BootstrapTokens implements ApiTokens {

@@ -1,8 +1,8 @@
 /** Authenticates by verified client certificates: CN is the user, O are the groups. */
 import { createHash } from "node:crypto";
-import { userOfIdentity } from "@sagong/api/access/certificate-user";
-import type { User } from "@sagong/api/user";
-import type { CertificateAuthorities } from "@sagong/client/pki/certificate-authorities";
+import type { User } from "@sagong/api";
+import { userOfIdentity } from "@sagong/api/access";
+import type { CertificateAuthorities } from "@sagong/client/pki";
 import type { PeerIdentity } from "@sagong/rpc";
 import { AuthenticationError, type Authenticator, type SentRequest } from "./authenticator.js";
 

@@ -1,7 +1,6 @@
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import { ADMIN_ACCESS, UnionAuthorizer } from "@sagong/api/access/union-authorizer";
+import type { AccessAttributes } from "@sagong/api";
+import { ADMIN_ACCESS, type Authorizer, UnionAuthorizer } from "@sagong/api/access";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import type { AccessAttributes } from "@sagong/api/user";
 import { describe, expect, it } from "vitest";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
 import { impersonated, type ImpersonationContext } from "./impersonation.js";

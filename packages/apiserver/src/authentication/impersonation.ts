@@ -8,11 +8,10 @@
  *                           `impersonate:MODE` for the user and each group, uid and extra value
  *   legacy: `impersonate` for the same things, which allows every request
  */
-import { type Authorizer, requireAccess } from "@sagong/api/access/authorizer";
-import { ApiError, isApiError } from "@sagong/api/api-status";
-import { dnsSubdomainError } from "@sagong/api/meta/names";
-import type { AccessAttributes, User } from "@sagong/api/user";
-import { decodedKey, headerText, headerValues } from "@sagong/client/rest/header-values";
+import { type AccessAttributes, ApiError, isApiError, type User } from "@sagong/api";
+import { type Authorizer, requireAccess } from "@sagong/api/access";
+import { dnsSubdomainError } from "@sagong/api/meta";
+import { decodedKey, headerText, headerValues } from "@sagong/client/rest";
 
 const EXTRA = "impersonate-extra-";
 const SERVICE_ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;

@@ -2,10 +2,8 @@
 import { createPrivateKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { Clock, Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { CertificateAuthorities } from "@sagong/client/pki/certificate-authorities";
-import { openServiceAccountKey } from "@sagong/client/pki/open-sa-key";
-import { publicKeysIn } from "@sagong/client/pki/service-account-keys";
+import type { ObjectClient } from "@sagong/client";
+import { CertificateAuthorities, openServiceAccountKey, publicKeysIn } from "@sagong/client/pki";
 import { reloadFile } from "../settings/reload-file.js";
 import { Anonymous } from "./anonymous.js";
 import { forAudiences } from "./api-tokens.js";

@@ -4,7 +4,7 @@
  * because other programs use it to find them.
  */
 import { createHash } from "node:crypto";
-import type { ServiceAccountKey } from "@sagong/client/pki/service-account-keys";
+import type { ServiceAccountKey } from "@sagong/client/pki";
 
 export interface OpenIdOptions {
   readonly issuer: string;

@@ -3,9 +3,9 @@
  * headers are only accepted from proxies with a certificate of the CA for proxies (apiserver,
  * pkg/authentication/request/headerrequest).
  */
-import type { User } from "@sagong/api/user";
-import type { CertificateAuthorities } from "@sagong/client/pki/certificate-authorities";
-import { decodedKey, headerText } from "@sagong/client/rest/header-values";
+import type { User } from "@sagong/api";
+import type { CertificateAuthorities } from "@sagong/client/pki";
+import { decodedKey, headerText } from "@sagong/client/rest";
 import type { PeerIdentity } from "@sagong/rpc";
 import {
   authenticated,

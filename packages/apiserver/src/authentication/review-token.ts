@@ -1,4 +1,4 @@
-import type { TokenError, TokenUser } from "@sagong/api/kinds/kind-definition";
+import type { TokenError, TokenUser } from "@sagong/api/kinds";
 import { authenticated, AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
 import { INVALID_TOKEN } from "./bearer-tokens.js";
 

@@ -1,5 +1,5 @@
+import type { Given, ObjectKey } from "@sagong/api";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
-import type { Given, ObjectKey } from "@sagong/api/resource";
 import type { TokenAuthenticator } from "./authenticator.js";
 
 /** Issues service account tokens, and authenticates all kinds of tokens. */

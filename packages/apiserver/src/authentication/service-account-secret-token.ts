@@ -4,16 +4,13 @@
  * pkg/serviceaccount/legacy.go). A label of the secret has the day of their last use. Kubernetes'
  * controller manager marks tokens as invalid that nobody has used for a year, and later deletes them.
  */
-import { accountUser } from "@sagong/api/access/account-user";
-import { ifFound } from "@sagong/api/api-status";
-import { timeText } from "@sagong/api/meta/time-text";
-import { keyOf } from "@sagong/api/resource";
-import { SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
+import { ifFound, keyOf, SECRETS, SERVICE_ACCOUNTS, type User } from "@sagong/api";
+import { accountUser } from "@sagong/api/access";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import type { User } from "@sagong/api/user";
+import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import type { SecretTokenClaims } from "@sagong/client/pki/json-web-token";
+import type { ObjectClient } from "@sagong/client";
+import type { SecretTokenClaims } from "@sagong/client/pki";
 import { AuthenticationError } from "./authenticator.js";
 
 export interface SecretTokenPlace {

@@ -5,25 +5,35 @@
  * secrets.
  */
 import type { KeyObject } from "node:crypto";
-import { accountUser } from "@sagong/api/access/account-user";
-import { badRequest, ifFound, invalid } from "@sagong/api/api-status";
+import {
+  badRequest,
+  type Given,
+  ifFound,
+  invalid,
+  type KubeObject,
+  NODES,
+  type ObjectKey,
+  PODS,
+  type Resource,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+} from "@sagong/api";
+import { accountUser } from "@sagong/api/access";
 import type { BoundObjectReference, TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { TokenUser } from "@sagong/api/kinds/kind-definition";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { Given, KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
-import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { TokenUser } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
+import { FieldErrors } from "@sagong/api/validation";
 import type { Clock, Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import {
   type NamedUid,
   readToken,
   type SecretTokenClaims,
+  ServiceAccountKeys,
   signToken,
   type TokenClaims,
-} from "@sagong/client/pki/json-web-token";
-import { ServiceAccountKeys } from "@sagong/client/pki/service-account-keys";
+} from "@sagong/client/pki";
 import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
 import { CREDENTIAL_ID } from "./client-certificate.js";
 import { userOfSecretToken } from "./service-account-secret-token.js";

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import type { ApiTokens } from "./api-tokens.js";
 import { parseCsv } from "./parse-csv.js";
 

@@ -3,11 +3,17 @@
  * account and the object that it is bound to exist and have the same uids (k8s.io/kubernetes
  * pkg/serviceaccount/claims.go).
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import type { NamedUid, TokenClaims } from "@sagong/client/pki/json-web-token";
+import {
+  isApiError,
+  type KubeObject,
+  NODES,
+  PODS,
+  type Resource,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+} from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
+import type { NamedUid, TokenClaims } from "@sagong/client/pki";
 import { AuthenticationError } from "./authenticator.js";
 
 /**

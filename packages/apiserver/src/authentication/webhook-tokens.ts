@@ -4,9 +4,9 @@
  */
 import { createHash } from "node:crypto";
 import type { TokenReview } from "@sagong/api/gen/authentication-v1";
-import type { TokenUser } from "@sagong/api/kinds/kind-definition";
+import type { TokenUser } from "@sagong/api/kinds";
 import { type Clock, errorText } from "@sagong/base";
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
+import type { Kubeconfig } from "@sagong/client/rest";
 import { sendReview } from "../webhook/send-review.js";
 import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
 

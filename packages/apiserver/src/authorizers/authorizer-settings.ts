@@ -1,5 +1,5 @@
 /** Settings of the authorizers, with the names of kube-apiserver's authorization modes. They are asked in order. */
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
+import type { Kubeconfig } from "@sagong/client/rest";
 
 export const AUTHORIZATION_MODES = [
   "AlwaysAllow",

@@ -1,5 +1,5 @@
 /** Creates the authorizers from the server's settings, in their order. */
-import { type Authorizer, ALLOW_ALL } from "@sagong/api/access/authorizer";
+import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
 import type { Clock, Logger } from "@sagong/base";
 import type { AuthorizerSettings } from "./authorizer-settings.js";
 import { WebhookAuthorizer } from "./webhook-authorizer.js";

@@ -3,10 +3,10 @@
  * of kube-apiserver.
  */
 import { readFileSync } from "node:fs";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { parseKubernetesYaml } from "@sagong/api/codec";
+import { FieldErrors } from "@sagong/api/validation";
 import { errorText, parseDurationMs } from "@sagong/base";
-import { loadKubeconfig } from "@sagong/client/rest/kubeconfig";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { checkShape, type Shape } from "../settings/check-shape.js";
 import {
   AUTHORIZATION_MODES,

@@ -1,8 +1,12 @@
 // CEL conditions for authorization webhooks. Loaded only if a webhook has some.
-import { type Compiled, compileCondition, kubernetesEnvironment } from "@sagong/api/cel/expression";
-import { jsonValue } from "@sagong/api/cel/json-values";
-import { extend } from "@sagong/api/cel/language/environment";
-import { DYN } from "@sagong/api/cel/language/types";
+import {
+  compileCondition,
+  type Compiled,
+  DYN,
+  extend,
+  jsonValue,
+  kubernetesEnvironment,
+} from "@sagong/api/cel";
 import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
 import { errorText } from "@sagong/base";
 import { AuthorizationSettingsError } from "./authorizer-settings.js";

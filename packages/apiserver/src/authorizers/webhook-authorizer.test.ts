@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Authorizer } from "@sagong/api/access/authorizer";
+import type { Authorizer } from "@sagong/api/access";
 import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { webhookServer, type WebhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { openAuthorizers } from "./open-authorizers.js";
 import { readAuthorizationFile } from "./read-authorization-file.js";

@@ -3,13 +3,17 @@
  * plugin/pkg/authorizer/webhook). Answers are cached, and requests that do not meet the match
  * conditions are not sent.
  */
-import type { AccessRules, Authorizer, Decision } from "@sagong/api/access/authorizer";
-import { DecisionCache } from "@sagong/api/access/decision-cache";
+import type { AccessAttributes, User } from "@sagong/api";
+import {
+  type AccessRules,
+  type Authorizer,
+  type Decision,
+  DecisionCache,
+} from "@sagong/api/access";
 import type {
   SubjectAccessReview,
   SubjectAccessReviewSpec,
 } from "@sagong/api/gen/authorization-v1";
-import type { AccessAttributes, User } from "@sagong/api/user";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { sendReview } from "../webhook/send-review.js";
 import type { WebhookAuthorizerSettings } from "./authorizer-settings.js";

@@ -2,14 +2,10 @@
  * Converts objects by a webhook. The webhook gets a ConversionReview and returns the objects in the
  * wanted version. In their metadata it may only change labels and annotations.
  */
-import { ApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
+import { ApiError, type KubeObject } from "@sagong/api";
+import { isTree, type Tree, writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, WebhookConversion } from "@sagong/api/gen/apiextensions-v1";
-import { isTree, type Tree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
-import { validateAnnotations } from "@sagong/api/validation/validate-annotations";
-import { validateLabels } from "@sagong/api/validation/validate-meta";
+import { FieldErrors, validateAnnotations, validateLabels } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
 import type { WebhookClient } from "../webhook/webhook-client.js";
 import type { Convert } from "./version-conversion.js";

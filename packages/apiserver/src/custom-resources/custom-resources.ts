@@ -8,25 +8,23 @@
  * CR2 A definition is only removed after its last object.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import {
   CLEANUP_FINALIZER,
   CUSTOM_RESOURCE_DEFINITIONS,
-} from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import {
   type DefinitionCondition,
   isConditionTrue,
+  prepareSchemaChecks,
   withConditions,
-} from "@sagong/api/kinds/apiextensions/definition-conditions";
-import { prepareSchemaChecks } from "@sagong/api/kinds/apiextensions/prepare-schema-checks";
-import { timeText } from "@sagong/api/meta/time-text";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { ServerSchema } from "@sagong/api/schema/server-schema";
+} from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
+import type { ServerSchema } from "@sagong/api/schema";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { WorkQueue } from "@sagong/client/controller";
+import { Informer } from "@sagong/client/informer";
 import type { Registry } from "../registry/registry.js";
 import type { Storage } from "../storage/storage.js";
 import type { ConversionWebhookDependencies } from "./conversion-webhook.js";

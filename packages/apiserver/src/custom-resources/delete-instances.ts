@@ -1,8 +1,6 @@
 /** Deletes the objects of a definition that is being deleted. */
-import { isApiError } from "@sagong/api/api-status";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { WithParts } from "@sagong/api/kinds/strategies";
-import { keyOf } from "@sagong/api/resource";
+import { isApiError, keyOf } from "@sagong/api";
+import type { KindDefinition, WithParts } from "@sagong/api/kinds";
 import type { Registry } from "../registry/registry.js";
 import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { resourcePrefix } from "../storage/key-path.js";

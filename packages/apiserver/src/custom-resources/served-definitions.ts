@@ -2,20 +2,17 @@
  * Adds the kinds of custom resource definitions to the server's catalogue. If a definition changes,
  * its kinds are replaced. The watches of the former kinds end, and clients start new ones.
  */
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import type { ResourceCatalogue } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
 } from "@sagong/api/gen/apiextensions-v1";
-import { isConditionTrue } from "@sagong/api/kinds/apiextensions/definition-conditions";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { WithParts } from "@sagong/api/kinds/strategies";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { ServerSchema } from "@sagong/api/schema/server-schema";
-import { compileCustomSchema } from "@sagong/api/structural/custom-schema";
-import type { JSONSchemaProps } from "@sagong/api/structural/json-schema-props";
-import { customKind } from "./kind/custom-kind.js";
+import { isConditionTrue, type KindDefinition, type WithParts } from "@sagong/api/kinds";
+import type { ServerSchema } from "@sagong/api/schema";
+import { compileCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
 import { type ConversionWebhookDependencies, convertByWebhook } from "./conversion-webhook.js";
+import { customKind } from "./kind/custom-kind.js";
 import {
   type Convert,
   relabel,

@@ -2,9 +2,9 @@
  * Converts custom resources between the storage version and the version that a client requests, and
  * removes fields that the target version's schema does not have.
  */
-import type { StoredVersions } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import type { CustomSchema } from "@sagong/api/structural/custom-schema";
+import type { KubeObject } from "@sagong/api";
+import type { StoredVersions } from "@sagong/api/kinds";
+import type { CustomSchema } from "@sagong/api/structural";
 
 export interface VersionForm {
   /** For example `example.com/v1`. */

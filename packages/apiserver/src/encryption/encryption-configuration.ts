@@ -2,7 +2,7 @@
  * Parses kube-apiserver's `--encryption-provider-config`: an EncryptionConfiguration with a list of
  * providers per resource. The first provider is used for writing, all of them for reading.
  */
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 import { aesCbc, aesGcm, secretbox, type ValueCipher } from "./value-cipher.js";
 
 /** An invalid configuration. The message names the field, but never contains a key's secret. */

@@ -4,9 +4,8 @@
  * old one, make it the first, write all objects again, and remove the old key. Past values in the
  * `history` are not written again, so they need their old keys as long as they are read.
  */
-import { ApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
-import type { KubeObject } from "@sagong/api/resource";
+import { ApiError, type KubeObject } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { EncryptionRule, Provider } from "./encryption-configuration.js";

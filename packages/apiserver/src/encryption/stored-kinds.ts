@@ -2,9 +2,8 @@
  * Finds the kind of a key in the store. Encryption rules refer to it, and Kubernetes expects it in
  * encrypted values.
  */
-import { BUILT_IN_KINDS } from "@sagong/api/kinds/built-in-kinds";
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf } from "@sagong/api/resource";
+import { apiVersionOf } from "@sagong/api";
+import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
 
 export interface StoredKind {
   readonly group: string;

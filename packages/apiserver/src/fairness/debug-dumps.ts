@@ -1,5 +1,5 @@
 /** `/debug/api_priority_and_fairness/dump_…`: priority levels, queues and waiting requests as text. Pure. */
-import { microTimeText } from "@sagong/api/meta/time-text";
+import { microTimeText } from "@sagong/api/meta";
 import { escapeLine } from "@sagong/base";
 import type { PriorityAndFairness } from "./priority-and-fairness.js";
 

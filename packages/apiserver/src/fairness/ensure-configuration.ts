@@ -3,13 +3,11 @@
  * them. Deleted mandatory objects are created again. Also updates the condition of each schema that
  * tells whether its level exists.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, type KubeObject, type Resource } from "@sagong/api";
 import type { FlowSchema, FlowSchemaCondition } from "@sagong/api/gen/flowcontrol-v1";
-import { FLOW_SCHEMA } from "@sagong/api/kinds/flowcontrol/flow-schema";
-import { PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds/flowcontrol/priority-level-configuration";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { FLOW_SCHEMA, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
+import type { ObjectClient } from "@sagong/client";
 import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
 
 /**

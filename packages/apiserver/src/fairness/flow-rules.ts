@@ -1,4 +1,5 @@
 /** Finds the flow schema of a request: the first matching one, ordered by precedence and name. Pure. */
+import type { User } from "@sagong/api";
 import type {
   FlowSchema,
   NonResourcePolicyRule,
@@ -6,7 +7,6 @@ import type {
   ResourcePolicyRule,
   Subject,
 } from "@sagong/api/gen/flowcontrol-v1";
-import type { User } from "@sagong/api/user";
 import { compareText } from "@sagong/base";
 
 export interface FlowRequest {

@@ -1,15 +1,13 @@
 /** Opens priority and fairness for a server, based on the stored objects. */
+import type { KubeObject } from "@sagong/api";
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
-import { FLOW_SCHEMA } from "@sagong/api/kinds/flowcontrol/flow-schema";
-import { PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds/flowcontrol/priority-level-configuration";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import { FLOW_SCHEMA, type KindDefinition, PRIORITY_LEVEL_CONFIGURATION } from "@sagong/api/kinds";
 import type { Clock, MetricsRegistry } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import type { Registry } from "../registry/registry.js";
+import type { ObjectClient } from "@sagong/client";
 import { CachedLists } from "../registry/cached-lists.js";
-import { PriorityAndFairness } from "./priority-and-fairness.js";
+import type { Registry } from "../registry/registry.js";
 import { ensureFairnessObjects } from "./ensure-configuration.js";
+import { PriorityAndFairness } from "./priority-and-fairness.js";
 
 export interface OpenedFairness {
   readonly fairness: PriorityAndFairness;

@@ -3,9 +3,8 @@
  * one client's load cannot block the others. Flow schemas assign requests to priority levels, which
  * have a number of seats.
  */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, type User } from "@sagong/api";
 import type { FlowSchema, PriorityLevelConfiguration } from "@sagong/api/gen/flowcontrol-v1";
-import type { User } from "@sagong/api/user";
 import type { Clock, MetricsRegistry } from "@sagong/base";
 import { DEFAULT_LEVELS, DEFAULT_SCHEMAS, MANDATORY } from "./default-configuration.js";
 import { FairnessMetrics } from "./fairness-metrics.js";

@@ -2,7 +2,7 @@
  * Finds deleted objects that do not exist now. Reads the record twice: first which objects are gone,
  * then only the changes of the latest of them, because the record of a day may be large.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { Stored } from "../storage/storage.js";

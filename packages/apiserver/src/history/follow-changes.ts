@@ -1,5 +1,5 @@
 /** Reads the changes that the store still has: a watch that ends at the present. */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { CompactedError, EventType } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";

@@ -2,8 +2,8 @@
  * The history of an API server: records the authors of writes and the changes that compaction will
  * delete, and reads past states.
  */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { isLeftOut } from "./history-keys.js";

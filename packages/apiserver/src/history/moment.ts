@@ -1,5 +1,5 @@
 /** Parses a past moment: `10m` ago, a time, or a store revision. Pure. */
-import { badRequest } from "@sagong/api/api-status";
+import { badRequest } from "@sagong/api";
 import { parsePeriodMs } from "@sagong/base";
 
 export type AskedMoment = { readonly revision: number } | { readonly ms: number };

@@ -1,5 +1,5 @@
 /** A past state as a read-only storage. */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { Storage, StorageWatch, Stored, StoredList } from "../storage/storage.js";
 import type { Past } from "./past.js";
 

@@ -2,24 +2,23 @@
  * Reads past states of the cluster. Revisions that the store still has are read from it. For older
  * ones, the recorded changes are reverted, starting with the state at the last recorded revision.
  */
-import { type ApiError, badRequest, expired } from "@sagong/api/api-status";
-import type { Pause } from "@sagong/api/steps";
+import { type ApiError, badRequest, expired, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { KeyValue, EtcdClient } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { Stored, StoredItem } from "../storage/storage.js";
+import { isCompacted, isKept } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
 import { followChanges, type RevisionRange } from "./follow-changes.js";
+import { isLeftOut, type PartName } from "./history-keys.js";
 import { ALL_CHANGES, neededFor, pageOf, type PageQuery } from "./history-page.js";
+import { parseMoment, secondText } from "./moment.js";
 import { findNote, NoteTable } from "./note-table.js";
 import { onePerRevision } from "./one-per-revision.js";
 import { partsNear } from "./parts-near.js";
 import { folderOf, type RawValue, type RecordedChange } from "./record-codec.js";
-import { isLeftOut, type PartName } from "./history-keys.js";
-import { parseMoment, secondText } from "./moment.js";
 import { rangeInPages, RecordReader } from "./record-reader.js";
 import { readState, type RecordState, type StoredState } from "./record-state.js";
-import { isCompacted, isKept } from "./compacted-revisions.js";
 import type { WriteAuthors } from "./write-authors.js";
 
 export interface PastDependencies {

@@ -1,5 +1,5 @@
 /** Counts the bytes of an answer that is collected in memory before it is sent. */
-import type { ApiError } from "@sagong/api/api-status";
+import type { ApiError } from "@sagong/api";
 import { MAX_ANSWER_BYTES, tooLarge } from "@sagong/api/limits";
 
 export class AnswerBudget {

@@ -3,7 +3,7 @@
  * work. The call costs almost nothing until the current callback of the event loop has run for a
  * slice. Then the caller waits in a queue, and the server handles its connections first.
  */
-import type { Pause } from "@sagong/api/steps";
+import type { Pause } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 
 /** Usual requests take less than a millisecond, so they almost never wait. */

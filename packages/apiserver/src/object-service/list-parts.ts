@@ -1,7 +1,7 @@
 /** Splits a list into messages of limited size. */
+import type { ObjectList } from "@sagong/api";
 import { ListObjectsPart } from "@sagong/api/gen/grpc/object";
-import type { ObjectList } from "@sagong/api/resource";
-import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
+import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc";
 
 /** Size at which a part is full. The object that exceeds it is still included, so each part has at least one. */
 const PART_BYTES = 1024 * 1024;

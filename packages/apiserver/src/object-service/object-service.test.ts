@@ -1,16 +1,15 @@
+import { CONFIG_MAPS, type User } from "@sagong/api";
 import {
   GetObjectRequest,
   ObjectName,
   ObjectService,
   ResourceName,
 } from "@sagong/api/gen/grpc/object";
-import { CONFIG_MAPS } from "@sagong/api/resources";
-import type { User } from "@sagong/api/user";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { GrpcObjectClient } from "@sagong/client/grpc/grpc-object-client";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { GrpcObjectClient } from "@sagong/client/grpc";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { createMemoryChannel, implement, RpcError, type ServerCall } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
 import { createObjectService, type ObjectServiceOptions } from "./object-service.js";

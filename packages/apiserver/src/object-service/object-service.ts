@@ -5,8 +5,18 @@
  *
  * Each call acts for the subject of the client certificate, or for a user whom that one may impersonate.
  */
-import { userOfIdentity } from "@sagong/api/access/certificate-user";
-import { ApiError, badRequest, isApiError } from "@sagong/api/api-status";
+import {
+  ApiError,
+  badRequest,
+  isApiError,
+  type KubeObject,
+  LEASES,
+  NO_PAUSE,
+  type Pause,
+  type User,
+  type WatchEvent,
+} from "@sagong/api";
+import { userOfIdentity } from "@sagong/api/access";
 import {
   type CreateObjectRequest,
   type CreateSubresourceRequest,
@@ -31,14 +41,9 @@ import {
   type WriteObjectsRequest,
 } from "@sagong/api/gen/grpc/object";
 import { MAX_BATCH_WRITES } from "@sagong/api/limits";
-import type { KubeObject, WatchEvent } from "@sagong/api/resource";
-import { LEASES } from "@sagong/api/resources";
-import { NO_PAUSE, type Pause } from "@sagong/api/steps";
-import type { User } from "@sagong/api/user";
 import { errorText, type Logger } from "@sagong/base";
-import { toJsonBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
-import { toRpcError } from "@sagong/client/grpc/status-trailer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { toJsonBytes, toObjectBytes, toRpcError } from "@sagong/client/grpc";
 import {
   implement,
   type Metadata,

@@ -1,6 +1,6 @@
 /** Reads the fields of object service requests. Each function throws `ApiError` BadRequest if a field is invalid. */
-import { badRequest } from "@sagong/api/api-status";
-import { checkJsonBytes } from "@sagong/api/codec/check-size";
+import { badRequest, type KubeObject, type ObjectKey, PODS, type Resource } from "@sagong/api";
+import { checkJsonBytes, isTree } from "@sagong/api/codec";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
 import {
   type DeleteObjectRequest,
@@ -8,11 +8,8 @@ import {
   PatchKind,
   type ResourceName,
 } from "@sagong/api/gen/grpc/object";
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import { fromJsonBytes } from "@sagong/client/grpc/json-bytes";
-import type { PatchOptions } from "@sagong/client/object-client";
+import type { PatchOptions } from "@sagong/client";
+import { fromJsonBytes } from "@sagong/client/grpc";
 
 export function resourceOf(name: ResourceName | undefined): Resource {
   if (!name) throw badRequest("resource: Required value");

@@ -1,5 +1,5 @@
+import type { WatchEvent } from "@sagong/api";
 import type { WatchObjectsBatch } from "@sagong/api/gen/grpc/object";
-import type { WatchEvent } from "@sagong/api/resource";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import { WatchBatches } from "./watch-batches.js";

@@ -3,9 +3,9 @@
  * message. The buffer is limited, and the back end's watch waits while it is full. Thus the back
  * end notices slow clients and can disconnect them.
  */
+import type { WatchEvent } from "@sagong/api";
 import { ObjectEvent, ObjectEventType, WatchObjectsBatch } from "@sagong/api/gen/grpc/object";
-import type { WatchEvent } from "@sagong/api/resource";
-import { toNameBytes, toObjectBytes } from "@sagong/client/grpc/json-bytes";
+import { toNameBytes, toObjectBytes } from "@sagong/client/grpc";
 import type { RpcError } from "@sagong/rpc";
 
 /** Limits for one message. One more object may be included, however large it is. */

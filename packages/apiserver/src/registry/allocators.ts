@@ -2,10 +2,9 @@
  * Allocates scarce values (addresses, ports) right before an object is stored. They are released
  * when the object is deleted or could not be stored.
  */
+import type { KubeObject, ServiceRanges } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import type { ServiceRanges } from "@sagong/api/service-ranges";
+import type { KindDefinition } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
 import type { Storage } from "../storage/storage.js";
 import { allocateService, releaseService } from "./service-ip-port-allocator.js";

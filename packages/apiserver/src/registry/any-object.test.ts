@@ -1,11 +1,16 @@
-import { isApiError } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { isTree, type Tree } from "@sagong/api/patch/json-tree";
-import { DEPLOYMENTS, PODS, SERVICE_ACCOUNTS, SERVICES } from "@sagong/api/resources";
+import {
+  DEPLOYMENTS,
+  isApiError,
+  PODS,
+  type ServedDefinition,
+  SERVICE_ACCOUNTS,
+  SERVICES,
+} from "@sagong/api";
+import { isTree, type Tree } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
-import { isListType, type TypeRef } from "@sagong/api/schema/schema";
+import { isListType, type TypeRef } from "@sagong/api/schema";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "./write-context.js";

@@ -1,6 +1,6 @@
-import { NODES, PODS } from "@sagong/api/resources";
+import { NODES, PODS } from "@sagong/api";
 import { MetricsRegistry, VirtualClock } from "@sagong/base";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { AuditPolicy } from "../audit/audit-policy.js";
 import { AuditTrail } from "../audit/audit-trail.js";

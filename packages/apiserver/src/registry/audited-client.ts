@@ -3,9 +3,15 @@
  * those over HTTPS.
  */
 import { randomUUID } from "node:crypto";
-import { isApiError } from "@sagong/api/api-status";
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api/resource";
-import type { User } from "@sagong/api/user";
+import {
+  isApiError,
+  type KubeObject,
+  type ObjectKey,
+  type ObjectList,
+  type Resource,
+  type User,
+  type WatchEvent,
+} from "@sagong/api";
 import type {
   CreateOptions,
   DeleteOptions,
@@ -17,8 +23,8 @@ import type {
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "@sagong/client/object-client";
-import { type ResourcePath, resourcePath } from "@sagong/client/rest/rest-path";
+} from "@sagong/client";
+import { type ResourcePath, resourcePath } from "@sagong/client/rest";
 import type { AuditTrail } from "../audit/audit-trail.js";
 import type { RequestAudit } from "../audit/request-audit.js";
 

@@ -1,7 +1,7 @@
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import { CLUSTER_ROLES, CONFIG_MAPS, PODS } from "@sagong/api/resources";
+import { CLUSTER_ROLES, CONFIG_MAPS, PODS } from "@sagong/api";
+import type { Authorizer } from "@sagong/api/access";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { AuthorizedClient } from "./authorized-client.js";
 

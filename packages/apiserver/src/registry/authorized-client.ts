@@ -2,11 +2,18 @@
  * An `ObjectClient` for one user that checks every call with the authorizer. It serves components
  * in the API server's process and clients of the object service.
  */
-import { type Authorizer, requireAccess } from "@sagong/api/access/authorizer";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api/resource";
-import { selectedValue } from "@sagong/api/selectors/field-selector";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import type {
+  AccessAttributes,
+  KubeObject,
+  ObjectKey,
+  ObjectList,
+  Resource,
+  ResourceCatalogue,
+  User,
+  WatchEvent,
+} from "@sagong/api";
+import { type Authorizer, requireAccess } from "@sagong/api/access";
+import { selectedValue } from "@sagong/api/selectors";
 import type {
   CreateOptions,
   DeleteOptions,
@@ -18,7 +25,7 @@ import type {
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "@sagong/client/object-client";
+} from "@sagong/client";
 
 type Asked = Pick<AccessAttributes, "name" | "namespace"> & {
   readonly subresource?: string | undefined;

@@ -3,8 +3,8 @@
  * A list remains the same value until an object changes, so derived data such as compiled rules can
  * be cached per list.
  */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import type { WatchCache } from "../storage/watch-cache.js";
 
 interface SteadyList {

@@ -1,9 +1,7 @@
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { SERVICES } from "@sagong/api/resources";
+import { type KubeObject, type Resource, SERVICES } from "@sagong/api";
+import { CONFIG_MAP, type KindDefinition } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
 const CUSTOM: Resource = {

@@ -1,11 +1,10 @@
 /** Evaluates disruption budgets for the eviction of a pod (pkg/registry/core/pod/storage/eviction.go). Pure. */
-import { ApiError, forbidden } from "@sagong/api/api-status";
+import { ApiError, forbidden, POD_DISRUPTION_BUDGETS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { whyNoneAllowed, withDisruptionAllowed } from "@sagong/api/kinds/policy/disruption-allowed";
-import { POD_DISRUPTION_BUDGETS } from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
-import { hasEnded, isReady } from "@sagong/api/types/pod-state";
+import { whyNoneAllowed, withDisruptionAllowed } from "@sagong/api/kinds";
+import { matchesLabels } from "@sagong/api/selectors";
+import { hasEnded, isReady } from "@sagong/api/types";
 
 /** The condition under which the pod may be deleted. */
 export type EvictionCondition =

@@ -1,7 +1,6 @@
 /** Checks the size of an object during a write, because patches and defaults can make it grow. */
-import { isApiError } from "@sagong/api/api-status";
-import { checkManagedSize, checkObjectSize } from "@sagong/api/codec/check-size";
-import type { KubeObject } from "@sagong/api/resource";
+import { isApiError, type KubeObject } from "@sagong/api";
+import { checkManagedSize, checkObjectSize } from "@sagong/api/codec";
 
 /**
  * Checks the object before it has managed fields, or only these. Throws `ApiError`, unless the

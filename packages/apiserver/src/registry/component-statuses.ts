@@ -5,8 +5,7 @@
  */
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ComponentStatus } from "@sagong/api/gen/core-v1";
-import { LEASE } from "@sagong/api/kinds/coordination/lease";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { type KindDefinition, LEASE } from "@sagong/api/kinds";
 import { type Clock, errorText } from "@sagong/base";
 import { CachedObject } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";

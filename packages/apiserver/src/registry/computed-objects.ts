@@ -1,5 +1,5 @@
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { CachedObject } from "../storage/cached-object.js";
 import type { Storage } from "../storage/storage.js";
 import type { ListedObjects } from "./list-objects.js";

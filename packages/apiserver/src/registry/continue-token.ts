@@ -2,7 +2,7 @@
  * The continue token of a paged list. It contains the version of the list, and the last returned
  * key relative to the list's prefix. Therefore a token can never access keys outside of its list.
  */
-import { badRequest, continueExpired, isApiError } from "@sagong/api/api-status";
+import { badRequest, continueExpired, isApiError } from "@sagong/api";
 
 export interface ContinueToken {
   /** Undefined: the current version, because that of the list was compacted. */

@@ -2,13 +2,11 @@
  * Counts the usage of a quota that a transaction has created or changed. The quota controller cannot
  * see it yet, but the transaction's later writes must be charged to it.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
+import { qualifiedResource, type ResourceCatalogue } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { counterOf } from "@sagong/api/quota/counter";
-import { type Counted, quotaStatus } from "@sagong/api/quota/quota-status";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { type Counted, counterOf, quotaStatus } from "@sagong/api/quota";
 import type { Clock } from "@sagong/base";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";

@@ -4,13 +4,11 @@
  * allocation of scarce values ▶ store.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { alreadyExists, badRequest, noUniqueName } from "@sagong/api/api-status";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { generateName } from "@sagong/api/meta/generate-name";
-import type { KubeObject } from "@sagong/api/resource";
-import { validateCreate } from "@sagong/api/validation/validate-kind";
-import { objectKey } from "../storage/key-path.js";
+import { alreadyExists, badRequest, type KubeObject, noUniqueName } from "@sagong/api";
+import { type KindDefinition, validateCreate } from "@sagong/api/kinds";
+import { generateName } from "@sagong/api/meta";
 import { versioned } from "../storage/cached-object.js";
+import { objectKey } from "../storage/key-path.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";

@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
-import { CONFIG_MAPS, NAMESPACES } from "@sagong/api/resources";
+import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import { InProcessClient } from "./in-process-client.js";
 import { MemoryStorage } from "../storage/memory-storage.js";
 import type { StorageWatch, Stored } from "../storage/storage.js";
+import { InProcessClient } from "./in-process-client.js";
 import { Registry } from "./registry.js";
 
 /**

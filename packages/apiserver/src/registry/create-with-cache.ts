@@ -4,8 +4,7 @@
  * them are still unchanged. Therefore nothing is created in a namespace that is being deleted, even
  * with several API servers.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
+import { isApiError, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
 import { FinalRefusal } from "../admission/final-refusal.js";
 import type { StorageCondition } from "../storage/storage.js";
 import type { WriteDependencies } from "./write-dependencies.js";

@@ -2,22 +2,19 @@
  * Deletes an object. It is removed immediately, or marked and removed later, when it has no
  * finalizers and its grace period has ended.
  */
-import { preconditionFailed } from "@sagong/api/api-status";
-import { successor } from "@sagong/api/codec/integer";
+import { type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
+import { equalTrees, successor } from "@sagong/api/codec";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
-import { withCondition } from "@sagong/api/kinds/core/pod-condition";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { timeText } from "@sagong/api/meta/time-text";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
-import { objectKey } from "../storage/key-path.js";
+import { type KindDefinition, withCondition } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
 import { versioned } from "../storage/cached-object.js";
+import { objectKey } from "../storage/key-path.js";
 import { allocatorOf } from "./allocators.js";
+import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import { fromStored, storable } from "./stored-form.js";
 import type { WriteContext } from "./write-context.js";
-import { canBeRemoved } from "./finalizers.js";
 import { type WriteDependencies } from "./write-dependencies.js";
 
 export interface DeleteOptions {

@@ -5,18 +5,15 @@
  * EP1 A disruption is taken from the budget by compare-and-set before the pod is deleted. Therefore
  *     concurrent evictions never exceed the budget.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, type KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Preconditions } from "@sagong/api/gen/meta-v1";
 import type { Eviction, PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { withCondition } from "@sagong/api/kinds/core/pod-condition";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { POD_DISRUPTION_BUDGET } from "@sagong/api/kinds/policy/pod-disruption-budget";
-import { timeText } from "@sagong/api/meta/time-text";
-import { type KubeObject, keyOf } from "@sagong/api/resource";
+import { type KindDefinition, POD_DISRUPTION_BUDGET, withCondition } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
 import { delay } from "@sagong/base";
-import type { DeleteOptions } from "./delete-object.js";
 import { checkDisruptionBudget, takeDisruption } from "./check-disruption-budget.js";
+import type { DeleteOptions } from "./delete-object.js";
 import { SERVER_CONTEXT } from "./write-context.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget } from "./write-object.js";

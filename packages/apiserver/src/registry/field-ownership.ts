@@ -3,36 +3,38 @@
  * configurations. The algorithms are in `api/managed-fields`; this module adds the kinds and
  * versions in which an object may exist.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { applyConfiguration } from "@sagong/api/managed-fields/apply-configuration";
-import { refuseConflicts } from "@sagong/api/managed-fields/apply-conflict";
-import { FieldShapes } from "@sagong/api/managed-fields/field-shape";
-import { InitialFields } from "@sagong/api/managed-fields/initial-fields";
-import { conflictsSinceLastApplied, withNewRecord } from "@sagong/api/managed-fields/last-applied";
-import { duplicateItems } from "@sagong/api/managed-fields/duplicate-items";
 import {
+  apiVersionOf,
+  isApiError,
+  type KubeObject,
+  type Pause,
+  type ResourceCatalogue,
+} from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
+import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import {
+  applyConfiguration,
   capped,
+  changesOf,
+  conflictsSinceLastApplied,
+  duplicateItems,
   entriesOf,
+  FieldShapes,
+  type FindVersion,
+  InitialFields,
   isReset,
   type ManagedEntry,
   managedFieldsOf,
-  readEntries,
-} from "@sagong/api/managed-fields/managers";
-import {
-  changesOf,
-  type FindVersion,
   NO_CHANGES,
   type ObjectApiVersion,
-} from "@sagong/api/managed-fields/object-api-version";
-import { updateOwners } from "@sagong/api/managed-fields/update-owners";
-import { ownableFields } from "@sagong/api/managed-fields/ownable-fields";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { Pause } from "@sagong/api/steps";
+  ownableFields,
+  readEntries,
+  refuseConflicts,
+  updateOwners,
+  withNewRecord,
+} from "@sagong/api/managed-fields";
+import type { Schema } from "@sagong/api/schema";
 import type { WriteContext } from "./write-context.js";
 
 type ManagedFields = readonly ManagedFieldsEntry[] | undefined;

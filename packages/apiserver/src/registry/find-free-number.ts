@@ -3,8 +3,8 @@
  * that low numbers remain for users who request a specific one (k8s.io/kubernetes ipallocator and
  * portallocator, calculateRangeOffset).
  */
-import type { IpRange } from "@sagong/api/meta/ip-range";
-import { lastHostOf, type PortRange, serviceIpAt } from "@sagong/api/service-ranges";
+import { lastHostOf, type PortRange, serviceIpAt } from "@sagong/api";
+import type { IpRange } from "@sagong/api/meta";
 import { type Random, randomBelow } from "@sagong/base";
 
 export interface RangeNumbers {

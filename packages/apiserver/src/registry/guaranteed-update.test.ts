@@ -1,8 +1,5 @@
-import { ApiError, conflict } from "@sagong/api/api-status";
-import { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import { CONFIG_MAPS } from "@sagong/api/resources";
+import { ApiError, CONFIG_MAPS, conflict, type KubeObject, ResourceCatalogue } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import type { Stored } from "../storage/storage.js";
 import { type TryUpdate, guaranteedUpdate } from "./guaranteed-update.js";

@@ -5,9 +5,14 @@
  * its age, and are therefore ignored. kube-apiserver's GuaranteedUpdate works in the same way.
  * update-object.ts compares the resourceVersion that a client names.
  */
-import { conflict, isApiError, type StatusReason } from "@sagong/api/api-status";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
+import {
+  conflict,
+  isApiError,
+  type KubeObject,
+  type ObjectKey,
+  type StatusReason,
+} from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import type { Stored } from "../storage/storage.js";
 import type { WriteContext } from "./write-context.js";
 import { MAX_ATTEMPTS, storedObject, type WriteDependencies } from "./write-dependencies.js";

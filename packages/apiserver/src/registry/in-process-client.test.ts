@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { objectClientSuite } from "@sagong/orchestrator/testing/object-client-suite";
+import { objectClientSuite } from "@sagong/fixtures/object-client-suite";
+import { openMemoryCluster } from "@sagong/insight/fork";
 
 objectClientSuite("InProcessClient", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });

@@ -3,28 +3,36 @@
  * and for the object service. Objects are validated against their types like in the REST API:
  * unknown fields are dropped, and wrong types are refused.
  */
-import { methodNotAllowed, notServed, notKnownYet } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { preferredVersions } from "@sagong/api/meta/version-order";
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { User } from "@sagong/api/user";
-import { type Clock, delay } from "@sagong/base";
 import {
-  type DeleteOptions,
-  type ListOptions,
-  type ObjectClient,
-  type OtherResources,
-  type PatchOptions,
-  type RequestOptions,
-  type UpdateOptions,
-  type WatchOptions,
-  type WriteOptions,
-} from "@sagong/client/object-client";
+  type KubeObject,
+  methodNotAllowed,
+  notKnownYet,
+  notServed,
+  type ObjectKey,
+  type ObjectList,
+  type Resource,
+  type ServedDefinition,
+  type User,
+  type WatchEvent,
+} from "@sagong/api";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { preferredVersions } from "@sagong/api/meta";
+import type { Schema } from "@sagong/api/schema";
+import { type Clock, delay } from "@sagong/base";
+import type {
+  DeleteOptions,
+  ListOptions,
+  ObjectClient,
+  OtherResources,
+  PatchOptions,
+  RequestOptions,
+  UpdateOptions,
+  WatchOptions,
+  WriteOptions,
+} from "@sagong/client";
+import type { RemoteObjects } from "../aggregation/remote-objects.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
 import type { Registry } from "./registry.js";
-import type { RemoteObjects } from "../aggregation/remote-objects.js";
 import { eventObject } from "./watch-objects.js";
 import { managerOfUser, SERVER_USER } from "./write-context.js";
 import { type WriteContent, writeObject, type WriteRequest } from "./write-object.js";

@@ -1,7 +1,7 @@
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import { CONFIG_MAPS, NAMESPACES } from "@sagong/api/resources";
+import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
+import { CONFIG_MAP } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ListQuery } from "./list-objects.js";

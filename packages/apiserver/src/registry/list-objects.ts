@@ -3,17 +3,23 @@
  * wants the latest version, the cache first catches up with the store. If the cache no longer has
  * the requested version, the list comes from the store. All pages of a list have the same version.
  */
-import { badRequest, invalidOptions, versionTooLarge } from "@sagong/api/api-status";
+import {
+  badRequest,
+  invalidOptions,
+  type KubeObject,
+  NO_PAUSE,
+  type Pause,
+  runInTurns,
+  versionTooLarge,
+} from "@sagong/api";
 import type { ListMeta } from "@sagong/api/gen/meta-v1";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import { NO_PAUSE, type Pause, runInTurns } from "@sagong/api/steps";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { KindDefinition } from "@sagong/api/kinds";
+import { FieldErrors } from "@sagong/api/validation";
 import { CachedObject } from "../storage/cached-object.js";
-import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import type { CacheList, WatchCache } from "../storage/watch-cache.js";
+import { decodeContinue, encodeContinue, expiredPageError } from "./continue-token.js";
 import {
   type ListSelection,
   selectionPredicate,

@@ -2,7 +2,7 @@
  * Objects that this server knows without asking the store: those in the watch cache, and its own
  * writes that the watch has not reported yet. They may be outdated.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { BusyMap } from "@sagong/base";
 import type { Stored } from "../storage/storage.js";
 import type { WatchCache } from "../storage/watch-cache.js";

@@ -2,7 +2,7 @@
  * Reports all objects of a kind to a listener: first the existing ones, then every change, exactly
  * once and in order. Deletions during an interruption of the watch are also reported.
  */
-import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api/resource";
+import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api";
 import { type Clock, delay } from "@sagong/base";
 import type { CachedObject } from "../storage/cached-object.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";

@@ -2,12 +2,12 @@
  * Objects in the form in which the first release stored them: as sent by the client, with defaults
  * in other places.
  */
+import { DEPLOYMENTS, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { DEPLOYMENTS, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api/resources";
 import { realClock } from "@sagong/base/real";
-import { hasTemplateOf } from "@sagong/controllers/deployment/new-replica-set";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { hasTemplateOf } from "@sagong/controllers";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 const LABELS = { app: "web" };

@@ -1,20 +1,23 @@
 /** Applies a patch to an object or to one of its parts. */
-import { type ApiError, invalid } from "@sagong/api/api-status";
-import { FieldTypeError } from "@sagong/api/codec/check-fields";
-import { type FieldValidation, validateFields } from "@sagong/api/codec/field-validation";
-import { writeJson } from "@sagong/api/codec/json";
-import type { WholeFloats } from "@sagong/api/codec/json-parser";
-import { type ExpectedKind, inspectObject, type ReadObject } from "@sagong/api/codec/read-object";
-import { HIDDEN, isSecret } from "@sagong/api/hide-secret-values";
-import { jsonPatchInSteps } from "@sagong/api/patch/json-patch";
-import { isTree } from "@sagong/api/patch/json-tree";
-import { mergePatch } from "@sagong/api/patch/merge-patch";
-import { strategicMergePatch } from "@sagong/api/patch/strategic-merge-patch";
-import { findWholeFloats, markWholeFloats } from "@sagong/api/patch/whole-floats";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { Steps } from "@sagong/api/steps";
-import type { PatchType } from "@sagong/client/object-client";
+import { type ApiError, HIDDEN, invalid, isSecret, type KubeObject, type Steps } from "@sagong/api";
+import {
+  FieldTypeError,
+  type FieldValidation,
+  isTree,
+  validateFields,
+  type WholeFloats,
+  writeJson,
+} from "@sagong/api/codec";
+import { type ExpectedKind, inspectObject, type ReadObject } from "@sagong/api/kinds";
+import {
+  findWholeFloats,
+  jsonPatchInSteps,
+  markWholeFloats,
+  mergePatch,
+  strategicMergePatch,
+} from "@sagong/api/patch";
+import type { Schema } from "@sagong/api/schema";
+import type { PatchType } from "@sagong/client";
 
 export interface ObjectPatch {
   readonly type: PatchType;

@@ -1,6 +1,6 @@
 /** Lists for the admission of a transaction's writes: cached objects, with its earlier writes applied. */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { keyOf, type KubeObject } from "@sagong/api/resource";
+import { keyOf, type KubeObject } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import { PENDING_VERSION, type TransactionStorage } from "../storage/transaction-storage.js";

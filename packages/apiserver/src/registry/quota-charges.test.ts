@@ -1,10 +1,9 @@
 import { randomUUID } from "node:crypto";
-import { isApiError } from "@sagong/api/api-status";
-import { NAMESPACES, PODS, RESOURCE_QUOTAS } from "@sagong/api/resources";
+import { isApiError, NAMESPACES, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import { randomBelow, type Random, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { ResourceQuotaController } from "@sagong/controllers/resource-quota/reconciler";
+import { ControllerContext } from "@sagong/client/controller";
+import { ResourceQuotaController } from "@sagong/controllers";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { InProcessClient } from "./in-process-client.js";

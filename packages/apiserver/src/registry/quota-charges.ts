@@ -6,11 +6,9 @@
  *     uses nothing.
  * QC2 In a namespace without quotas, the only cost is one lookup in memory.
  */
-import { ApiError, conflict } from "@sagong/api/api-status";
+import { ApiError, conflict, keyOf, type KubeObject } from "@sagong/api";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
-import { RESOURCE_QUOTA } from "@sagong/api/kinds/core/resource-quota";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { type KubeObject, keyOf } from "@sagong/api/resource";
+import { type KindDefinition, RESOURCE_QUOTA } from "@sagong/api/kinds";
 import type { AdmissionRequest } from "../admission/admission.js";
 import { chargeQuotas, mayTakeMore } from "../admission/resource-quota.js";
 import { versioned } from "../storage/cached-object.js";

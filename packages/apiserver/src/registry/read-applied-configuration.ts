@@ -2,11 +2,9 @@
  * Parses the body of a server-side apply. A configuration contains only the fields that its manager
  * wants to set, so no defaults are added. Error texts are those of Kubernetes.
  */
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import { FieldTypeError } from "@sagong/api/codec/check-fields";
-import { inspectObject, type ObjectSource, type ReadOptions } from "@sagong/api/codec/read-object";
-import { isTree, type Tree } from "@sagong/api/patch/json-tree";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
+import { ApiError, badRequest, type KubeObject, type ObjectKey } from "@sagong/api";
+import { FieldTypeError, isTree, type Tree } from "@sagong/api/codec";
+import { inspectObject, type ObjectSource, type ReadOptions } from "@sagong/api/kinds";
 
 export interface ReadAppliedConfiguration {
   readonly config: KubeObject;

@@ -3,8 +3,8 @@
  * version; one request to the store confirms that for many readers. Otherwise it comes from the
  * store.
  */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { ObjectKey } from "@sagong/api/resource";
+import type { ObjectKey } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { CachedObject } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";

@@ -3,55 +3,50 @@
  * `write-object.ts` is based. Everything specific to a kind is in its definition. This module does
  * not depend on HTTP.
  */
-import { ALLOW_ALL, type Authorizer } from "@sagong/api/access/authorizer";
-import { notFound, notServed } from "@sagong/api/api-status";
-import {
-  type CatalogueChange,
-  ResourceCatalogue,
-  type ServedDefinition,
-} from "@sagong/api/resource-catalogue";
-import {
-  isReview,
-  type KindDefinition,
-  listKindOf,
-  type StoredVersions,
-} from "@sagong/api/kinds/kind-definition";
 import {
   apiVersionOf,
+  type CatalogueChange,
   keyOf,
   type KubeObject,
+  NO_PAUSE,
+  notFound,
+  notServed,
   type ObjectKey,
   type ObjectList,
+  type Pause,
   type Resource,
-} from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import { NO_PAUSE, type Pause } from "@sagong/api/steps";
+  ResourceCatalogue,
+  type ServedDefinition,
+} from "@sagong/api";
+import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
+import { isReview, type KindDefinition, listKindOf, type StoredVersions } from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
 import type { Clock, Logger, Random } from "@sagong/base";
 import type { AdmissionChain } from "../admission/admission-chain.js";
-import { DryRunAdmission } from "../admission/dry-run-admission.js";
 import { createAdmission } from "../admission/create-admission.js";
+import { DryRunAdmission } from "../admission/dry-run-admission.js";
 import { RESOURCE_QUOTA } from "../admission/plugin-table.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
-import { VersionedStorage } from "../storage/versioned-storage.js";
 import { EncodingCache } from "../storage/encoding-cache.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import { StorageView } from "../storage/storage-view.js";
+import { VersionedStorage } from "../storage/versioned-storage.js";
 import { WatchCache } from "../storage/watch-cache.js";
-import { type ObjectUpdate, updateObject } from "./update-object.js";
+import { CachedLists } from "./cached-lists.js";
 import { listComponents } from "./component-statuses.js";
 import { listComputed } from "./computed-objects.js";
 import { createObject } from "./create-object.js";
 import { deleteObject, type DeleteOptions } from "./delete-object.js";
-import { ObjectCache } from "./object-cache.js";
+import { FieldOwnership } from "./field-ownership.js";
 import { type ListedObjects, listMetadata, type ListQuery, listObjects } from "./list-objects.js";
+import { ObjectCache } from "./object-cache.js";
 import type { PendingLists } from "./pending-lists.js";
 import { QuotaCharges } from "./quota-charges.js";
 import { findObject, type ReadRequest } from "./read-object.js";
-import { FieldOwnership } from "./field-ownership.js";
-import { CachedLists } from "./cached-lists.js";
 import { completed, fromStored } from "./stored-form.js";
 import { Transaction } from "./transaction.js";
+import { type ObjectUpdate, updateObject } from "./update-object.js";
 import { VisibleVersions } from "./visible-versions.js";
 import { type RegistryEvent, watchObjects, type WatchQuery } from "./watch-objects.js";
 import { SERVER_CONTEXT, type WriteContext } from "./write-context.js";

@@ -1,7 +1,7 @@
+import { SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { SERVICES } from "@sagong/api/resources";
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { ServiceRangeRepair } from "./repair-service-ranges.js";
 

@@ -4,7 +4,7 @@
  * ipallocator/controller and portallocator/controller).
  */
 import type { Service } from "@sagong/api/gen/core-v1";
-import { SERVICE } from "@sagong/api/kinds/core/service";
+import { SERVICE } from "@sagong/api/kinds";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import { holderOf, IP_RANGE, keysOf, PORT_RANGE } from "./service-ip-port-allocator.js";

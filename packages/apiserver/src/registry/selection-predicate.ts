@@ -1,13 +1,13 @@
 /** The selectors and the version of a list or watch. */
-import { badRequest } from "@sagong/api/api-status";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { apiVersionOf, badRequest, type KubeObject, type Steps, type User } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { MAX_SELECTOR_CHARACTERS, MAX_SELECTOR_TERMS } from "@sagong/api/limits";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
-import { fieldTerms, parseFieldSelector } from "@sagong/api/selectors/field-selector";
-import { parseLabelSelector } from "@sagong/api/selectors/label-selector";
-import { parseLabelRequirements } from "@sagong/api/selectors/parse-label-requirements";
-import type { Steps } from "@sagong/api/steps";
-import type { User } from "@sagong/api/user";
+import {
+  fieldTerms,
+  parseFieldSelector,
+  parseLabelRequirements,
+  parseLabelSelector,
+} from "@sagong/api/selectors";
 
 export interface ListSelection {
   /** The user who asks. Default: the server itself, which may read all old versions. */

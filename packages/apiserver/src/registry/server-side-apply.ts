@@ -1,7 +1,6 @@
 /** Server-side apply of a whole object, which is created if it does not exist, or of a subresource. */
-import { conflict, methodNotAllowed } from "@sagong/api/api-status";
-import { timeText } from "@sagong/api/meta/time-text";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
+import { apiVersionOf, conflict, type KubeObject, methodNotAllowed } from "@sagong/api";
+import { timeText } from "@sagong/api/meta";
 import { type ReadAppliedConfiguration, untypedPatch } from "./read-applied-configuration.js";
 import type { WriteTarget, Written } from "./write-object.js";
 import {

@@ -1,7 +1,7 @@
+import { SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { SERVICES } from "@sagong/api/resources";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 let cluster: MemoryCluster;

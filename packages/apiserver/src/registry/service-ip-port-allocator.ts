@@ -3,7 +3,15 @@
  * Creating the key reserves the value, so two services never get the same one.
  * `repair-service-ranges.ts` cleans up after a server that crashed in between.
  */
-import { ApiError, invalid } from "@sagong/api/api-status";
+import {
+  ApiError,
+  invalid,
+  isServiceIp,
+  type KubeObject,
+  nodePortsText,
+  rangeFor,
+  type ServiceRanges,
+} from "@sagong/api";
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import {
   hasClusterIp,
@@ -11,16 +19,9 @@ import {
   hasNodePorts,
   type ServiceSpec,
   takesNodePorts,
-} from "@sagong/api/kinds/core/service-types";
-import { ipText, parseIp, rangeText } from "@sagong/api/meta/ip-range";
-import type { KubeObject } from "@sagong/api/resource";
-import {
-  isServiceIp,
-  nodePortsText,
-  rangeFor,
-  type ServiceRanges,
-} from "@sagong/api/service-ranges";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+} from "@sagong/api/kinds";
+import { ipText, parseIp, rangeText } from "@sagong/api/meta";
+import { FieldErrors } from "@sagong/api/validation";
 import type { AllocationContext } from "./allocators.js";
 import { findFreeNumber, ipNumbers, portNumbers, type RangeNumbers } from "./find-free-number.js";
 

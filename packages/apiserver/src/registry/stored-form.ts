@@ -4,12 +4,10 @@
  * stored in the form of another kind. The rules, strategies and selectors of a definition use the
  * stored form.
  */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { storedType } from "@sagong/api/kinds/stored-type";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import { completeTypes } from "@sagong/api/types/built-in-types";
-import { normalizeZeroValues } from "@sagong/api/types/normalize-zero-values";
+import { apiVersionOf, type KubeObject } from "@sagong/api";
+import { type KindDefinition, storedType } from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
+import { completeTypes, normalizeZeroValues } from "@sagong/api/types";
 
 /**
  * Converts an object to the stored form. `before` is the stored object that this one is based on;

@@ -2,11 +2,8 @@
  * Finds the subresource that a request is for, and the possible operations on it. All reads and
  * writes look up subresources here.
  */
-import { methodNotAllowed, notServed } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import type { ExpectedKind } from "@sagong/api/codec/read-object";
-import type { PartAccess, Subresource, Verb } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import { type KubeObject, methodNotAllowed, notServed, type ServedDefinition } from "@sagong/api";
+import type { ExpectedKind, PartAccess, Subresource, Verb } from "@sagong/api/kinds";
 
 export interface SubresourceAccess {
   /** Kind of the request's body. */

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import { NAMESPACE } from "@sagong/api/kinds/core/namespace";
+import { CONFIG_MAP, NAMESPACE } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";

@@ -1,7 +1,7 @@
 /** Writes that are stored together or not at all, through a separate registry. */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { TransactionStorage } from "../storage/transaction-storage.js";
+import type { KindDefinition } from "@sagong/api/kinds";
 import type { Storage } from "../storage/storage.js";
+import { TransactionStorage } from "../storage/transaction-storage.js";
 import { PendingLists } from "./pending-lists.js";
 import type { Registry, RegistryDependencies } from "./registry.js";
 import type { WriteContext } from "./write-context.js";

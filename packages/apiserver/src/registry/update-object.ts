@@ -3,23 +3,25 @@
  * change without an expected version is repeated on the newer object. A change with one is refused.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { conflict, preconditionFailed } from "@sagong/api/api-status";
-import { successor } from "@sagong/api/codec/integer";
+import { conflict, type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
+import { equalTrees, successor } from "@sagong/api/codec";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
-import type { KindDefinition, PartAccess } from "@sagong/api/kinds/kind-definition";
-import { isSameOwnership } from "@sagong/api/managed-fields/managers";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
-import { validateStatus, validateUpdate } from "@sagong/api/validation/validate-kind";
-import { objectKey } from "../storage/key-path.js";
+import {
+  type KindDefinition,
+  type PartAccess,
+  validateStatus,
+  validateUpdate,
+} from "@sagong/api/kinds";
+import { isSameOwnership } from "@sagong/api/managed-fields";
 import { versioned } from "../storage/cached-object.js";
+import { objectKey } from "../storage/key-path.js";
 import type { StorageChange, Stored } from "../storage/storage.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
+import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
 import { completed, fromStored, storable, toStored } from "./stored-form.js";
 import type { WriteContext } from "./write-context.js";
-import { canBeRemoved } from "./finalizers.js";
 import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
 
 export interface ObjectUpdate {

@@ -3,11 +3,9 @@
  * one with the same name may have belonged to others. Its past needs the same right in the whole
  * cluster.
  */
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import { expired } from "@sagong/api/api-status";
-import type { Resource } from "@sagong/api/resource";
-import { selectedValue } from "@sagong/api/selectors/field-selector";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
+import type { Authorizer } from "@sagong/api/access";
+import { selectedValue } from "@sagong/api/selectors";
 import type { ListSelection } from "./selection-predicate.js";
 
 export class VisibleVersions {

@@ -1,9 +1,8 @@
+import { CONFIG_MAPS, type KubeObject } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
-import type { KubeObject } from "@sagong/api/resource";
-import { CONFIG_MAPS } from "@sagong/api/resources";
+import { CONFIG_MAP } from "@sagong/api/kinds";
 import { VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { describe, expect, it } from "vitest";
 import { eventObject, type RegistryEvent, type WatchQuery } from "./watch-objects.js";
 

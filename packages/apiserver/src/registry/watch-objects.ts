@@ -7,9 +7,15 @@
  * W2 The watch ends normally if its time is over, its reader aborts or is too slow, or the server
  *    closes. It ends with an `ApiError` if the client must list everything again.
  */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf, INITIAL_EVENTS_END, type KubeObject } from "@sagong/api/resource";
-import { NO_PAUSE, type Pause, runInTurns } from "@sagong/api/steps";
+import {
+  apiVersionOf,
+  INITIAL_EVENTS_END,
+  type KubeObject,
+  NO_PAUSE,
+  type Pause,
+  runInTurns,
+} from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, type Random, randomFraction, type Timer } from "@sagong/base";
 import { CachedObject } from "../storage/cached-object.js";
 import { resourcePrefix } from "../storage/key-path.js";

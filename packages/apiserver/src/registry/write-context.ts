@@ -1,6 +1,6 @@
 /** The author and the options of a write, for all layers below the API. */
-import type { FieldValidation } from "@sagong/api/codec/field-validation";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import type { FieldValidation } from "@sagong/api/codec";
 import type { WriteNotes } from "./warnings-and-audit-annotations.js";
 
 export interface WriteContext {

@@ -1,11 +1,16 @@
 /** Dependencies for creating, changing and deleting objects. */
-import { invalid, notFound } from "@sagong/api/api-status";
+import {
+  invalid,
+  type KubeObject,
+  notFound,
+  type ObjectKey,
+  type Pause,
+  runInTurns,
+} from "@sagong/api";
 import type { StatusCause } from "@sagong/api/gen/meta-v1";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
-import { type Pause, runInTurns } from "@sagong/api/steps";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { KindDefinition } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
+import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
 import { objectKey } from "../storage/key-path.js";

@@ -3,28 +3,32 @@
  * process. Determines what a verb means for a whole object or a subresource, and passes the
  * author's context (`WriteContext`) to admission, strategy and store.
  */
-import { methodNotAllowed, notServed } from "@sagong/api/api-status";
-import { checkObjectSize } from "@sagong/api/codec/check-size";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
+import {
+  type KubeObject,
+  methodNotAllowed,
+  notServed,
+  type Pause,
+  runInTurns,
+  type ServedDefinition,
+} from "@sagong/api";
+import { checkObjectSize } from "@sagong/api/codec";
 import {
   type ExpectedKind,
+  isReview,
   type ObjectSource,
   type ReadObject,
   readObject,
-} from "@sagong/api/codec/read-object";
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import { type Pause, runInTurns } from "@sagong/api/steps";
+} from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
 import type { Clock } from "@sagong/base";
 import { reviewToken } from "../authentication/review-token.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
-import { serverSideApply } from "./server-side-apply.js";
-import { subresourceAccess } from "./subresource-access.js";
 import type { DeleteOptions } from "./delete-object.js";
 import { type ObjectPatch, patchObject } from "./patch-object.js";
 import { readAppliedConfiguration } from "./read-applied-configuration.js";
 import type { Registry } from "./registry.js";
+import { serverSideApply } from "./server-side-apply.js";
+import { subresourceAccess } from "./subresource-access.js";
 import type { WriteContext } from "./write-context.js";
 import { createPart, createWhole, patchPart, updatePart } from "./write-subresource.js";
 

@@ -2,26 +2,25 @@
  * Implements the verbs for whole objects and subresources, including warnings to clients.
  * `write-object.ts` has already determined the subresource.
  */
-import { requireAccess } from "@sagong/api/access/authorizer";
 import {
   ApiError,
   badRequest,
   conflict,
   invalid,
   isApiError,
+  type KubeObject,
   methodNotAllowed,
+  type ObjectKey,
   qualifiedResource,
-} from "@sagong/api/api-status";
-import type { ReadObject } from "@sagong/api/codec/read-object";
+} from "@sagong/api";
+import { requireAccess } from "@sagong/api/access";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { NODE } from "@sagong/api/kinds/core/node";
-import type { KindDefinition, PartAccess } from "@sagong/api/kinds/kind-definition";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
-import type { SubresourceAccess } from "./subresource-access.js";
+import { type KindDefinition, NODE, type PartAccess, type ReadObject } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
 import { evictPod } from "./evict-pod.js";
+import type { SubresourceAccess } from "./subresource-access.js";
 import type { WriteContext } from "./write-context.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget, Written } from "./write-object.js";

@@ -9,30 +9,30 @@
  * A2 The relation between nodes and the objects that their pods use is only followed after the first
  *    request of a node, because it needs all pods.
  */
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import { ADMIN_ACCESS, UnionAuthorizer } from "@sagong/api/access/union-authorizer";
-import { nodeNameOf } from "@sagong/api/access/node-user";
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject, ObjectKey, Resource } from "@sagong/api/resource";
 import {
   CLUSTER_ROLE_BINDINGS,
   CLUSTER_ROLES,
+  type KubeObject,
+  type ObjectKey,
   PERSISTENT_VOLUMES,
   PODS,
+  type Resource,
   RESOURCE_SLICES,
   ROLE_BINDINGS,
   ROLES,
+  type User,
   VOLUME_ATTACHMENTS,
-} from "@sagong/api/resources";
-import type { User } from "@sagong/api/user";
+} from "@sagong/api";
+import { ADMIN_ACCESS, type Authorizer, nodeNameOf, UnionAuthorizer } from "@sagong/api/access";
+import { isReview } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { addDefaults } from "../authorization/defaults/add-defaults.js";
 import { CLUSTER_ROLES as KUBERNETES_ROLES } from "../authorization/defaults/cluster-roles.js";
 import { NodeAccess } from "../authorization/node/node-access.js";
 import { NodeGraph } from "../authorization/node/node-graph.js";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
-import { ObjectReflector } from "../registry/object-reflector.js";
 import type { OpenedAuthorizer } from "../authorizers/open-authorizers.js";
+import { ObjectReflector } from "../registry/object-reflector.js";
 import type { Registry } from "../registry/registry.js";
 
 export class AccessControl {

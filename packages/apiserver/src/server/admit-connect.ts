@@ -2,13 +2,11 @@
  * Admission for streams to pods and for proxied requests. Plug-ins review the options in the query
  * before the connection is opened.
  */
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { isTrue } from "@sagong/api/query-value";
-import { apiVersionOf } from "@sagong/api/resource";
+import { apiVersionOf, isTrue, type ServedDefinition } from "@sagong/api";
 import { partOf } from "../admission/matching/subresource.js";
 import { SERVER_CONTEXT } from "../registry/write-context.js";
-import { isOfObjects, keyOfCall, type ResourceCall } from "./resource-request.js";
 import { sendWarnings } from "./http-exchange.js";
+import { isOfObjects, keyOfCall, type ResourceCall } from "./resource-request.js";
 
 const SWITCHES: readonly string[] = ["stderr", "stdin", "stdout", "tty"];
 const LISTS: readonly string[] = ["command", "ports"];

@@ -1,7 +1,7 @@
 /** Options of an API server, and the dependencies of all its parts. */
-import type { ServiceRangeTexts } from "@sagong/api/service-ranges";
+import type { ServiceRangeTexts } from "@sagong/api";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { FlagTexts } from "@sagong/client/controller/zpages";
+import type { FlagTexts } from "@sagong/client/controller";
 import type { EtcdClientOptions } from "@sagong/kv/client";
 import type { Channel, Transport } from "@sagong/rpc";
 import type { AdmissionSettings } from "../admission/admission-settings.js";

@@ -17,12 +17,12 @@ import {
   methodNotAllowed,
   notKnownYet,
   notServed,
-} from "@sagong/api/api-status";
-import type { User } from "@sagong/api/user";
+  type User,
+} from "@sagong/api";
 import { errorText, HealthMetrics, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
-import { type FlagTexts, ZPages } from "@sagong/client/controller/zpages";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import { type FlagTexts, ZPages } from "@sagong/client/controller";
+import type { KeyPair } from "@sagong/client/pki";
 import {
   createHttpServer,
   type HttpRequest,
@@ -31,31 +31,31 @@ import {
   type Transport,
 } from "@sagong/rpc";
 import type { RequestAudit } from "../audit/request-audit.js";
+import { ANONYMOUS } from "../authentication/anonymous.js";
 import type { AuthenticatorChain } from "../authentication/authenticator.js";
 import { defaultAuthentication } from "../authentication/default-authentication.js";
-import { ANONYMOUS } from "../authentication/anonymous.js";
 import { impersonated } from "../authentication/impersonation.js";
-import { mediaOfRefusal, valueParts } from "./send-response.js";
-import { type AuditableRequest, beginAudit } from "./begin-audit.js";
 import { accessOf, authorize } from "./authorize.js";
+import { type AuditableRequest, beginAudit } from "./begin-audit.js";
 import { DiscoveryDocuments } from "./discovery-documents.js";
 import { handleDocument, handlePublicDocument } from "./handle-document.js";
+import { answerMoment, handlePast, noHistoryOf } from "./handle-past.js";
 import { hostAndPort } from "./host-and-port.js";
 import { sendParts } from "./http-exchange.js";
-import { answerMoment, handlePast, noHistoryOf } from "./handle-past.js";
 import { DEFAULT_LIMITS, FAIR_LIMITS, InFlight, type InFlightLimits } from "./in-flight.js";
+import { joinControlPlane } from "./join-control-plane.js";
 import { RequestMetrics } from "./metrics/request-metrics.js";
 import { OWN_PATHS } from "./own-paths.js";
-import { type RequestRoute, requestRoute, metricsOf } from "./request-route.js";
 import { RequestContext } from "./request-context.js";
 import { REQUEST_TIMEOUT_MS, requestTimeoutMs, withDeadline } from "./request-deadline.js";
+import { type RequestRoute, requestRoute, metricsOf } from "./request-route.js";
 import { RequestSignal } from "./request-signal.js";
+import { handleResource } from "./resource-handler.js";
+import { mediaOfRefusal, valueParts } from "./send-response.js";
 import type { ApiServerDependencies, ServerParts } from "./server-parts.js";
 import { SharedDelay } from "./shared-delay.js";
-import { handleResource } from "./resource-handler.js";
-import { handleTransaction } from "./transaction/handle-transaction.js";
 import { takeSeat } from "./take-seat.js";
-import { joinControlPlane } from "./join-control-plane.js";
+import { handleTransaction } from "./transaction/handle-transaction.js";
 
 export interface ApiServerListenOptions {
   readonly host: string;

@@ -3,11 +3,10 @@
  * The priorities determine in which order clients see the groups. The APIService of a custom group
  * version is deleted together with its last resource.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import { ifFound, isApiError, type ResourceCatalogue } from "@sagong/api";
 import type { APIService } from "@sagong/api/gen/apiregistration-v1";
-import { API_SERVICES } from "@sagong/api/kinds/apiregistration/api-service";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { API_SERVICES } from "@sagong/api/kinds";
+import type { ObjectClient } from "@sagong/client";
 
 /** Priorities of kube-apiserver (cmd/kube-apiserver/app/aggregator.go). Higher ones come first. */
 const GROUP_PRIORITIES: ReadonlyMap<string, number> = new Map([

@@ -1,11 +1,7 @@
 /** Checks whether the sender may perform the request. */
-import {
-  type Authorizer,
-  type DecisionListener,
-  requireAccess,
-} from "@sagong/api/access/authorizer";
-import { selectedValue } from "@sagong/api/selectors/field-selector";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import type { AccessAttributes, User } from "@sagong/api";
+import { type Authorizer, type DecisionListener, requireAccess } from "@sagong/api/access";
+import { selectedValue } from "@sagong/api/selectors";
 import type { HttpRequest } from "@sagong/rpc";
 import type { RequestRoute } from "./request-route.js";
 

@@ -1,5 +1,5 @@
 /** Starts the audit entry of a request, before it is processed. */
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import type { HttpRequest } from "@sagong/rpc";
 import type { AuditTrail } from "../audit/audit-trail.js";
 import type { RequestAudit } from "../audit/request-audit.js";

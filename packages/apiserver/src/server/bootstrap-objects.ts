@@ -4,33 +4,34 @@
  * They are created as soon as the store accepts writes, and again if someone deletes them. Also
  * repairs what a crashed server has left incomplete.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { Service } from "@sagong/api/gen/core-v1";
-import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds/scheduling/system-priorities";
-import { defaultClassOf } from "@sagong/api/kinds/storage/storage-class";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
+  isApiError,
+  type KubeObject,
+  kubernetesServiceIp,
   NAMESPACES,
   PRIORITY_CLASSES,
+  type Resource,
+  type ResourceCatalogue,
+  type ServiceRanges,
   SERVICES,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import { kubernetesServiceIp, type ServiceRanges } from "@sagong/api/service-ranges";
-import { LOCAL_PROVISIONER } from "@sagong/api/types/volume-binding";
+} from "@sagong/api";
+import type { Service } from "@sagong/api/gen/core-v1";
+import type { StorageClass } from "@sagong/api/gen/storage-v1";
+import { defaultClassOf, SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
+import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { dayText } from "../authentication/service-account-secret-token.js";
 import type { OpenedFairness } from "../fairness/open-fairness.js";
 import { ServiceRangeRepair } from "../registry/repair-service-ranges.js";
 import type { Storage } from "../storage/storage.js";
-import { type ExtensionAuthentication, publishAuthentication } from "./extension-authentication.js";
-import { ensureDefaultRoles } from "./ensure-default-roles.js";
 import { registerApiServices } from "./api-services.js";
-import { keepServiceCidr } from "./service-cidr.js";
+import { ensureDefaultRoles } from "./ensure-default-roles.js";
+import { type ExtensionAuthentication, publishAuthentication } from "./extension-authentication.js";
 import { type ServerAddress, ServerEndpoints } from "./server-endpoints.js";
+import { keepServiceCidr } from "./service-cidr.js";
 
 export interface BootstrapDependencies {
   readonly client: ObjectClient;

@@ -1,5 +1,5 @@
 /** Content negotiation by the Accept header, in the client's order. Pure. */
-import { acceptedTypes } from "@sagong/api/accept-header";
+import { acceptedTypes } from "@sagong/api";
 
 export type MediaName = "json" | "protobuf" | "yaml";
 

@@ -3,23 +3,27 @@
  * aggregated) and OpenAPI v2 and v3.
  */
 import { createHash } from "node:crypto";
-import { notServed } from "@sagong/api/api-status";
-import type { CatalogueChange, ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import { writeJson } from "@sagong/api/codec/json";
+import { type CatalogueChange, notServed, type ResourceCatalogue } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import {
   aggregated,
   group,
   groupList,
+  groupListOf,
+  groupOf,
   legacyVersions,
   resourceList,
-} from "@sagong/api/discovery/discovery";
-import { groupListOf, groupOf, withRemoteVersions } from "@sagong/api/discovery/remote-versions";
-import type { ServedKind } from "@sagong/api/kinds/kind-definition";
-import { encodeOpenApiV2 } from "@sagong/api/openapi/encode-openapi-v2";
-import { openApiV2 } from "@sagong/api/openapi/openapi-v2";
-import { groupVersionPath, openApiV3 } from "@sagong/api/openapi/openapi-v3";
-import { withRemoteOpenApi } from "@sagong/api/openapi/remote-openapi";
-import type { Schema } from "@sagong/api/schema/schema";
+  withRemoteVersions,
+} from "@sagong/api/discovery";
+import type { ServedKind } from "@sagong/api/kinds";
+import {
+  encodeOpenApiV2,
+  groupVersionPath,
+  openApiV2,
+  openApiV3,
+  withRemoteOpenApi,
+} from "@sagong/api/openapi";
+import type { Schema } from "@sagong/api/schema";
 import type { AggregatedApis } from "../aggregation/aggregated-apis.js";
 import { openIdDocument, type OpenIdOptions } from "../authentication/openid-documents.js";
 import type { AcceptedForm } from "./content-negotiation.js";

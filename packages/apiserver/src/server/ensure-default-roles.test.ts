@@ -1,6 +1,6 @@
-import { CLUSTER_ROLES, NAMESPACES } from "@sagong/api/resources";
-import { aggregatedRules } from "@sagong/api/types/cluster-role-aggregation";
-import { openControllerCluster } from "@sagong/orchestrator/testing/controller-cluster";
+import { CLUSTER_ROLES, NAMESPACES } from "@sagong/api";
+import { aggregatedRules } from "@sagong/api/types";
+import { openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { expect, it, onTestFinished } from "vitest";
 import { ensureDefaultRoles } from "./ensure-default-roles.js";
 

@@ -2,13 +2,21 @@
  * Stores the default roles and bindings, and adds missing rules to those that an older version
  * created. Runs once per server start, like kube-apiserver's post-start hook rbac/bootstrap-roles.
  */
-import { isApiError } from "@sagong/api/api-status";
+import {
+  CLUSTER_ROLE_BINDINGS,
+  CLUSTER_ROLES,
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  type Resource,
+  ROLE_BINDINGS,
+  ROLES,
+} from "@sagong/api";
 import type { ClusterRole } from "@sagong/api/gen/rbac-v1";
-import { type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
-import { CLUSTER_ROLE_BINDINGS, CLUSTER_ROLES, ROLE_BINDINGS, ROLES } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { completedBinding, completedRole } from "../authorization/defaults/reconcile-role.js";
+import type { ObjectClient } from "@sagong/client";
 import { defaultPolicy } from "../authorization/defaults/default-policy.js";
+import { completedBinding, completedRole } from "../authorization/defaults/reconcile-role.js";
 
 /** Rejects if an object cannot be stored. The caller then retries all of them. */
 export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {

@@ -5,10 +5,9 @@
  * certificates, because they may differ.
  */
 import type { X509Certificate } from "node:crypto";
-import { ifFound } from "@sagong/api/api-status";
-import { CONFIG_MAPS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { certificatesIn } from "@sagong/client/pki/certificate-authorities";
+import { CONFIG_MAPS, ifFound } from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
+import { certificatesIn } from "@sagong/client/pki";
 import type { RequestHeaderSettings } from "../authentication/authentication-options.js";
 
 export interface ExtensionAuthentication {

@@ -1,5 +1,5 @@
 /** The field manager of a write: the name in the request, or that of the client's program. */
-import type { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { FieldErrors } from "@sagong/api/validation";
 
 const MAX_BYTES = 128;
 /** Characters that Go's unicode.IsPrint accepts. */

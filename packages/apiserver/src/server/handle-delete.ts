@@ -1,20 +1,24 @@
 /** DELETE of one object, or of all objects that match a selector. */
-import { badRequest, invalidOptions, isApiError } from "@sagong/api/api-status";
-import { checkObjectSize } from "@sagong/api/codec/check-size";
-import { type ExpectedKind, readObject } from "@sagong/api/codec/read-object";
-import { parseInteger } from "@sagong/api/codec/integer";
-import type { KubeObject, ObjectKey } from "@sagong/api/resource";
-import { runInTurns } from "@sagong/api/steps";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import {
+  badRequest,
+  invalidOptions,
+  isApiError,
+  type KubeObject,
+  type ObjectKey,
+  runInTurns,
+} from "@sagong/api";
+import { checkObjectSize, parseInteger } from "@sagong/api/codec";
+import { type ExpectedKind, readObject } from "@sagong/api/kinds";
+import { FieldErrors } from "@sagong/api/validation";
 import type { DeleteOptions } from "../registry/delete-object.js";
-import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { canBeRemoved } from "../registry/finalizers.js";
+import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { writeObject } from "../registry/write-object.js";
-import { answerList, answerObject, answerStatus } from "./send-response.js";
-import { checkDryRun, keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
 import { noted } from "./handle-write.js";
 import { parseBody, readRequestBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
+import { checkDryRun, keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
+import { answerList, answerObject, answerStatus } from "./send-response.js";
 
 export async function handleDelete(call: ResourceCall): Promise<void> {
   const { resource } = call;

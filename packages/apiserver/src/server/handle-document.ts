@@ -2,15 +2,15 @@
  * Handles requests for documents instead of objects: health and version, which need no certificate,
  * and metrics, /statusz, /flagz, debug dumps, discovery and OpenAPI.
  */
-import { methodNotAllowed } from "@sagong/api/api-status";
+import { methodNotAllowed } from "@sagong/api";
 import { encodeUtf8, PROMETHEUS_TEXT } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { dumpOf, DUMPS_PATH } from "../fairness/debug-dumps.js";
+import { negotiateDocument } from "./content-negotiation.js";
 import type { DiscoveryDocuments, ServedDocument } from "./discovery-documents.js";
 import { healthOf, type HealthReport, type HealthRequest } from "./health.js";
 import { sendParts } from "./http-exchange.js";
-import { negotiateDocument } from "./content-negotiation.js";
 import type { Tree } from "./media/media.js";
 import { yamlBytes } from "./media/yaml-parts.js";
 import type { RequestRoute } from "./request-route.js";

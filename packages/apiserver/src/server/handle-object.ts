@@ -1,12 +1,12 @@
 /** Reads objects and subresources: a single one or a list. */
-import { methodNotAllowed } from "@sagong/api/api-status";
+import { methodNotAllowed } from "@sagong/api";
 import { unreachable } from "@sagong/base";
-import { subresourceAccess } from "../registry/subresource-access.js";
 import { listMetadata } from "../registry/list-objects.js";
 import { fromStored } from "../registry/stored-form.js";
-import { answerList, answerObject, answerPart } from "./send-response.js";
-import { keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
+import { subresourceAccess } from "../registry/subresource-access.js";
 import { sendPodLog } from "./pod-log.js";
+import { keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
+import { answerList, answerObject, answerPart } from "./send-response.js";
 
 export async function handleGet(call: ResourceCall): Promise<void> {
   const { resource: kind, server, info, url } = call;

@@ -2,23 +2,31 @@
  * Reads past states of objects. The required rights are those for reading the present state, as far
  * back as the namespace exists (registry/visible-versions.ts).
  */
-import { ApiError, forbidden, methodNotAllowed, notFound, notServed } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { NAMESPACE } from "@sagong/api/kinds/core/namespace";
-import type { KindDefinition, Verb } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import { runInTurns } from "@sagong/api/steps";
+import {
+  ApiError,
+  forbidden,
+  type KubeObject,
+  methodNotAllowed,
+  notFound,
+  notServed,
+  runInTurns,
+  type ServedDefinition,
+} from "@sagong/api";
+import { type KindDefinition, NAMESPACE, type Verb } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { secondText } from "../history/moment.js";
 import type { Past } from "../history/past.js";
 import { PastStorage } from "../history/past-storage.js";
-import { subresourceAccess } from "../registry/subresource-access.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { fromStored } from "../registry/stored-form.js";
+import { subresourceAccess } from "../registry/subresource-access.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage, Stored } from "../storage/storage.js";
-import { answerList, answerObject, answerPart, formOf } from "./send-response.js";
+import { accessOf } from "./authorize.js";
+import { historyParts, historyQuery } from "./history-answer.js";
+import { sendParts, sendText } from "./http-exchange.js";
+import type { AskedPast } from "./past-url.js";
 import {
   isOfObjects,
   keyOfCall,
@@ -26,10 +34,7 @@ import {
   type ResourceCall,
   wholeNumber,
 } from "./resource-request.js";
-import { historyParts, historyQuery } from "./history-answer.js";
-import { sendParts, sendText } from "./http-exchange.js";
-import type { AskedPast } from "./past-url.js";
-import { accessOf } from "./authorize.js";
+import { answerList, answerObject, answerPart, formOf } from "./send-response.js";
 
 /** Default limit of the deleted objects of a resource. */
 const SHOWN_DELETIONS = 100;

@@ -2,15 +2,14 @@
  * Serves a watch: events from the registry as lines of JSON or frames of protobuf. A client that
  * does not read delays only its own watch, and is disconnected after a while.
  */
-import { ApiError, invalidOptions, isApiError } from "@sagong/api/api-status";
-import { isTrue } from "@sagong/api/query-value";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { ApiError, invalidOptions, isApiError, isTrue } from "@sagong/api";
+import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
 import type { WatchQuery } from "../registry/watch-objects.js";
-import { objectForm, streamMediaOf, valueParts } from "./send-response.js";
-import { listQuery, type ResourceCall, wholeNumber } from "./resource-request.js";
-import { type WatchEventWriter, ResponseWriter } from "./watch-event-writer.js";
 import type { StreamMedia } from "./media/media.js";
+import { listQuery, type ResourceCall, wholeNumber } from "./resource-request.js";
+import { objectForm, streamMediaOf, valueParts } from "./send-response.js";
+import { type WatchEventWriter, ResponseWriter } from "./watch-event-writer.js";
 import { asksForSocket, openSocketWriter } from "./watch-websocket.js";
 
 /**

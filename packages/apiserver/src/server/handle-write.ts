@@ -1,20 +1,16 @@
 /** POST, PUT and PATCH of objects and subresources: prepares the body for `writeObject`. */
-import { badRequest } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { JsonSyntaxError } from "@sagong/api/codec/json-parser";
-import { duplicateFields, parseJson } from "@sagong/api/codec/parse-json";
-import type { ExpectedKind, ObjectSource } from "@sagong/api/codec/read-object";
-import { isTrue } from "@sagong/api/query-value";
-import { runInTurns, type Steps } from "@sagong/api/steps";
-import type { PatchType } from "@sagong/client/object-client";
+import { badRequest, isTrue, runInTurns, type ServedDefinition, type Steps } from "@sagong/api";
+import { duplicateFields, JsonSyntaxError, parseJson } from "@sagong/api/codec";
+import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
+import type { PatchType } from "@sagong/client";
 import type { ObjectPatch } from "../registry/patch-object.js";
 import type { WriteContext } from "../registry/write-context.js";
 import { type WriteContent, writeObject, type Written } from "../registry/write-object.js";
-import { answerPart } from "./send-response.js";
-import { type ResourceCall, writeContext } from "./resource-request.js";
 import { sendWarnings } from "./http-exchange.js";
 import { parseYamlInSteps } from "./parse-yaml.js";
 import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
+import { type ResourceCall, writeContext } from "./resource-request.js";
+import { answerPart } from "./send-response.js";
 import { YamlSyntaxError } from "./yaml-value.js";
 
 type WriteCall = ResourceCall<ServedDefinition>;

@@ -3,10 +3,9 @@
  * With `?before=latest` or `?before=REVISION`, `next` in the answer is the value of `before` for the
  * page of older changes. Without `before`, an answer that does not fit is refused.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import type { KubeObject, Pause } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Pause } from "@sagong/api/steps";
 import { encodeUtf8 } from "@sagong/base";
 import type { PageQuery } from "../history/history-page.js";
 import { secondText } from "../history/moment.js";

@@ -1,9 +1,9 @@
 /** Sends a response in parts, compressed if it is large, together with its warnings. */
 import { pipeline, Readable } from "node:stream";
 import { createGzip } from "node:zlib";
-import { writeJson } from "@sagong/api/codec/json";
+import { writeJson } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
-import { headerValue } from "@sagong/client/rest/header-values";
+import { headerValue } from "@sagong/client/rest";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
 import { TURN } from "./media/media.js";

@@ -2,7 +2,7 @@
  * Limits how many requests are processed at once. Beyond the limit, clients are asked to retry. If
  * priority and fairness (`../fairness`) is enabled, this limit only protects the memory.
  */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { MetricsRegistry } from "@sagong/base";
 
 export interface InFlightLimits {

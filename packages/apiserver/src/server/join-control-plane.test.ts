@@ -1,4 +1,4 @@
-import { createBoxReader, type SealedBox } from "@sagong/client/pki/sealed-box";
+import { createBoxReader, type SealedBox } from "@sagong/client/pki";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import {

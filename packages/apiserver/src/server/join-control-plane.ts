@@ -3,11 +3,9 @@
  * token for that purpose. The response is encrypted for this machine, and the keys are never
  * written to the store.
  */
-import { ApiError, badRequest, forbidden, methodNotAllowed } from "@sagong/api/api-status";
-import type { User } from "@sagong/api/user";
+import { ApiError, badRequest, forbidden, methodNotAllowed, type User } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { type SealedBox, sealBox } from "@sagong/client/pki/sealed-box";
-import type { SharedKeys } from "@sagong/client/pki/shared-keys";
+import { sealBox, type SealedBox, type SharedKeys } from "@sagong/client/pki";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import { JOINING_CONTROL_PLANES } from "../authorization/defaults/bootstrap-token-roles.js";
 import { sendText } from "./http-exchange.js";

@@ -1,8 +1,8 @@
 /** Sends a byte stream over a WebSocket, one message per part (apiserver, pkg/util/wsstream/stream.go). */
 import type { Readable } from "node:stream";
-import { ApiError } from "@sagong/api/api-status";
-import { headerValues } from "@sagong/client/rest/header-values";
-import { acceptWebsocket } from "@sagong/client/streaming/accept-websocket";
+import { ApiError } from "@sagong/api";
+import { headerValues } from "@sagong/client/rest";
+import { acceptWebsocket } from "@sagong/client/streaming";
 import type { HttpRequest } from "@sagong/rpc";
 import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
 

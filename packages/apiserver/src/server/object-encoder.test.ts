@@ -1,4 +1,4 @@
-import { CONFIG_MAP } from "@sagong/api/kinds/core/config-map";
+import { CONFIG_MAP } from "@sagong/api/kinds";
 import { decodeUtf8 } from "@sagong/base";
 import { expect, it } from "vitest";
 import { CachedObject } from "../storage/cached-object.js";

@@ -2,20 +2,24 @@
  * Encodes objects of one resource in the representation that a client accepts: complete, metadata
  * only, or as a Table. Supports single objects, lists and watch events.
  */
-import { ApiError } from "@sagong/api/api-status";
-import type { ObjectType } from "@sagong/api/codec/encode-protobuf";
-import { writeJson } from "@sagong/api/codec/json";
+import { ApiError, apiVersionOf, type KubeObject } from "@sagong/api";
+import { type ObjectType, writeJson } from "@sagong/api/codec";
 import type { ListMeta } from "@sagong/api/gen/meta-v1";
-import { type KindDefinition, listKindOf } from "@sagong/api/kinds/kind-definition";
-import { partialMetadata, rowOf, tableOf, type TableOptions } from "@sagong/api/printing/table";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
+import {
+  type KindDefinition,
+  listKindOf,
+  partialMetadata,
+  rowOf,
+  tableOf,
+  type TableOptions,
+} from "@sagong/api/kinds";
 import { encodeUtf8 } from "@sagong/base";
-import { eventObject, type RegistryEvent } from "../registry/watch-objects.js";
 import { fromStored, type ServedForm } from "../registry/stored-form.js";
+import { eventObject, type RegistryEvent } from "../registry/watch-objects.js";
 import { CachedObject } from "../storage/cached-object.js";
 import { Memo } from "../storage/memo.js";
-import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 import type { AcceptedForm } from "./content-negotiation.js";
+import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 
 /** An object to send, from any source. */
 interface AnsweredObject {

@@ -1,5 +1,4 @@
-import { readJson } from "@sagong/api/codec/json";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { KUBERNETES_YAML, readJson } from "@sagong/api/codec";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";

@@ -1,9 +1,7 @@
 /** Parses a YAML body with one document into its JSON value, in steps. */
-import { checkTree } from "@sagong/api/codec/check-size";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
-import { YamlMeasure } from "@sagong/api/codec/yaml-limits";
+import { runAtOnce, type Steps } from "@sagong/api";
+import { checkTree, KUBERNETES_YAML, YamlMeasure } from "@sagong/api/codec";
 import { MAX_YAML_DEPTH_LEVELS, MAX_YAML_TOKENS, tooMany } from "@sagong/api/limits";
-import { runAtOnce, type Steps } from "@sagong/api/steps";
 import { withoutQuotedYaml } from "@sagong/base/yaml";
 import { Composer, type CST, type Document, Lexer, LineCounter, Parser } from "yaml";
 import { YamlSyntaxError, YamlValues } from "./yaml-value.js";

@@ -5,7 +5,7 @@
  * never gets the present by mistake. `/sagong/history/…` lists the changes of an object, or the
  * deleted objects of a resource. Pure.
  */
-import { badRequest, notServed } from "@sagong/api/api-status";
+import { badRequest, notServed } from "@sagong/api";
 import { isUnlistedOwnPath, OWN_PATHS } from "./own-paths.js";
 import type { RequestUrl } from "./request-info.js";
 

@@ -1,10 +1,8 @@
 /** Finds the node agent and the container for requests about a pod. */
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers, ApiError, badRequest, type ObjectKey } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODE } from "@sagong/api/kinds/core/node";
-import type { ObjectKey } from "@sagong/api/resource";
-import { type AgentAddress, agentAddress } from "@sagong/client/agent/agent-address";
+import { NODE } from "@sagong/api/kinds";
+import { type AgentAddress, agentAddress } from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";
 
 /** The requested container, or the only main one. Throws `ApiError` BadRequest. */

@@ -1,18 +1,16 @@
 /** pods/log: forwards the log from the pod's node agent as it arrives. */
 import type { IncomingMessage } from "node:http";
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import { POD } from "@sagong/api/kinds/core/pod";
-import { parseLogOptions } from "@sagong/api/log-options";
-import type { ObjectKey } from "@sagong/api/resource";
+import { ApiError, badRequest, type ObjectKey, parseLogOptions } from "@sagong/api";
+import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import { requestAgent } from "@sagong/client/agent/request-agent";
+import { requestAgent } from "@sagong/client/agent";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import type { ApiServerDependencies } from "./server-parts.js";
-import { protocolOfStream, sendOverSocket } from "./log-websocket.js";
 import { forwardBody } from "./forward-body.js";
+import { protocolOfStream, sendOverSocket } from "./log-websocket.js";
 import { agentOf, containerOf } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
+import type { ApiServerDependencies } from "./server-parts.js";
 import { asksForSocket } from "./watch-websocket.js";
 
 export interface LogCall {

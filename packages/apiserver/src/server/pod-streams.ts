@@ -3,23 +3,19 @@
  * agent, and forwards the bytes unchanged. Thus clients can use every protocol that the agent
  * supports. Only for older kubelets, some protocols are translated (spdy-translation.ts).
  */
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
+import { ApiError, badRequest, isTrue, type ObjectKey, type ServedDefinition } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { POD } from "@sagong/api/kinds/core/pod";
-import { isTrue } from "@sagong/api/query-value";
-import type { ObjectKey } from "@sagong/api/resource";
+import { POD } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import { requestAgent } from "@sagong/client/agent/request-agent";
-import type { WantedStreams } from "@sagong/client/streaming/command-streams";
-import type { Answered } from "@sagong/client/streaming/upgrade-response";
+import { requestAgent } from "@sagong/client/agent";
+import type { Answered, WantedStreams } from "@sagong/client/streaming";
 import { protocolsWithoutToken } from "../authentication/bearer-tokens.js";
-import type { ResourceCall } from "./resource-request.js";
 import { sendText } from "./http-exchange.js";
 import { pipeConnections } from "./pipe-connections.js";
 import { agentOf, containerOf } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
+import type { ResourceCall } from "./resource-request.js";
 import { spdyTranslation } from "./spdy-translation.js";
 
 /** Resolves when both sides have disconnected. Throws `ApiError`. */

@@ -2,15 +2,11 @@
  * Reads a request's body up to a limit, and parses it by its content type. Error texts are those of
  * Kubernetes' decoders.
  */
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import { checkJsonBytes } from "@sagong/api/codec/check-size";
-import { decodeProtobufBody } from "@sagong/api/codec/decode-protobuf";
-import { JsonSyntaxError } from "@sagong/api/codec/json-parser";
-import { parseJson } from "@sagong/api/codec/parse-json";
-import type { ExpectedKind, ObjectSource } from "@sagong/api/codec/read-object";
+import { ApiError, badRequest, type Steps } from "@sagong/api";
+import { checkJsonBytes, decodeProtobufBody, JsonSyntaxError, parseJson } from "@sagong/api/codec";
+import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import { MAX_BODY_BYTES, tooLarge } from "@sagong/api/limits";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { Steps } from "@sagong/api/steps";
+import type { Schema } from "@sagong/api/schema";
 import { errorText } from "@sagong/base";
 import type { HttpRequest } from "@sagong/rpc";
 import { PROTOBUF } from "./media/protobuf-media.js";

@@ -1,7 +1,7 @@
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import type { ResourceCall } from "./resource-request.js";
+import type { ServedDefinition } from "@sagong/api";
 import { WriteNotes } from "../registry/warnings-and-audit-annotations.js";
 import type { RequestSignal } from "./request-signal.js";
+import type { ResourceCall } from "./resource-request.js";
 
 export interface RequestEnds {
   readonly end: RequestSignal;

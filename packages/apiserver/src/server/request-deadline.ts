@@ -1,5 +1,5 @@
 /** The timeout of a request: the client's, but at most the server's. */
-import { ApiError, badRequest } from "@sagong/api/api-status";
+import { ApiError, badRequest } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { RequestUrl } from "./request-info.js";
 

@@ -1,8 +1,7 @@
 /** Parses the URL and method of a request. Pure. */
-import { badRequest } from "@sagong/api/api-status";
-import type { Verb } from "@sagong/api/kinds/kind-definition";
-import { pathSegmentErrors } from "@sagong/api/meta/names";
-import { isTrue } from "@sagong/api/query-value";
+import { badRequest, isTrue } from "@sagong/api";
+import type { Verb } from "@sagong/api/kinds";
+import { pathSegmentErrors } from "@sagong/api/meta";
 
 export interface RequestInfo {
   readonly group: string;

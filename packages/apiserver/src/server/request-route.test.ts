@@ -1,5 +1,5 @@
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import type { HttpRequest } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import { metricsOf, requestRoute } from "./request-route.js";

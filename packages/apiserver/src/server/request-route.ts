@@ -1,6 +1,6 @@
 /** The target of a request, parsed once for limits, authorization, metrics and handlers. */
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import type { Verb } from "@sagong/api/kinds/kind-definition";
+import type { ServedDefinition } from "@sagong/api";
+import type { Verb } from "@sagong/api/kinds";
 import type { HttpRequest } from "@sagong/rpc";
 import type { Registry } from "../registry/registry.js";
 import type { RequestKind } from "./in-flight.js";

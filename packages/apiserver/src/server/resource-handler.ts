@@ -1,19 +1,18 @@
 /** Selects the handler for a verb of a resource. */
-import { methodNotAllowed } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import type { Verb } from "@sagong/api/kinds/kind-definition";
+import { methodNotAllowed, type ServedDefinition } from "@sagong/api";
+import type { Verb } from "@sagong/api/kinds";
 import { subresourceAccess } from "../registry/subresource-access.js";
 import { admitConnect } from "./admit-connect.js";
-import { formOf } from "./send-response.js";
-import { isOfObjects, type ResourceCall } from "./resource-request.js";
+import { authorize } from "./authorize.js";
 import { handleDelete, handleDeleteCollection } from "./handle-delete.js";
 import { handleGet, handleList } from "./handle-object.js";
-import { sendWarnings } from "./http-exchange.js";
 import { handleWatch } from "./handle-watch.js";
-import { authorize } from "./authorize.js";
+import { handleCreate, handlePatch, handleUpdate } from "./handle-write.js";
+import { sendWarnings } from "./http-exchange.js";
 import { connectPod } from "./pod-streams.js";
 import { handleProxy } from "./proxy/handle-proxy.js";
-import { handleCreate, handlePatch, handleUpdate } from "./handle-write.js";
+import { isOfObjects, type ResourceCall } from "./resource-request.js";
+import { formOf } from "./send-response.js";
 
 /** Sends the response, or throws `ApiError`. */
 export async function handleResource(

@@ -4,19 +4,23 @@
  * missing.
  */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { NODE } from "@sagong/api/kinds/core/node";
-import { POD } from "@sagong/api/kinds/core/pod";
 import {
+  NODE,
   NODE_METRICS,
   type NodeMetrics,
+  POD,
   POD_METRICS,
   type PodMetrics,
   type ResourceUsage,
-} from "@sagong/api/kinds/metrics/resource-metrics";
+} from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
-import { requestAgent } from "@sagong/client/agent/request-agent";
-import type { MachineStats, PodStats, StatsSummary } from "@sagong/client/agent/stats-summary";
+import {
+  type MachineStats,
+  type NodeClient,
+  type PodStats,
+  requestAgent,
+  type StatsSummary,
+} from "@sagong/client/agent";
 import type { Registry } from "../registry/registry.js";
 import { agentOf } from "./pod-agent.js";
 import { readBody } from "./read-body.js";

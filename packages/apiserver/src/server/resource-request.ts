@@ -1,18 +1,22 @@
 /** A request for a resource, with the URL parameters that all verbs share. */
-import { badRequest, invalidOptions, methodNotAllowed } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { ObjectKey } from "@sagong/api/resource";
-import type { User } from "@sagong/api/user";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import {
+  badRequest,
+  invalidOptions,
+  methodNotAllowed,
+  type ObjectKey,
+  type ServedDefinition,
+  type User,
+} from "@sagong/api";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { FieldErrors } from "@sagong/api/validation";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import type { RequestAudit } from "../audit/request-audit.js";
 import type { ListQuery } from "../registry/list-objects.js";
-import type { WriteContext } from "../registry/write-context.js";
 import type { WriteNotes } from "../registry/warnings-and-audit-annotations.js";
+import type { WriteContext } from "../registry/write-context.js";
 import { checkFieldManager, managerOfAgent } from "./field-manager.js";
-import type { ServerParts } from "./server-parts.js";
 import type { RequestInfo, RequestUrl } from "./request-info.js";
+import type { ServerParts } from "./server-parts.js";
 
 export interface Call {
   readonly request: HttpRequest;

@@ -1,18 +1,11 @@
 /** Sends responses in a format that the client accepts, and no faster than the client reads. */
-import { ApiError } from "@sagong/api/api-status";
-import type { ServedDefinition } from "@sagong/api/resource-catalogue";
-import { messageTypeOf } from "@sagong/api/codec/message-type";
+import { ApiError, apiVersionOf, type KubeObject, type ServedDefinition } from "@sagong/api";
+import { messageTypeOf } from "@sagong/api/codec";
 import type { ListMeta, Status } from "@sagong/api/gen/meta-v1";
-import { listKindOf } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
+import { listKindOf } from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
 import { fromStored } from "../registry/stored-form.js";
 import { CachedObject } from "../storage/cached-object.js";
-import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
-import { sendParts } from "./http-exchange.js";
-import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
-import type { Media, StreamMedia } from "./media/media.js";
-import { protobufMedia } from "./media/protobuf-media.js";
 import {
   type AcceptedForm,
   type MediaName,
@@ -20,7 +13,12 @@ import {
   negotiateObject,
   offeredTypes,
 } from "./content-negotiation.js";
+import { sendParts } from "./http-exchange.js";
+import { JSON_MEDIA, PRETTY_JSON_MEDIA, YAML_MEDIA } from "./media/json-media.js";
+import type { Media, StreamMedia } from "./media/media.js";
+import { protobufMedia } from "./media/protobuf-media.js";
 import { type AnsweredKind, ObjectEncoder } from "./object-encoder.js";
+import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
 
 /** Throws `ApiError` NotAcceptable. */
 export function formOf(call: ResourceCall<ServedDefinition>, isWatch = false): AcceptedForm {

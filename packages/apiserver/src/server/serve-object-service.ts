@@ -1,8 +1,8 @@
 /** Serves the object service with mutual TLS. Connections without a certificate of the cluster are refused. */
+import type { Pause } from "@sagong/api";
 import { MAX_CALL_BYTES } from "@sagong/api/limits";
-import type { Pause } from "@sagong/api/steps";
 import type { Clock, Logger } from "@sagong/base";
-import type { ClusterPki, KeyPair } from "@sagong/client/pki/pki";
+import type { ClusterPki, KeyPair } from "@sagong/client/pki";
 import { createHealthService, createServer } from "@sagong/rpc";
 import {
   createObjectService,

@@ -1,6 +1,6 @@
-import { ENDPOINT_SLICES, ENDPOINTS } from "@sagong/api/resources";
+import { ENDPOINT_SLICES, ENDPOINTS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ServerEndpoints } from "./server-endpoints.js";
 

@@ -3,13 +3,18 @@
  * store that expires when it crashes, and writes the endpoints from all these keys
  * (k8s.io/kubernetes pkg/controlplane/reconcilers, the lease reconciler).
  */
-import { isApiError } from "@sagong/api/api-status";
+import {
+  ENDPOINT_SLICES,
+  ENDPOINTS,
+  isApiError,
+  keyOf,
+  type KubeObject,
+  type Resource,
+} from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Endpoints } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, ENDPOINTS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { Storage } from "../storage/storage.js";
 
 const PREFIX = "/masterleases/";

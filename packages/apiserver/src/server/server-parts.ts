@@ -1,8 +1,8 @@
 /** Dependencies of the request handlers. */
-import type { Schema } from "@sagong/api/schema/schema";
+import type { Schema } from "@sagong/api/schema";
 import type { Clock, HealthMetrics, Logger, MetricsRegistry, Random } from "@sagong/base";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
-import type { ZPages } from "@sagong/client/controller/zpages";
+import type { NodeClient } from "@sagong/client/agent";
+import type { ZPages } from "@sagong/client/controller";
 import type { Aggregation } from "../aggregation/open-aggregation.js";
 import type { AuditTrail } from "../audit/audit-trail.js";
 import type { AuthenticatorChain } from "../authentication/authenticator.js";

@@ -3,14 +3,13 @@
  * existing object with another range is kept, but a missing range of the second IP family is added
  * (pkg/controlplane/controller/defaultservicecidr).
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, type ServiceRanges, serviceRangeTexts } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
-import { SERVICE_CIDRS } from "@sagong/api/kinds/networking/service-cidr";
-import { timeText } from "@sagong/api/meta/time-text";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { serviceRangeTexts, type ServiceRanges } from "@sagong/api/service-ranges";
+import { SERVICE_CIDRS } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 
 const NAME = "kubernetes";
 

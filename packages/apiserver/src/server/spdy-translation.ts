@@ -9,23 +9,22 @@
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Clock } from "@sagong/base";
-import type { AgentAddress } from "@sagong/client/agent/agent-address";
-import { headerValues } from "@sagong/client/rest/header-values";
+import type { AgentAddress } from "@sagong/client/agent";
+import { headerValues } from "@sagong/client/rest";
 import {
   COMMAND_HEADERS,
   COMMAND_STREAMS,
-  requestCommandStreams,
-  type WantedStreams,
-} from "@sagong/client/streaming/command-streams";
-import { PORT_FORWARD_HEADERS } from "@sagong/client/streaming/forwarded-port";
-import { SessionWatch } from "@sagong/client/streaming/session-watch";
-import { SpdyConnection } from "@sagong/client/streaming/spdy/spdy-connection";
-import { openChannels } from "@sagong/client/streaming/websocket-channels";
-import {
   completeHandshake,
+  openChannels,
+  PORT_FORWARD_HEADERS,
+  requestCommandStreams,
+  SessionWatch,
+  SpdyConnection,
   STREAM_MESSAGE_BYTES_MAX,
-} from "@sagong/client/streaming/websocket-handshake";
-import { TUNNEL_PROTOCOL, tunnelThrough } from "@sagong/client/streaming/websocket-tunnel";
+  TUNNEL_PROTOCOL,
+  tunnelThrough,
+  type WantedStreams,
+} from "@sagong/client/streaming";
 import type { HttpRequest } from "@sagong/rpc";
 import type { WebSocket } from "ws";
 import { joinConnections } from "./pipe-connections.js";

@@ -4,11 +4,10 @@
  */
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import { type Logger, MetricsRegistry } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { renewKubeconfig } from "@sagong/client/pki/kubeconfig-file";
-import type { ClusterPki } from "@sagong/client/pki/pki";
+import type { ObjectClient } from "@sagong/client";
+import { type ClusterPki, renewKubeconfig } from "@sagong/client/pki";
 import { openAggregation } from "../aggregation/open-aggregation.js";
 import { openAudit } from "../audit/open-audit.js";
 import { openAuthentication } from "../authentication/open-authentication.js";
@@ -19,13 +18,13 @@ import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
 import { DEFAULT_LIMITS } from "./in-flight.js";
-import { inProcessClients } from "./parts/in-process-clients.js";
 import { showFileMetrics } from "./metrics/file-metrics.js";
+import { Closers, type PartDependencies } from "./parts/closers.js";
+import { inProcessClients } from "./parts/in-process-clients.js";
 import { openCertificates } from "./parts/open-certificates.js";
 import { openListeners } from "./parts/open-listeners.js";
 import { openRegistry } from "./parts/open-registry.js";
 import { openStorage } from "./parts/open-storage.js";
-import { Closers, type PartDependencies } from "./parts/closers.js";
 import { serverNetwork } from "./parts/server-network.js";
 import { serveResourceMetrics } from "./resource-metrics.js";
 

@@ -1,6 +1,6 @@
 /** Assigns a request to a priority level: estimates its cost, and waits until it may run. */
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { isReview } from "@sagong/api/kinds";
 import type { HttpResponse } from "@sagong/rpc";
 import type { PriorityAndFairness } from "../fairness/priority-and-fairness.js";
 import type { Registry } from "../registry/registry.js";

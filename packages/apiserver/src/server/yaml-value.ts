@@ -5,8 +5,8 @@
  * Maps and lists as keys are refused, like in Kubernetes' conversion to JSON. Their text form could
  * become extremely long, because each nested key is written within the outer one.
  */
+import { isTree } from "@sagong/api/codec";
 import { MAX_BODY_VALUES, tooMany } from "@sagong/api/limits";
-import { isTree } from "@sagong/api/patch/json-tree";
 import { compareText } from "@sagong/base";
 import { isAlias, isMap, isNode, isScalar, isSeq, type YAMLMap } from "yaml";
 

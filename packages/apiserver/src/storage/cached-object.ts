@@ -1,4 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import type { EncodedForm, EncodingCache } from "./encoding-cache.js";
 import type { Stored } from "./storage.js";
 

@@ -1,8 +1,8 @@
-import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
+import { encodeMessage, envelopeHead } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
-import { withFormerTypes } from "./removed-types.js";
 import { ObjectCodec } from "./object-codec.js";
+import { withFormerTypes } from "./removed-types.js";
 
 const schema = loadSchema();
 const metadata = { name: "a" };

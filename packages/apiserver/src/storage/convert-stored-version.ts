@@ -3,9 +3,8 @@
  * custom resource definitions in v1beta1, and objects that were not written since an upgrade keep
  * their old version.
  */
-import { BUILT_IN_KINDS } from "@sagong/api/kinds/built-in-kinds";
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
+import { apiVersionOf, type KubeObject } from "@sagong/api";
+import { BUILT_IN_KINDS, isReview } from "@sagong/api/kinds";
 
 type Tree = Readonly<Record<string, unknown>>;
 type Convert = (object: KubeObject) => KubeObject;

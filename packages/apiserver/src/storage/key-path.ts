@@ -1,5 +1,5 @@
 /** Keys of objects below `/registry`, with the layout of Kubernetes. */
-import type { ObjectKey } from "@sagong/api/resource";
+import type { ObjectKey } from "@sagong/api";
 
 /** Kubernetes' root in the store. */
 export const STORE_ROOT = "/registry";

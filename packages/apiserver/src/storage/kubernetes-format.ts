@@ -2,17 +2,21 @@
  * Objects in the storage format of kube-apiserver, so that it can continue with the data: protobuf
  * if the kind supports it and the setting requests it, else JSON. Both contain the object's type.
  */
-import { decodeProtobuf } from "@sagong/api/codec/decode-protobuf";
-import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { escaped } from "@sagong/api/codec/json-text";
-import { messageTypeOf } from "@sagong/api/codec/message-type";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import { normalizeZeroValues } from "@sagong/api/types/normalize-zero-values";
+import type { KubeObject } from "@sagong/api";
+import {
+  decodeProtobuf,
+  encodeMessage,
+  envelopeHead,
+  escaped,
+  messageTypeOf,
+  readJson,
+  writeJson,
+} from "@sagong/api/codec";
+import type { Schema } from "@sagong/api/schema";
+import { normalizeZeroValues } from "@sagong/api/types";
 import { storedKindOf } from "../encryption/stored-kinds.js";
-import { withFormerTypes } from "./removed-types.js";
 import { inOurVersion, readAs } from "./convert-stored-version.js";
+import { withFormerTypes } from "./removed-types.js";
 
 const OPEN_BRACE = 0x7b;
 const PROTOBUF = Buffer.from("k8s\0");

@@ -1,6 +1,5 @@
 /** Storage in an etcd v3 store, Sagong's or the original. Only this file uses the store's client. */
-import { ApiError, expired } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
+import { ApiError, expired, type KubeObject } from "@sagong/api";
 import { decodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import {
   Compare,
@@ -20,10 +19,8 @@ import {
 } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { STORE_ROOT } from "./key-path.js";
-import { TransactionBatcher } from "./transaction-batcher.js";
-import { ObjectCodec } from "./object-codec.js";
-import type { WriteBatcher } from "./write-batcher.js";
 import type { LeaseManager } from "./lease-manager.js";
+import { ObjectCodec } from "./object-codec.js";
 import { SingleFlight } from "./single-flight.js";
 import type {
   ListRequest,
@@ -37,6 +34,8 @@ import type {
   StoredItem,
   StoredList,
 } from "./storage.js";
+import { TransactionBatcher } from "./transaction-batcher.js";
+import type { WriteBatcher } from "./write-batcher.js";
 
 /** Number of keys per read if there is no limit, so that memory usage is bounded. */
 const PAGE_KEYS = 10_000;

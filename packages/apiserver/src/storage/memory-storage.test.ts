@@ -1,4 +1,4 @@
-import { storageSuite } from "@sagong/orchestrator/testing/storage-suite";
+import { storageSuite } from "@sagong/fixtures/storage-suite";
 import { MemoryStorage } from "./memory-storage.js";
 
 storageSuite("MemoryStorage", async () => {

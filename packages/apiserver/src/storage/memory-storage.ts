@@ -1,7 +1,6 @@
 /** Storage in memory with the same behaviour, for simulations of a cluster and for tests. */
-import { ApiError, expired } from "@sagong/api/api-status";
-import { copyTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import { ApiError, expired, type KubeObject } from "@sagong/api";
+import { copyTree } from "@sagong/api/codec";
 import { SortedKeys } from "./sorted-keys.js";
 import type {
   ListRequest,

@@ -1,5 +1,5 @@
-import { encodeMessage, envelopeHead } from "@sagong/api/codec/encode-protobuf";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import { encodeMessage, envelopeHead } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
 import { describe, expect, it } from "vitest";
 import { KUBERNETES_FORMS } from "./kubernetes-format.js";

@@ -3,19 +3,18 @@
  * own formats, JSON and protobuf, are recognized when reading, so that existing stores can be
  * opened.
  */
-import { ApiError } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
+import { ApiError, type KubeObject } from "@sagong/api";
+import type { Schema } from "@sagong/api/schema";
 import { Packr, RESERVE_START_SPACE } from "msgpackr";
 import { type Encryption, isEncrypted } from "../encryption/encryption.js";
-import { OwnWriteCache } from "./own-write-cache.js";
-import { packValue } from "./pack-value.js";
 import { STORE_ROOT } from "./key-path.js";
 import {
   fromKubernetesBytes,
   type KubernetesFormat,
   kubernetesBytes,
 } from "./kubernetes-format.js";
+import { OwnWriteCache } from "./own-write-cache.js";
+import { packValue } from "./pack-value.js";
 import { type StoredManager, StoredManagedFields } from "./stored-managed-fields.js";
 
 /** Neither JSON text nor Kubernetes' protobuf begins with these bytes. */

@@ -2,7 +2,7 @@
  * Recently written objects with their encoded bytes. The server's own watch of the store reports
  * all its writes. If key and bytes are the same, the object need not be decoded again.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { BusyMap } from "@sagong/base";
 
 /**

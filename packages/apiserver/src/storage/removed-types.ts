@@ -3,7 +3,7 @@
  * store, and that differ from today's: ingresses of 1.21 and earlier (k8s.io/api,
  * networking/v1beta1).
  */
-import { Schema, type TypeFacts } from "@sagong/api/schema/schema";
+import { Schema, type TypeFacts } from "@sagong/api/schema";
 
 const FORMER = "io.k8s.api.networking.v1beta1";
 const TODAY = "io.k8s.api.networking.v1";

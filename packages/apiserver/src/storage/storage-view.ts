@@ -3,8 +3,7 @@
  * like newly written ones. Kubernetes applies defaults to decoded objects in the same way. Writes
  * are not changed.
  */
-import type { KubeObject } from "@sagong/api/resource";
-import { type Pause, runInTurns, type Steps } from "@sagong/api/steps";
+import { type KubeObject, type Pause, runInTurns, type Steps } from "@sagong/api";
 import type {
   ListRequest,
   Storage,

@@ -2,7 +2,7 @@
  * Interface of the registry's storage: get, list, watch and compare-and-set by key. Versions are
  * the store's revisions. They are text in an object's resourceVersion, and numbers here.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 
 export interface Stored {
   readonly object: KubeObject;

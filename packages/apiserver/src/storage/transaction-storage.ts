@@ -5,8 +5,7 @@
  * T1 Each object that was read by key becomes a condition: the transaction is only stored if all of
  *    them are unchanged.
  */
-import { ApiError } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
+import { ApiError, type KubeObject } from "@sagong/api";
 import type {
   ListRequest,
   Storage,

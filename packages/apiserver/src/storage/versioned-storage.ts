@@ -3,7 +3,7 @@
  * one version, and writes convert them to the storage version. Objects of other kinds in the same
  * transaction are not changed.
  */
-import type { StoredVersions } from "@sagong/api/kinds/kind-definition";
+import type { StoredVersions } from "@sagong/api/kinds";
 import type {
   ListRequest,
   Storage,

@@ -1,5 +1,4 @@
-import { expired } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
+import { expired, type KubeObject } from "@sagong/api";
 import { VirtualClock, silentLogger } from "@sagong/base";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";

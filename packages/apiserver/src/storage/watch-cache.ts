@@ -6,10 +6,13 @@
  * C1 `version` is that of the last processed batch. `#objects` contains every change up to it.
  */
 import { setMaxListeners } from "node:events";
-import { ApiError, expired, isApiError, versionTooLarge } from "@sagong/api/api-status";
-import type { KubeObject } from "@sagong/api/resource";
+import { ApiError, expired, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
 import { type Clock, delay, errorText, type Logger, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
+import { EncodingCache } from "./encoding-cache.js";
+import { SingleFlight } from "./single-flight.js";
+import { SortedKeys } from "./sorted-keys.js";
+import type { Storage, StorageWatch, Stored } from "./storage.js";
 import {
   type ChangeWatcher,
   type TakenChanges,
@@ -17,10 +20,6 @@ import {
   WatchStoppedError,
 } from "./watch-broadcaster.js";
 import type { CacheChange } from "./watch-window.js";
-import { EncodingCache } from "./encoding-cache.js";
-import { SingleFlight } from "./single-flight.js";
-import { SortedKeys } from "./sorted-keys.js";
-import type { Storage, StorageWatch, Stored } from "./storage.js";
 
 export interface CacheWatch {
   /** Objects at the start of the watch, if requested. */

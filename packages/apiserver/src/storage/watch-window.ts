@@ -2,7 +2,7 @@
  * The last changes of a resource, from which a reconnecting client continues. A version before the
  * window is answered with 410 Gone ("too old resource version"), and the client lists again. Pure.
  */
-import { expired } from "@sagong/api/api-status";
+import { expired } from "@sagong/api";
 import type { CachedObject } from "./cached-object.js";
 
 /** A change with the object before it, so that selectors can detect objects that start or stop matching. */

@@ -5,10 +5,9 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { SERVICE } from "@sagong/api/kinds/core/service";
-import { ENDPOINT_SLICE, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
+import { ENDPOINT_SLICE, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
 import { connectToTarget, type Dialler } from "../server/proxy/connect-to-target.js";
 import { proxyTarget } from "../server/proxy/proxy-target.js";

@@ -1,4 +1,4 @@
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
+import type { Kubeconfig } from "@sagong/client/rest";
 import { type HttpsAnswer, sendHttpsRequest } from "../authentication/https-request.js";
 
 /**

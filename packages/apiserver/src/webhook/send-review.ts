@@ -1,6 +1,6 @@
 /** Sends a review to an external server that authenticates tokens or authorizes requests. */
 import { type Clock, delay, hasCode } from "@sagong/base";
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
+import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "./post-to-webhook.js";
 
 /** kube-apiserver's backoff: 0.5 s, multiplied by 1.5 for each further attempt. */

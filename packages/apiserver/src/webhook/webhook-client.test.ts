@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer, connect } from "node:net";
 import { realClock } from "@sagong/base/real";
-import { webhookServer, type WebhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ServicePort } from "./service-agent.js";
 import { WebhookClient } from "./webhook-client.js";

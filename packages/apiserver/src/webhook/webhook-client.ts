@@ -6,9 +6,9 @@
  * WC2 The webhook's certificate is verified with its `caBundle` or the system's CAs. Redirects are not
  *     followed.
  */
-import { request as httpsRequest, type RequestOptions } from "node:https";
 import type { ClientRequest, IncomingMessage } from "node:http";
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { request as httpsRequest, type RequestOptions } from "node:https";
+import { readJson, writeJson } from "@sagong/api/codec";
 import type {
   ServiceReference,
   WebhookClientConfig,

@@ -3,8 +3,8 @@
  * original etcd if it is installed.
  */
 import { randomBytes } from "node:crypto";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { type Clock, silentLogger, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { EtcdClient } from "@sagong/kv/client";

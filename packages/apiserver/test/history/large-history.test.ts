@@ -1,8 +1,7 @@
 /** The history of an object whose versions do not fit into one answer. */
+import { CONFIG_MAPS as RESOURCE } from "@sagong/api";
 import { MAX_ANSWER_BYTES } from "@sagong/api/limits";
-import { CONFIG_MAPS as RESOURCE } from "@sagong/api/resources";
-import type { ApiCalls } from "@sagong/client/objects/api-calls";
-import { historyOf } from "@sagong/client/objects/object-history";
+import { type ApiCalls, historyOf } from "@sagong/client/objects";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type Answer, at, type SentRequest } from "../fixture.js";
 import { CONFIG_MAPS, configMap } from "../objects.js";

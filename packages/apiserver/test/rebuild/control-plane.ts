@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, MetricsRegistry, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type KeyPair, openPki } from "@sagong/client/pki/pki";
+import { type KeyPair, openPki } from "@sagong/client/pki";
 import { type RunningStore, startStore } from "@sagong/kv";
 import { restoreMember, saveSnapshot, SnapshotContents, SnapshotFile } from "@sagong/kv/backup";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";

@@ -6,7 +6,7 @@
  * To run other seeds: REBUILD_SEEDS=1-200 npm test -- --project unit packages/apiserver/test/rebuild
  */
 import { errorText, seededRandom } from "@sagong/base";
-import { openDefinition } from "@sagong/orchestrator/testing/custom-resources";
+import { openDefinition } from "@sagong/fixtures/custom-resources";
 import { expect, it, vi } from "vitest";
 import { checkPast } from "./check-past.js";
 import { checkPresent } from "./check-present.js";

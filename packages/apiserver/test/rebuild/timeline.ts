@@ -2,7 +2,7 @@
  * The reference for all checks: each state that the store had, with authors and times. States come
  * from plain reads at each revision. Thus they depend neither on watches nor on the recorded history.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { EtcdClient } from "@sagong/kv/client";
 import { ObjectCodec } from "../../src/storage/object-codec.js";

@@ -1,5 +1,5 @@
 /** Runs the storage suite with the original etcd. Skipped if it is not installed, except in CI. */
-import { storageSuite } from "@sagong/orchestrator/testing/storage-suite";
+import { storageSuite } from "@sagong/fixtures/storage-suite";
 import { describe } from "vitest";
 import { KvStorage } from "../../src/storage/kv-storage.js";
 import { hasEtcd, startEtcd } from "./etcd-process.js";

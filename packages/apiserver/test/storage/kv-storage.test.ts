@@ -1,6 +1,6 @@
 import { realClock } from "@sagong/base/real";
+import { storageSuite } from "@sagong/fixtures/storage-suite";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { storageSuite } from "@sagong/orchestrator/testing/storage-suite";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { KvStorage } from "../../src/storage/kv-storage.js";
 import { type OneMemberStore, openOneMemberStore } from "./one-member-store.js";

@@ -1,10 +1,7 @@
 /** Past vulnerabilities of Kubernetes in the mapping of paths and names to objects. docs/store/security.md lists them. */
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
+import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { realClock } from "@sagong/base/real";
-import {
-  openDefinition,
-  serveCustomResources,
-} from "@sagong/orchestrator/testing/custom-resources";
+import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { type Answer, openServer, type ServerFixture } from "../fixture.js";
 import { CONFIG_MAPS, configMap } from "../objects.js";

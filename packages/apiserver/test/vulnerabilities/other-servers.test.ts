@@ -10,7 +10,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect } from "node:tls";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { at, openServer, type ServerFixture, textAt } from "../fixture.js";
 import { PODS, pod } from "../objects.js";

@@ -3,13 +3,9 @@
  * defaults and errors of kube-apiserver.
  */
 import { readFileSync } from "node:fs";
+import { type AuditSettings, type EncryptionSettings, readAuditPolicy } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
-import {
-  type AuditSettings,
-  type EncryptionSettings,
-  loadKubeconfig,
-  readAuditPolicy,
-} from "@sagong/orchestrator/apiserver";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { durationMs, truth, wholeNumber } from "../command-line.js";
 

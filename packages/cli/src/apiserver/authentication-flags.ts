@@ -1,14 +1,14 @@
 /** Authentication flags of `sagong apiserver`, with the names, defaults and errors of kube-apiserver. */
 import { readFileSync } from "node:fs";
-import { errorText } from "@sagong/base";
 import {
   type AuthenticationOptions,
   type JwtAuthenticator,
-  loadKubeconfig,
-  publicKeysIn,
   type RequestHeaderSettings,
   SIGNING_ALGORITHMS,
-} from "@sagong/orchestrator/apiserver";
+} from "@sagong/apiserver";
+import { errorText } from "@sagong/base";
+import { publicKeysIn } from "@sagong/client/pki";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { durationMs, pemFile, truth, wordList } from "../command-line.js";
 

@@ -1,17 +1,17 @@
 /** Authorization flags of `sagong apiserver`, with the names and errors of kube-apiserver. */
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
 import {
   AUTHORIZATION_MODES,
   type AuthorizationMode,
   AuthorizationSettingsError,
   type AuthorizerSettings,
-  loadKubeconfig,
   readAuthorizationFile,
   type StartApiServerOptions,
   WEBHOOK_DEFAULTS,
-} from "@sagong/orchestrator/apiserver";
-import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+} from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
+import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { durationMs, wordList } from "../command-line.js";
 

@@ -2,7 +2,6 @@
  * All security-related flags of `sagong apiserver`. `sagong start` and similar commands pass them
  * on, so they apply wherever the API server runs. Their names are those of kube-apiserver.
  */
-import { errorText } from "@sagong/base";
 import {
   AdmissionSettingsError,
   AuthorizationSettingsError,
@@ -11,19 +10,20 @@ import {
   pluginNames,
   readAdmissionFile,
   type StartApiServerOptions,
-} from "@sagong/orchestrator/apiserver";
+} from "@sagong/apiserver";
+import { errorText } from "@sagong/base";
 import { type Command as Program, InvalidArgumentError } from "commander";
+import {
+  addGuardFlags,
+  type GuardFlags,
+  guardSettings,
+} from "./audit-fairness-encryption-flags.js";
 import {
   addAuthenticationFlags,
   AuthenticationFlagsError,
   authenticationOf,
 } from "./authentication-flags.js";
 import { addAuthorizationFlags, authorizationOf } from "./authorization-flags.js";
-import {
-  addGuardFlags,
-  type GuardFlags,
-  guardSettings,
-} from "./audit-fairness-encryption-flags.js";
 
 interface Flags extends GuardFlags {
   readonly enableAdmissionPlugins?: readonly string[];

@@ -1,5 +1,16 @@
 /** `sagong apiserver`: the Kubernetes API on a Sagong or etcd store. */
 import {
+  DEFAULT_NODE_PORTS,
+  DEFAULT_SERVICE_IPS,
+  parseNodePorts,
+  parseServiceIps,
+  RuntimeConfigError,
+  servedKinds,
+  ServiceRangeError,
+} from "@sagong/api";
+import { startApiServer } from "@sagong/apiserver";
+import { KUBERNETES_FORMS, type KubernetesFormat } from "@sagong/apiserver/storage";
+import {
   errorText,
   ETCD_API_VERSION,
   LOG_LEVELS,
@@ -7,20 +18,10 @@ import {
   SAGONG_VERSION,
 } from "@sagong/base";
 import { backgroundClock, keepCollectorPace, livingBytes } from "@sagong/base/real";
-import {
-  DEFAULT_NODE_PORTS,
-  DEFAULT_SERVICE_IPS,
-  KUBERNETES_FORMS,
-  type KubernetesFormat,
-  parseNodePorts,
-  parseServiceIps,
-  RuntimeConfigError,
-  servedKinds,
-  ServiceRangeError,
-  startApiServer,
-} from "@sagong/orchestrator/apiserver";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import { addClusterFlags, clusterSettings } from "../apiserver/security-flags.js";
+import { storeTls, type StoreTlsFlags } from "../apiserver/store-tls.js";
 import {
   certificateNames,
   createProgram,
@@ -33,10 +34,8 @@ import {
   transportOption,
   urlList,
 } from "../command-line.js";
-import { addClusterFlags, clusterSettings } from "../apiserver/security-flags.js";
-import { storeTls, type StoreTlsFlags } from "../apiserver/store-tls.js";
-import { recordFlags } from "../flag-texts.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { recordFlags } from "../flag-texts.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 
 interface Flags extends StoreTlsFlags {

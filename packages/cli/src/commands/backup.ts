@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { recordedMachine, saveBackup } from "@sagong/cluster/parts";
+import { recordedMachine, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { humanBytes } from "../kv/text/human-bytes.js";

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
-import { makeStoreCertificates, openPki } from "@sagong/orchestrator";
+import { makeStoreCertificates, openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { typeCommand } from "../testing/type-command.js";
 import { certsCommand } from "./certs.js";

@@ -1,9 +1,9 @@
 /** `sagong certs`: shows when the cluster's certificates expire, and renews its authorities (kubeadm certs). */
 import { dirname, join } from "node:path";
+import { humanDuration } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { listCertificates, renewAuthority } from "@sagong/orchestrator";
-import { humanDuration } from "@sagong/orchestrator/api";
+import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { alignedTable } from "../objects/output/align-tabs.js";

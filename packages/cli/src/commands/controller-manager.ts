@@ -1,5 +1,7 @@
 /** `sagong controller-manager`: the control loops, on any Kubernetes API server. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import type { ConnectedClient } from "@sagong/client";
+import type { KeyPair } from "@sagong/client/pki";
 import {
   AddressPool,
   CERTIFICATE_LIFETIME_MS,
@@ -8,8 +10,7 @@ import {
   NODE_MASK_SIZES,
   NodeRanges,
   startControllerManager,
-} from "@sagong/orchestrator/controllers";
-import type { ConnectedClient, KeyPair } from "@sagong/orchestrator/components";
+} from "@sagong/controllers";
 import type { Command as Program } from "commander";
 import {
   decimalNumber,

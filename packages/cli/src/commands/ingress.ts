@@ -3,15 +3,15 @@
  * Kubernetes API server.
  */
 import { availableParallelism } from "node:os";
+import { ipFamilyOf } from "@sagong/api/meta";
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
+import { connectWithKubeconfig } from "@sagong/client";
 import {
-  connectWithKubeconfig,
   INGRESS_DEFAULTS,
-  ipFamilyOf,
   startIngress,
   startIngressWorker,
   type WorkerProgram,
-} from "@sagong/orchestrator/ingress";
+} from "@sagong/network/ingress";
 import { InvalidArgumentError, Option } from "commander";
 import {
   createProgram,

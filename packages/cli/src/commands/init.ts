@@ -5,7 +5,7 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { openMachine, Progress, recordedMachine, restoreMachine } from "@sagong/cluster/parts";
+import { openMachine, Progress, recordedMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { createProgram, ipAddress, parseArguments } from "../command-line.js";

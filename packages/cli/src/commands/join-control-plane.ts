@@ -2,6 +2,7 @@
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
+import { findControlPlane } from "@sagong/orchestrator/joining";
 import {
   ClusterError,
   joinMachine,
@@ -9,8 +10,7 @@ import {
   openMachine,
   Progress,
   recordedMachine,
-} from "@sagong/cluster/parts";
-import { findControlPlane } from "@sagong/orchestrator/joining";
+} from "@sagong/orchestrator/parts";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
 import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";

@@ -6,6 +6,26 @@ import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { SAGONG_VERSION } from "@sagong/base";
+import { RestConnection, RestObjectClient } from "@sagong/client/rest";
+import { ApiBalancer, followServers, readServers, SERVER_NAME } from "@sagong/network/balancer";
+import { startProxy } from "@sagong/network/proxy";
+import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
+import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import {
+  hostSecrets,
+  openNodeRuntime,
+  readNetworkList,
+  requirePodNetworks,
+} from "@sagong/node/runtime";
+import {
+  joinCluster,
+  type JoinedNode,
+  keepCertificates,
+  nodeAccess,
+  nodeCertificateSerials,
+  serversFileOf,
+  servingCertificate,
+} from "@sagong/orchestrator/joining";
 import {
   keepPresentFiles,
   lockDataDir,
@@ -13,35 +33,9 @@ import {
   noteStop,
   othersLeft,
   POD_SHUTDOWN_MS,
-} from "@sagong/cluster/parts";
-import {
-  defaultStoreFolder,
-  hostEnvironment,
-  hostSecrets,
-  type NodeAgent,
-  openNodeRuntime,
-  readNetworkList,
-  requirePodNetworks,
-  startNodeAgent,
-} from "@sagong/orchestrator/node-agent";
-import { readDockerConfig } from "@sagong/orchestrator/images";
-import { RestConnection, RestObjectClient } from "@sagong/orchestrator/client";
-import {
-  ApiBalancer,
-  followServers,
-  joinCluster,
-  type JoinedNode,
-  keepCertificates,
-  nodeAccess,
-  nodeCertificateSerials,
-  readServers,
-  SERVER_NAME,
-  serversFileOf,
-  servingCertificate,
-} from "@sagong/orchestrator/joining";
-import { startProxy } from "@sagong/orchestrator/proxy";
-import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
+} from "@sagong/orchestrator/parts";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { Io } from "../terminal.js";

@@ -2,32 +2,31 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { LOG_LEVELS, type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";
-import {
-  connectWithKubeconfig,
-  followCertificate,
-  KubeconfigError,
-} from "@sagong/orchestrator/components";
+import { connectWithKubeconfig } from "@sagong/client";
+import type { FlagTexts } from "@sagong/client/controller";
+import { followCertificate } from "@sagong/client/pki";
+import { KubeconfigError } from "@sagong/client/rest";
 import {
   checkVerification,
-  CNI_BIN_DIRS,
-  defaultStoreFolder,
   EVICTION_DEFAULTS,
   type EvictionOptions,
   hostEnvironment,
-  hostSecrets,
-  readHostUser,
   type ImageVerification,
-  openNodeRuntime,
   parseGracePeriods,
   parseMinimumReclaim,
   parseThresholds,
-  readNetworkList,
   startNodeAgent,
   VERIFICATION_DEFAULT,
   VERIFICATION_POLICIES,
-} from "@sagong/orchestrator/node-agent";
-import type { FlagTexts } from "@sagong/orchestrator/components";
-import { readDockerConfig } from "@sagong/orchestrator/images";
+} from "@sagong/node";
+import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import {
+  CNI_BIN_DIRS,
+  hostSecrets,
+  openNodeRuntime,
+  readHostUser,
+  readNetworkList,
+} from "@sagong/node/runtime";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import {
   createProgram,
@@ -38,9 +37,9 @@ import {
   wholeNumber,
   wordList,
 } from "../command-line.js";
-import { recordFlags } from "../flag-texts.js";
 import { type RunningDaemon, runDaemon, type Surroundings } from "../daemon/run-daemon.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { recordFlags } from "../flag-texts.js";
 import type { Io } from "../terminal.js";
 
 interface Flags extends RuntimeFlags {

@@ -1,23 +1,22 @@
 /** `sagong proxy`: forwards connections from services to their pods, on one node of any Kubernetes cluster. */
 import { hostname } from "node:os";
+import { parseRange } from "@sagong/api/meta";
 import { errorText, LOG_LEVELS, type LogLevel, MetricsRegistry } from "@sagong/base";
+import { connectWithKubeconfig } from "@sagong/client";
+import { parseSocketAddress, type SocketAddress } from "@sagong/network/dns";
+import { Nftables } from "@sagong/network/nftables";
 import {
-  connectWithKubeconfig,
-  Nftables,
-  parseRange,
-  parseSocketAddress,
   PROXY_DEFAULTS,
   PROXY_MODES,
   type ProxyMode,
   type ProxyOptions,
   removeTables,
-  type SocketAddress,
   startProxy,
-} from "@sagong/orchestrator/proxy";
+} from "@sagong/network/proxy";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { createProgram, parseArguments, wordList } from "../command-line.js";
-import { recordFlags } from "../flag-texts.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { recordFlags } from "../flag-texts.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 interface Flags {

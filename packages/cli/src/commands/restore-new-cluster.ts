@@ -1,5 +1,5 @@
 /** `sagong start --restore-from`: fills the store members of a new cluster before its first start. */
-import { claimDataDir, ClusterError, hasRun } from "@sagong/cluster/parts";
+import { claimDataDir, ClusterError, hasRun } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 
 type Claim = Parameters<typeof claimDataDir>[0];

@@ -14,7 +14,7 @@ import {
   clusterProcess,
   clusterReady,
   type Progress,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 import { CLUSTER_FOLDER, sourceCommand } from "../cluster-folder.js";
 import { type ClusterFlags, flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import type { Io } from "../terminal.js";

@@ -1,5 +1,6 @@
 /** The text that `sagong start` prints when the cluster is ready: its addresses, and hints for this machine. */
 import { basename } from "node:path";
+import { findRunc, hasGroupsWithoutRoot, hasManyIds, ociObstacle } from "@sagong/node/runtime";
 import {
   addressOnMachine,
   type ClusterLayout,
@@ -7,13 +8,7 @@ import {
   imageObstacle,
   privilegedPortCommand,
   unroutedRanges,
-} from "@sagong/cluster/parts";
-import {
-  findRunc,
-  hasGroupsWithoutRoot,
-  hasManyIds,
-  ociObstacle,
-} from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import { sourceCommand } from "../cluster-folder.js";
 import { OWN_ADDRESS } from "../daemon/own-address.js";
 

@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { loadBridgeFilterWithoutRoot } from "@sagong/node";
 import {
   checkClusterOptions,
   claimAddresses,
@@ -24,10 +25,10 @@ import {
   recordedNodes,
   requireImages,
   runProcesses,
-} from "@sagong/cluster/parts";
-import { loadBridgeFilterWithoutRoot } from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
+import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import {
   createProgram,
@@ -39,11 +40,11 @@ import {
   transportOption,
   wholeNumber,
 } from "../command-line.js";
-import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
+import type { AwaitedConsole } from "../console/awaited-console.js";
+import { clusterFlags } from "../daemon/cluster-flags.js";
 import { type AddressRun, followAddress } from "../daemon/follow-address.js";
 import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
 import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
-import { clusterFlags } from "../daemon/cluster-flags.js";
 import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
@@ -52,7 +53,6 @@ import {
   type ContainerFlags,
 } from "../in-container/container-flags.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
-import type { AwaitedConsole } from "../console/awaited-console.js";
 import { restoreNewCluster, withoutRestore } from "./restore-new-cluster.js";
 import { isRunning, joinRunning, startDetached } from "./start-detached.js";
 import { startSummary } from "./start-summary.js";
@@ -182,7 +182,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       releaseAddresses = await claimAddresses(dataDir, portOffset);
       const remembered = rest.nodes === undefined ? recordedNodes(options.dataDir) : undefined;
       const start = options.single
-        ? (await import("@sagong/cluster/single")).runSingle
+        ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;
       // Without br_netfilter, answers of pods are only translated back if they go to the node.
       const masqueradesAll = isInNamespace && !(await loadBridgeFilterWithoutRoot());

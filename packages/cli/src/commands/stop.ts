@@ -1,7 +1,7 @@
 /** `sagong stop`: stops the cluster of a data folder, with its pods. The data stays. */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { clusterProcess, Progress, stopCluster } from "@sagong/cluster/parts";
+import { clusterProcess, Progress, stopCluster } from "@sagong/orchestrator/parts";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import { inForeground } from "../daemon/run-cluster.js";

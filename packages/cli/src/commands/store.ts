@@ -74,7 +74,7 @@ async function run(config: StoreConfig, warnings: readonly string[], io: Io): Pr
       randomSeed: randomSeed(),
       signal,
       acceptWebsocket: async (request, options) => {
-        const { acceptWebsocket } = await import("@sagong/orchestrator/web-socket");
+        const { acceptWebsocket } = await import("@sagong/client/streaming");
         return await acceptWebsocket(request, options);
       },
     });

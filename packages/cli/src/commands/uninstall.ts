@@ -3,6 +3,10 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
+import { Nftables } from "@sagong/network/nftables";
+import { removeTables } from "@sagong/network/proxy";
+import { removeNode, unmountBelow } from "@sagong/node";
+import { defaultStoreFolder } from "@sagong/node/images";
 import {
   ClusterError,
   isInUse,
@@ -11,9 +15,7 @@ import {
   POD_SHUTDOWN_MS,
   recordedMachine,
   removeOwnFiles,
-} from "@sagong/cluster/parts";
-import { defaultStoreFolder, removeNode, unmountBelow } from "@sagong/orchestrator/node-agent";
-import { Nftables, removeTables } from "@sagong/orchestrator/proxy";
+} from "@sagong/orchestrator/parts";
 import { createProgram, parseArguments } from "../command-line.js";
 import { inForeground } from "../daemon/run-cluster.js";
 import {

@@ -1,5 +1,5 @@
 /** `sagong upgrade`: restarts the control plane's machines with the installed program, one after another. */
-import { upgradeMachines } from "@sagong/cluster/parts";
+import { upgradeMachines } from "@sagong/orchestrator/parts";
 import { createProgram, parseArguments } from "../command-line.js";
 import { runAdminCommand } from "../daemon/run-admin-command.js";
 import type { Io } from "../terminal.js";

@@ -2,8 +2,8 @@
 import { setMaxListeners } from "node:events";
 import { hasCode } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
+import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
-import { findKubeconfig, KubeconfigError } from "@sagong/orchestrator/client";
 import { portNumber } from "../command-line.js";
 import { unexpectedWords, CommandError } from "../objects/session/errors.js";
 import {

@@ -2,19 +2,18 @@
 import { hostname } from "node:os";
 import { LOG_LEVELS, type LogLevel, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
+import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
 import {
   type ComponentDependencies,
   type ComponentServer,
   type ComponentServerDependencies,
   type ComponentServerOptions,
-  type ConnectedClient,
-  connectWithKubeconfig,
   DelegatedAccess,
-  followCertificate,
-  KubeconfigError,
   type RunningComponent,
   startComponentServer,
-} from "@sagong/orchestrator/components";
+} from "@sagong/client/controller";
+import { followCertificate } from "@sagong/client/pki";
+import { KubeconfigError } from "@sagong/client/rest";
 import { type Command as Program, Option } from "commander";
 import { createProgram, parseArguments, portNumber } from "../command-line.js";
 import { recordFlags } from "../flag-texts.js";

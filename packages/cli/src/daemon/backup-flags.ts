@@ -1,6 +1,6 @@
 /** Flags for automatic backups of a machine of a control plane. Later starts keep them. */
 import { resolve } from "node:path";
-import type { BackupSchedule } from "@sagong/cluster/parts";
+import type { BackupSchedule } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { durationMs, wholeNumber } from "../command-line.js";
 

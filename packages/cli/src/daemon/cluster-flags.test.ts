@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { claimDataDir, noteReady } from "@sagong/cluster/parts";
+import { claimDataDir, noteReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { clusterFlags, flagsWithoutEffect } from "./cluster-flags.js";

@@ -8,7 +8,7 @@ import {
   recordedMembers,
   recordedNetwork,
   recordedNodes,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 import type { Command } from "commander";
 
 /** Values by flag, for example `--port-offset`. */

@@ -1,6 +1,6 @@
 /** kubeadm's flags for a load balancer in front of the API servers. Later starts keep them. */
 import { isIPv6 } from "node:net";
-import type { MachineSettings } from "@sagong/cluster/parts";
+import type { MachineSettings } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { certificateNames, DNS_NAME } from "../command-line.js";
 

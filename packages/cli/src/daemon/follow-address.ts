@@ -1,6 +1,6 @@
 /** Runs a cluster at the address of the machine's default route, and again if that address is lost. */
 import type { Clock } from "@sagong/base";
-import { defaultAddress, isAssigned } from "@sagong/cluster/parts";
+import { defaultAddress, isAssigned } from "@sagong/orchestrator/parts";
 import { awaitAddressChange } from "./address-watch.js";
 import { addOwnAddress, removeOwnAddress } from "./own-address.js";
 import type { ForegroundCluster } from "./run-cluster.js";

@@ -1,5 +1,5 @@
 /** The flag `--host-processes`, shared by all commands that start nodes. */
-import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/orchestrator/launcher";
+import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";
 import { Option } from "commander";
 
 export function hostProcessesOption(): Option {

@@ -13,7 +13,7 @@ const MARK_LENGTH = 7;
 /** Adds the address for the cluster in `dataDir`, and resolves with it. */
 export async function addOwnAddress(dataDir: string): Promise<string> {
   await removeOwnAddress(dataDir); // A killed cluster has left it.
-  const { runTool } = await import("@sagong/orchestrator/proxy"); // Rarely needed.
+  const { runTool } = await import("@sagong/network/nftables"); // Rarely needed.
   const [name, end] = linkNames(dataDir);
   // A pair of connected interfaces counts as running, which a single one without a device does not.
   await runTool("ip", ["link", "add", name, "up", "type", "veth", "peer", "name", end]);
@@ -26,7 +26,7 @@ export async function addOwnAddress(dataDir: string): Promise<string> {
 export async function removeOwnAddress(dataDir: string): Promise<void> {
   const [name] = linkNames(dataDir);
   if (!networkInterfaces()[name]) return;
-  const { runTool } = await import("@sagong/orchestrator/proxy");
+  const { runTool } = await import("@sagong/network/nftables");
   await runTool("ip", ["link", "delete", name]);
 }
 

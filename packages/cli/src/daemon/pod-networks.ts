@@ -1,12 +1,12 @@
 /** Checks whether this user can give pods networks of their own, with or without root. */
-import { ClusterError } from "@sagong/cluster/parts";
 import {
   CNI_BIN_DIRS,
   obstaclesText,
   requirePodNetworks,
   type RootlessObstacle,
   rootlessObstacles,
-} from "@sagong/orchestrator/launcher";
+} from "@sagong/node/runtime";
+import { ClusterError } from "@sagong/orchestrator/parts";
 
 const CANNOT = "Cannot give pods networks of their own (--network=pods)";
 

@@ -5,7 +5,7 @@ import {
   openControlPlaneAdmin,
   type ControlPlaneAdmin,
   type ControlPlaneAdminDependencies,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { inForeground } from "./run-cluster.js";
 

@@ -16,7 +16,7 @@ import {
   type Progress,
   type RunningCluster,
   writeEnvironmentFile,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 import type { FailedStart } from "../doctor/explain-failed-start.js";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";

@@ -1,4 +1,5 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
+import { CNI_BIN_DIRS, requirePodNetworks, type WantedRuntime } from "@sagong/node/runtime";
 import {
   type ClusterDependencies,
   ClusterError,
@@ -9,12 +10,7 @@ import {
   type RunningCluster,
   runMachine as startMachine,
   storeArgsOfRunning,
-} from "@sagong/cluster/parts";
-import {
-  CNI_BIN_DIRS,
-  requirePodNetworks,
-  type WantedRuntime,
-} from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import { InvalidArgumentError, Option } from "commander";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
 import type { Io } from "../terminal.js";

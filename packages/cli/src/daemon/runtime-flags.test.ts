@@ -1,4 +1,4 @@
-import { clusterLayout, partsOf } from "@sagong/cluster/parts";
+import { clusterLayout, partsOf } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { expect, it } from "vitest";
 import { addRuntimeFlags, runtimeChoice } from "./runtime-flags.js";

@@ -4,7 +4,7 @@ import {
   RUNTIME_KINDS,
   type RuntimeKind,
   type WantedRuntime,
-} from "@sagong/orchestrator/node-agent";
+} from "@sagong/node/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import {
   addInsecureFlag,

@@ -1,5 +1,5 @@
 /** Converts between a container runtime and the flags that a running cluster notes in its lock. */
-import type { WantedRuntime } from "@sagong/orchestrator/launcher";
+import type { WantedRuntime } from "@sagong/node/runtime";
 import type { ClusterFlags } from "./cluster-flags.js";
 import { runtimeChoice, type RuntimeFlags } from "./runtime-flags.js";
 

@@ -1,14 +1,14 @@
 /** Builds the images of a compose project. */
 import { stripVTControlCharacters } from "node:util";
 import type { Clock } from "@sagong/base";
+import type { Workload } from "@sagong/compose";
 import {
   defaultStoreFolder,
   ImageStore,
   type NamedImage,
   parseImageReference,
   referenceText,
-} from "@sagong/orchestrator/images";
-import type { Workload } from "@sagong/orchestrator/import";
+} from "@sagong/node/images";
 import { buildCommand } from "../images/build.js";
 import { CommandError } from "../objects/session/errors.js";
 import { EXIT_OK, type Io } from "../terminal.js";

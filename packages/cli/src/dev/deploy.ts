@@ -6,26 +6,22 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import {
-  isApiError,
-  type Job,
-  type KubeObject,
-  type LabelSelector,
-  matchesLabels,
-  type Pod,
-  qualifiedResource,
-} from "@sagong/orchestrator/api";
-import { loadSchema } from "@sagong/orchestrator/client";
+import { isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import type { Job } from "@sagong/api/gen/batch-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { loadSchema } from "@sagong/api/load-schema";
+import { matchesLabels } from "@sagong/api/selectors";
 import {
   applyManifest,
   discover,
   followObject,
   keyIn,
   type Manifest,
-  manifestTarget,
   type ManifestTarget,
+  manifestTarget,
   type ServerResource,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import { CommandError } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
 

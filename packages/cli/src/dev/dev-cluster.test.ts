@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { claimDataDir, noteReady } from "@sagong/cluster/parts";
+import { claimDataDir, noteReady } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { chooseNetwork, portOffsetWithoutEffect } from "./dev-cluster.js";
 

@@ -1,6 +1,7 @@
 /** The cluster of a project: the one that runs in its data folder, or one that is started for it. */
 import { join } from "node:path";
 import { type Clock, errorText } from "@sagong/base";
+import type { HostProcessPolicy } from "@sagong/node/runtime";
 import {
   claimDataDir,
   ClusterError,
@@ -13,11 +14,10 @@ import {
   recordedMembers,
   recordedNetwork,
   stopCluster,
-} from "@sagong/cluster/parts";
-import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
+import { runInBackground } from "../commands/start-detached.js";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
-import { runInBackground } from "../commands/start-detached.js";
 import type { Io } from "../terminal.js";
 import type { createVolumes } from "./watch/prepare-shared-folders.js";
 

@@ -1,15 +1,15 @@
 /** `sagong dev`: runs the app of a folder on this machine while its author works on it. */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { NETWORK_KINDS, type NetworkKind, Progress } from "@sagong/cluster/parts";
-import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
+import type { HostProcessPolicy } from "@sagong/node/runtime";
+import { NETWORK_KINDS, type NetworkKind, Progress } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, durationMs, parseArguments, wholeNumber } from "../command-line.js";
 import { hostProcessesOption } from "../daemon/host-processes-flag.js";
 import { addContainerFlags, type ContainerFlags } from "../in-container/container-flags.js";
-import { collect, collectWhole } from "../objects/session/kubectl-flags.js";
 import { errorLine } from "../objects/session/errors.js";
+import { collect, collectWhole } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { runProject } from "./run-project.js";
 

@@ -1,12 +1,8 @@
 /** Changes a workload of a compose project so that its author can work on it. Pure. */
-import {
-  type Container,
-  type Deployment,
-  type KubeObject,
-  type PodTemplateSpec,
-  UPDATED_FILES,
-  type Volume,
-} from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { Container, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
+import { UPDATED_FILES } from "@sagong/api/types";
 import type { StagedFiles } from "./watch/copy-path.js";
 
 export interface Development {

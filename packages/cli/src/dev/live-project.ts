@@ -3,31 +3,26 @@
  * other changes are collected while one is under way, and the next one takes them together.
  */
 import { basename, join } from "node:path";
-import { type Clock, errorText } from "@sagong/base";
-import { claimDevFolder, emptyDevFolder, type Progress } from "@sagong/cluster/parts";
-import { hasManyIds } from "@sagong/orchestrator/launcher";
+import { isApiError, PODS } from "@sagong/api";
 import {
   type FileUpdate,
-  isApiError,
-  PODS,
+  isHostImage,
   UPDATED_FILES,
   updatedFilesText,
   UPDATES_MAX,
-} from "@sagong/orchestrator/api";
-import {
-  defaultStoreFolder,
-  ImageStore,
-  isHostImage,
-  type NamedImage,
-} from "@sagong/orchestrator/images";
-import type { WatchRule, Workload } from "@sagong/orchestrator/import";
-import { execInPod } from "@sagong/orchestrator/objects";
-import { errorLine } from "../objects/session/errors.js";
-import type { Session } from "../objects/session/session.js";
-import type { Io } from "../terminal.js";
+} from "@sagong/api/types";
+import { type Clock, errorText } from "@sagong/base";
+import { execInPod } from "@sagong/client/objects";
+import type { WatchRule, Workload } from "@sagong/compose";
+import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
+import { hasManyIds } from "@sagong/node/runtime";
+import { claimDevFolder, emptyDevFolder, type Progress } from "@sagong/orchestrator/parts";
 import { needsNamespace } from "../daemon/pod-networks.js";
 import { aborted } from "../daemon/run-daemon.js";
 import { pullCommand } from "../images/pull.js";
+import { errorLine } from "../objects/session/errors.js";
+import type { Session } from "../objects/session/session.js";
+import type { Io } from "../terminal.js";
 import { buildService, type EarlyBuilds, findImage } from "./build-images.js";
 import { type App, deploy } from "./deploy.js";
 import { type Development, developmentObject } from "./development-object.js";

@@ -4,13 +4,8 @@
  */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, extname, join, resolve } from "node:path";
-import { importFiles, type Workload } from "@sagong/orchestrator/import";
-import {
-  type Manifest,
-  ObjectError,
-  parseManifests,
-  readManifest,
-} from "@sagong/orchestrator/objects";
+import { type Manifest, ObjectError, parseManifests, readManifest } from "@sagong/client/objects";
+import { importFiles, type Workload } from "@sagong/compose";
 import { COMPOSE_NAMES, composeFilesIn } from "../import/compose-files.js";
 import { diskFiles } from "../import/disk-files.js";
 import { remarkLine } from "../import/remark-line.js";

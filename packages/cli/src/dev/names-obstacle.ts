@@ -4,7 +4,7 @@ import {
   privilegedPortCommand,
   recordedMembers,
   recordedNetwork,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 
 const DNS_PORT = 53;
 

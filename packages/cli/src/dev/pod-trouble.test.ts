@@ -1,4 +1,4 @@
-import type { Pod } from "@sagong/orchestrator/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { expect, it } from "vitest";
 import { podTrouble } from "./pod-trouble.js";
 

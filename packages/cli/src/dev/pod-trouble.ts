@@ -1,5 +1,5 @@
 /** Recognizes pods that need help of a person. Pure. */
-import type { Pod } from "@sagong/orchestrator/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 
 /** Reasons of containers that are only on their way. */
 const ON_ITS_WAY = ["ContainerCreating", "PodInitializing", ""];

@@ -1,4 +1,4 @@
-import { parseManifests } from "@sagong/orchestrator/objects";
+import { parseManifests } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { portWishes } from "./port-wishes.js";
 

@@ -1,11 +1,7 @@
 /** Lists the ports of each service that should answer at localhost. Pure. */
-import {
-  type Container,
-  type KubeObject,
-  type PodTemplateSpec,
-  type Service,
-  matchesLabels,
-} from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Container, PodTemplateSpec, Service } from "@sagong/api/gen/core-v1";
+import { matchesLabels } from "@sagong/api/selectors";
 import type { DevProject } from "./load-project.js";
 import type { PortWish } from "./published-ports.js";
 

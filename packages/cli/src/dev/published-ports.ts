@@ -4,10 +4,10 @@
  */
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText, hasCode } from "@sagong/base";
-import { isPortFree, substitutePort } from "@sagong/cluster/parts";
-import type { Pod } from "@sagong/orchestrator/api";
-import { openPodPorts, type PodPorts } from "@sagong/orchestrator/objects";
+import { openPodPorts, type PodPorts } from "@sagong/client/objects";
+import { isPortFree, substitutePort } from "@sagong/orchestrator/parts";
 import type { Session } from "../objects/session/session.js";
 
 export interface PortWish {

@@ -2,17 +2,22 @@
 import { setMaxListeners } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { type Clock, errorText } from "@sagong/base";
-import { type NetworkKind, type Progress, removeDataDir, stopCluster } from "@sagong/cluster/parts";
-import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
-import type { HostProcessPolicy } from "@sagong/orchestrator/launcher";
+import { findKubeconfig, RestConnection } from "@sagong/client/rest";
+import type { HostProcessPolicy } from "@sagong/node/runtime";
+import {
+  type NetworkKind,
+  type Progress,
+  removeDataDir,
+  stopCluster,
+} from "@sagong/orchestrator/parts";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
 import { containerOpener, removeClusterInContainer } from "../in-container/dev-in-container.js";
 import { openSession, type Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { AppLog } from "./app-log.js";
-import { projectLabel, removeOwn } from "./deploy.js";
 import { EarlyBuilds } from "./build-images.js";
+import { projectLabel, removeOwn } from "./deploy.js";
 import {
   chooseNetwork,
   type DevCluster,
@@ -21,8 +26,8 @@ import {
 } from "./dev-cluster.js";
 import { LiveProject } from "./live-project.js";
 import { type DevProject, loadProject, type ProjectChoice } from "./load-project.js";
-import { RunningApp } from "./running-app.js";
 import { runInShell } from "./run-program.js";
+import { RunningApp } from "./running-app.js";
 
 export interface DevOptions extends ProjectChoice, ContainerFlags {
   readonly dataDir: string;

@@ -2,10 +2,11 @@
  * Shows an app while it runs: which services are ready and where they answer, why one is not, and
  * what all of them log. One watch of the pods is behind all of this.
  */
+import { type KubeObject, PODS } from "@sagong/api";
+import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { delay, errorText } from "@sagong/base";
-import { type KubeObject, type Pod, PODS, type PodTemplateSpec } from "@sagong/orchestrator/api";
-import { followObjects, ObjectError, waitUntilReady } from "@sagong/orchestrator/objects";
-import { Inquiry } from "@sagong/orchestrator/why";
+import { followObjects, ObjectError, waitUntilReady } from "@sagong/client/objects";
+import { Inquiry } from "@sagong/insight/inquiry";
 import { LogFollower } from "../objects/logs/log-follower.js";
 import { withScheduler } from "../objects/session/scheduler-settings.js";
 import type { Session } from "../objects/session/session.js";

@@ -1,8 +1,8 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
+import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/types";
 import type { Clock } from "@sagong/base";
-import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/orchestrator/api";
-import { findKubeconfig, RestConnection } from "@sagong/orchestrator/client";
+import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 
 export interface ApiWaiting {
   readonly clock: Clock;

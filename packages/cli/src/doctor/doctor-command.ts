@@ -1,8 +1,8 @@
 /** `sagong doctor`: checks this machine and its cluster, and prints a fix for each finding. */
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/cluster/parts";
-import { parseEndpoint } from "@sagong/orchestrator/images";
+import { parseEndpoint } from "@sagong/node/images";
+import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, parseArguments, wholeNumber } from "../command-line.js";
@@ -11,8 +11,8 @@ import { runtimeOfTexts } from "../daemon/runtime-texts.js";
 import { argument } from "../images/registry-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { Examination } from "./examine.js";
-import { findingsJson, findingsText, summaryText } from "./finding-text.js";
 import { isProblem } from "./finding.js";
+import { findingsJson, findingsText, summaryText } from "./finding-text.js";
 import { readTarget } from "./target.js";
 
 interface Flags extends RuntimeFlags {

@@ -1,8 +1,8 @@
 /** Runs the doctor's checks: gathers the facts of each, and lets its rules judge them. */
 import { join } from "node:path";
+import { podCheckFailure } from "@sagong/api/types";
 import { type Clock, errorText } from "@sagong/base";
-import { podCheckFailure } from "@sagong/orchestrator/api";
-import { listCertificates } from "@sagong/orchestrator/doctor";
+import { listCertificates } from "@sagong/client/pki";
 import type { Io } from "../terminal.js";
 import { readClusterFacts } from "./facts/cluster.js";
 import { readContainerFacts } from "./facts/containers.js";

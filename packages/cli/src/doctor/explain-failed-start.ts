@@ -1,6 +1,6 @@
 /** Adds the doctor's findings to the error of a start. Contacts no other machine. */
 import { errorText } from "@sagong/base";
-import { imageObstacle } from "@sagong/cluster/parts";
+import { imageObstacle } from "@sagong/orchestrator/parts";
 import { type DoctorContext, Examination } from "./examine.js";
 import { findingsText } from "./finding-text.js";
 import { readTarget, type TargetChoice } from "./target.js";

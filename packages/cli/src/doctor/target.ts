@@ -1,6 +1,7 @@
 /** The cluster for which the doctor examines the machine: as flags describe it, or else as its folder does. */
 import { relative, resolve } from "node:path";
 import { errorText, hasCode, shellWord } from "@sagong/base";
+import type { WantedRuntime } from "@sagong/node/runtime";
 import {
   type ClusterProcess,
   clusterProcess,
@@ -10,8 +11,7 @@ import {
   recordedMembers,
   recordedNetwork,
   recordedNodes,
-} from "@sagong/cluster/parts";
-import type { WantedRuntime } from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import { INNER_DATA_DIR } from "../in-container/run-arguments.js";

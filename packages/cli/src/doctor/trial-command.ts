@@ -3,7 +3,7 @@
  * runs it in the namespaces that a node would have. It is not for users.
  */
 import { errorText } from "@sagong/base";
-import { tryContainer } from "@sagong/orchestrator/node-agent";
+import { tryContainer } from "@sagong/node";
 import { surroundingsOf } from "../daemon/run-daemon.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "../terminal.js";
 

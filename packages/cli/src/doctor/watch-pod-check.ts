@@ -3,8 +3,8 @@
  * prints nothing if pods work. The doctor's modules are loaded only after a failure.
  */
 import { once } from "node:events";
+import { podCheckFailure, type PodCheckResult } from "@sagong/api/types";
 import { type Clock, delay, errorText } from "@sagong/base";
-import { podCheckFailure, type PodCheckResult } from "@sagong/orchestrator/api";
 import type { Io } from "../terminal.js";
 import { ownNode, readTarget, type TargetChoice } from "./target.js";
 

@@ -6,7 +6,7 @@ import {
   parsePlatform,
   type Platform,
   shortDigest,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import type { Io } from "../terminal.js";
 import { argument } from "./registry-flags.js";

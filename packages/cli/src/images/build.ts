@@ -8,7 +8,7 @@ import {
   platformText,
   referenceText,
   shortDigest,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { readContainerRecord } from "../in-container/container-record.js";

@@ -1,5 +1,5 @@
 /** `sagong image ls`: docker's columns, and the platform of each image. */
-import { humanDuration } from "@sagong/orchestrator/api";
+import { humanDuration } from "@sagong/api/meta";
 import {
   familiarName,
   hostPlatform,
@@ -8,7 +8,7 @@ import {
   type OpenedImage,
   platformText,
   shortDigest,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import { alignedTable } from "../objects/output/align-tabs.js";
 import type { Io } from "../terminal.js";

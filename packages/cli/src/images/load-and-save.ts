@@ -11,7 +11,7 @@ import {
   loadArchive,
   type NamedImage,
   saveArchive,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { findImages, runImageCommand } from "./run-image-command.js";

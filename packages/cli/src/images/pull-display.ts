@@ -3,7 +3,7 @@
  * outputs get one line per finished layer.
  */
 import { type Clock, escapeLine, escapeText } from "@sagong/base";
-import { type PullEvent, type PullProgress, shortDigest } from "@sagong/orchestrator/images";
+import { type PullEvent, type PullProgress, shortDigest } from "@sagong/node/images";
 import { EXEMPT } from "../escaped-output.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";

@@ -1,5 +1,5 @@
 /** `sagong image pull`. */
-import { parsePlatform, type Platform, pullImage } from "@sagong/orchestrator/images";
+import { parsePlatform, type Platform, pullImage } from "@sagong/node/images";
 import type { Io } from "../terminal.js";
 import { PullDisplay } from "./pull-display.js";
 import {

@@ -1,5 +1,5 @@
 /** `sagong image push`. */
-import { pushImage, shortDigest } from "@sagong/orchestrator/images";
+import { pushImage, shortDigest } from "@sagong/node/images";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";
 import { addAccessFlags, type RegistryFlags, registryAccess } from "./registry-flags.js";

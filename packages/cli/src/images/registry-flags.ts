@@ -8,7 +8,7 @@ import {
   parseEndpoint,
   readDockerConfig,
   type RegistrySettings,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { type Command as Program, InvalidArgumentError } from "commander";
 import { wordList } from "../command-line.js";
 import type { Io } from "../terminal.js";

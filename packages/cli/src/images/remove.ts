@@ -1,6 +1,6 @@
 /** `sagong image rm` and `prune`. */
-import { parseQuantity, unitsOf } from "@sagong/orchestrator/api";
-import { familiarName, type NamedImage } from "@sagong/orchestrator/images";
+import { parseQuantity, unitsOf } from "@sagong/api/meta";
+import { familiarName, type NamedImage } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";

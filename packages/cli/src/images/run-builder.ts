@@ -12,7 +12,7 @@ import {
   type NamedImage,
   parseImageReference,
   referenceText,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";

@@ -7,7 +7,7 @@ import {
   type NamedImage,
   parseImageReference,
   referenceText,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
 import type { Command as Program } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { surroundingsOf } from "../daemon/run-daemon.js";

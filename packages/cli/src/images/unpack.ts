@@ -2,12 +2,7 @@
  * `sagong image unpack`: writes an image's files to a folder, for inspection or for chroot and
  * similar programs.
  */
-import {
-  hostPlatform,
-  parsePlatform,
-  type Platform,
-  unpackImage,
-} from "@sagong/orchestrator/images";
+import { hostPlatform, parsePlatform, type Platform, unpackImage } from "@sagong/node/images";
 import type { Io } from "../terminal.js";
 import { argument } from "./registry-flags.js";
 import { findImages, runImageCommand } from "./run-image-command.js";

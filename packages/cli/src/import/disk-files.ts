@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { errorText } from "@sagong/base";
-import { ImportError, type SourceFiles } from "@sagong/orchestrator/import";
-import { decodeManifest, ObjectError, parseSourceTree } from "@sagong/orchestrator/objects";
+import { decodeManifest, ObjectError } from "@sagong/client/objects";
+import { ImportError, parseSourceTree, type SourceFiles } from "@sagong/compose";
 
 /** Maximum size of a source file. Larger files are not written by people. */
 const MAX_SOURCE_BYTES = 8 * 1024 * 1024;

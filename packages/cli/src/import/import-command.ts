@@ -1,10 +1,10 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ImportError, importFiles, type ManifestFile } from "@sagong/orchestrator/import";
-import { writtenYaml } from "@sagong/orchestrator/objects";
-import { buildCommand } from "../images/build.js";
+import { writtenYaml } from "@sagong/client/objects";
+import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
+import { buildCommand } from "../images/build.js";
 import { addSwitch, collectWhole } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { COMPOSE_NAMES, composeFilesIn } from "./compose-files.js";

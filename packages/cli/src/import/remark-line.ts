@@ -1,4 +1,4 @@
-import type { Remark } from "@sagong/orchestrator/import";
+import type { Remark } from "@sagong/compose";
 
 export function remarkLine({ path, text, isLoss }: Remark): string {
   return `${isLoss ? "Warning" : "Note"}: ${path}: ${text}`;

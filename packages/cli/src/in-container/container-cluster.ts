@@ -6,6 +6,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { replaceFile } from "@sagong/base/real";
+import { renewKubeconfig } from "@sagong/client/pki";
 import {
   claimDevFolder,
   ClusterError,
@@ -16,8 +17,7 @@ import {
   removeOwnFiles,
   unexpectedEntries,
   writeEnvironmentFile,
-} from "@sagong/cluster/parts";
-import { renewKubeconfig } from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { BASE_IMAGE, type ContainerChoice } from "./container-flags.js";
 import type { ClusterAccess } from "./container-node-command.js";

@@ -1,6 +1,6 @@
 /** Flags with which `sagong start` and `sagong dev` run their cluster in a container. */
 import { isIPv4 } from "node:net";
-import { ClusterError } from "@sagong/cluster/parts";
+import { ClusterError } from "@sagong/orchestrator/parts";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { type EngineName, ENGINES, readContainerRecord } from "./container-record.js";
 

@@ -10,7 +10,7 @@ import {
   imageObstacle,
   lastPortOffset,
   recordedMembers,
-} from "@sagong/cluster/parts";
+} from "@sagong/orchestrator/parts";
 import type { DevCluster } from "../dev/dev-cluster.js";
 import { type DevProject, VOLUMES } from "../dev/load-project.js";
 import { type createVolumes, mountedPaths } from "../dev/watch/prepare-shared-folders.js";

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { pipeline } from "node:stream/promises";
 import { hasCode } from "@sagong/base";
-import { ClusterError } from "@sagong/cluster/parts";
+import { ClusterError } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import type { EngineName } from "./container-record.js";
 

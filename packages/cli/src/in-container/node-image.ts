@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
-import type { Progress } from "@sagong/cluster/parts";
+import type { Progress } from "@sagong/orchestrator/parts";
 import type { Engine } from "./engine.js";
 import { copyFiles, programFiles } from "./program-files.js";
 import { DATA_VOLUME, LABEL, PROGRAM_FOLDER } from "./run-arguments.js";

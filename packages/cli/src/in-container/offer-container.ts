@@ -1,7 +1,7 @@
 /** Offers `--in` to a user of `sagong dev` whose machine cannot run images. */
 import { delimiter } from "node:path";
 import { findExecutable } from "@sagong/base/real";
-import type { Progress } from "@sagong/cluster/parts";
+import type { Progress } from "@sagong/orchestrator/parts";
 import { aborted } from "../daemon/run-daemon.js";
 import type { Io } from "../terminal.js";
 import { typedCommands } from "../typed-commands.js";

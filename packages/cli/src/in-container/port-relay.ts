@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { BlockList, connect, createServer, type Socket } from "node:net";
 import { endianness, networkInterfaces } from "node:os";
-import { HOST } from "@sagong/cluster/parts";
+import { HOST } from "@sagong/orchestrator/parts";
 import type { ClusterPort } from "./run-arguments.js";
 
 export interface ContainerNetwork {

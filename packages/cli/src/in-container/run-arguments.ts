@@ -4,7 +4,7 @@
  * The cluster inside always has the default ports, at the container's loopback address. Engines
  * forward to its outer address, so each published port has a relay (port-relay.ts).
  */
-import { type ClusterLayout, clusterLayout, HOST, podNetwork } from "@sagong/cluster/parts";
+import { type ClusterLayout, clusterLayout, HOST, podNetwork } from "@sagong/orchestrator/parts";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 
 /** Place of the volume. It has the images, too: overlayfs does not work on the container's own files. */

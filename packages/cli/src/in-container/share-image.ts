@@ -1,6 +1,6 @@
 import { type Clock, errorText } from "@sagong/base";
-import { Progress } from "@sagong/cluster/parts";
-import { type ImageStore, type NamedImage, saveArchive } from "@sagong/orchestrator/images";
+import { type ImageStore, type NamedImage, saveArchive } from "@sagong/node/images";
+import { Progress } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { ContainerCluster } from "./container-cluster.js";
 

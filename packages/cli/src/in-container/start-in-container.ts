@@ -2,7 +2,7 @@
 import { relative, resolve } from "node:path";
 import { shellWord } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { ClusterError, type ClusterLayout, HOST, Progress } from "@sagong/cluster/parts";
+import { ClusterError, type ClusterLayout, HOST, Progress } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
 import { CLUSTER_FOLDER, sourceCommand } from "../cluster-folder.js";
 import type { Io } from "../terminal.js";

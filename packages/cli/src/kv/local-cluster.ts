@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readEnvironmentFile } from "@sagong/cluster/parts";
+import { readEnvironmentFile } from "@sagong/orchestrator/parts";
 import { StatusCode } from "@sagong/rpc";
 
 /** Default data directory of `sagong start`. */

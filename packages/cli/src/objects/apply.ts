@@ -1,24 +1,26 @@
 /** `sagong apply`: creates and updates objects according to manifests. */
-import { isApiError, type Schema } from "@sagong/orchestrator/api";
-import { ConnectionError, loadSchema } from "@sagong/orchestrator/client";
+import { isApiError } from "@sagong/api";
+import { loadSchema } from "@sagong/api/load-schema";
+import type { Schema } from "@sagong/api/schema";
 import {
   type Applied,
   applyManifest,
   applyOnServer,
   applyTogether,
   type ApplyTogetherOptions,
-  manifestTarget,
   type ManifestTarget,
+  manifestTarget,
   ObjectError,
   shownName,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import type { Io } from "../terminal.js";
 import { readManifests } from "./manifests/read-manifests.js";
 import { type OutputFormat, parseResultFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll, unexpectedWords } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface ApplyFlags {

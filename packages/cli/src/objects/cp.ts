@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, renameSync, rmSync, statSync, symlinkSync } fr
 import { tmpdir } from "node:os";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { PassThrough } from "node:stream";
-import { execInPod, findLogSources, type LogSource } from "@sagong/orchestrator/objects";
+import { execInPod, findLogSources, type LogSource } from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { CommandError } from "./session/errors.js";
 import { podTarget } from "./session/resource-arguments.js";

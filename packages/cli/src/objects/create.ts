@@ -1,12 +1,12 @@
 /** `sagong create`: creates objects from manifests or from command line arguments. */
-import { isApiError, type KubeObject } from "@sagong/orchestrator/api";
+import { isApiError, type KubeObject } from "@sagong/api";
 import {
   keyIn,
-  manifestTarget,
   type ManifestTarget,
+  manifestTarget,
   ObjectError,
   shownName,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Command as Program } from "commander";
 import { createProgram, showCommands } from "../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
@@ -31,9 +31,9 @@ import { BUDGET, CRON_JOB, DEPLOYMENT, JOB, PRIORITY_CLASS } from "./create/work
 import { readManifests } from "./manifests/read-manifests.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll, unexpectedWords } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import { type ObjectCommand, runObjectCommand, type Session } from "./session/session.js";
 

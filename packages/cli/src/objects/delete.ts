@@ -1,5 +1,5 @@
 /** `sagong delete`: deletes objects by name, selector or file, and waits until they are gone. */
-import { isApiError, type KubeObject } from "@sagong/orchestrator/api";
+import { isApiError, type KubeObject } from "@sagong/api";
 import {
   deadline,
   type DryRun,
@@ -8,9 +8,8 @@ import {
   shownKind,
   shownName,
   withContext,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
-import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -19,6 +18,7 @@ import {
 } from "./session/choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
+import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface DeleteFlags extends ChoiceFlags {

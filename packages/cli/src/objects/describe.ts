@@ -1,9 +1,8 @@
 /** `sagong describe`: shows details of objects, with related objects and events. */
-import { isApiError, type KubeObject } from "@sagong/orchestrator/api";
-import { keyIn, type ServerResource } from "@sagong/orchestrator/objects";
+import { isApiError, type KubeObject } from "@sagong/api";
+import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { describeObject } from "./describe/describe-object.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -11,6 +10,7 @@ import {
   chooseObjects,
 } from "./session/choose-objects.js";
 import { throwAll } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface DescribeFlags extends ChoiceFlags {

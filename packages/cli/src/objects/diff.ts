@@ -2,24 +2,25 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ifFound, type Schema } from "@sagong/orchestrator/api";
-import { loadSchema } from "@sagong/orchestrator/client";
+import { ifFound } from "@sagong/api";
+import { loadSchema } from "@sagong/api/load-schema";
+import type { Schema } from "@sagong/api/schema";
 import {
   type Applied,
   applyManifest,
   applyOnServer,
   keyIn,
-  manifestTarget,
   type ManifestTarget,
-} from "@sagong/orchestrator/objects";
+  manifestTarget,
+} from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { changedSince } from "./diff/changed-since.js";
 import { compareFolders } from "./diff/compare-folders.js";
 import { comparedTexts } from "./diff/compared-texts.js";
 import { fileName } from "./diff/file-name.js";
 import { readManifests } from "./manifests/read-manifests.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { CommandError, ExitCodeError, throwAll, unexpectedWords } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface DiffFlags {

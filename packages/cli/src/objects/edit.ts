@@ -2,21 +2,22 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isApiError, type KubeObject, type Schema } from "@sagong/orchestrator/api";
-import { loadSchema } from "@sagong/orchestrator/client";
+import { isApiError, type KubeObject } from "@sagong/api";
+import { loadSchema } from "@sagong/api/load-schema";
+import type { Schema } from "@sagong/api/schema";
 import {
   keyIn,
   ObjectError,
   patchEdited,
   type ServerResource,
   shownName,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { editableText, editedObjects, withComments, withoutComments } from "./edit/edited-text.js";
 import { runEditor } from "./edit/run-editor.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { checkChoice, type ChoiceFlags, chooseObjects } from "./session/choose-objects.js";
 import { CommandError, errorLine } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface EditFlags extends ChoiceFlags {

@@ -1,10 +1,10 @@
 /** `sagong exec`: runs a command in a container, with its input, output and exit code. */
 import { StringDecoder } from "node:string_decoder";
-import { execInPod, findLogSources } from "@sagong/orchestrator/objects";
+import { execInPod, findLogSources } from "@sagong/client/objects";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
-import { addSwitch } from "./session/kubectl-flags.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
+import { addSwitch } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 

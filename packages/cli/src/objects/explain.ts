@@ -1,10 +1,11 @@
 /** `sagong explain`: describes the fields of a kind, based on the server's OpenAPI documents. */
-import { apiVersionOf, type TypeDocument } from "@sagong/orchestrator/api";
-import { ObjectError, type ResourceMap, type ServerResource } from "@sagong/orchestrator/objects";
+import { apiVersionOf } from "@sagong/api";
+import type { TypeDocument } from "@sagong/api/openapi";
+import { ObjectError, type ResourceMap, type ServerResource } from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { explainType } from "./explain/explain-type.js";
-import { addSwitch } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch } from "./session/kubectl-flags.js";
 import { runObjectCommand } from "./session/session.js";
 
 interface ExplainFlags {

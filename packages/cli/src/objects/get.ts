@@ -1,12 +1,7 @@
 /** `sagong get`: prints objects as tables or in other formats, once or after every change. */
+import { isApiError } from "@sagong/api";
+import { evaluatePath, type JsonPath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
 import { naturalOrder } from "@sagong/base";
-import {
-  evaluatePath,
-  isApiError,
-  type JsonPath,
-  parseRelaxedPath,
-  valueText,
-} from "@sagong/orchestrator/api";
 import {
   keyIn,
   type ListCall,
@@ -15,15 +10,15 @@ import {
   shownKind,
   type Table,
   type TableRow,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
 import { readManifests } from "./manifests/read-manifests.js";
+import { alignedTable } from "./output/align-tabs.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
-import { alignedTable } from "./output/align-tabs.js";
 import { tableLines } from "./output/print-table.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { CommandError, throwAll } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { parseTargets, type Target } from "./session/resource-arguments.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 import { watchTarget } from "./watch-target.js";

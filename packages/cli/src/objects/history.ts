@@ -1,13 +1,7 @@
 /** `sagong history`: lists the changes of an object, with time, author and changed fields. */
-import {
-  keyIn,
-  historyOf,
-  shownName,
-  type ToldChange,
-  toldChanges,
-} from "@sagong/orchestrator/objects";
-import type { Io } from "../terminal.js";
+import { historyOf, keyIn, shownName, type ToldChange, toldChanges } from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
+import type { Io } from "../terminal.js";
 import { changesText } from "./history/changes-text.js";
 import { namedObject } from "./history/named-object.js";
 import { CommandError } from "./session/errors.js";

@@ -1,7 +1,7 @@
 /** `sagong logs`: prints the logs of containers, optionally following them. */
+import { PODS, qualifiedResource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { type Pod, PODS, qualifiedResource } from "@sagong/orchestrator/api";
-import { queryText, resourcePath } from "@sagong/orchestrator/client";
 import {
   defaultContainer,
   findLogSources,
@@ -11,12 +11,13 @@ import {
   type LogSource,
   podSelector,
   splitLines,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
+import { queryText, resourcePath } from "@sagong/client/rest";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
 import { LogFollower } from "./logs/log-follower.js";
-import { addSwitch, goDurationMs, integer } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch, goDurationMs, integer } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 

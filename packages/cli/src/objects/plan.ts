@@ -1,35 +1,28 @@
 /** `sagong plan`: predicts what an apply would do to objects, pods and nodes. Changes nothing. */
-import {
-  fieldChangeText,
-  ifFound,
-  isApiError,
-  type KubeObject,
-  type Schema,
-} from "@sagong/orchestrator/api";
-import { loadSchema } from "@sagong/orchestrator/client";
-import {
-  type Change,
-  copyCluster,
-  changedFields,
-  type FieldChange,
-  predictChange,
-  inOrder,
-  isComplete,
-  put,
-} from "@sagong/orchestrator/fork";
+import { ifFound, isApiError, type KubeObject } from "@sagong/api";
+import { loadSchema } from "@sagong/api/load-schema";
+import { changedFields, type FieldChange, fieldChangeText } from "@sagong/api/patch";
+import type { Schema } from "@sagong/api/schema";
 import {
   applyManifest,
   keyIn,
-  manifestTarget,
   type ManifestTarget,
+  manifestTarget,
   ObjectError,
   shownName,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
+import {
+  type Change,
+  copyCluster,
+  inOrder,
+  isComplete,
+  predictChange,
+  put,
+} from "@sagong/insight/fork";
 import type { Io } from "../terminal.js";
-import { outcomeText } from "./what-if/outcome-text.js";
 import { readManifests } from "./manifests/read-manifests.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { CommandError, ExitCodeError, throwAll, unexpectedWords } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import {
   addSchedulerConfig,
   type SchedulerFlags,
@@ -37,6 +30,7 @@ import {
 } from "./session/scheduler-settings.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 import { checkOutcomeFormat, outcomeIn } from "./what-if.js";
+import { outcomeText } from "./what-if/outcome-text.js";
 
 /** Exit code for CI: the plan was made, but its changes would not complete. */
 const EXIT_INCOMPLETE = 3;

@@ -1,18 +1,19 @@
 /** `sagong port-forward`: forwards ports of this machine to ports of a pod. */
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { type Pod, PODS } from "@sagong/orchestrator/api";
 import {
   findLogSources,
   keyIn,
   openPodPorts,
   podPort,
   type PodPorts,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
-import { collect } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
+import { collect } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 

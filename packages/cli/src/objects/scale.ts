@@ -1,11 +1,11 @@
 /** `sagong scale`: changes the number of replicas. */
-import { isTree, type KubeObject } from "@sagong/orchestrator/api";
-import { deadline, followObject, keyIn, shownName } from "@sagong/orchestrator/objects";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import { deadline, followObject, keyIn, shownName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
 import type { Io } from "../terminal.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
-import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -15,6 +15,7 @@ import {
 } from "./session/choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 interface ScaleFlags extends ChoiceFlags {

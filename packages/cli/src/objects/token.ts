@@ -2,19 +2,18 @@
  * `sagong token`: manages bootstrap tokens, with which other machines join the cluster. The
  * commands are those of kubeadm.
  */
+import { CONFIG_MAPS, ENDPOINT_SLICES, SECRETS } from "@sagong/api";
+import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { humanDuration } from "@sagong/api/meta";
 import {
-  CONFIG_MAPS,
-  type ConfigMap,
-  ENDPOINT_SLICES,
-  type EndpointSlice,
-  type Secret,
-  SECRETS,
-} from "@sagong/orchestrator/api";
-import {
-  API_SERVERS,
   BOOTSTRAP_NAMESPACE,
   BOOTSTRAP_TOKEN_TYPE,
   bootstrapEndMs,
+  parseBootstrapToken,
+} from "@sagong/client/pki";
+import { API_SERVERS, serversOf } from "@sagong/network/balancer";
+import {
   CLUSTER_INFO,
   type ClusterInfo,
   HOST_NETWORK,
@@ -23,18 +22,15 @@ import {
   KUBELET_CONFIG,
   liveServer,
   newBootstrapToken,
-  parseBootstrapToken,
   readClusterInfo,
   readSettings,
-  serversOf,
   tokenSecret,
 } from "@sagong/orchestrator/joining";
-import { humanDuration } from "@sagong/orchestrator/api";
 import { createProgram, showCommands } from "../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { alignedTable } from "./output/align-tabs.js";
-import { addSwitch, goDurationMs } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch, goDurationMs } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
 type Subcommand = (args: readonly string[], io: Io) => Promise<number>;

@@ -1,9 +1,10 @@
 /** `sagong top`: shows the resource usage of nodes and pods, from the server's metrics API. */
-import { isApiError, isTree } from "@sagong/orchestrator/api";
+import { isApiError } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import type { Io } from "../terminal.js";
 import { alignedTable, type Row } from "./output/align-tabs.js";
-import { addSwitch } from "./session/kubectl-flags.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 import {
   type MeasuredNode,

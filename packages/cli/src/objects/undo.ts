@@ -1,6 +1,6 @@
 /** `sagong undo`: restores an earlier state of an object. */
+import { fieldChangeText } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
-import { fieldChangeText } from "@sagong/orchestrator/api";
 import {
   authorText,
   keyIn,
@@ -9,7 +9,7 @@ import {
   undo,
   undoContents,
   type Undoing,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
 import type { Io } from "../terminal.js";
 import { namedObject } from "./history/named-object.js";

@@ -1,9 +1,8 @@
 /** `sagong wait`: waits until objects fulfil a condition, or until the cluster is ready. */
-import { isApiError } from "@sagong/orchestrator/api";
-import { deadline, followObject, keyIn, shownName } from "@sagong/orchestrator/objects";
+import { isApiError } from "@sagong/api";
+import { deadline, followObject, keyIn, shownName } from "@sagong/client/objects";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { EXIT_OK, type Io } from "../terminal.js";
-import { addSwitch, collect, goDurationMs } from "./session/kubectl-flags.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -12,6 +11,7 @@ import {
   forEachObject,
 } from "./session/choose-objects.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch, collect, goDurationMs } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 import { isMet, parseWaitCondition, type WaitCondition } from "./wait/wait-condition.js";
 

@@ -1,11 +1,15 @@
+import { CONFIG_MAPS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
-import { CONFIG_MAPS } from "@sagong/orchestrator/api";
-import { ResourceMap, type ServerResource } from "@sagong/orchestrator/objects";
+import { ResourceMap, type ServerResource } from "@sagong/client/objects";
+import {
+  type Answer,
+  type AnsweringServer,
+  answeringServer,
+} from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
-import { type Answer, answeringServer, type AnsweringServer } from "@sagong/orchestrator/testing";
+import type { Io } from "../terminal.js";
 import { parseOutputFormat } from "./output/output-format.js";
 import type { Session } from "./session/session.js";
-import type { Io } from "../terminal.js";
 import { watchTarget } from "./watch-target.js";
 
 let server: AnsweringServer;

@@ -1,7 +1,7 @@
 /** `sagong get --watch`: prints the existing objects, then every change, until Ctrl-C. */
+import { isApiError, type KubeObject } from "@sagong/api";
 import { delay } from "@sagong/base";
-import { isApiError, type KubeObject } from "@sagong/orchestrator/api";
-import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/orchestrator/objects";
+import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
 import type { OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";

@@ -2,24 +2,23 @@
  * `sagong what-if`: predicts where pods would run if nodes were added or removed, or if workloads
  * were scaled. Changes nothing.
  */
+import { prettyJson } from "@sagong/api/codec";
+import { keyIn, yamlText } from "@sagong/client/objects";
 import {
   addNode,
   type Change,
   checkNode,
   copyCluster,
   drain,
-  predictChange,
   inOrder,
+  predictChange,
   removeNode,
   scale,
-} from "@sagong/orchestrator/fork";
-import { keyIn, prettyJson, yamlText } from "@sagong/orchestrator/objects";
+} from "@sagong/insight/fork";
 import type { Io } from "../terminal.js";
-import { outcomeText } from "./what-if/outcome-text.js";
-import { parseNewNode, parseScale } from "./what-if/parse-changes.js";
 import { parseResultFormat } from "./output/output-format.js";
-import { collect, collectWhole } from "./session/kubectl-flags.js";
 import { CommandError, unexpectedWords } from "./session/errors.js";
+import { collect, collectWhole } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import {
   addSchedulerConfig,
@@ -27,6 +26,8 @@ import {
   withScheduler,
 } from "./session/scheduler-settings.js";
 import { runObjectCommand, type Session } from "./session/session.js";
+import { outcomeText } from "./what-if/outcome-text.js";
+import { parseNewNode, parseScale } from "./what-if/parse-changes.js";
 
 interface WhatIfFlags extends SchedulerFlags {
   readonly addNode: readonly string[];

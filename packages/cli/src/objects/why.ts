@@ -2,13 +2,14 @@
  * `sagong why`: explains why objects are waiting, failing or not being deleted. Names the rule that
  * decides and what helps.
  */
-import { renderTemplate } from "@sagong/orchestrator/api";
-import { prettyJson, yamlText } from "@sagong/orchestrator/objects";
-import { type Answer, Inquiry, together } from "@sagong/orchestrator/why";
-import { printFormatted } from "./output/print-objects.js";
+import { prettyJson } from "@sagong/api/codec";
+import { renderTemplate } from "@sagong/api/json-path";
+import { yamlText } from "@sagong/client/objects";
+import { Inquiry } from "@sagong/insight/inquiry";
+import { type Answer, together } from "@sagong/insight/why";
 import type { Io } from "../terminal.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
+import { printFormatted } from "./output/print-objects.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -16,6 +17,7 @@ import {
   forEachObject,
 } from "./session/choose-objects.js";
 import { CommandError } from "./session/errors.js";
+import { addSwitch, collect } from "./session/kubectl-flags.js";
 import {
   addSchedulerConfig,
   type SchedulerFlags,

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { hasCode } from "@sagong/base";
 import type { Controller } from "@sagong/operator";
-import { recordRuns } from "@sagong/operator/run/recorded-runs";
+import { recordRuns } from "@sagong/operator/parts";
 
 /** Rejects with an error that names the file. */
 export async function loadControllers(path: string): Promise<readonly Controller[]> {

@@ -1,7 +1,7 @@
 /** `sagong operator`: installs operators that were written with `sagong/operator`. */
 import { errorText } from "@sagong/base";
-import { manifests } from "@sagong/operator/manifests/manifests";
-import { yamlText } from "@sagong/orchestrator/objects";
+import { yamlText } from "@sagong/client/objects";
+import { manifests } from "@sagong/operator/parts";
 import { Argument } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";

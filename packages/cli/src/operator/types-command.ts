@@ -1,8 +1,8 @@
 /** `sagong types`: writes the TypeScript types of custom resources. */
 import { readFileSync } from "node:fs";
 import { errorText } from "@sagong/base";
-import { writeTypes } from "@sagong/operator/types/write-types";
-import { parseManifests } from "@sagong/orchestrator/objects";
+import { parseManifests } from "@sagong/client/objects";
+import { writeTypes } from "@sagong/operator/parts";
 import { createProgram, parseArguments } from "../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 

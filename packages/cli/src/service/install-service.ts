@@ -1,9 +1,9 @@
 /** `--service` of `sagong init` and `sagong join`: systemd runs the same command from now on. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { ClusterError, recordedMachine } from "@sagong/cluster/parts";
 import { errorText } from "@sagong/base";
-import { runTool } from "@sagong/orchestrator/proxy";
+import { runTool } from "@sagong/network/nftables";
+import { ClusterError, recordedMachine } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import type { Io } from "../terminal.js";
 import { dataDirOf, SERVICE, STOP_SECONDS, writeUnit } from "./systemd-unit.js";

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { hasCode } from "@sagong/base";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { MachineRemovedError } from "@sagong/cluster/parts";
+import { MachineRemovedError } from "@sagong/orchestrator/parts";
 import { inForeground } from "../daemon/run-cluster.js";
 import type { Io } from "../terminal.js";
 import { uninstallCommand } from "../commands/uninstall.js";

@@ -1,6 +1,6 @@
 /** The systemd unit of a machine. Pure. */
 import { escapeLine } from "@sagong/base";
-import { ClusterError } from "@sagong/cluster/parts";
+import { ClusterError } from "@sagong/orchestrator/parts";
 import { EXIT_REMOVED, EXIT_USAGE } from "../terminal.js";
 
 export const SERVICE = "sagong.service";

@@ -1,7 +1,7 @@
 /** Fills a cluster with a marker in secrets, and with escape sequences in the texts of other objects. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { DEPLOYMENTS, EVENTS, NODES, PODS } from "@sagong/orchestrator/api";
+import { DEPLOYMENTS, EVENTS, NODES, PODS } from "@sagong/api";
 import { expect, vi } from "vitest";
 import { COMMANDS } from "../../src/commands.js";
 import type { ObjectsCluster } from "../objects-cluster.js";

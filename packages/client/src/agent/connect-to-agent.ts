@@ -1,7 +1,7 @@
 /** Connections to the HTTPS servers of node agents, with the rules for their certificates. */
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
-import { nodeUserName } from "@sagong/api/access/node-user";
+import { nodeUserName } from "@sagong/api/access";
 import { CertificateAuthorities } from "../pki/certificate-authorities.js";
 import type { KeyPair } from "../pki/pki.js";
 import type { AgentAddress } from "./agent-address.js";

@@ -6,7 +6,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import { createServer } from "node:https";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import {
   type Clock,
   errorText,

@@ -2,14 +2,14 @@
  * Common dependencies of all controllers: shared informers, client, clock, random numbers and
  * logger.
  */
-import type { ControllerAccount } from "@sagong/api/access/controller-accounts";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject, Resource } from "@sagong/api/resource";
+import type { KubeObject, Resource } from "@sagong/api";
+import type { ControllerAccount } from "@sagong/api/access";
+import { timeText } from "@sagong/api/meta";
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
+import { Informer, type InformerOptions } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ComponentDependencies } from "./component.js";
 import type { WorkQueueDependencies } from "./work-queue.js";
-import { Informer, type InformerOptions } from "../informer/informer.js";
 
 /** Objects that all controllers share. */
 interface Shared {

@@ -3,10 +3,9 @@
  * the objects that it owns and selects, adopts selected orphans, and releases owned objects that it
  * no longer selects. A pure function makes the plan, another function carries it out.
  */
-import { ifFound } from "@sagong/api/api-status";
+import { apiVersionOf, ifFound, keyOf, type KubeObject, type Resource } from "@sagong/api";
 import type { LabelSelector, OwnerReference } from "@sagong/api/gen/meta-v1";
-import { apiVersionOf, type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import { matchesLabels } from "@sagong/api/selectors";
 import type { ObjectClient } from "../object-client.js";
 import { orphansOf } from "./informer-indexes.js";
 import { controllerOf, controllerRef } from "./owner-reference.js";

@@ -3,15 +3,20 @@
  * rollout history` and `undo`. Decides which revision is current and which ones can be deleted.
  * Pure.
  */
-import { compareIntegers, successor } from "@sagong/api/codec/integer";
-import { compactJson, sorted } from "@sagong/api/codec/json-text";
+import type { KubeObject } from "@sagong/api";
+import {
+  compactJson,
+  compareIntegers,
+  equalTrees,
+  isTree,
+  sorted,
+  successor,
+} from "@sagong/api/codec";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector, ObjectMeta } from "@sagong/api/gen/meta-v1";
-import { completePod } from "@sagong/api/kinds/core/pod";
-import { safeEncode } from "@sagong/api/meta/generate-name";
-import { equalTrees, isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import { completePod } from "@sagong/api/kinds";
+import { safeEncode } from "@sagong/api/meta";
 import { compareText, encodeUtf8 } from "@sagong/base";
 
 /** Common fields of daemon sets and stateful sets. */

@@ -1,6 +1,11 @@
 /** Creates and deletes objects for controllers whose informers may be behind. */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
+import {
+  isApiError,
+  isNamespaceTerminating,
+  keyOf,
+  type KubeObject,
+  type Resource,
+} from "@sagong/api";
 import type { ObjectClient } from "../object-client.js";
 
 /** Creates the object unless it exists. An informer may not have seen it yet. */

@@ -6,13 +6,10 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
-import { userOfIdentity } from "@sagong/api/access/certificate-user";
-import { DecisionCache } from "@sagong/api/access/decision-cache";
-import { isAdmin } from "@sagong/api/access/union-authorizer";
+import type { User } from "@sagong/api";
+import { DecisionCache, isAdmin, userOfIdentity } from "@sagong/api/access";
 import type { SubjectAccessReviewSpec } from "@sagong/api/gen/authorization-v1";
-import { TOKEN_REVIEW } from "@sagong/api/kinds/authentication/token-review";
-import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds/authorization/subject-access-reviews";
-import type { User } from "@sagong/api/user";
+import { SUBJECT_ACCESS_REVIEW, TOKEN_REVIEW } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
 import { peerIdentityOf } from "@sagong/rpc";
 import type { ObjectClient } from "../object-client.js";

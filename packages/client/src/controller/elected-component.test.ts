@@ -1,6 +1,6 @@
-import { NAMESPACES, PODS } from "@sagong/api/resources";
+import { NAMESPACES, PODS } from "@sagong/api";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, type MockInstance, vi } from "vitest";
 import { startElectedComponent } from "./elected-component.js";
 

@@ -2,13 +2,12 @@
  * Creates, updates and deletes EndpointSlices of a service. A label separates the slices of
  * different controllers.
  */
+import { ENDPOINT_SLICES, type ObjectKey } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { ObjectKey } from "@sagong/api/resource";
-import { ENDPOINT_SLICES } from "@sagong/api/resources";
-import type { ObjectClient } from "../object-client.js";
+import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Informer } from "../informer/informer.js";
+import type { ObjectClient } from "../object-client.js";
 import type { ControllerContext } from "./controller-context.js";
 import { createMissing, deleteThis } from "./create-and-delete.js";
 import { BY_LABEL, labelKey } from "./informer-indexes.js";

@@ -1,8 +1,7 @@
+import { EVENTS, keyOf, NAMESPACES } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { EVENTS, NAMESPACES } from "@sagong/api/resources";
 import { createLogger, type LogRecord, seededRandom, VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { EventRecorder, type RecordedEvent } from "./event-recorder.js";
 

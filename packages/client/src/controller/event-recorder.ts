@@ -13,10 +13,9 @@
  * that a count never overtakes the creation of its Event. There are no retries: an event that cannot be
  * written is logged and dropped.
  */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
+import { EVENTS, isApiError, isNamespaceTerminating } from "@sagong/api";
 import type { Event, ObjectReference } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { EVENTS } from "@sagong/api/resources";
+import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, type Random, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "../object-client.js";
 

@@ -1,8 +1,8 @@
 /** Common indexes for `Informer.index`. */
+import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import type { KubeObject } from "@sagong/api/resource";
+import { SERVICE_LABEL } from "@sagong/api/kinds";
 import type { IndexDefinition } from "../informer/object-index.js";
 import { controllerOf } from "./owner-reference.js";
 

@@ -1,13 +1,14 @@
+import { LEASES, NAMESPACES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
-import { LEASES, NAMESPACES } from "@sagong/api/resources";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
 import {
   elapse,
   elapseUntil,
+  type MemoryCluster,
+  openMemoryCluster,
   settle,
   whileElapsing,
-} from "@sagong/orchestrator/testing/virtual-time";
+} from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ObjectClient } from "../object-client.js";
 import { LeaderElector } from "./leader-elector.js";

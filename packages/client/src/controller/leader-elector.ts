@@ -13,13 +13,12 @@
  *    them.
  * L3 The watch only tells when to check the lease. The lease is taken with the version that was read.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { ifFound, isApiError, LEASES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
-import { microTimeText } from "@sagong/api/meta/time-text";
-import { LEASES } from "@sagong/api/resources";
+import { microTimeText } from "@sagong/api/meta";
 import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import type { ObjectClient } from "../object-client.js";
 import { Informer } from "../informer/informer.js";
+import type { ObjectClient } from "../object-client.js";
 import { LEASE_SECONDS, ObservedLease } from "./observed-lease.js";
 
 export interface LeaderElectorOptions {

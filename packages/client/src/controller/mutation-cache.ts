@@ -3,7 +3,7 @@
  * controller would plan as if its last write had not happened. Versions of one resource are
  * compared as numbers, as KEP-5504 allows.
  */
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
+import { keyOf, keyText, type KubeObject } from "@sagong/api";
 import type { Informer } from "../informer/informer.js";
 import type { IndexDefinition } from "../informer/object-index.js";
 

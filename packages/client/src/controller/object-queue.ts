@@ -2,7 +2,7 @@
  * Processes each object of a resource when it is created or changed. A small controller needs
  * nothing else besides its work function.
  */
-import { type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
+import { keyOf, keyText, type KubeObject, type Resource } from "@sagong/api";
 import type { Informer } from "../informer/informer.js";
 import type { ControllerContext } from "./controller-context.js";
 import { WorkQueue } from "./work-queue.js";

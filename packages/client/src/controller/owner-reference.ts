@@ -1,9 +1,9 @@
 /** Creates and reads references between objects. */
-import { writeJson } from "@sagong/api/codec/json";
+import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { ObjectReference, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { safeEncode } from "@sagong/api/meta/generate-name";
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api/resource";
+import { safeEncode } from "@sagong/api/meta";
 
 export function controllerRef(
   owner: KubeObject,

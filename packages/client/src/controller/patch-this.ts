@@ -1,4 +1,4 @@
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
+import { keyOf, type KubeObject, type Resource } from "@sagong/api";
 import type { ObjectClient } from "../object-client.js";
 
 export interface ObjectChanges {

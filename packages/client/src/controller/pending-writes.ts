@@ -4,7 +4,7 @@
  * asked, the controller must not decide anything that depends on the write. Otherwise it could
  * create surplus pods or scale twice.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 
 /**

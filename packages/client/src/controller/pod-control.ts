@@ -7,21 +7,28 @@
  * PO2 Pods are created in batches that double after each success (slow start). A template that is always
  *     refused therefore costs one failed request and not hundreds.
  */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
+import {
+  apiVersionOf,
+  isApiError,
+  isNamespaceTerminating,
+  keyOf,
+  keyText,
+  type KubeObject,
+  PODS,
+  type Resource,
+} from "@sagong/api";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { apiVersionOf, type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import { isActive, isTerminating } from "@sagong/api/types/pod-state";
+import { isActive, isTerminating } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
-import { carryOutClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
 import type { ControllerContext } from "./controller-context.js";
+import { carryOutClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
 import type { EventRecorder } from "./event-recorder.js";
 import { Expectations } from "./expectations.js";
 import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
-import { PendingWrites } from "./pending-writes.js";
 import { controllerOf, controllerRef, referenceTo } from "./owner-reference.js";
+import { PendingWrites } from "./pending-writes.js";
 
 export interface PodOwners<O extends KubeObject> {
   readonly resource: Resource<O>;

@@ -1,9 +1,6 @@
+import { ENDPOINT_SLICES, NAMESPACES, NODES, SERVICES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { ENDPOINT_SLICES, NAMESPACES, NODES, SERVICES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { PublishedService } from "./published-service.js";
 

@@ -4,19 +4,17 @@
  * for its ports. With a selector, the service belongs to the user, and has no slice of the
  * component.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { ENDPOINT_SLICES, isApiError, keyOf, keyText, NODES, SERVICES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Node, Service, ServicePort, ServiceSpec } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, NODES, SERVICES } from "@sagong/api/resources";
+import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import { delay, errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { Controller, ControllerContext } from "./controller-context.js";
-import { controllerRef } from "./owner-reference.js";
 import { createMissing } from "./create-and-delete.js";
 import { SliceControl } from "./endpoint-slice-control.js";
+import { controllerRef } from "./owner-reference.js";
 import { WorkQueue } from "./work-queue.js";
 
 export interface PublishedServiceOptions {

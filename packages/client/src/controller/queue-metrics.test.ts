@@ -1,5 +1,5 @@
 import { MetricsRegistry, silentLogger, VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";
 

@@ -2,15 +2,10 @@
  * Keeps the ControllerRevisions of an owner: one for each template that the owner has had, up to
  * its history limit.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { apiVersionOf, CONTROLLER_REVISIONS, isApiError, keyOf, type Resource } from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
-import { apiVersionOf, keyOf, type Resource } from "@sagong/api/resource";
-import { CONTROLLER_REVISIONS } from "@sagong/api/resources";
-import { carryOutClaim, claimable, planClaim } from "./controller-ref-manager.js";
 import type { ControllerContext } from "./controller-context.js";
-import { BY_CONTROLLER } from "./informer-indexes.js";
-import { controllerOf, controllerRef } from "./owner-reference.js";
-import { MutationCache } from "./mutation-cache.js";
+import { carryOutClaim, claimable, planClaim } from "./controller-ref-manager.js";
 import {
   dataOf,
   equalTemplates,
@@ -20,6 +15,9 @@ import {
   type Templated,
   templateOf,
 } from "./controller-revisions.js";
+import { BY_CONTROLLER } from "./informer-indexes.js";
+import { MutationCache } from "./mutation-cache.js";
+import { controllerOf, controllerRef } from "./owner-reference.js";
 import { countCollision } from "./write-status.js";
 
 export interface RevisionOwners<O extends Templated> {

@@ -1,7 +1,7 @@
 /** The pods that a label selector matches. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import { matchesLabels } from "@sagong/api/selectors";
 import type { Informer } from "../informer/informer.js";
 import { BY_LABEL, BY_NAMESPACE, labelKey } from "./informer-indexes.js";
 

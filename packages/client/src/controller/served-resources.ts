@@ -2,10 +2,9 @@
  * Follows the resources that the API server serves. They change when definitions of custom
  * resources are created or deleted. Used by controllers that watch objects of every kind.
  */
+import { isServed, type Resource } from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import { isConditionTrue } from "@sagong/api/kinds/apiextensions/definition-conditions";
-import { isServed, type Resource } from "@sagong/api/resource";
+import { CUSTOM_RESOURCE_DEFINITIONS, isConditionTrue } from "@sagong/api/kinds";
 import type { ControllerContext } from "./controller-context.js";
 import { WorkQueue } from "./work-queue.js";
 

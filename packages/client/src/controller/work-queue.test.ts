@@ -1,7 +1,6 @@
-import { forbidden } from "@sagong/api/api-status";
-import { NODES } from "@sagong/api/resources";
+import { forbidden, NODES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { elapse, settle } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse, settle } from "@sagong/insight/fork";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";

@@ -8,7 +8,7 @@
  * Q2 A key that is added while it is being processed is processed once more afterwards.
  * Q3 A key with a pause is processed after the pause, however often it is added in the meantime.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import {
   type Clock,
   errorText,

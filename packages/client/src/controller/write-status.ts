@@ -1,6 +1,6 @@
 /** Writes the status of objects for controllers. */
-import { mergePatchBetween } from "@sagong/api/patch/merge-patch";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
+import { keyOf, type KubeObject, type Resource } from "@sagong/api";
+import { mergePatchBetween } from "@sagong/api/patch";
 import type { ObjectClient } from "../object-client.js";
 
 interface WithStatus extends KubeObject {

@@ -3,10 +3,8 @@
  * flags. People get a text, programs a `Statusz` or `Flagz` of `config.k8s.io`, for which they ask
  * with `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
-import { type AcceptedType, acceptedTypes } from "@sagong/api/accept-header";
-import { ApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { type AcceptedType, acceptedTypes, ApiError } from "@sagong/api";
+import { KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import { type Clock, KUBERNETES_VERSION } from "@sagong/base";
 import { buildInfo } from "@sagong/base/real";
 import { stringify } from "yaml";

@@ -5,13 +5,13 @@ import {
   createServer as createTcpServer,
   type Socket,
 } from "node:net";
-import { CONFIG_MAPS, NAMESPACES, PODS } from "@sagong/api/resources";
+import { CONFIG_MAPS, NAMESPACES, PODS } from "@sagong/api";
 import { realClock } from "@sagong/base/real";
-import { objectClientSuite } from "@sagong/orchestrator/testing/object-client-suite";
+import { objectClientSuite } from "@sagong/fixtures/object-client-suite";
 import {
   type ObjectServiceCluster,
   openObjectServiceCluster,
-} from "@sagong/orchestrator/testing/object-service-cluster";
+} from "@sagong/fixtures/object-service-cluster";
 import { createServer } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ObjectClient } from "../object-client.js";

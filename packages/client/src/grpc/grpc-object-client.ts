@@ -6,7 +6,15 @@
  * Reads are retried while the server is unreachable. Writes are not, because a write may have taken
  * effect even if its response was lost.
  */
-import { ApiError } from "@sagong/api/api-status";
+import {
+  ApiError,
+  type KubeObject,
+  LEASES,
+  type ObjectKey,
+  type ObjectList,
+  type Resource,
+  type WatchEvent,
+} from "@sagong/api";
 import {
   CreateObjectRequest,
   CreateSubresourceRequest,
@@ -21,8 +29,6 @@ import {
   UpdateObjectRequest,
   WatchObjectsRequest,
 } from "@sagong/api/gen/grpc/object";
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api/resource";
-import { LEASES } from "@sagong/api/resources";
 import { type Clock, delay } from "@sagong/base";
 import {
   type CallOptions,
@@ -33,10 +39,6 @@ import {
   RpcError,
   StatusCode,
 } from "@sagong/rpc";
-import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
-import { given, keyed, named, objectOf, watchEventOf, writeFields } from "./object-messages.js";
-import { apiErrorOf } from "./status-trailer.js";
-import { type Write, WriteBatches } from "./write-batches.js";
 import type {
   CreateOptions,
   DeleteOptions,
@@ -49,6 +51,10 @@ import type {
   WatchOptions,
   WriteOptions,
 } from "../object-client.js";
+import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
+import { given, keyed, named, objectOf, watchEventOf, writeFields } from "./object-messages.js";
+import { apiErrorOf } from "./status-trailer.js";
+import { type Write, WriteBatches } from "./write-batches.js";
 
 export interface GrpcObjectClientOptions {
   /** `https://host:port` of an API server's object service. */

@@ -1,7 +1,6 @@
 /** Encodes objects and patches for the object service as UTF-8 JSON (see object.proto for the reasons). */
-import { badRequest } from "@sagong/api/api-status";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import type { KubeObject } from "@sagong/api/resource";
+import { badRequest, type KubeObject } from "@sagong/api";
+import { readJson, writeJson } from "@sagong/api/codec";
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 
 export function toJsonBytes(value: unknown): Uint8Array {

@@ -1,12 +1,17 @@
 /** Converts resources, keys, options and objects to the messages of the object service, and back. */
-import { ApiError } from "@sagong/api/api-status";
+import {
+  ApiError,
+  type KubeObject,
+  type ObjectKey,
+  type Resource,
+  type WatchEvent,
+} from "@sagong/api";
 import {
   type ObjectEvent,
   ObjectEventType,
   ObjectName,
   ResourceName,
 } from "@sagong/api/gen/grpc/object";
-import type { KubeObject, ObjectKey, Resource, WatchEvent } from "@sagong/api/resource";
 import type { WriteOptions } from "../object-client.js";
 import { fromJsonBytes } from "./json-bytes.js";
 

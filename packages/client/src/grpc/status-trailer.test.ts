@@ -1,10 +1,4 @@
-import {
-  ApiError,
-  invalid,
-  notFound,
-  REASON_CODES,
-  type StatusReason,
-} from "@sagong/api/api-status";
+import { ApiError, invalid, notFound, REASON_CODES, type StatusReason } from "@sagong/api";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -3,7 +3,7 @@
  * exact Kubernetes Status. An error without the trailer does not come from the API server but from
  * the connection.
  */
-import { ApiError, type StatusReason } from "@sagong/api/api-status";
+import { ApiError, type StatusReason } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { RpcError, StatusCode } from "@sagong/rpc";
 

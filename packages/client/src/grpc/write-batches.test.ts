@@ -1,10 +1,10 @@
+import { CONFIG_MAPS, LEASES, PODS } from "@sagong/api";
 import type { ConfigMap, Pod } from "@sagong/api/gen/core-v1";
 import { ObjectService } from "@sagong/api/gen/grpc/object";
-import { CONFIG_MAPS, LEASES, PODS } from "@sagong/api/resources";
-import { createObjectService } from "@sagong/apiserver/object-service/object-service";
+import { createObjectService } from "@sagong/apiserver";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { type Channel, createMemoryChannel, implement, type ServerCall } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { GrpcObjectClient } from "./grpc-object-client.js";

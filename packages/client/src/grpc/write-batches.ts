@@ -3,7 +3,7 @@
  * soon as it is available. For both sides, a call costs more than most writes. A single write is
  * sent as a normal call.
  */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import {
   ObjectService,
   ObjectWrite,

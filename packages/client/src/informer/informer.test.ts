@@ -1,10 +1,13 @@
-import { expired } from "@sagong/api/api-status";
+import { CONFIG_MAPS, expired, type WatchEvent } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import type { WatchEvent } from "@sagong/api/resource";
-import { CONFIG_MAPS } from "@sagong/api/resources";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { elapse, elapseUntil, settle } from "@sagong/orchestrator/testing/virtual-time";
+import {
+  elapse,
+  elapseUntil,
+  type MemoryCluster,
+  openMemoryCluster,
+  settle,
+} from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { INITIAL_EVENTS_END, type ObjectClient, type WatchOptions } from "../object-client.js";
 import { Informer } from "./informer.js";

@@ -8,14 +8,14 @@
  *
  * I1 Events that a cancelled watch still delivers are ignored; the next watch delivers them.
  */
-import { isApiError } from "@sagong/api/api-status";
 import {
-  type KubeObject,
+  isApiError,
   keyOf,
   keyText,
+  type KubeObject,
   type Resource,
   type WatchEvent,
-} from "@sagong/api/resource";
+} from "@sagong/api";
 import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.js";
 import type { IndexDefinition, ObjectIndex } from "./object-index.js";

@@ -1,9 +1,9 @@
 import { CONFIG_MAPS, isApiError } from "@sagong/api";
 import {
   type Answer,
-  answeringServer,
   type AnsweringServer,
-} from "@sagong/orchestrator/testing/answering-server";
+  answeringServer,
+} from "@sagong/fixtures/answering-server";
 import { afterEach, describe, expect, it } from "vitest";
 import { discover } from "./discovery.js";
 

@@ -10,17 +10,12 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
-  type Status,
 } from "@sagong/api";
-import { readJson } from "@sagong/api/codec/json";
-import {
-  type Channels,
-  ConnectionError,
-  queryText,
-  resourcePath,
-  type RestConnection,
-  type RestRequest,
-} from "../rest/index.js";
+import { readJson } from "@sagong/api/codec";
+import type { Status } from "@sagong/api/gen/meta-v1";
+import { ConnectionError } from "../rest/connection-error.js";
+import type { Channels, RestConnection, RestRequest } from "../rest/rest-connection.js";
+import { queryText, resourcePath } from "../rest/rest-path.js";
 import { splitLines } from "./split-lines.js";
 
 export interface ListCall {

@@ -1,11 +1,7 @@
 /** Applies one manifest: creates the object, changes it with a minimal patch, or leaves it unchanged. */
-import {
-  isApiError,
-  type KubeObject,
-  mergePatch,
-  type Schema,
-  strategicMergePatch,
-} from "@sagong/api";
+import { isApiError, type KubeObject } from "@sagong/api";
+import { mergePatch, strategicMergePatch } from "@sagong/api/patch";
+import type { Schema } from "@sagong/api/schema";
 import type { WriteCall } from "./api-calls.js";
 import { keyIn } from "./discovery.js";
 import { LAST_APPLIED, lastApplied, withLastApplied } from "./last-applied.js";

@@ -2,10 +2,9 @@
  * Applies several manifests in one transaction: all of them, or none. The change of each is planned
  * as for a single manifest. Requires Sagong's API server.
  */
-import { ApiError, isApiError, type KubeObject } from "@sagong/api";
-import { qualifiedResource } from "@sagong/api/api-status";
+import { ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import { defined } from "@sagong/base";
-import type { RestRequest } from "../rest/index.js";
+import type { RestRequest } from "../rest/rest-connection.js";
 import {
   type Applied,
   applyManifest,

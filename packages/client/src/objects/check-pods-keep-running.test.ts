@@ -1,10 +1,10 @@
-import { type KubeObject, type Pod, PODS } from "@sagong/api";
-import { DEPLOYMENTS, SERVICES } from "@sagong/api/resources";
+import { DEPLOYMENTS, type KubeObject, PODS, SERVICES } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
+import { whyPodsStop } from "./check-pods-keep-running.js";
 import { deadline } from "./deadline.js";
 import type { ObjectSession } from "./object-session.js";
-import { whyPodsStop } from "./check-pods-keep-running.js";
 
 const clock = new VirtualClock();
 const { signal } = new AbortController();

@@ -3,13 +3,14 @@
  * counts as ready as soon as it runs, even if its program is about to fail. Therefore very young
  * pods are checked again after a moment.
  */
-import { type KubeObject, type Pod, PODS, qualifiedResource } from "@sagong/api";
-import { isReady } from "@sagong/api/types/pod-state";
+import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { delay } from "@sagong/base";
 import type { Deadline } from "./deadline.js";
 import type { ServerResource } from "./discovery.js";
-import type { ObjectSession } from "./object-session.js";
 import { objectPods } from "./object-pods.js";
+import type { ObjectSession } from "./object-session.js";
 
 /** Node.js needs 40 ms to reach the first line of a program. */
 const MOMENT_MIN_MS = 100;

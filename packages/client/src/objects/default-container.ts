@@ -1,5 +1,5 @@
 /** Chooses the container of a pod for `logs`, `exec` and `cp` if the user names none. Pure. */
-import type { Pod } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 
 /** Annotation of a pod with the name of its default container. */
 export const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";

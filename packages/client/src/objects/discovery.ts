@@ -2,13 +2,8 @@
  * Discovers the server's resources, and finds the resource for a word on the command line. Supports
  * aggregated discovery (v2) and, for servers before 1.26, one document per group version.
  */
-import {
-  ApiError,
-  type ObjectKey,
-  preferredVersions,
-  qualifiedResource,
-  type Resource,
-} from "@sagong/api";
+import { ApiError, type ObjectKey, qualifiedResource, type Resource } from "@sagong/api";
+import { preferredVersions } from "@sagong/api/meta";
 import type { ApiCalls } from "./api-calls.js";
 import { UnknownTypeError } from "./object-error.js";
 

@@ -1,8 +1,9 @@
 /** Runs commands in containers, over Kubernetes' WebSocket channels (v5.channel.k8s.io). */
 import { Readable } from "node:stream";
-import { PODS, type Status } from "@sagong/api";
+import { PODS } from "@sagong/api";
+import type { Status } from "@sagong/api/gen/meta-v1";
 import type { Clock, Timer } from "@sagong/base";
-import { resourcePath } from "../rest/index.js";
+import { resourcePath } from "../rest/rest-path.js";
 import type { LogSource } from "./log-sources.js";
 import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";

@@ -1,4 +1,5 @@
-import type { ContainerStatus, KubeObject } from "@sagong/api";
+import type { KubeObject } from "@sagong/api";
+import type { ContainerStatus } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import type { ApiCalls } from "./api-calls.js";
 import { explainObject } from "./explain-object.js";

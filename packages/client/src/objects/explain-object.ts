@@ -3,23 +3,16 @@
  * last event, and for pods that are not ready the states of their containers, the last event and
  * the lines of the log that say why a program has failed.
  */
-import {
-  type ContainerStateTerminated,
-  type ContainerStatus,
-  isApiError,
-  type KubeObject,
-  type Pod,
-  PODS,
-  qualifiedResource,
-} from "@sagong/api";
+import { isApiError, type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import type { ContainerStateTerminated, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { causeLines } from "@sagong/base";
-import { queryText, resourcePath } from "../rest/index.js";
+import { queryText, resourcePath } from "../rest/rest-path.js";
 import type { ServerResource } from "./discovery.js";
 import { objectEvents } from "./object-events.js";
-import { splitLines } from "./split-lines.js";
-import type { ObjectSession } from "./object-session.js";
 import { objectPods, podSelector } from "./object-pods.js";
+import type { ObjectSession } from "./object-session.js";
 import { readinessOf } from "./readiness.js";
+import { splitLines } from "./split-lines.js";
 
 const MAX_PODS = 3;
 /** Lines of a log that are searched for an error. Long stack traces may follow it. */

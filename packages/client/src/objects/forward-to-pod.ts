@@ -5,7 +5,7 @@
  */
 import type { Duplex } from "node:stream";
 import { PODS } from "@sagong/api";
-import { resourcePath } from "../rest/index.js";
+import { resourcePath } from "../rest/rest-path.js";
 import { openForwardedPort, PORT_FORWARD_HEADERS } from "../streaming/forwarded-port.js";
 import { SpdyConnection } from "../streaming/spdy/spdy-connection.js";
 import type { ObjectSession } from "./object-session.js";

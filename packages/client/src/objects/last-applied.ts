@@ -2,9 +2,9 @@
  * The annotation in which `apply` stores the applied manifest, in exactly kubectl's format, so that
  * both can be used on the same object.
  */
-import { isTree, type KubeObject } from "@sagong/api";
-import { readJson } from "@sagong/api/codec/json";
-import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields/last-applied";
+import type { KubeObject } from "@sagong/api";
+import { isTree, readJson } from "@sagong/api/codec";
+import { LAST_APPLIED, withLastApplied } from "@sagong/api/managed-fields";
 import { ObjectError } from "./object-error.js";
 
 export { LAST_APPLIED, withLastApplied };

@@ -1,10 +1,11 @@
 /** Finds the containers whose logs are requested: of a pod, of a workload's pods, or of selected pods. */
-import { type Pod, PODS } from "@sagong/api";
+import { PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { DEFAULT_CONTAINER, defaultContainer } from "./default-container.js";
 import { keyIn, type ServerResource, shownName } from "./discovery.js";
 import { ObjectError } from "./object-error.js";
-import type { ObjectSession } from "./object-session.js";
 import { objectPods } from "./object-pods.js";
+import type { ObjectSession } from "./object-session.js";
 
 export interface LogChoice {
   /** A pod, an object with pods, or a label selector. */

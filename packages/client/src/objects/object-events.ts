@@ -1,4 +1,5 @@
-import { type Event, EVENTS, type KubeObject } from "@sagong/api";
+import { EVENTS, type KubeObject } from "@sagong/api";
+import type { Event } from "@sagong/api/gen/core-v1";
 import type { ApiCalls } from "./api-calls.js";
 
 /** Events of an object, oldest first. */

@@ -3,7 +3,7 @@
  * may not have installed.
  */
 import type { KubeObject } from "@sagong/api";
-import type { FieldChange } from "@sagong/api/patch/changed-fields";
+import type { FieldChange } from "@sagong/api/patch";
 
 /** One change of an object. */
 export interface ObjectChange {

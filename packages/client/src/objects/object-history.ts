@@ -1,8 +1,9 @@
 /** Reads the history of an object from the server, and compares consecutive versions. */
-import { isTree, type KubeObject, type ObjectKey, type Resource } from "@sagong/api";
+import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
-import { changedFields } from "@sagong/api/patch/changed-fields";
-import { queryText, resourcePath } from "../rest/index.js";
+import { changedFields } from "@sagong/api/patch";
+import { queryText, resourcePath } from "../rest/rest-path.js";
 import type { ApiCalls } from "./api-calls.js";
 import { annotationsOf } from "./controller-annotations.js";
 import type {

@@ -1,12 +1,9 @@
-import {
-  isTree,
-  type KubeObject,
-  type LabelSelector,
-  type Pod,
-  PODS,
-  selectorText,
-} from "@sagong/api";
-import { isReady } from "@sagong/api/types/pod-state";
+import { type KubeObject, PODS } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { selectorText } from "@sagong/api/selectors";
+import { isReady } from "@sagong/api/types";
 import type { ObjectSession } from "./object-session.js";
 
 /**

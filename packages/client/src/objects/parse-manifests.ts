@@ -1,7 +1,6 @@
 /** Parses a manifest file into objects. Accepts YAML documents, JSON and lists of objects. Pure. */
-import { isTree, type KubeObject } from "@sagong/api";
-import { writeJson } from "@sagong/api/codec/json";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import type { KubeObject } from "@sagong/api";
+import { isTree, KUBERNETES_YAML, writeJson } from "@sagong/api/codec";
 import type { Document } from "yaml";
 import { ObjectError } from "./object-error.js";
 import { documentValue, type Place, readDocuments } from "./read-documents.js";

@@ -1,5 +1,6 @@
 /** Sends an edited object as a patch, so that changes of others in the meantime are kept. */
-import type { KubeObject, Schema } from "@sagong/api";
+import type { KubeObject } from "@sagong/api";
+import type { Schema } from "@sagong/api/schema";
 import { keyIn, type ServerResource } from "./discovery.js";
 import type { ObjectSession } from "./object-session.js";
 import { threeWayPatch } from "./three-way-patch.js";

@@ -1,5 +1,7 @@
 /** Finds the port of a pod that a user means, as kubectl port-forward does. */
-import { isTree, type KubeObject, type Pod } from "@sagong/api";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { ObjectError } from "./object-error.js";
 
 export interface PortOwner {

@@ -2,8 +2,7 @@
  * Reads the YAML documents of a file, including streams of JSON objects. Each document has its
  * position or an error. Pure.
  */
-import type { YamlOptions } from "@sagong/api/codec/kubernetes-yaml";
-import { isYamlTooDeep } from "@sagong/api/codec/yaml-limits";
+import { isYamlTooDeep, type YamlOptions } from "@sagong/api/codec";
 import { unifyYamlText, yamlFaultOf } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { splitJsonStream, type TextPart } from "./json-stream.js";

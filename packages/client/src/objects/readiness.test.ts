@@ -1,5 +1,12 @@
-import { ENDPOINTS, type KubeObject, NODES, PODS, REPLICA_SETS, type Resource } from "@sagong/api";
-import { DEPLOYMENTS } from "@sagong/api/resources";
+import {
+  DEPLOYMENTS,
+  ENDPOINTS,
+  type KubeObject,
+  NODES,
+  PODS,
+  REPLICA_SETS,
+  type Resource,
+} from "@sagong/api";
 import { expect, it } from "vitest";
 import { type JudgedResource, readinessOf } from "./readiness.js";
 

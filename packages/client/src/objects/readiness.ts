@@ -1,17 +1,8 @@
 /** Determines from an object's status whether it is ready. Pure. */
-import {
-  type DaemonSet,
-  type Deployment,
-  type Endpoints,
-  isTree,
-  type KubeObject,
-  type Pod,
-  qualifiedResource,
-  type ReplicaSet,
-  type Resource,
-  type StatefulSet,
-  type Tree,
-} from "@sagong/api";
+import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import { isTree, type Tree } from "@sagong/api/codec";
+import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Endpoints, Pod } from "@sagong/api/gen/core-v1";
 import { ObjectError } from "./object-error.js";
 import {
   daemonSetStatus,

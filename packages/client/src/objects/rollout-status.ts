@@ -1,5 +1,5 @@
 /** The progress of a rollout, with the texts of kubectl. Pure. */
-import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api";
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import { ObjectError } from "./object-error.js";
 
 export interface RolloutStatus {

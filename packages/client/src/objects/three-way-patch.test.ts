@@ -1,5 +1,5 @@
-import { strategicMergePatch } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
+import { strategicMergePatch } from "@sagong/api/patch";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { threeWayPatch, type ThreeWay } from "./three-way-patch.js";

@@ -11,8 +11,9 @@
  * schema (SMP documentation, kubernetes/community sig-api-machinery/strategic-merge-patch.md). Without
  * one it is a JSON merge patch, which replaces lists as a whole. Pure.
  */
-import { equalTrees, isTree, type Schema, type Tree, type TypeRef } from "@sagong/api";
-import { type PatchField, patchFieldOf } from "@sagong/api/patch/patch-field";
+import { equalTrees, isTree, type Tree } from "@sagong/api/codec";
+import { type PatchField, patchFieldOf } from "@sagong/api/patch";
+import type { Schema, TypeRef } from "@sagong/api/schema";
 
 export interface ThreeWay {
   /** The last applied manifest; undefined if there is none. */

@@ -1,5 +1,5 @@
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ApiCalls } from "./api-calls.js";
 import { waitUntilReady } from "./wait-until-ready.js";

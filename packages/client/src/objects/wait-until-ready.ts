@@ -1,12 +1,13 @@
 /** Waits until an object is ready. The error says what is missing, and why. */
 import {
   ENDPOINTS,
-  isTree,
   type KubeObject,
   type ObjectKey,
   qualifiedResource,
   type Resource,
 } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import { whyPodsStop } from "./check-pods-keep-running.js";
 import { type Deadline, deadline } from "./deadline.js";
 import { keyIn, type ServerResource, shownName } from "./discovery.js";
 import { explainObject } from "./explain-object.js";
@@ -14,7 +15,6 @@ import { followObject } from "./follow-object.js";
 import { ObjectError } from "./object-error.js";
 import type { ObjectSession } from "./object-session.js";
 import { type JudgedResource, type Readiness, readinessOf } from "./readiness.js";
-import { whyPodsStop } from "./check-pods-keep-running.js";
 
 export interface AwaitedObject {
   readonly resource: ServerResource;

@@ -3,9 +3,7 @@
  * Texts that would otherwise be read as another type get double quotes. Texts that cannot be
  * written plain for other reasons get single quotes. Pure.
  */
-import { isTree } from "@sagong/api";
-import { withExactStrings } from "@sagong/api/codec/exact-yaml-strings";
-import { sorted } from "@sagong/api/codec/json-text";
+import { isTree, sorted, withExactStrings } from "@sagong/api/codec";
 import { escapeLine } from "@sagong/base";
 import { Document, isScalar, parse, Scalar, type ToStringOptions, visit } from "yaml";
 

@@ -3,8 +3,8 @@
  * are stored in secrets `bootstrap-token-<id>` of kube-system (k8s.io/cluster-bootstrap). Pure.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
+import type { User } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import type { User } from "@sagong/api/user";
 
 export const BOOTSTRAP_TOKEN_TYPE = "bootstrap.kubernetes.io/token";
 export const BOOTSTRAP_NAMESPACE = "kube-system";

@@ -1,6 +1,6 @@
 /** Signs service account tokens for secrets of type `kubernetes.io/service-account-token`. */
 import type { KeyObject } from "node:crypto";
-import { accountUser } from "@sagong/api/access/account-user";
+import { accountUser } from "@sagong/api/access";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import { type SecretTokenClaims, signToken } from "./json-web-token.js";
 import { serviceAccountKeyOf } from "./service-account-keys.js";

@@ -1,11 +1,10 @@
+/** The object client over Kubernetes REST, and kubeconfig files. */
 export { ConnectionError } from "./connection-error.js";
-export { findKubeconfig, type KubeconfigChoice } from "./find-kubeconfig.js";
-export {
-  type Kubeconfig,
-  KubeconfigError,
-  type KubeconfigSource,
-  loadKubeconfig,
-} from "./kubeconfig.js";
-export { type Channels, RestConnection, type RestRequest } from "./rest-connection.js";
+export { findKubeconfig } from "./find-kubeconfig.js";
+export { decodedKey, headerText, headerValue, headerValues } from "./header-values.js";
+export { apiServerUrl } from "./in-cluster-config.js";
+export { type Kubeconfig, KubeconfigError, loadKubeconfig } from "./kubeconfig.js";
+export { RestConnection } from "./rest-connection.js";
 export { RestObjectClient } from "./rest-object-client.js";
-export { queryText, type QueryValue, type ResourcePath, resourcePath } from "./rest-path.js";
+export { queryText, type ResourcePath, resourcePath } from "./rest-path.js";
+export { userHeaders } from "./user-headers.js";

@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { readJson, writeJson } from "@sagong/api/codec";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jsonLines } from "./json-lines.js";

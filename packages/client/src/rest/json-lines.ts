@@ -1,6 +1,6 @@
 /** Parses a stream of JSON lines. If the stream breaks, an incomplete last line is ignored. */
 import type { Readable } from "node:stream";
-import { readJson } from "@sagong/api/codec/json";
+import { readJson } from "@sagong/api/codec";
 
 /** Maximum length of a line. Each event contains one object of at most 3 MiB in protobuf or JSON. */
 const MAX_LINE_BYTES = 16 * 1024 * 1024;

@@ -3,8 +3,8 @@
  * paths in the file refer to its folder.
  */
 import { dirname, resolve } from "node:path";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 
 /**
  * Name of the extension in a cluster entry that contains the address of the gRPC object service.

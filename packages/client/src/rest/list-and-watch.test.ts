@@ -1,7 +1,7 @@
 /** Watches of servers that cannot send initial events, such as Kubernetes 1.20. */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { CONFIG_MAPS } from "@sagong/api/resources";
+import { CONFIG_MAPS } from "@sagong/api";
 import { expect, it } from "vitest";
 import { RestConnection } from "./rest-connection.js";
 import { RestObjectClient } from "./rest-object-client.js";

@@ -12,17 +12,17 @@ import {
 } from "node:http";
 import { Agent as HttpsAgent, request as httpsRequest } from "node:https";
 import type { Duplex } from "node:stream";
-import { ApiError } from "@sagong/api/api-status";
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { ApiError } from "@sagong/api";
+import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, hasCode } from "@sagong/base";
 import { outgoingSettings } from "@sagong/base/real";
 import type { WebSocket } from "ws";
-import { userHeaders } from "./user-headers.js";
 import type { ShownPair } from "../current-certificate.js";
 import { openChannels } from "../streaming/websocket-channels.js";
 import { ConnectionError } from "./connection-error.js";
 import type { Kubeconfig } from "./kubeconfig.js";
+import { userHeaders } from "./user-headers.js";
 import { warningsOf } from "./warnings.js";
 
 export interface RestRequest {

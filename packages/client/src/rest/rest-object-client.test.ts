@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ApiServer } from "@sagong/apiserver/server/api-server";
+import { ApiServer } from "@sagong/apiserver";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { objectClientSuite } from "@sagong/orchestrator/testing/object-client-suite";
+import { objectClientSuite } from "@sagong/fixtures/object-client-suite";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { openPki } from "../pki/pki.js";
 import { RestConnection } from "./rest-connection.js";
 import { RestObjectClient } from "./rest-object-client.js";

@@ -2,18 +2,19 @@
  * An `ObjectClient` for the Kubernetes REST API, for tools and components that work with any API
  * server. Responses are not validated.
  */
-import { ApiError, isApiError } from "@sagong/api/api-status";
-import type { Status } from "@sagong/api/gen/meta-v1";
-import { API_SERVICES } from "@sagong/api/kinds/apiregistration/api-service";
-import { preferredVersions } from "@sagong/api/meta/version-order";
 import {
+  ApiError,
   apiVersionOf,
+  isApiError,
   type KubeObject,
   type ObjectKey,
   type ObjectList,
   type Resource,
   type WatchEvent,
-} from "@sagong/api/resource";
+} from "@sagong/api";
+import type { Status } from "@sagong/api/gen/meta-v1";
+import { API_SERVICES } from "@sagong/api/kinds";
+import { preferredVersions } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
 import {
   type DeleteOptions,

@@ -1,4 +1,4 @@
-import { DEPLOYMENTS, NODES, PODS } from "@sagong/api/resources";
+import { DEPLOYMENTS, NODES, PODS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { queryText, resourcePath } from "./rest-path.js";
 

@@ -1,5 +1,5 @@
 /** Creates URLs of the Kubernetes API. */
-import type { Resource } from "@sagong/api/resource";
+import type { Resource } from "@sagong/api";
 
 export interface ResourcePath {
   readonly namespace?: string | undefined;

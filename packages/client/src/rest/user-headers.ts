@@ -3,7 +3,7 @@
  * transport.SetAuthProxyHeaders), and a client names the user to impersonate
  * (transport.NewImpersonatingRoundTripper). Pure.
  */
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import { headerValue } from "./header-values.js";
 
 /** Characters that are allowed in header names (RFC 9110 §5.6.2), except the escape character. */

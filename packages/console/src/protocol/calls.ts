@@ -2,7 +2,7 @@
  * Requests of the page to the console's server: `POST /call/NAME`, with JSON in both directions.
  * With `?at=REVISION`, the answer is about an earlier state of the cluster.
  */
-import type { Outcome } from "@sagong/insight/fork/predict-change";
+import type { Outcome } from "@sagong/insight/fork";
 import type { NodeUse } from "./nodes.js";
 import type {
   EditedObject,

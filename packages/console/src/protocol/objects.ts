@@ -1,7 +1,7 @@
 /** Messages about one object. */
-import type { FieldChange } from "@sagong/api/patch/changed-fields";
-import type { Outcome } from "@sagong/insight/fork/predict-change";
-import type { Answer } from "@sagong/insight/why/answer";
+import type { FieldChange } from "@sagong/api/patch";
+import type { Outcome } from "@sagong/insight/fork";
+import type { Answer } from "@sagong/insight/why";
 import type { Health } from "./table.js";
 
 export interface ObjectPlace {

@@ -6,9 +6,9 @@
 import { gunzipSync } from "node:zlib";
 import { isApiError } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import { ConnectionError } from "@sagong/client";
 import { ObjectError } from "@sagong/client/objects";
-import { acceptWebsocket } from "@sagong/client/streaming/accept-websocket";
+import { ConnectionError } from "@sagong/client/rest";
+import { acceptWebsocket } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 import type { CallError } from "../protocol/calls.js";
 import { STREAM_PROTOCOL, TOKEN_PROTOCOL_PREFIX } from "../protocol/stream.js";

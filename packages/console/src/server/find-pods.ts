@@ -1,4 +1,5 @@
-import { type KubeObject, type Pod, PODS, qualifiedResource } from "@sagong/api";
+import { type KubeObject, PODS, qualifiedResource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { objectPods } from "@sagong/client/objects";
 import type { ObjectPlace } from "../protocol/objects.js";
 import type { ClusterAccess } from "./cluster-access.js";

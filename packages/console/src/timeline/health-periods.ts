@@ -1,6 +1,6 @@
 /** The health of a workload or a node over time, from the states in its history. Pure. */
-import { isTree, type Tree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import { isTree, type Tree } from "@sagong/api/codec";
 import type { Health } from "../protocol/table.js";
 import type { HealthPeriod } from "../protocol/timeline.js";
 

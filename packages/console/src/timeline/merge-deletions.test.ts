@@ -1,5 +1,5 @@
-import type { KubeObject } from "@sagong/api/resource";
-import type { ToldChange } from "@sagong/client/objects/object-history-types";
+import type { KubeObject } from "@sagong/api";
+import type { ToldChange } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { mergeDeletions } from "./merge-deletions.js";
 

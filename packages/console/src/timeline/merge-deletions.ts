@@ -2,8 +2,8 @@
  * A deletion starts with a user's request. Afterwards controllers remove the finalizers and the
  * object. Shows this as one change, by the user who requested it. Pure.
  */
-import type { KubeObject } from "@sagong/api/resource";
-import type { ToldChange } from "@sagong/client/objects/object-history-types";
+import type { KubeObject } from "@sagong/api";
+import type { ToldChange } from "@sagong/client/objects";
 
 /** `first`: the object before the first change. `changes`: oldest first. */
 export function mergeDeletions(

@@ -4,7 +4,7 @@
  */
 import type { Node, PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+import { isGoing } from "@sagong/client/controller";
 
 export interface AttachObservation {
   readonly volume: PersistentVolume;

@@ -1,4 +1,3 @@
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   CSI_DRIVERS,
   NODES,
@@ -6,12 +5,10 @@ import {
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
   VOLUME_ATTACHMENTS as ATTACHMENTS,
-} from "@sagong/api/resources";
-import { uniqueVolumeName } from "@sagong/client/controller/volume-attachment";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { uniqueVolumeName } from "@sagong/client/controller";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { AttachDetachController } from "./reconciler.js";
 

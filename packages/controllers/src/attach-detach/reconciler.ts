@@ -3,32 +3,33 @@
  * pods need them, and detach unused volumes. The driver's external-attacher or our csi-attacher
  * does the work. The status of a node lists its attached volumes.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
   CSI_DRIVERS,
+  isApiError,
+  keyOf,
+  keyText,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
   VOLUME_ATTACHMENTS,
-} from "@sagong/api/resources";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api";
+import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
+import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
+import { hasEnded, volumeClaimNames } from "@sagong/api/types";
 import {
   attachmentName,
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
   isAttachable,
+  referenceTo,
   uniqueVolumeName,
   type VolumeId,
-} from "@sagong/client/controller/volume-attachment";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { planAttachments } from "./plan.js";
 
 /** Unfinished pods that are assigned to a node, indexed by the claims that they mount. */

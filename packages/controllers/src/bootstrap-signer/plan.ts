@@ -2,9 +2,9 @@
  * Signs the public config map `cluster-info` with each bootstrap token, so that a client that has
  * the token can trust the content (kube-controller-manager's bootstrap-signer).
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { clusterInfoSignature, usableToken } from "@sagong/client/pki/bootstrap-token";
+import { clusterInfoSignature, usableToken } from "@sagong/client/pki";
 
 const CONTENT = "kubeconfig";
 const PREFIX = "jws-kubeconfig-";

@@ -1,11 +1,7 @@
 import { createHmac } from "node:crypto";
-import { ifFound } from "@sagong/api/api-status";
-import { CONFIG_MAPS, NAMESPACES, SECRETS } from "@sagong/api/resources";
-import { BootstrapTokens } from "@sagong/apiserver/authentication/bootstrap-tokens";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { CONFIG_MAPS, ifFound, NAMESPACES, SECRETS } from "@sagong/api";
+import { BootstrapTokens } from "@sagong/apiserver";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { BootstrapTokenCleaner } from "../bootstrap-token-cleaner/reconciler.js";
 import { BootstrapSigner } from "./reconciler.js";

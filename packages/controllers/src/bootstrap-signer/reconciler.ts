@@ -2,10 +2,9 @@
  * Signs `cluster-info` in kube-public with the existing bootstrap tokens, and removes the
  * signatures of other tokens.
  */
-import { CONFIG_MAPS, SECRETS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE } from "@sagong/client/pki/bootstrap-token";
+import { CONFIG_MAPS, SECRETS } from "@sagong/api";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE } from "@sagong/client/pki";
 import { planSignatures } from "./plan.js";
 
 const KEY = "kube-public/cluster-info";

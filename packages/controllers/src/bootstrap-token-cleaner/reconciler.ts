@@ -1,14 +1,7 @@
 /** Deletes bootstrap tokens when they expire (kube-controller-manager's token-cleaner). */
-import { isApiError } from "@sagong/api/api-status";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { SECRETS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import {
-  BOOTSTRAP_NAMESPACE,
-  BOOTSTRAP_TOKEN_TYPE,
-  bootstrapEndMs,
-} from "@sagong/client/pki/bootstrap-token";
+import { isApiError, keyOf, keyText, SECRETS } from "@sagong/api";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapEndMs } from "@sagong/client/pki";
 
 /**
  * Maximum time until a token is checked again. A timer in Node.js cannot be longer than 24 days.

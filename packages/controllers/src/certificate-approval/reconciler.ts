@@ -3,18 +3,17 @@
  * the subresource `selfnodeclient` (the node itself) or `nodeclient` (kube-controller-manager's
  * csrapproving). Serving certificates are approved if all addresses belong to the node.
  */
-import { ifFound } from "@sagong/api/api-status";
-import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
-import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds/authorization/subject-access-reviews";
 import {
   CERTIFICATE_SIGNING_REQUESTS,
   ENDPOINT_SLICES,
+  ifFound,
   NODES,
   SERVICES,
-} from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { ObjectQueue } from "@sagong/client/controller/object-queue";
+} from "@sagong/api";
+import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
+import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
+import { SUBJECT_ACCESS_REVIEW } from "@sagong/api/kinds";
+import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
 import { planApproval } from "./plan.js";
 import { askedServer, type KnownPlaces, ownsAddresses } from "./serving-addresses.js";
 

@@ -1,9 +1,7 @@
 /** Deletes old certificate signing requests. Machines create new ones every day. */
-import { isApiError } from "@sagong/api/api-status";
+import { CERTIFICATE_SIGNING_REQUESTS, isApiError } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { ObjectQueue } from "@sagong/client/controller/object-queue";
+import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
 import { requestEndMs } from "./plan.js";
 
 export class CertificateCleaner implements Controller {

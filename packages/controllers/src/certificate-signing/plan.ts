@@ -3,12 +3,12 @@
  * (k8s.io/kubernetes pkg/controller/certificates/signer, pkg/apis/certificates/helpers.go).
  */
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { pemBlock } from "@sagong/api/kinds/certificates/certificate-signing-request-rules";
+import { pemBlock } from "@sagong/api/kinds";
 import {
   type AlternativeName,
   type CertificateRequest,
   readCertificateRequest,
-} from "@sagong/client/pki/certificate-request";
+} from "@sagong/client/pki";
 
 export const KUBELET_CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client-kubelet";
 export const KUBELET_SERVING_SIGNER = "kubernetes.io/kubelet-serving";

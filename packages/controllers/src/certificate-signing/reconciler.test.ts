@@ -2,24 +2,14 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ADMIN_ACCESS, UnionAuthorizer } from "@sagong/api/access/union-authorizer";
-import { ifFound } from "@sagong/api/api-status";
+import { CERTIFICATE_SIGNING_REQUESTS as REQUESTS, ifFound, NODES } from "@sagong/api";
+import { ADMIN_ACCESS, UnionAuthorizer } from "@sagong/api/access";
 import type { CertificateSigningRequestSpec } from "@sagong/api/gen/certificates-v1";
-import { CERTIFICATE_SIGNING_REQUESTS as REQUESTS, NODES } from "@sagong/api/resources";
-import { addDefaults } from "@sagong/apiserver/authorization/defaults/add-defaults";
-import { RbacPolicy } from "@sagong/apiserver/authorization/rbac/rbac-policy";
+import { addDefaults, RbacPolicy } from "@sagong/apiserver";
 import { VirtualClock } from "@sagong/base";
-import { openPki } from "@sagong/client/pki/pki";
-import { writeCertificateRequest } from "@sagong/client/pki/write-certificate-request";
-import {
-  MAIL_REQUEST,
-  NODE_REQUEST,
-  SERVER_REQUEST,
-} from "@sagong/orchestrator/testing/certificate-requests";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { openPki, writeCertificateRequest } from "@sagong/client/pki";
+import { MAIL_REQUEST, NODE_REQUEST, SERVER_REQUEST } from "@sagong/fixtures/certificate-requests";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { CertificateApprovalController } from "../certificate-approval/reconciler.js";
 import { CertificateCleaner } from "../certificate-cleaner/reconciler.js";

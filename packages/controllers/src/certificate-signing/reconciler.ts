@@ -2,17 +2,18 @@
  * Signs approved certificate signing requests with the cluster's certificate authority. A rejected
  * request gets the reason in its status.
  */
+import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api";
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "@sagong/api/gen/certificates-v1";
-import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { ObjectQueue } from "@sagong/client/controller/object-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { CertificateRequest } from "@sagong/client/pki/certificate-request";
-import type { KeyPair } from "@sagong/client/pki/pki";
-import { signCertificateRequest } from "@sagong/client/pki/sign-certificate-request";
+import {
+  type Controller,
+  type ControllerContext,
+  ObjectQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import { type CertificateRequest, type KeyPair, signCertificateRequest } from "@sagong/client/pki";
 import { planSigning } from "./plan.js";
 
 export interface CertificateSigningOptions {

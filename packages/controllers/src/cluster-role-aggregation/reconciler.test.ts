@@ -1,9 +1,6 @@
+import { CLUSTER_ROLES } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { CLUSTER_ROLES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ClusterRoleAggregationController } from "./reconciler.js";
 

@@ -3,11 +3,10 @@
  * them, even an aggregated one. Each change therefore checks all aggregated roles; there are only
  * few.
  */
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { CLUSTER_ROLES } from "@sagong/api/resources";
-import { aggregatedRules } from "@sagong/api/types/cluster-role-aggregation";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { CLUSTER_ROLES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
+import { aggregatedRules } from "@sagong/api/types";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 
 export class ClusterRoleAggregationController implements Controller {
   readonly name: string = "clusterrole-aggregation";

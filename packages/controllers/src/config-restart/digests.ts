@@ -1,6 +1,6 @@
 /** The digests of a workload's configuration. */
 import { createHash } from "node:crypto";
-import { writeJson } from "@sagong/api/codec/json";
+import { writeJson } from "@sagong/api/codec";
 import type { ConfigMap, Secret } from "@sagong/api/gen/core-v1";
 import type { Digests } from "./plan.js";
 

@@ -1,8 +1,5 @@
-import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { digestsOf } from "./digests.js";
 import { CONFIGURATION, RESTART_ON_CHANGE } from "./plan.js";

@@ -3,20 +3,25 @@
  * or Secret that they use changes. The workload's own controller replaces the pods, by its rules for
  * updates.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
-import { keyOf, keyText, type Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
   DAEMON_SETS,
   DEPLOYMENTS,
+  isApiError,
+  keyOf,
+  keyText,
+  type Resource,
   SECRETS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { Informer } from "@sagong/client/informer/informer";
+} from "@sagong/api";
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
+import {
+  type Controller,
+  type ControllerContext,
+  patchThis,
+  WorkQueue,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import { digestsOf } from "./digests.js";
 import { CONFIGURATION, configNames, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
 

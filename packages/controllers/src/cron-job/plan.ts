@@ -4,14 +4,12 @@
  * The name of a job contains the minute at which the job was due. Therefore a controller that lost
  * its state, or a second controller, cannot create the same job again.
  */
+import { apiVersionOf, CRON_JOBS, JOBS, type ObjectKey } from "@sagong/api";
 import type { CronJob, CronJobStatus, Job } from "@sagong/api/gen/batch-v1";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
-import { type CronTimes, cronTimes, zonedTimeText } from "@sagong/api/meta/cron-times";
-import { timeText } from "@sagong/api/meta/time-text";
-import { apiVersionOf, type ObjectKey } from "@sagong/api/resource";
-import { CRON_JOBS, JOBS } from "@sagong/api/resources";
-import { controllerRef, referenceTo } from "@sagong/client/controller/owner-reference";
+import { type CronTimes, cronTimes, timeText, zonedTimeText } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
+import { controllerRef, referenceTo } from "@sagong/client/controller";
 import { finishedBy, isFinished } from "../job/conditions.js";
 
 export interface CronJobObservation {

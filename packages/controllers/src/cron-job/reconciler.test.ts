@@ -1,11 +1,7 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, CRON_JOBS, JOBS } from "@sagong/api";
 import type { CronJob, CronJobSpec, Job } from "@sagong/api/gen/batch-v1";
-import { CRON_JOBS, JOBS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { JobController } from "../job/reconciler.js";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";

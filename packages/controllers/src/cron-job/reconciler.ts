@@ -1,16 +1,18 @@
 /** Carries out cron job plans: creates jobs when they are due, and deletes old ones. */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
+import { CRON_JOBS, isApiError, isNamespaceTerminating, JOBS, keyOf, keyText } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { CRON_JOBS, JOBS } from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_CONTROLLER } from "@sagong/client/controller/informer-indexes";
-import { MutationCache } from "@sagong/client/controller/mutation-cache";
-import { controllerOf, referenceTo } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+import {
+  BY_CONTROLLER,
+  type Controller,
+  type ControllerContext,
+  controllerOf,
+  type EventRecorder,
+  MutationCache,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { activeReference, type CronJobNote, planCronJob } from "./plan.js";
 
 export class CronJobController implements Controller {

@@ -1,14 +1,11 @@
-import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
 import {
   CSI_NODES,
   PERSISTENT_VOLUMES as VOLUMES,
   SECRETS,
   VOLUME_ATTACHMENTS as ATTACHMENTS,
-} from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
 import { registerLoneDriver } from "../testing/lone-driver.js";

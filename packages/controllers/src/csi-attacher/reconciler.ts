@@ -7,15 +7,18 @@
  *    removed after the driver has detached the volume, even if the node and the volume are gone by
  *    then.
  */
+import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS as ATTACHMENTS } from "@sagong/api";
 import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
 import type { VolumeAttachment, VolumeAttachmentStatus } from "@sagong/api/gen/storage-v1";
-import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS as ATTACHMENTS } from "@sagong/api/resources";
-import { capabilityOf, csiVolumeOf, entriesOf } from "@sagong/api/types/csi-volume";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { isGoing } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+import { capabilityOf, csiVolumeOf, entriesOf } from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  isGoing,
+  patchThis,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
 

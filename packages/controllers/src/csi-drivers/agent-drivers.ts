@@ -1,9 +1,7 @@
 /** Calls storage drivers through the agents on their nodes. */
 import { type Clock, errorText } from "@sagong/base";
-import { agentAddress } from "@sagong/client/agent/agent-address";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
-import { requestAgent } from "@sagong/client/agent/request-agent";
-import { readStream } from "@sagong/client/streaming/read-stream";
+import { agentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
+import { readStream } from "@sagong/client/streaming";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
 import { DriverError, type DriverPlace, type StorageDrivers } from "./storage-drivers.js";
 

@@ -2,11 +2,10 @@
  * Shared by all controllers that call storage drivers: finds the driver, its node, its secrets and
  * its topology.
  */
-import { ifFound } from "@sagong/api/api-status";
+import { CSI_DRIVERS, CSI_NODES, ifFound, NODES, SECRETS } from "@sagong/api";
 import type { Node, SecretReference } from "@sagong/api/gen/core-v1";
 import { ControllerService, type Entry } from "@sagong/api/gen/grpc/csi";
-import { CSI_DRIVERS, CSI_NODES, NODES, SECRETS } from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
+import type { ControllerContext } from "@sagong/client/controller";
 import { StatusCode } from "@sagong/rpc";
 import {
   comesAlone,

@@ -3,14 +3,14 @@
  * volume. If the source is not usable yet, the reason has the same words as in
  * kubernetes-csi/external-provisioner. Pure.
  */
+import { VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import { ControllerCapability, VolumeContentSource } from "@sagong/api/gen/grpc/csi";
 import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { VOLUME_SNAPSHOTS } from "@sagong/api/resources";
-import { isHeldBy } from "@sagong/api/types/volume-binding";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+import { unitsOf } from "@sagong/api/meta";
+import { isHeldBy } from "@sagong/api/types";
+import { isGoing } from "@sagong/client/controller";
 
 export interface ContentObservation {
   readonly claim: PersistentVolumeClaim;

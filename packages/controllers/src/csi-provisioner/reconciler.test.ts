@@ -1,22 +1,19 @@
 import {
-  ControllerCapability,
-  ControllerService,
-  type CreateVolumeRequest,
-  type Volume,
-} from "@sagong/api/gen/grpc/csi";
-import {
   CSI_NODES,
   EVENTS,
   NODES,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import { NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types/volume-binding";
+} from "@sagong/api";
 import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+  ControllerCapability,
+  ControllerService,
+  type CreateVolumeRequest,
+  type Volume,
+} from "@sagong/api/gen/grpc/csi";
+import { NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { StatusCode } from "@sagong/rpc";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";

@@ -9,38 +9,43 @@
  * volume exists without an object. Only a restart of the controller loses this state. The source of a
  * copy is kept for the same time.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { Node, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
-import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
+  isApiError,
+  keyOf,
+  keyText,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   STORAGE_CLASSES,
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import type { Node, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
+import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import {
+  classNameOf,
   NODES_WITHOUT_ROOM,
   SELECTED_NODE,
   STORAGE_PROVISIONER,
   waitsForConsumer,
-} from "@sagong/api/types/volume-binding";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
-import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.js";
+} from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { StatusCode } from "@sagong/rpc";
+import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.js";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
 import { SecretTemplateError } from "../volume-snapshot/secret-reference.js";
 import { type ContentPlan, planContent } from "./content-source.js";
-import { errorOf, volumeNameOf, volumeOf, volumeRequest, volumeSecrets } from "./volume-request.js";
 import { VolumeRemover } from "./volume-remover.js";
+import { errorOf, volumeNameOf, volumeOf, volumeRequest, volumeSecrets } from "./volume-request.js";
 
 const UNBOUND: IndexDefinition<PersistentVolumeClaim> = {
   keysOf: ({ spec }) => (spec?.volumeName ? [] : [""]),

@@ -2,17 +2,21 @@
  * Lets storage drivers delete the data of released volumes. The PersistentVolume is removed after the
  * driver has deleted its data.
  */
+import { PERSISTENT_VOLUMES as VOLUMES, VOLUME_ATTACHMENTS } from "@sagong/api";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
 import { ControllerService } from "@sagong/api/gen/grpc/csi";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { PERSISTENT_VOLUMES as VOLUMES, VOLUME_ATTACHMENTS } from "@sagong/api/resources";
-import { isWithinReach, PROVISIONED_BY } from "@sagong/api/types/volume-binding";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import { isWithinReach, PROVISIONED_BY } from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import type { DriverAccess } from "../csi-drivers/driver-access.js";
 import { DriverError } from "../csi-drivers/storage-drivers.js";
 import { REMOVAL, REMOVAL_SECRET } from "./volume-request.js";

@@ -2,6 +2,7 @@
  * Builds the CreateVolume request for a claim, and the PersistentVolume from the driver's response
  * (external-provisioner). Pure.
  */
+import { PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type {
   NodeSelector,
   PersistentVolume,
@@ -18,13 +19,15 @@ import {
   type VolumeContentSource,
 } from "@sagong/api/gen/grpc/csi";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { bytesText } from "@sagong/api/meta/canonical-quantity";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { PERSISTENT_VOLUME_CLAIMS } from "@sagong/api/resources";
-import { PROVISIONED_BY, VOLUME_PROTECTION } from "@sagong/api/types/volume-binding";
-import { capabilityOf, entriesOf } from "@sagong/api/types/csi-volume";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
+import { bytesText, unitsOf } from "@sagong/api/meta";
+import {
+  capabilityOf,
+  classNameOf,
+  entriesOf,
+  PROVISIONED_BY,
+  VOLUME_PROTECTION,
+} from "@sagong/api/types";
+import { referenceTo } from "@sagong/client/controller";
 import { secretReference } from "../volume-snapshot/secret-reference.js";
 
 /** Annotations of a volume that name the secret for its deletion. */

@@ -1,17 +1,14 @@
 import {
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  PERSISTENT_VOLUMES as VOLUMES,
+  STORAGE_CLASSES,
+} from "@sagong/api";
+import {
   ControllerCapability,
   type ControllerExpandVolumeRequest,
   ControllerService,
 } from "@sagong/api/gen/grpc/csi";
-import {
-  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
-  PERSISTENT_VOLUMES as VOLUMES,
-  STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
 import { registerLoneDriver } from "../testing/lone-driver.js";

@@ -3,6 +3,12 @@
  * installed without its own sidecar (kubernetes-csi/external-resizer). The node that mounts the
  * volume expands the file system.
  */
+import {
+  keyOf,
+  keyText,
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  PERSISTENT_VOLUMES as VOLUMES,
+} from "@sagong/api";
 import type {
   PersistentVolume,
   PersistentVolumeClaim,
@@ -13,26 +19,28 @@ import {
   type ControllerExpandVolumeResponse,
   ControllerService,
 } from "@sagong/api/gen/grpc/csi";
-import { bytesText } from "@sagong/api/meta/canonical-quantity";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { keyOf, keyText } from "@sagong/api/resource";
+import { bytesText, unitsOf } from "@sagong/api/meta";
 import {
-  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
-  PERSISTENT_VOLUMES as VOLUMES,
-} from "@sagong/api/resources";
-import { isWithinReach } from "@sagong/api/types/volume-binding";
-import { capabilityOf, type CsiVolume, csiVolumeOf } from "@sagong/api/types/csi-volume";
-import { withoutResizes } from "@sagong/api/types/volume-expansion-status";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+  capabilityOf,
+  type CsiVolume,
+  csiVolumeOf,
+  isWithinReach,
+  withoutResizes,
+} from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { DriverAccess } from "../csi-drivers/driver-access.js";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
-import { EXPANDED } from "../persistent-volume/plan-expansion.js";
 import type { ClaimEvent } from "../persistent-volume/plan.js";
+import { EXPANDED } from "../persistent-volume/plan-expansion.js";
 
 const RETRY_MS = 10_000;
 /** Condition of a claim whose file system the node still has to expand. */

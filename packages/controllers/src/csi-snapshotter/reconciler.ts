@@ -6,6 +6,11 @@
  * The controller annotates a content before it calls the driver. While the annotation exists, the
  * driver may still create the snapshot, and the content is kept until the result is known.
  */
+import {
+  PERSISTENT_VOLUMES,
+  VOLUME_SNAPSHOT_CLASSES as CLASSES,
+  VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
+} from "@sagong/api";
 import type { PersistentVolume, SecretReference } from "@sagong/api/gen/core-v1";
 import {
   ControllerCapability,
@@ -19,27 +24,26 @@ import type {
   VolumeSnapshotContentStatus,
 } from "@sagong/api/gen/snapshot-v1";
 import {
-  PERSISTENT_VOLUMES,
-  VOLUME_SNAPSHOT_CLASSES as CLASSES,
-  VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
-} from "@sagong/api/resources";
-import { isWithinReach } from "@sagong/api/types/volume-binding";
-import { entriesOf } from "@sagong/api/types/csi-volume";
-import {
   BEING_CREATED,
   BEING_DELETED,
   CONTENT_PROTECTION,
+  entriesOf,
+  isWithinReach,
   MANAGED_BY,
   SECRET_NAME,
   SECRET_NAMESPACE,
-} from "@sagong/api/types/volume-snapshot-names";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+} from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { DriverAccess, type FoundDriver } from "../csi-drivers/driver-access.js";
 import { DriverError, type StorageDrivers } from "../csi-drivers/storage-drivers.js";
 

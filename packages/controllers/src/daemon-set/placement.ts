@@ -2,11 +2,10 @@
  * Selects the nodes for a daemon set, and builds the pods for them. Each pod is pinned to its node
  * by a node affinity for the node's name; the scheduler binds it. Pure.
  */
+import { tolerates } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node, Pod, PodSpec, PodTemplateSpec, Toleration } from "@sagong/api/gen/core-v1";
-import { tolerates } from "@sagong/api/tolerations";
-import { requiredNodeAffinity } from "@sagong/scheduler/plugins/node-affinity";
-import { isKeptAway } from "@sagong/scheduler/plugins/taint-toleration";
+import { isKeptAway, requiredNodeAffinity } from "@sagong/scheduler/plugins";
 
 /** Pod label: the hash of the revision from which the pod was created. */
 export const HASH_LABEL = "controller-revision-hash";

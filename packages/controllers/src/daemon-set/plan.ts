@@ -12,11 +12,10 @@ import {
   isAvailable,
   isReady,
   nextAvailableAtMs,
-} from "@sagong/api/types/pod-state";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api/types";
+import { isGoing } from "@sagong/client/controller";
 import { isUpdated, type NodePods, podsByNode } from "./node-pods.js";
-import { placementOf } from "./placement.js";
-import { nodeNameOf } from "./placement.js";
+import { nodeNameOf, placementOf } from "./placement.js";
 import {
   type DaemonChange,
   maxSurgeOf,

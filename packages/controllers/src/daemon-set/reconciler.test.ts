@@ -1,13 +1,8 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, CONTROLLER_REVISIONS, DAEMON_SETS, keyOf, NODES, PODS } from "@sagong/api";
 import type { ControllerRevision, DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { CONTROLLER_REVISIONS, DAEMON_SETS, NODES, PODS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
 import { nodeNameOf } from "./placement.js";

@@ -1,20 +1,23 @@
 /** Carries out daemon set plans: keeps revisions, creates and deletes pods, writes the status. */
+import { DAEMON_SETS, keyOf, keyText, NODES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { DAEMON_SETS, NODES } from "@sagong/api/resources";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing } from "@sagong/client/controller/owner-reference";
-import { PodControl } from "@sagong/client/controller/pod-control";
-import { RevisionHistory, type Revisions } from "@sagong/client/controller/revision-history";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { asBefore, writeStatus } from "@sagong/client/controller/write-status";
+import { hasEnded } from "@sagong/api/types";
+import {
+  asBefore,
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  PodControl,
+  RevisionHistory,
+  type Revisions,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { FailureBackoff } from "./failure-backoff.js";
-import { daemonTemplate, HASH_LABEL, pinnedTo } from "./placement.js";
-import { nodeNameOf } from "./placement.js";
+import { daemonTemplate, HASH_LABEL, nodeNameOf, pinnedTo } from "./placement.js";
 import { isFailed, planDaemonSet } from "./plan.js";
 import type { DaemonChange } from "./rolling-update.js";
 

@@ -9,9 +9,9 @@
  */
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { resolvePercent } from "@sagong/api/meta/percent";
-import { type Availability, isAvailable } from "@sagong/api/types/pod-state";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+import { resolvePercent } from "@sagong/api/meta";
+import { type Availability, isAvailable } from "@sagong/api/types";
+import { isGoing } from "@sagong/client/controller";
 import { isUpdated, type NodePods } from "./node-pods.js";
 
 export interface DaemonChange {

@@ -3,13 +3,12 @@
  * calculates revision numbers and the annotations that replica sets copy from their deployment.
  * Pure.
  */
-import { type Integer, parseInteger } from "@sagong/api/codec/integer";
+import { equalTrees, type Integer, parseInteger } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { completePod } from "@sagong/api/kinds/core/pod";
-import { REVISION_ANNOTATION } from "@sagong/api/meta/deployment-revision";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { templateHash } from "@sagong/client/controller/owner-reference";
+import { completePod } from "@sagong/api/kinds";
+import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
+import { templateHash } from "@sagong/client/controller";
 
 export const HASH_LABEL = "pod-template-hash";
 /** Earlier revisions of the same replica set, which became current again by a rollback. */

@@ -1,13 +1,13 @@
 import type { Deployment, DeploymentCondition, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { REVISION_ANNOTATION } from "@sagong/api/meta/deployment-revision";
+import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
-import { type DeploymentAction, type DeploymentPlan, planDeployment } from "./plan.js";
 import {
   DESIRED_ANNOTATION,
   HISTORY_ANNOTATION,
   MAX_ANNOTATION,
   nameOf,
 } from "./new-replica-set.js";
+import { type DeploymentAction, type DeploymentPlan, planDeployment } from "./plan.js";
 
 const NOW = Date.parse("2026-01-01T01:00:00Z");
 /**

@@ -3,12 +3,11 @@
  * (kube-controller-manager's pkg/controller/deployment). new-replica-set.ts finds the replica set of
  * the current template, rolling-update.ts and scaling.ts calculate the sizes, status.ts the status.
  */
-import { compareIntegers, type Integer, successor } from "@sagong/api/codec/integer";
+import { compareIntegers, equalTrees, type Integer, successor } from "@sagong/api/codec";
 import type { Deployment, DeploymentStatus, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { revisionOf } from "@sagong/api/meta/deployment-revision";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { isRecreate, type ReplicaSets, type Scaling, sizeOf } from "./replica-set-sizes.js";
+import { revisionOf } from "@sagong/api/types";
 import { copiedAnnotations, nameOf, newReplicaSet } from "./new-replica-set.js";
+import { isRecreate, type ReplicaSets, type Scaling, sizeOf } from "./replica-set-sizes.js";
 import { surplusReplicaSets } from "./revision-history-limit.js";
 import { recreate, roll } from "./rolling-update.js";
 import { scale, sizeAnnotations, wasScaled } from "./scaling.js";

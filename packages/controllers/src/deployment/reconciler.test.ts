@@ -1,15 +1,11 @@
+import { DEPLOYMENTS, keyOf, PODS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { DEPLOYMENTS, PODS, REPLICA_SETS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ReplicaSetController } from "../replica-set/reconciler.js";
-import { DeploymentController } from "./reconciler.js";
 import { nameOf } from "./new-replica-set.js";
+import { DeploymentController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
 beforeEach(async () => {

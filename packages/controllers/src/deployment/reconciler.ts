@@ -1,32 +1,30 @@
 /** Carries out deployment plans: reads from informers, plans, acts. */
-import { isApiError } from "@sagong/api/api-status";
-import type { Integer } from "@sagong/api/codec/integer";
+import { DEPLOYMENTS, isApiError, keyOf, keyText, PODS, REPLICA_SETS } from "@sagong/api";
+import type { Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { REVISION_ANNOTATION } from "@sagong/api/meta/deployment-revision";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { DEPLOYMENTS, PODS, REPLICA_SETS } from "@sagong/api/resources";
-import { hasEnded } from "@sagong/api/types/pod-state";
+import { hasEnded, REVISION_ANNOTATION } from "@sagong/api/types";
 import {
+  BY_CONTROLLER,
+  BY_NAMESPACE,
   carryOutClaim,
   claimable,
-  planClaim,
-  selects,
-} from "@sagong/client/controller/controller-ref-manager";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_CONTROLLER, BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import { PendingWrites } from "@sagong/client/controller/pending-writes";
-import { MutationCache } from "@sagong/client/controller/mutation-cache";
-import {
+  type Controller,
+  type ControllerContext,
   controllerOf,
   controllerRef,
+  countCollision,
+  type EventRecorder,
+  MutationCache,
+  PendingWrites,
+  planClaim,
   referenceTo,
-} from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { countCollision, writeStatus } from "@sagong/client/controller/write-status";
-import { type DeploymentAction, planDeployment } from "./plan.js";
+  selects,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { HASH_LABEL, hasTemplateOf, nameOf } from "./new-replica-set.js";
+import { type DeploymentAction, planDeployment } from "./plan.js";
 
 type Create = Extract<DeploymentAction, { kind: "create" }>;
 type Update = Extract<DeploymentAction, { kind: "update" }>;

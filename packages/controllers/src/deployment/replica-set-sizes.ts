@@ -1,6 +1,6 @@
 /** Sizes of the replica sets of a deployment, and the limits for them. */
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { resolvePercent } from "@sagong/api/meta/percent";
+import { resolvePercent } from "@sagong/api/meta";
 
 /** The replica sets of a deployment. `fresh` has the current template. */
 export interface ReplicaSets {

@@ -1,7 +1,7 @@
 /** Chooses the old replica sets that exceed a deployment's `revisionHistoryLimit`. Pure. */
-import { compareIntegers } from "@sagong/api/codec/integer";
+import { compareIntegers } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { revisionOf } from "@sagong/api/meta/deployment-revision";
+import { revisionOf } from "@sagong/api/types";
 import { isBehind, podsOf, sizeOf } from "./replica-set-sizes.js";
 
 const DEFAULT_HISTORY = 10;

@@ -1,9 +1,6 @@
+import { DEPLOYMENTS, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
-import { DEPLOYMENTS, REPLICA_SETS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ReplicaSetController } from "../replica-set/reconciler.js";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";

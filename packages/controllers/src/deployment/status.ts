@@ -8,7 +8,7 @@ import type {
   DeploymentStatus,
   ReplicaSet,
 } from "@sagong/api/gen/apps-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 import {
   availableOf,
   bounds,

@@ -2,11 +2,10 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
-import { withDisruptionAllowed } from "@sagong/api/kinds/policy/disruption-allowed";
-import { resolvePercent } from "@sagong/api/meta/percent";
-import { timeText } from "@sagong/api/meta/time-text";
-import { isReady } from "@sagong/api/types/pod-state";
-import { controllerOf } from "@sagong/client/controller/owner-reference";
+import { withDisruptionAllowed } from "@sagong/api/kinds";
+import { resolvePercent, timeText } from "@sagong/api/meta";
+import { isReady } from "@sagong/api/types";
+import { controllerOf } from "@sagong/client/controller";
 
 /** The number of pods that a controller should have. */
 export interface OwnerScale {

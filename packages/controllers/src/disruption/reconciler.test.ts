@@ -1,10 +1,6 @@
+import { DEPLOYMENTS, keyOf, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import type { PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
-import { keyOf } from "@sagong/api/resource";
-import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { DeploymentController } from "../deployment/reconciler.js";
 import { ReplicaSetController } from "../replica-set/reconciler.js";

@@ -2,27 +2,34 @@
  * Updates the status of disruption budgets. The API server uses this status to allow or refuse
  * evictions.
  */
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { apiVersionOf, type KubeObject, keyOf, keyText } from "@sagong/api/resource";
 import {
+  apiVersionOf,
   DEPLOYMENTS,
+  keyOf,
+  keyText,
+  type KubeObject,
   POD_DISRUPTION_BUDGETS,
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import { controllerOf, referenceTo } from "@sagong/client/controller/owner-reference";
-import { selectedPods } from "@sagong/client/controller/selected-pods";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { Informer } from "@sagong/client/informer/informer";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { OwnerReference } from "@sagong/api/gen/meta-v1";
+import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
+import { matchesLabels } from "@sagong/api/selectors";
+import {
+  BY_NAMESPACE,
+  type Controller,
+  type ControllerContext,
+  controllerOf,
+  type EventRecorder,
+  referenceTo,
+  selectedPods,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import { type OwnerScale, planBudget } from "./plan.js";
 
 /**

@@ -1,10 +1,7 @@
+import { PODS } from "@sagong/api";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { PODS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { timeText } from "@sagong/api/meta";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { StaleTargetController } from "./stale-disruption-targets.js";
 

@@ -2,14 +2,16 @@
  * Resets the pod condition DisruptionTarget if the pod is not deleted. Otherwise an eviction whose
  * deletion failed would appear as the reason for a later, unrelated end of the pod.
  */
+import { keyOf, keyText, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { withCondition } from "@sagong/api/kinds/core/pod-condition";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import { isActive } from "@sagong/api/types/pod-state";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+import { withCondition } from "@sagong/api/kinds";
+import { isActive } from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { DELETION_LIMIT_MS } from "./plan.js";
 
 const TYPE = "DisruptionTarget";

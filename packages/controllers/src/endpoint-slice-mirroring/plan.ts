@@ -5,11 +5,10 @@
  */
 import type { EndpointAddress, Endpoints, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointPort, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { sliceSuffix } from "@sagong/api/meta/generate-name";
-import { type IpFamily, ipFamilyOf } from "@sagong/api/meta/ip-address";
-import { TRIGGER_TIME } from "@sagong/api/types/endpoints-trigger-time";
-import { controllerRef, hashText } from "@sagong/client/controller/owner-reference";
+import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
+import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
+import { TRIGGER_TIME } from "@sagong/api/types";
+import { controllerRef, hashText } from "@sagong/client/controller";
 import { repackSubsets } from "../endpoint-slice/subsets.js";
 
 export const MIRRORED_BY = "endpointslicemirroring-controller.k8s.io";

@@ -1,10 +1,7 @@
+import { ENDPOINT_SLICES, ENDPOINTS, SERVICES } from "@sagong/api";
 import type { Endpoints } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ENDPOINT_SLICES, ENDPOINTS, SERVICES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { EndpointSliceMirroringController } from "./reconciler.js";
 

@@ -1,12 +1,14 @@
 /** Copies user-written Endpoints of services without a selector into EndpointSlices. */
-import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, ENDPOINTS, SERVICES } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { SliceControl } from "@sagong/client/controller/endpoint-slice-control";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { ENDPOINT_SLICES, ENDPOINTS, keyOf, keyText, type KubeObject, SERVICES } from "@sagong/api";
+import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  referenceTo,
+  SliceControl,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { MAX_PER_SUBSET, MIRRORED_BY, planMirror } from "./plan.js";
 
 export class EndpointSliceMirroringController implements Controller {

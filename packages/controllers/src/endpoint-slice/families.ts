@@ -1,6 +1,6 @@
 /** Address families for which a service has endpoints. Pure. */
 import type { Service } from "@sagong/api/gen/core-v1";
-import type { IpFamily } from "@sagong/api/meta/ip-address";
+import type { IpFamily } from "@sagong/api/meta";
 
 /** The address families of a service. Clients that support only one family use the first. */
 export function familiesOf({ spec }: Service): readonly IpFamily[] {

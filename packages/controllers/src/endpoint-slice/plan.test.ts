@@ -1,6 +1,6 @@
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
 import { describe, expect, it } from "vitest";
 import { planEndpoints } from "./legacy-endpoints.js";
 import { planEndpointSlices } from "./plan.js";

@@ -1,17 +1,14 @@
 /** Builds the EndpointSlices of a service from its pods and their nodes. Pure. */
+import { equalTrees } from "@sagong/api/codec";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { sliceSuffix } from "@sagong/api/meta/generate-name";
-import { type IpFamily, ipFamilyOf } from "@sagong/api/meta/ip-address";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { isReady } from "@sagong/api/types/pod-state";
-import { portsOf } from "@sagong/api/types/service-ports";
-import { withTriggerTime } from "@sagong/api/types/endpoints-trigger-time";
-import { controllerRef, hashText } from "@sagong/client/controller/owner-reference";
-import { HEADLESS_LABEL } from "./legacy-endpoints.js";
+import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
+import { type IpFamily, ipFamilyOf, sliceSuffix } from "@sagong/api/meta";
+import { isReady, portsOf, withTriggerTime } from "@sagong/api/types";
+import { controllerRef, hashText } from "@sagong/client/controller";
 import { familiesOf } from "./families.js";
 import { hintsOf } from "./hints.js";
+import { HEADLESS_LABEL } from "./legacy-endpoints.js";
 import { packPods } from "./slice-packing.js";
 
 export const MANAGED_BY = "endpointslice-controller.k8s.io";

@@ -1,12 +1,7 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, ENDPOINT_SLICES, ENDPOINTS, keyOf, NODES, PODS, SERVICES } from "@sagong/api";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { keyOf } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, ENDPOINTS, NODES, PODS, SERVICES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
 import { EndpointSliceController } from "./reconciler.js";

@@ -1,25 +1,35 @@
 /** Updates each service's EndpointSlices and the older Endpoints object. */
-import { isApiError } from "@sagong/api/api-status";
+import {
+  ENDPOINT_SLICES,
+  ENDPOINTS,
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  NODES,
+  PODS,
+  SERVICES,
+} from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Endpoints, Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, ENDPOINTS, NODES, PODS, SERVICES } from "@sagong/api/resources";
+import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
+import type { ObjectClient } from "@sagong/client";
 import {
   BY_LABEL,
   BY_NAMESPACE,
   BY_NODE,
+  type Controller,
+  type ControllerContext,
+  createMissing,
+  deleteThis,
+  type EventRecorder,
   labelKey,
-} from "@sagong/client/controller/informer-indexes";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { createMissing, deleteThis } from "@sagong/client/controller/create-and-delete";
-import { SliceControl } from "@sagong/client/controller/endpoint-slice-control";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { ObjectClient } from "@sagong/client/object-client";
+  referenceTo,
+  SliceControl,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { isManaged, OVER_CAPACITY, planEndpoints } from "./legacy-endpoints.js";
 import { MANAGED_BY, planEndpointSlices, zoneOf } from "./plan.js";
 

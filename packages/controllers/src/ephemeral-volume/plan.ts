@@ -2,8 +2,8 @@
  * Plans the missing claims of a pod's ephemeral volumes (pkg/controller/volume/ephemeral). Pure.
  */
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { notForPod, volumeClaimName } from "@sagong/api/types/volume-claims";
-import { controllerRef, isGoing } from "@sagong/client/controller/owner-reference";
+import { notForPod, volumeClaimName } from "@sagong/api/types";
+import { controllerRef, isGoing } from "@sagong/client/controller";
 
 export type EphemeralPlan =
   | { readonly kind: "create"; readonly volume: string; readonly claim: PersistentVolumeClaim }

@@ -1,8 +1,5 @@
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { EphemeralVolumeController } from "./reconciler.js";
 

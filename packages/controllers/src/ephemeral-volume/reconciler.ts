@@ -2,17 +2,18 @@
  * Creates the claims of ephemeral volumes, which live as long as their pod. The pod owns them, so
  * the garbage collector deletes them with the pod.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, keyText, PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from "@sagong/api/resources";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
+import { volumeClaimNames } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  referenceTo,
+  WorkQueue,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { planEphemeral } from "./plan.js";
 
 /** Pods, indexed by the claims that are created for them. */

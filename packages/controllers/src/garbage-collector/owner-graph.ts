@@ -1,7 +1,7 @@
 /**
  * Every known object by its UID, and the ownership between objects, as reported by the informers.
  */
-import type { KubeObject, Resource } from "@sagong/api/resource";
+import type { KubeObject, Resource } from "@sagong/api";
 
 export interface Known {
   readonly resource: Resource;

@@ -1,4 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { FOREGROUND, ORPHAN, type OwnerState, planCollection } from "./plan.js";
 

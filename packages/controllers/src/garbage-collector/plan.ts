@@ -2,8 +2,8 @@
  * Decides what happens to an object, given the state of its owners (k8s.io/kubernetes
  * pkg/controller/garbagecollector, attemptToDeleteItem). Pure.
  */
+import type { KubeObject } from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import type { KubeObject } from "@sagong/api/resource";
 
 /**
  * State of an owner.

@@ -1,13 +1,9 @@
+import { CONFIG_MAPS, keyOf, NAMESPACES, SECRETS } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { keyOf } from "@sagong/api/resource";
-import { CONFIG_MAPS, NAMESPACES, SECRETS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
-import { settle } from "@sagong/orchestrator/testing/virtual-time";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
+import { settle } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { GarbageCollector } from "./reconciler.js";
 

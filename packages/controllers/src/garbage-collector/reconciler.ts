@@ -6,14 +6,17 @@
  * G1 Every delete and update names the version on which the decision was based. An object that was
  *    adopted or orphaned meanwhile is checked again.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { apiVersionOf, isApiError, keyOf, type KubeObject, type Resource } from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { apiVersionOf, type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { type ResourcesChange, ServedResources } from "@sagong/client/controller/served-resources";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  patchThis,
+  type ResourcesChange,
+  ServedResources,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { type Known, OwnerGraph } from "./owner-graph.js";
 import {
   blocks,

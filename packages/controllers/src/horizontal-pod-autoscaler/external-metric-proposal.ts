@@ -1,12 +1,11 @@
 /** Calculates the number of replicas for custom and external metrics. Pure. */
 import type { MetricSpec, MetricTarget, MetricValueStatus } from "@sagong/api/gen/autoscaling-v2";
-import { canonicalQuantity } from "@sagong/api/meta/canonical-quantity";
-import { milliOf } from "@sagong/api/meta/quantity";
-import type { MetricFailure, Observation, Proposal } from "./metric-proposals.js";
+import { canonicalQuantity, milliOf } from "@sagong/api/meta";
+import { externalMetricFailure } from "./external-metric-failure.js";
 import type { ExternalReading } from "./external-metrics.js";
+import type { MetricFailure, Observation, Proposal } from "./metric-proposals.js";
 import type { Failure } from "./pod-groups.js";
 import { replicasByUsage, type Tolerance } from "./replica-calculator.js";
-import { externalMetricFailure } from "./external-metric-failure.js";
 
 interface Called {
   readonly replicas: number;

@@ -2,13 +2,12 @@
  * Reads metrics from add-on servers behind an APIService: custom.metrics.k8s.io for metrics of pods
  * and other objects, external.metrics.k8s.io for all other metrics (k8s.io/metrics, pkg/client).
  */
-import { isApiError, notServed } from "@sagong/api/api-status";
+import { isApiError, type KubeObject, notServed, type Resource } from "@sagong/api";
 import type { MetricIdentifier, MetricSpec } from "@sagong/api/gen/autoscaling-v2";
-import { milliOf } from "@sagong/api/meta/quantity";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { selectorText } from "@sagong/api/selectors/label-selector";
+import { milliOf } from "@sagong/api/meta";
+import { selectorText } from "@sagong/api/selectors";
 import { errorText } from "@sagong/base";
-import type { ListOptions, ObjectClient } from "@sagong/client/object-client";
+import type { ListOptions, ObjectClient } from "@sagong/client";
 import type { Failure } from "./pod-groups.js";
 
 /**

@@ -10,11 +10,10 @@ import type {
   MetricValueStatus,
 } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodMetrics } from "@sagong/api/kinds/metrics/resource-metrics";
-import { canonicalQuantity } from "@sagong/api/meta/canonical-quantity";
-import { milliOf } from "@sagong/api/meta/quantity";
-import type { ExternalReading } from "./external-metrics.js";
+import type { PodMetrics } from "@sagong/api/kinds";
+import { canonicalQuantity, milliOf } from "@sagong/api/meta";
 import { externalMetricProposal } from "./external-metric-proposal.js";
+import type { ExternalReading } from "./external-metrics.js";
 import type { Failure } from "./pod-groups.js";
 import { replicasByUsage, toleranceOf, type UsageTarget } from "./replica-calculator.js";
 

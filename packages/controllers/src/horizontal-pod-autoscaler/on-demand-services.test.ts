@@ -1,16 +1,13 @@
-import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import {
   DEPLOYMENTS,
   EVENTS,
   HORIZONTAL_POD_AUTOSCALERS,
   NETWORK_POLICIES,
   SERVICES,
-} from "@sagong/api/resources";
-import { IDLE_TIMEOUT, ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types/scale-to-zero";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
+import { IDLE_TIMEOUT, ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { HorizontalPodAutoscalerController } from "./reconciler.js";
 

@@ -2,16 +2,21 @@
  * Follows the use of the Services of workloads that may stop. Marks these Services, so that the proxies
  * hold connections to them and report their use as Events.
  */
-import { isApiError } from "@sagong/api/api-status";
+import {
+  EVENTS,
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  NETWORK_POLICIES,
+  SERVICES,
+} from "@sagong/api";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Event, Service } from "@sagong/api/gen/core-v1";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { EVENTS, NETWORK_POLICIES, SERVICES } from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
-import { ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types/scale-to-zero";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import type { Informer } from "@sagong/client/informer/informer";
+import { matchesLabels } from "@sagong/api/selectors";
+import { ON_DEMAND, SERVICE_IN_USE } from "@sagong/api/types";
+import { BY_NAMESPACE, type ControllerContext } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { ServiceUse } from "./idle-plan.js";
 
 export class OnDemandServices {

@@ -1,7 +1,7 @@
 /** Selects the pods whose resource usage represents the load. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodMetrics } from "@sagong/api/kinds/metrics/resource-metrics";
-import { milliOf } from "@sagong/api/meta/quantity";
+import type { PodMetrics } from "@sagong/api/kinds";
+import { milliOf } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
 
 export interface MeasuredPods {

@@ -1,10 +1,7 @@
+import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, PODS } from "@sagong/api";
 import type { HorizontalPodAutoscalerStatus } from "@sagong/api/gen/autoscaling-v2";
-import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, PODS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { DeploymentController } from "../deployment/reconciler.js";
 import { ReplicaSetController } from "../replica-set/reconciler.js";

@@ -3,31 +3,32 @@
  * created or changed, and then periodically together with all others. Without autoscalers no timer
  * runs.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { HORIZONTAL_POD_AUTOSCALERS, isApiError, keyOf, keyText, PODS } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type {
   HorizontalPodAutoscaler,
   HorizontalPodAutoscalerSpec,
 } from "@sagong/api/gen/autoscaling-v2";
-import { POD_METRICS, type PodMetrics } from "@sagong/api/kinds/metrics/resource-metrics";
-import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "@sagong/api/types/scale-to-zero";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { HORIZONTAL_POD_AUTOSCALERS, PODS } from "@sagong/api/resources";
-import { selectorText } from "@sagong/api/selectors/label-selector";
+import { POD_METRICS, type PodMetrics } from "@sagong/api/kinds";
+import { selectorText } from "@sagong/api/selectors";
+import { IDLE_TIMEOUT, parseIdleTimeoutMs } from "@sagong/api/types";
 import { errorText, type Timer } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { selectedPods } from "@sagong/client/controller/selected-pods";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import { idleAtMs, planByUse, stopsWhenIdle } from "./idle-plan.js";
-import { OnDemandServices } from "./on-demand-services.js";
+import {
+  BY_NAMESPACE,
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  referenceTo,
+  selectedPods,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { openHistory, type ScalingHistory, withChange } from "./behavior.js";
 import { type Finding, withFindings } from "./conditions.js";
-import { planAmongRivals, planByBounds, planByMetrics, type ScalingPlan } from "./plan.js";
 import { ExternalMetrics } from "./external-metrics.js";
+import { idleAtMs, planByUse, stopsWhenIdle } from "./idle-plan.js";
+import { OnDemandServices } from "./on-demand-services.js";
+import { planAmongRivals, planByBounds, planByMetrics, type ScalingPlan } from "./plan.js";
 import type { Failure } from "./pod-groups.js";
 import { findTarget, podLabels, type ScaleTarget, setScale } from "./scale-target.js";
 

@@ -1,5 +1,5 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodMetrics } from "@sagong/api/kinds/metrics/resource-metrics";
+import type { PodMetrics } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { replicasByUsage, type UsageQuestion } from "./replica-calculator.js";
 

@@ -5,7 +5,7 @@
  */
 import type { HorizontalPodAutoscalerSpec } from "@sagong/api/gen/autoscaling-v2";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { milliOf } from "@sagong/api/meta/quantity";
+import { milliOf } from "@sagong/api/meta";
 import { type Failure, groupPods, type MeasuredPods } from "./pod-groups.js";
 
 /** Target usage. Amounts are in thousandths of a unit (CPU or byte). */

@@ -1,17 +1,19 @@
 /** Finds an autoscaler's target by its reference, and scales it through the `scale` subresource. */
-import { isApiError } from "@sagong/api/api-status";
+import {
+  DEPLOYMENTS,
+  isApiError,
+  keyOf,
+  type KubeObject,
+  REPLICA_SETS,
+  REPLICATION_CONTROLLERS,
+  type Resource,
+  STATEFUL_SETS,
+} from "@sagong/api";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import {
-  DEPLOYMENTS,
-  REPLICA_SETS,
-  REPLICATION_CONTROLLERS,
-  STATEFUL_SETS,
-} from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { Failure } from "./pod-groups.js";
 
 export interface ScaleTarget {

@@ -1,6 +1,6 @@
 /** A job's conditions, and the times in its status that depend on them. Pure. */
 import type { Job, JobCondition, JobStatus } from "@sagong/api/gen/batch-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 import { DECIDED, FINISHED, type Outcome } from "./outcome.js";
 
 const SUSPENDED = "Suspended";

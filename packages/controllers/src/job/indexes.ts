@@ -2,7 +2,7 @@
  * Indexes of an indexed job, stored as sorted ranges that do not touch. A million consecutive
  * indexes need no more space than two. Pure.
  */
-import { indexRanges } from "@sagong/api/kinds/batch/job-indexes";
+import { indexRanges } from "@sagong/api/kinds";
 
 export type Indexes = readonly (readonly [first: number, last: number])[];
 

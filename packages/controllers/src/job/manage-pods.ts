@@ -1,8 +1,8 @@
 /** Decides which pods an unfinished job creates and deletes. Pure. */
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { isActive, isTerminating } from "@sagong/api/types/pod-state";
-import type { WantedPod } from "@sagong/client/controller/pod-control";
+import { isActive, isTerminating } from "@sagong/api/types";
+import type { WantedPod } from "@sagong/client/controller";
 import { inDeletionOrder } from "../replica-set/deletion-order.js";
 import { type Failures, retryAtMs } from "./backoff.js";
 import { isCounted } from "./failure-policy.js";

@@ -2,16 +2,17 @@
  * Removes the job finalizer from pods whose job is gone or has released them. No job will count
  * these pods, and nobody else would remove the finalizer.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, JOBS, keyOf, keyText, PODS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { JOBS, PODS } from "@sagong/api/resources";
-import { selects } from "@sagong/client/controller/controller-ref-manager";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_CONTROLLER, BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import { controllerOf } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import {
+  BY_CONTROLLER,
+  BY_NAMESPACE,
+  type ControllerContext,
+  controllerOf,
+  selects,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { isTracked } from "./job-pod.js";
 import { releasePod } from "./release-pod.js";
 

@@ -1,6 +1,6 @@
 import type { Job, JobSpec, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 import { describe, expect, it } from "vitest";
 import { COMPLETION_INDEX, INDEX_FAILURES, TRACKING } from "./job-pod.js";
 import { planJob } from "./plan.js";

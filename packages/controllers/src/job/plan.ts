@@ -9,15 +9,15 @@
  */
 import type { Job, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types/pod-state";
-import type { WantedPod } from "@sagong/client/controller/pod-control";
+import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types";
+import type { WantedPod } from "@sagong/client/controller";
 import { type Failures, failuresAfter } from "./backoff.js";
 import { conditionsOf, timesOf } from "./conditions.js";
 import { isCounted } from "./failure-policy.js";
 import { indexesText } from "./indexes.js";
 import { hasFailed, hasSucceeded, isIndexed, isTracked, isValid } from "./job-pod.js";
-import { COMPLETED, deadlineMs, type Outcome, outcomeOf } from "./outcome.js";
 import { lastFailures, type PodChanges, managePods } from "./manage-pods.js";
+import { COMPLETED, deadlineMs, type Outcome, outcomeOf } from "./outcome.js";
 import { type PodCounts, countPods } from "./pod-counts.js";
 
 export interface JobObservation {

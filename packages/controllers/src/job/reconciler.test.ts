@@ -1,13 +1,8 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, JOBS, keyOf, NAMESPACES, PODS } from "@sagong/api";
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { JOBS, NAMESPACES, PODS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
 import { TRACKING } from "./job-pod.js";

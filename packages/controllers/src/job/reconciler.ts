@@ -1,14 +1,17 @@
 /** Carries out job plans: adopts and creates pods, writes the status, and then releases pods. */
+import { JOBS, PODS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { JOBS, PODS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { MutationCache } from "@sagong/client/controller/mutation-cache";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { PodControl } from "@sagong/client/controller/pod-control";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  MutationCache,
+  PodControl,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import type { Failures } from "./backoff.js";
 import { finishedBy, isFinished, suspensionOf } from "./conditions.js";
 import { isTracked, TRACKING } from "./job-pod.js";

@@ -1,9 +1,7 @@
 /** Removes the job finalizer from a pod. The pod may already be gone. */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { TRACKING } from "./job-pod.js";
 
 export async function releasePod(client: ObjectClient, pod: Pod): Promise<void> {

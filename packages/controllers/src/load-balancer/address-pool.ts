@@ -1,7 +1,6 @@
 /** Allocates load balancer addresses from one range per address family. Pure. */
-import type { IpFamily } from "@sagong/api/meta/ip-address";
-import { type IpRange, parseRange, rangeHolds, parseIp } from "@sagong/api/meta/ip-range";
-import { lastHostOf, serviceIpAt } from "@sagong/api/service-ranges";
+import { lastHostOf, serviceIpAt } from "@sagong/api";
+import { type IpFamily, type IpRange, parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 
 /**
  * Maximum number of addresses that are checked for a free one. A cluster has fewer load balancers.

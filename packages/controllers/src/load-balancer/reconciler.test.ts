@@ -1,9 +1,6 @@
+import { SERVICES } from "@sagong/api";
 import type { Service, ServiceSpec } from "@sagong/api/gen/core-v1";
-import { SERVICES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { AddressPool } from "./address-pool.js";
 import { LoadBalancerController } from "./reconciler.js";

@@ -7,15 +7,16 @@
  * The address is only stored in the service's status. It therefore survives restarts, and is free
  * again when the service is deleted.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, keyText, SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import type { IpFamily } from "@sagong/api/meta/ip-address";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { SERVICES } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+import type { IpFamily } from "@sagong/api/meta";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { AddressPool } from "./address-pool.js";
 
 /** Time until the next attempt if no address was available. */

@@ -2,9 +2,9 @@
  * Conditions of a terminating namespace that describe its remaining content, in the same words as
  * in Kubernetes. Pure.
  */
+import type { KubeObject, Resource } from "@sagong/api";
 import type { NamespaceCondition } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { type KubeObject, type Resource } from "@sagong/api/resource";
+import { timeText } from "@sagong/api/meta";
 
 export interface Content {
   /** Objects that existed at the last check, per resource. */

@@ -1,12 +1,7 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, CONFIG_MAPS, keyOf, NAMESPACES, PODS, SECRETS } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { CONFIG_MAPS, NAMESPACES, PODS, SECRETS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { NamespaceController } from "./reconciler.js";
 

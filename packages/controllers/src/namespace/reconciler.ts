@@ -4,14 +4,11 @@
  * protect them, for example network policies. The namespace's conditions list the remaining
  * content.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, type KubeObject, NAMESPACES, PODS, type Resource } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import { NAMESPACES, PODS } from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { type Content, contentConditions, discoveryFailure } from "./conditions.js";
 
 /**

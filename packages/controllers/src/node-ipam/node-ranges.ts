@@ -2,8 +2,14 @@
  * Allocates pod address ranges for nodes, in equal parts of the cluster's range
  * (kube-controller-manager's range allocator). Pure: the Node objects tell which ranges are taken.
  */
-import type { IpFamily } from "@sagong/api/meta/ip-address";
-import { type IpRange, ipText, parseRange, rangeHolds, rangeText } from "@sagong/api/meta/ip-range";
+import {
+  type IpFamily,
+  type IpRange,
+  ipText,
+  parseRange,
+  rangeHolds,
+  rangeText,
+} from "@sagong/api/meta";
 
 export interface NodeRangeSettings {
   /**

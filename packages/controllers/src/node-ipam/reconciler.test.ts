@@ -1,8 +1,5 @@
-import { NODES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { NODES } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { NODE_MASK_SIZES } from "./node-ranges.js";
 import { NodeIpamController } from "./reconciler.js";

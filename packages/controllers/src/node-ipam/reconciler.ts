@@ -3,12 +3,14 @@
  * (kube-controller-manager's node-ipam-controller, --allocate-node-cidrs). A node that already has
  * a range keeps it.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { NodeRanges, type NodeRangeSettings } from "./node-ranges.js";
 
 /** Time until the next attempt if no range was available. */

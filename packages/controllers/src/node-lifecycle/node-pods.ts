@@ -3,15 +3,11 @@
  * tolerate the node's NoExecute taints (any longer) are evicted (kube-controller-manager's
  * taint-eviction-controller).
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Node, Pod, PodCondition, Taint } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
-import { isReady } from "@sagong/api/types/pod-state";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
+import { timeText } from "@sagong/api/meta";
+import { isReady } from "@sagong/api/types";
+import { type ControllerContext, type EventRecorder, referenceTo } from "@sagong/client/controller";
 import { evictionMs } from "./plan.js";
 
 export class NodePods {

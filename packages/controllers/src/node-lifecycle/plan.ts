@@ -1,9 +1,9 @@
 /**
  * Derives conditions, taints and eviction times from a node's silence and its own reports. Pure.
  */
+import { matchesTaint } from "@sagong/api";
 import type { Node, NodeCondition, Pod, Taint } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { matchesTaint } from "@sagong/api/tolerations";
+import { timeText } from "@sagong/api/meta";
 
 export interface NodeObservation {
   readonly node: Node;

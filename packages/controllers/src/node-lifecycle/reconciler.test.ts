@@ -1,12 +1,8 @@
+import { keyOf, LEASES, NAMESPACES, NODES, PODS } from "@sagong/api";
 import type { Node, Pod, Toleration } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { LEASES, NAMESPACES, NODES, PODS } from "@sagong/api/resources";
-import { isReady } from "@sagong/api/types/pod-state";
-import type { Controller } from "@sagong/client/controller/controller-context";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { isReady } from "@sagong/api/types";
+import type { Controller } from "@sagong/client/controller";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { NodeLifecycleController } from "./reconciler.js";
 

@@ -3,14 +3,17 @@
  * and their pods become unready. Pods that do not tolerate the taints are evicted at the rate that
  * eviction-rate-limiter.ts allows. plan.ts contains the decisions.
  */
+import { LEASES, NODES, PODS } from "@sagong/api";
 import type { Node, ObjectReference } from "@sagong/api/gen/core-v1";
-import { LEASES, NODES, PODS } from "@sagong/api/resources";
 import type { Timer } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_NODE } from "@sagong/client/controller/informer-indexes";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import {
+  BY_NODE,
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  patchThis,
+  WorkQueue,
+} from "@sagong/client/controller";
 import {
   EVICTION_RATE_DEFAULTS,
   EvictionRateLimiter,

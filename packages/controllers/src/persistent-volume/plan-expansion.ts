@@ -7,9 +7,7 @@ import type {
   PersistentVolumeClaim,
   PersistentVolumeClaimStatus,
 } from "@sagong/api/gen/core-v1";
-import { LOCAL_PROVISIONER, PROVISIONED_BY } from "@sagong/api/types/volume-binding";
-import { withoutResizes } from "@sagong/api/types/volume-expansion-status";
-import { amountOf } from "@sagong/api/types/resource-requirements";
+import { amountOf, LOCAL_PROVISIONER, PROVISIONED_BY, withoutResizes } from "@sagong/api/types";
 import type { ClaimEvent } from "./plan.js";
 
 export type ExpansionPlan =

@@ -9,18 +9,18 @@ import type {
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import {
   CLAIM_PROTECTION,
+  classNameOf,
   findVolume,
   hasProvisioner,
   isHeldBy,
-  isReservedFor,
+  isVolumeReservedFor,
   LOCAL_PROVISIONER,
   PROVISIONED_BY,
   STORAGE_PROVISIONER,
   VOLUME_PROTECTION,
   waitsForConsumer,
-} from "@sagong/api/types/volume-binding";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api/types";
+import { isGoing } from "@sagong/client/controller";
 
 /**
  * Annotation of a volume that this controller has bound to a claim. Such a volume may be bound to
@@ -107,7 +107,7 @@ function volumeFor(observation: ClaimObservation): PersistentVolume | undefined 
   );
   if (held || claim.status?.phase === "Bound") return held;
   const isEarly = waitsForConsumer(storageClass) && !node && !volumeName;
-  const open = isEarly ? volumes.filter((volume) => isReservedFor(volume, claim)) : volumes;
+  const open = isEarly ? volumes.filter((volume) => isVolumeReservedFor(volume, claim)) : volumes;
   return findVolume(claim, open, node);
 }
 

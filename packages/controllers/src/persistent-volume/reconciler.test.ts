@@ -1,14 +1,11 @@
-import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { PersistentVolumeController } from "./reconciler.js";
 

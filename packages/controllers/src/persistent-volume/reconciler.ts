@@ -3,34 +3,37 @@
  * one of two competing claims gets it. Then the claim is written; its `volumeName` is what finally
  * counts.
  */
-import { ifFound } from "@sagong/api/api-status";
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { defaultClassOf } from "@sagong/api/kinds/storage/storage-class";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
+  ifFound,
+  keyOf,
+  keyText,
   NODES,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import { defaultClassOf } from "@sagong/api/kinds";
 import {
   bindingPatch,
+  classNameOf,
+  hasEnded,
   isHeldBy,
   SELECTED_NODE,
   VOLUME_PROTECTION,
-} from "@sagong/api/types/volume-binding";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
-import { EXPANDED, planExpansion } from "./plan-expansion.js";
+  volumeClaimNames,
+} from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import {
   BOUND_BY_CONTROLLER,
   boundStatus,
@@ -38,6 +41,7 @@ import {
   planClaim,
   planVolume,
 } from "./plan.js";
+import { EXPANDED, planExpansion } from "./plan-expansion.js";
 
 /** Unfinished pods that are assigned to a node, indexed by the claims that they mount. */
 const BY_CLAIM: IndexDefinition<Pod> = {

@@ -3,15 +3,12 @@
  * pods that were deleted before they got a node. The pods are marked as Failed first, so that
  * watchers and owners of finalizers learn the result.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, NODES, PODS } from "@sagong/api";
 import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { NODES, PODS } from "@sagong/api/resources";
-import { hasEnded } from "@sagong/api/types/pod-state";
+import { hasEnded } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_NODE } from "@sagong/client/controller/informer-indexes";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import { BY_NODE, type Controller, type ControllerContext } from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 
 /** Deleted pods that have no node and are only kept by a finalizer. */
 const NOWHERE: IndexDefinition<Pod> = {

@@ -7,7 +7,7 @@
  * exactly these pods. Otherwise it could remove available pods beyond its maxUnavailable.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isAvailable, isReady, readyText } from "@sagong/api/types/pod-state";
+import { isAvailable, isReady, readyText } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
 
 export interface DeletionContext {

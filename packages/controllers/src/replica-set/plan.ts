@@ -1,15 +1,15 @@
 /** Calculates how many pods a replica set creates or deletes, and its status. Pure. */
+import type { KubeObject } from "@sagong/api";
 import type { ReplicaSetCondition, ReplicaSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject } from "@sagong/api/resource";
+import { timeText } from "@sagong/api/meta";
 import {
   type Availability,
   isActive,
   isAvailable,
   isReady,
   nextAvailableAtMs,
-} from "@sagong/api/types/pod-state";
+} from "@sagong/api/types";
 import { inDeletionOrder } from "./deletion-order.js";
 
 /** Common fields of replica sets and replication controllers. Only their selectors differ. */

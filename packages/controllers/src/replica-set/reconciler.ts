@@ -2,19 +2,24 @@
  * Carries out replica set plans: adopts, creates and deletes pods, and writes the status. The same
  * code serves replication controllers.
  */
+import { REPLICA_SETS } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { REPLICA_SETS } from "@sagong/api/resources";
-import { isActive } from "@sagong/api/types/pod-state";
+import { isActive } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_CONTROLLER } from "@sagong/client/controller/informer-indexes";
-import { controllerOf } from "@sagong/client/controller/owner-reference";
-import { PodControl, type PodOwners } from "@sagong/client/controller/pod-control";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { asBefore, writeStatus } from "@sagong/client/controller/write-status";
-import type { Informer } from "@sagong/client/informer/informer";
+import {
+  asBefore,
+  BY_CONTROLLER,
+  type Controller,
+  type ControllerContext,
+  controllerOf,
+  type EventRecorder,
+  PodControl,
+  type PodOwners,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import {
   planReplicaSet,
   type ReplicaSetFailure,

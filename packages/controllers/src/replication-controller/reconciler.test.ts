@@ -1,9 +1,5 @@
-import { keyOf } from "@sagong/api/resource";
-import { PODS, REPLICATION_CONTROLLERS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { keyOf, PODS, REPLICATION_CONTROLLERS } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { ReplicationManager } from "./reconciler.js";
 

@@ -1,8 +1,7 @@
 /** Replication controllers, which work like replica sets but have a map as their selector. */
+import { REPLICATION_CONTROLLERS } from "@sagong/api";
 import type { ReplicationController } from "@sagong/api/gen/core-v1";
-import { REPLICATION_CONTROLLERS } from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
+import type { ControllerContext, EventRecorder } from "@sagong/client/controller";
 import { ReplicatedController, type ReplicatedKind } from "../replica-set/reconciler.js";
 
 const KIND: ReplicatedKind<ReplicationController> = {

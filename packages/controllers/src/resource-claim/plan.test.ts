@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { CLAIM_FINALIZER } from "@sagong/api/types/pod-resource-claims";
+import { CLAIM_FINALIZER } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { claimFromTemplate, lackingClaims, planClaim, POD_CLAIM_NAME } from "./plan.js";
 

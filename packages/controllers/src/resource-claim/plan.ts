@@ -14,8 +14,8 @@ import {
   isDoneWithClaims,
   isMadeFor,
   isReservedFor,
-} from "@sagong/api/types/pod-resource-claims";
-import { controllerOf, controllerRef, isGoing } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api/types";
+import { controllerOf, controllerRef, isGoing } from "@sagong/client/controller";
 
 /**
  * Annotation of a claim that was created for a pod: the name of the entry in the pod's

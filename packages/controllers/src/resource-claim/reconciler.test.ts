@@ -1,11 +1,8 @@
+import { PODS, RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS as CLAIMS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { PODS, RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS as CLAIMS } from "@sagong/api/resources";
-import { CLAIM_FINALIZER, consumerOf } from "@sagong/api/types/pod-resource-claims";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { CLAIM_FINALIZER, consumerOf } from "@sagong/api/types";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ResourceClaimController } from "./reconciler.js";
 

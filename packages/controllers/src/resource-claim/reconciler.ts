@@ -2,24 +2,30 @@
  * Creates resource claims from templates for pods, and releases the devices of pods that are gone.
  * The scheduler decides which pod gets which devices.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
-import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
-import type { ResourceClaim, ResourceClaimConsumerReference } from "@sagong/api/gen/resource-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
+  ifFound,
+  isApiError,
+  keyOf,
+  keyText,
   PODS,
   RESOURCE_CLAIM_TEMPLATES as TEMPLATES,
   RESOURCE_CLAIMS as CLAIMS,
-} from "@sagong/api/resources";
-import { claimNameOf, isDoneWithClaims } from "@sagong/api/types/pod-resource-claims";
+} from "@sagong/api";
+import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
+import type { ResourceClaim, ResourceClaimConsumerReference } from "@sagong/api/gen/resource-v1";
+import { claimNameOf, isDoneWithClaims } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { controllerOf, referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import {
+  type Controller,
+  type ControllerContext,
+  controllerOf,
+  type EventRecorder,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import {
   claimFromTemplate,
   claimStatuses,

@@ -1,9 +1,6 @@
+import { CONFIG_MAPS, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { Pod, ResourceQuota, ResourceQuotaSpec } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, PODS, RESOURCE_QUOTAS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { ResourceQuotaController } from "./reconciler.js";
 

@@ -6,19 +6,27 @@
  * RQ1 A count is based on a state that is at least as new as the quota to which it is written. Together
  *     with the server's rule QC1, a quota never shows less than is used.
  */
-import { isApiError, qualifiedResource } from "@sagong/api/api-status";
+import {
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  qualifiedResource,
+  type Resource,
+  RESOURCE_QUOTAS,
+} from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { counterOf, type QuotaCounter } from "@sagong/api/quota/counter";
-import { covers } from "@sagong/api/quota/scopes";
-import { type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
-import { RESOURCE_QUOTAS } from "@sagong/api/resources";
-import type { ResourceList } from "@sagong/api/types/pod-totals";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_NAMESPACE } from "@sagong/client/controller/informer-indexes";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { Informer } from "@sagong/client/informer/informer";
+import { counterOf, covers, type QuotaCounter } from "@sagong/api/quota";
+import type { ResourceList } from "@sagong/api/types";
+import {
+  BY_NAMESPACE,
+  type Controller,
+  type ControllerContext,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import { type Counted, planQuota } from "./plan.js";
 
 /** Default of kube-controller-manager's --resource-quota-sync-period. */

@@ -2,9 +2,9 @@
  * The config map with the CA certificate that pods use to verify the API server
  * (kube-controller-manager's root-ca-certificate-publisher).
  */
+import { ROOT_CA_NAME } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { ROOT_CA_NAME } from "@sagong/api/resources";
 
 const DESCRIPTION = "kubernetes.io/description";
 const TEXT =

@@ -1,8 +1,5 @@
-import { CONFIG_MAPS, NAMESPACES } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { CONFIG_MAPS, NAMESPACES } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RootCaPublisher } from "./reconciler.js";
 

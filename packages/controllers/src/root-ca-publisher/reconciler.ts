@@ -2,11 +2,15 @@
  * Keeps a config map `kube-root-ca.crt` in every namespace, and restores it when it is deleted or
  * changed.
  */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
-import { CONFIG_MAPS, NAMESPACES, ROOT_CA_NAME } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { renewCertificates } from "@sagong/client/pki/renew-certificates";
+import {
+  CONFIG_MAPS,
+  isApiError,
+  isNamespaceTerminating,
+  NAMESPACES,
+  ROOT_CA_NAME,
+} from "@sagong/api";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import { renewCertificates } from "@sagong/client/pki";
 import { planRootCa } from "./plan.js";
 
 export class RootCaPublisher implements Controller {

@@ -1,8 +1,5 @@
-import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { ServiceAccountController } from "./reconciler.js";
 

@@ -1,8 +1,6 @@
 /** Keeps a service account `default` in every namespace. */
-import { isApiError, isNamespaceTerminating } from "@sagong/api/api-status";
-import { NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { isApiError, isNamespaceTerminating, NAMESPACES, SERVICE_ACCOUNTS } from "@sagong/api";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 
 export class ServiceAccountController implements Controller {
   readonly name: string = "serviceaccount";

@@ -2,7 +2,7 @@
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { AwaitedWorkload } from "@sagong/api/types/wait-for-annotation";
+import type { AwaitedWorkload } from "@sagong/api/types";
 
 /** All workloads of one name. Each field is undefined if there is none of its kind. */
 export interface NamedWorkloads {

@@ -1,10 +1,7 @@
+import { DEPLOYMENTS, JOBS, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { DEPLOYMENTS, JOBS, PODS } from "@sagong/api/resources";
-import { WAIT_FOR } from "@sagong/api/types/wait-for-annotation";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { WAIT_FOR } from "@sagong/api/types";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { StartOrderController } from "./reconciler.js";
 

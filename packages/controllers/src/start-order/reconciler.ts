@@ -3,20 +3,27 @@
  * `sagong.dev/wait-for` when the workloads in it have started. The admission plug-in StartOrder sets
  * the gate.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { DAEMON_SETS, DEPLOYMENTS, JOBS, PODS, STATEFUL_SETS } from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
 import {
-  type AwaitedWorkload,
-  parseWaitFor,
-  WAIT_FOR,
-} from "@sagong/api/types/wait-for-annotation";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  isApiError,
+  JOBS,
+  keyOf,
+  keyText,
+  type KubeObject,
+  PODS,
+  STATEFUL_SETS,
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { matchesLabels } from "@sagong/api/selectors";
+import { type AwaitedWorkload, parseWaitFor, WAIT_FOR } from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  patchThis,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { isFulfilled } from "./plan.js";
 
 export class StartOrderController implements Controller {

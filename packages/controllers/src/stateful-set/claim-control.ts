@@ -1,12 +1,9 @@
 /** Creates and updates the volume claims of a stateful set's pods. */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, keyText, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { PERSISTENT_VOLUME_CLAIMS } from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { patchThis } from "@sagong/client/controller/patch-this";
+import { type ControllerContext, patchThis } from "@sagong/client/controller";
 import { claimsOf, isClaimGoing, newOwnersOf } from "./claims.js";
 import { ordinalOf } from "./identity.js";
 

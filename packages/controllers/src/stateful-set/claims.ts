@@ -8,7 +8,7 @@ import type {
 } from "@sagong/api/gen/apps-v1";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { controllerRef } from "@sagong/client/controller/owner-reference";
+import { controllerRef } from "@sagong/client/controller";
 import { claimNameOf, firstOrdinalOf, podNameOf } from "./identity.js";
 
 const SET_KIND = { apiVersion: "apps/v1", kind: "StatefulSet" };

@@ -1,5 +1,5 @@
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
-import { dataOf } from "@sagong/client/controller/controller-revisions";
+import { dataOf } from "@sagong/client/controller";
 import { describe, expect, it } from "vitest";
 import { ordinalOf, podOf } from "./identity.js";
 

@@ -4,8 +4,7 @@
  */
 import type { ControllerRevision, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { WantedPod } from "@sagong/client/controller/pod-control";
-import { templateOf } from "@sagong/client/controller/controller-revisions";
+import { templateOf, type WantedPod } from "@sagong/client/controller";
 
 /** Pod label: the name of the revision from which the pod was created. */
 const REVISION_LABEL = "controller-revision-hash";

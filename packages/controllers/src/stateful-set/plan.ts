@@ -12,15 +12,15 @@
  */
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { resolvePercent } from "@sagong/api/meta/percent";
+import { resolvePercent } from "@sagong/api/meta";
 import {
   type Availability,
   hasEnded,
   isAvailable,
   isReady,
   nextAvailableAtMs,
-} from "@sagong/api/types/pod-state";
-import { isGoing } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api/types";
+import { isGoing } from "@sagong/client/controller";
 import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";
 
 export interface StatefulSetObservation {

@@ -1,19 +1,16 @@
 import { isDeepStrictEqual } from "node:util";
-import { ApiError } from "@sagong/api/api-status";
-import type { StatefulSet, StatefulSetSpec } from "@sagong/api/gen/apps-v1";
-import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
 import {
+  ApiError,
   CONTROLLER_REVISIONS,
+  keyOf,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { StatefulSet, StatefulSetSpec } from "@sagong/api/gen/apps-v1";
+import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
+import type { ObjectClient } from "@sagong/client";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { unreliable, type UnreliableClient } from "../testing/unreliable-client.js";
 import { StatefulSetController } from "./reconciler.js";

@@ -2,15 +2,19 @@
  * Carries out stateful set plans: keeps revisions and claims, creates and deletes pods, writes the
  * status.
  */
+import { STATEFUL_SETS } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
-import { STATEFUL_SETS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { isGoing } from "@sagong/client/controller/owner-reference";
-import { PodControl } from "@sagong/client/controller/pod-control";
-import { RevisionHistory } from "@sagong/client/controller/revision-history";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { asBefore, writeStatus } from "@sagong/client/controller/write-status";
+import {
+  asBefore,
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  PodControl,
+  RevisionHistory,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { ClaimControl } from "./claim-control.js";
 import { ordinalOf, podOf, revisionOf } from "./identity.js";
 import { type NumberedPod, planStatefulSet, type StatefulSetChange } from "./plan.js";

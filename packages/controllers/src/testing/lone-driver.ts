@@ -1,6 +1,6 @@
 /** Registers a storage driver without sidecars on ready nodes, as the API shows it. */
-import { CSI_DRIVERS, CSI_NODES, NODES } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { CSI_DRIVERS, CSI_NODES, NODES } from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
 
 /** Registers the driver. Its ID for each node is `id-of-NAME`. */
 export async function registerLoneDriver(

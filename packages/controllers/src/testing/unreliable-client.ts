@@ -1,7 +1,6 @@
 /** A client that can delay watch events, lose responses and refuse writes. */
-import { ApiError } from "@sagong/api/api-status";
-import type { KubeObject, Resource, WatchEvent } from "@sagong/api/resource";
-import type { ObjectClient, WatchOptions } from "@sagong/client/object-client";
+import { ApiError, type KubeObject, type Resource, type WatchEvent } from "@sagong/api";
+import type { ObjectClient, WatchOptions } from "@sagong/client";
 
 export interface UnreliableClient extends ObjectClient {
   /** Stops the watch events of this resource until `release`. */

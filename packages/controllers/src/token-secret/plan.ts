@@ -4,7 +4,7 @@
  */
 import type { KeyObject } from "node:crypto";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
-import { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken } from "@sagong/client/pki/secret-token";
+import { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken } from "@sagong/client/pki";
 
 export interface TokenSecretParts {
   /** Returns the current CA of the API server in PEM format. */

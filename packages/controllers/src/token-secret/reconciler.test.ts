@@ -1,17 +1,10 @@
 import { generateKeyPairSync, randomUUID } from "node:crypto";
-import { ifFound } from "@sagong/api/api-status";
+import { ifFound, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import {
-  API_AUDIENCE,
-  ServiceAccountTokens,
-} from "@sagong/apiserver/authentication/service-account-tokens";
+import { timeText } from "@sagong/api/meta";
+import { API_AUDIENCE, ServiceAccountTokens } from "@sagong/apiserver";
 import { silentLogger } from "@sagong/base";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { TokenSecretController } from "./reconciler.js";
 

@@ -2,16 +2,16 @@
  * Fills secrets of type `kubernetes.io/service-account-token`, and deletes them with their service
  * account.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { ifFound, isApiError, keyOf, keyText, SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
-import { renewCertificates } from "@sagong/client/pki/renew-certificates";
-import { TOKEN_SECRET_TYPE } from "@sagong/client/pki/secret-token";
-import { ACCOUNT_NAME, ACCOUNT_UID } from "@sagong/client/pki/secret-token";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
+import {
+  ACCOUNT_NAME,
+  ACCOUNT_UID,
+  renewCertificates,
+  TOKEN_SECRET_TYPE,
+} from "@sagong/client/pki";
 import { planTokenSecret, type TokenSecretParts } from "./plan.js";
 
 /** Secrets, indexed by the `namespace/name` of their service account. */

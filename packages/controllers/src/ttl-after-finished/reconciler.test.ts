@@ -1,10 +1,7 @@
+import { JOBS } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { JOBS } from "@sagong/api/resources";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+import { timeText } from "@sagong/api/meta";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, describe, expect, it } from "vitest";
 import { TtlAfterFinishedController } from "./reconciler.js";
 

@@ -1,10 +1,7 @@
 /** Deletes finished jobs and their pods after the job's ttlSecondsAfterFinished. */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, JOBS, keyOf, keyText } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { JOBS } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 import { finishedBy } from "../job/conditions.js";
 
 export class TtlAfterFinishedController implements Controller {

@@ -1,7 +1,6 @@
 /** Writes type errors in the expressions of ValidatingAdmissionPolicies to their status. */
-import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds/admissionregistration/validating-admission-policy";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds";
+import { type Controller, type ControllerContext, WorkQueue } from "@sagong/client/controller";
 
 export class PolicyStatusController implements Controller {
   readonly name: string = "validatingadmissionpolicy-status";

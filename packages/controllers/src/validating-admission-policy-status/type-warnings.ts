@@ -3,16 +3,13 @@
  * are only warnings, because objects of any version may arrive (k8s.io/apiserver,
  * plugin/policy/validating/typechecking.go). Pure, but slow to load, because it needs CEL.
  */
-import { compile } from "@sagong/api/cel/language/compile";
-import { structType } from "@sagong/api/cel/language/types";
-import { schemaTypes } from "@sagong/api/cel/kind-types";
-import { composed, writeEnvironment } from "@sagong/api/cel/admission-expressions";
+import { apiVersionOf } from "@sagong/api";
+import { compile, composed, schemaTypes, structType, writeEnvironment } from "@sagong/api/cel";
 import type {
   ExpressionWarning,
   ValidatingAdmissionPolicy,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { apiVersionOf } from "@sagong/api/resource";
-import type { ResourceFacts, Schema } from "@sagong/api/schema/schema";
+import type { ResourceFacts, Schema } from "@sagong/api/schema";
 
 const MAX_KINDS = 10;
 

@@ -4,6 +4,7 @@
  * snapshot's status repeats the status of the content. A plan has only one step; its changes lead
  * to the next plan. Pure.
  */
+import { VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type {
   VolumeSnapshot,
@@ -11,22 +12,20 @@ import type {
   VolumeSnapshotContent,
   VolumeSnapshotStatus,
 } from "@sagong/api/gen/snapshot-v1";
-import { bytesText } from "@sagong/api/meta/canonical-quantity";
-import { timeText } from "@sagong/api/meta/time-text";
-import { VOLUME_SNAPSHOTS } from "@sagong/api/resources";
-import { isHeldBy } from "@sagong/api/types/volume-binding";
+import { bytesText, timeText } from "@sagong/api/meta";
 import {
   BEING_DELETED,
   BOUND_PROTECTION,
   CLAIM_AS_SOURCE,
-  contentNameOf,
   CONTENT_PROTECTION,
+  contentNameOf,
   DEFAULT_CLASS,
+  isHeldBy,
   SECRET_NAME,
   SECRET_NAMESPACE,
   SOURCE_PROTECTION,
-} from "@sagong/api/types/volume-snapshot-names";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
+} from "@sagong/api/types";
+import { isGoing, referenceTo } from "@sagong/client/controller";
 import { secretReference, SecretTemplateError } from "./secret-reference.js";
 
 export interface SnapshotObservation {

@@ -1,20 +1,13 @@
-import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   VOLUME_SNAPSHOT_CLASSES as CLASSES,
   VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
   VOLUME_SNAPSHOTS as SNAPSHOTS,
-} from "@sagong/api/resources";
-import {
-  CLAIM_AS_SOURCE,
-  CONTENT_PROTECTION,
-  DEFAULT_CLASS,
-} from "@sagong/api/types/volume-snapshot-names";
-import {
-  type ControllerCluster,
-  openControllerCluster,
-} from "@sagong/orchestrator/testing/controller-cluster";
+} from "@sagong/api";
+import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
+import { CLAIM_AS_SOURCE, CONTENT_PROTECTION, DEFAULT_CLASS } from "@sagong/api/types";
+import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { VolumeSnapshotController } from "./reconciler.js";
 

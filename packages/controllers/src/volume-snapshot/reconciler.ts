@@ -3,25 +3,29 @@
  * can run together, because they use the same names and finalizers. Other controllers or sidecars
  * call the drivers for the contents.
  */
-import { isApiError } from "@sagong/api/api-status";
-import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import type { VolumeSnapshot } from "@sagong/api/gen/snapshot-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import {
+  isApiError,
+  keyOf,
+  keyText,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
   VOLUME_SNAPSHOT_CLASSES as CLASSES,
   VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
   VOLUME_SNAPSHOTS as SNAPSHOTS,
-} from "@sagong/api/resources";
-import { BEING_DELETED, contentNameOf } from "@sagong/api/types/volume-snapshot-names";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { patchThis } from "@sagong/client/controller/patch-this";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+} from "@sagong/api";
+import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import type { VolumeSnapshot } from "@sagong/api/gen/snapshot-v1";
+import { BEING_DELETED, contentNameOf } from "@sagong/api/types";
+import {
+  type Controller,
+  type ControllerContext,
+  type EventRecorder,
+  patchThis,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { contentFinalizers, planSnapshot, type SnapshotEvent } from "./plan.js";
 
 const BY_CLAIM: IndexDefinition<VolumeSnapshot> = {

@@ -3,7 +3,7 @@
  * contain the name of the object. A namespace never depends on a name that users can choose. Pure.
  */
 import type { SecretReference } from "@sagong/api/gen/core-v1";
-import { dnsLabelError, dnsSubdomainError } from "@sagong/api/meta/names";
+import { dnsLabelError, dnsSubdomainError } from "@sagong/api/meta";
 
 export interface SecretParameters {
   /** Purpose of the secret, for error messages. */

@@ -1,10 +1,8 @@
 /** Replaces the scheduler in a fork whose nodes are unknown. Assumes that every pod finds a node. */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import { errorText, TaskGroup } from "@sagong/base";
-import type { RunningComponent } from "@sagong/client/controller/component";
+import type { RunningComponent } from "@sagong/client/controller";
 import type { SimulatedKubeletDependencies } from "./simulated-kubelet.js";
 
 /** The node of new pods. No object has this name, so daemon sets ignore it. */

@@ -1,10 +1,19 @@
 /** Changes that can be applied to a fork, in the same way as a user would change the cluster. */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import {
+  ifFound,
+  isApiError,
+  JOBS,
+  keyOf,
+  type KubeObject,
+  NODES,
+  type ObjectKey,
+  PODS,
+  type Resource,
+  SERVICES,
+} from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
-import { type KubeObject, keyOf, type ObjectKey, type Resource } from "@sagong/api/resource";
-import { JOBS, NODES, PODS, SERVICES } from "@sagong/api/resources";
-import { restoreJob } from "@sagong/client/objects/undo/restore-job";
+import { restoreJob } from "@sagong/client/objects";
 import { type Answer, nameOf, trouble } from "../why/answer.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import type { Change } from "./predict-change.js";

@@ -8,34 +8,40 @@
  *     copy and the same change always have the same result.
  */
 import { randomUUID } from "node:crypto";
+import { type KubeObject, NODES, PERSISTENT_VOLUMES, PODS, type Resource } from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { NODES, PERSISTENT_VOLUMES, PODS } from "@sagong/api/resources";
-import type { AdmissionChain } from "@sagong/apiserver/admission/admission-chain";
-import { createAdmission } from "@sagong/apiserver/admission/create-admission";
-import { CustomResources } from "@sagong/apiserver/custom-resources/custom-resources";
-import { WebhookClient } from "@sagong/apiserver/webhook/webhook-client";
+import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
+import {
+  type AdmissionChain,
+  createAdmission,
+  CustomResources,
+  WebhookClient,
+} from "@sagong/apiserver";
 import { type Random, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import type { RunningComponent } from "@sagong/client/controller/component";
-import { type Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import type { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { DaemonSetController } from "@sagong/controllers/daemon-set/reconciler";
-import { DeploymentController } from "@sagong/controllers/deployment/reconciler";
-import { DisruptionController } from "@sagong/controllers/disruption/reconciler";
-import { GarbageCollector } from "@sagong/controllers/garbage-collector/reconciler";
-import { JobController } from "@sagong/controllers/job/reconciler";
-import { PersistentVolumeController } from "@sagong/controllers/persistent-volume/reconciler";
-import { ReplicaSetController } from "@sagong/controllers/replica-set/reconciler";
-import { ReplicationManager } from "@sagong/controllers/replication-controller/reconciler";
-import { ResourceQuotaController } from "@sagong/controllers/resource-quota/reconciler";
-import { ServiceAccountController } from "@sagong/controllers/service-account/reconciler";
-import { StatefulSetController } from "@sagong/controllers/stateful-set/reconciler";
-import type { SchedulerSettings } from "@sagong/scheduler/config/read-configuration";
-import { runScheduler } from "@sagong/scheduler/start-scheduler";
+import type { ObjectClient } from "@sagong/client";
+import {
+  type Controller,
+  ControllerContext,
+  EventRecorder,
+  type RunningComponent,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
+import {
+  DaemonSetController,
+  DeploymentController,
+  DisruptionController,
+  GarbageCollector,
+  JobController,
+  PersistentVolumeController,
+  ReplicaSetController,
+  ReplicationManager,
+  ResourceQuotaController,
+  ServiceAccountController,
+  StatefulSetController,
+} from "@sagong/controllers";
+import { runScheduler } from "@sagong/scheduler";
+import type { SchedulerSettings } from "@sagong/scheduler/config";
 import { runAssumedScheduler } from "./assumed-scheduler.js";
 import { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
 import { SimulatedKubelet } from "./simulated-kubelet.js";

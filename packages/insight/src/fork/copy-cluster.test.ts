@@ -1,7 +1,7 @@
-import { SERVICE_CIDRS } from "@sagong/api/kinds/networking/service-cidr";
-import { NODES, SERVICES } from "@sagong/api/resources";
+import { NODES, SERVICES } from "@sagong/api";
+import { SERVICE_CIDRS } from "@sagong/api/kinds";
 import { VirtualClock } from "@sagong/base";
-import { nodeOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
 import { copyCluster } from "./copy-cluster.js";

@@ -1,13 +1,13 @@
 /** Copies all objects from a server that influence its pods. */
-import { type ApiError, isApiError } from "@sagong/api/api-status";
-import { SERVICE_CIDRS } from "@sagong/api/kinds/networking/service-cidr";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
+  type ApiError,
   CONTROLLER_REVISIONS,
   DAEMON_SETS,
   DEPLOYMENTS,
   DEVICE_CLASSES,
+  isApiError,
   JOBS,
+  type KubeObject,
   LIMIT_RANGES,
   NAMESPACES,
   NODES,
@@ -18,6 +18,7 @@ import {
   PRIORITY_CLASSES,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
+  type Resource,
   RESOURCE_CLAIM_TEMPLATES,
   RESOURCE_CLAIMS,
   RESOURCE_QUOTAS,
@@ -27,8 +28,9 @@ import {
   SERVICES,
   STATEFUL_SETS,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import type { SchedulerSettings } from "@sagong/scheduler/config/read-configuration";
+} from "@sagong/api";
+import { SERVICE_CIDRS } from "@sagong/api/kinds";
+import type { SchedulerSettings } from "@sagong/scheduler/config";
 import { readReply } from "../inquiry/inquiry.js";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
 import type { Question, Reply } from "../why/facts.js";

@@ -2,8 +2,8 @@
  * Containers that currently fail, as an indication for new pods. A fork runs no programs and pulls
  * no images, so it cannot find such failures itself. Pure.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
 import { type Answer, nameOf, trouble } from "../why/answer.js";
 
 interface Failure {

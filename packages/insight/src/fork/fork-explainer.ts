@@ -5,25 +5,23 @@
  * FJ1 The original cluster is only read while the fork's clock stands still. The requirements of starting
  *     pods are therefore already known, and slow responses do not change the result.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, type KubeObject, type Resource, ROOT_CA_NAME } from "@sagong/api";
 import type { ConfigMap, Pod } from "@sagong/api/gen/core-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { ROOT_CA_NAME } from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { objectEvents } from "@sagong/client/objects/object-events";
+import type { ObjectClient } from "@sagong/client";
+import { objectEvents } from "@sagong/client/objects";
 import { type Answer, nameOf } from "../why/answer.js";
-import { together } from "../why/similar-answers.js";
-import { gatherFacts } from "../why/gather-facts.js";
 import { explain } from "../why/explain.js";
 import { type Question, questionKey, type Reply } from "../why/facts.js";
+import { gatherFacts } from "../why/gather-facts.js";
 import { groupBy } from "../why/group-by.js";
 import { missingReferences } from "../why/pods/missing-references.js";
+import { together } from "../why/similar-answers.js";
 import { creationFailure } from "../why/workloads/owned-pods.js";
 import type { ClusterFork } from "./cluster-fork.js";
 import { type ClusterCopy, COPIED } from "./copy-cluster.js";
-import { ownerOf } from "./outcome/workload-outcome.js";
 import type { Workload } from "./outcome/workload.js";
+import { ownerOf } from "./outcome/workload-outcome.js";
 import { podsToCome } from "./workloads.js";
 
 /**

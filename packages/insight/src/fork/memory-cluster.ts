@@ -1,22 +1,21 @@
 /** Runs the API server's registry on in-memory storage, for forks and tests. */
 import { randomUUID } from "node:crypto";
-import type { Authorizer } from "@sagong/api/access/authorizer";
-import { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import {
+  keyOf,
+  type KubeObject,
+  NAMESPACES,
+  parseServiceRanges,
+  type Resource,
+  ResourceCatalogue,
+} from "@sagong/api";
+import type { Authorizer } from "@sagong/api/access";
 import type { ServiceCIDR } from "@sagong/api/gen/networking-v1";
-import { serviceKind } from "@sagong/api/kinds/core/service";
-import { isReview } from "@sagong/api/kinds/kind-definition";
-import { SERVICE_CIDRS } from "@sagong/api/kinds/networking/service-cidr";
-import { type KubeObject, keyOf, type Resource } from "@sagong/api/resource";
-import { NAMESPACES } from "@sagong/api/resources";
+import { isReview, SERVICE_CIDRS, serviceKind } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
-import { ServerSchema } from "@sagong/api/schema/server-schema";
-import { parseServiceRanges } from "@sagong/api/service-ranges";
-import type { AdmissionChain } from "@sagong/apiserver/admission/admission-chain";
-import { InProcessClient } from "@sagong/apiserver/registry/in-process-client";
-import { Registry } from "@sagong/apiserver/registry/registry";
-import { storable, toStored } from "@sagong/apiserver/registry/stored-form";
-import { objectKey } from "@sagong/apiserver/storage/key-path";
-import { MemoryStorage } from "@sagong/apiserver/storage/memory-storage";
+import { ServerSchema } from "@sagong/api/schema";
+import type { AdmissionChain } from "@sagong/apiserver";
+import { InProcessClient, Registry, storable, toStored } from "@sagong/apiserver/registry";
+import { MemoryStorage, objectKey } from "@sagong/apiserver/storage";
 import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 
 export interface MemoryCluster {

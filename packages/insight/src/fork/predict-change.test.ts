@@ -1,16 +1,17 @@
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
   DEPLOYMENTS,
   JOBS,
+  type KubeObject,
   NAMESPACES,
   NODES,
   POD_DISRUPTION_BUDGETS,
+  type Resource,
   RESOURCE_QUOTAS,
   SERVICE_ACCOUNTS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import { nodeOf } from "@sagong/scheduler/testing/cluster-objects";
+} from "@sagong/api";
+import { nodeOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { addNode, drain, inOrder, put, removeNode, scale } from "./changes.js";
 import { ClusterFork } from "./cluster-fork.js";

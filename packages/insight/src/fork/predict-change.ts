@@ -2,8 +2,8 @@
  * Predicts the effects of a change on a cluster's pods and nodes. A fork runs until it is stable,
  * is changed, and runs until it is stable again.
  */
+import { NODES, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODES, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api/resources";
 import { type Answer, nameOf } from "../why/answer.js";
 import { together } from "../why/similar-answers.js";
 import { ClusterFork } from "./cluster-fork.js";

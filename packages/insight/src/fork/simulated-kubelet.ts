@@ -2,14 +2,12 @@
  * Simulates the kubelets of all nodes in a fork. New pods start after one second, and deleted pods
  * end after one second.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
+import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
-import type { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import type { Informer } from "@sagong/client/informer";
 
 export interface SimulatedKubeletDependencies {
   readonly client: ObjectClient;

@@ -1,6 +1,4 @@
 /** Finds the workloads in a fork, and the pods that they may create. */
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Resource } from "@sagong/api/resource";
 import {
   DAEMON_SETS,
   DEPLOYMENTS,
@@ -8,9 +6,11 @@ import {
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
+  type Resource,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ObjectClient } from "@sagong/client";
 import type { Workload, WorkloadObject } from "./outcome/workload.js";
 
 const WORKLOADS: readonly Resource[] = [

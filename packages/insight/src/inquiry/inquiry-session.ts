@@ -1,5 +1,5 @@
-import type { ObjectSession } from "@sagong/client/objects/object-session";
-import type { SchedulerSettings } from "@sagong/scheduler/config/read-configuration";
+import type { ObjectSession } from "@sagong/client/objects";
+import type { SchedulerSettings } from "@sagong/scheduler/config";
 
 /** A session that can judge where pods fit. */
 export interface InquirySession extends ObjectSession {

@@ -1,5 +1,5 @@
-import { badRequest } from "@sagong/api/api-status";
-import type { ObjectSession } from "@sagong/client/objects/object-session";
+import { badRequest } from "@sagong/api";
+import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import type { ContainerLog } from "../why/facts.js";
 import { readReply } from "./inquiry.js";

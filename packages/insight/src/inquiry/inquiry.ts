@@ -1,19 +1,23 @@
 /** Explains an object. Reads the required data from the API server step by step. */
 import { isApiError, NODES, type ObjectKey, PODS } from "@sagong/api";
 import { errorText } from "@sagong/base";
-import type { ServerResource } from "@sagong/client/objects/discovery";
-import { objectEvents } from "@sagong/client/objects/object-events";
-import { splitLines } from "@sagong/client/objects/split-lines";
-import { ObjectError } from "@sagong/client/objects/object-error";
-import { authorText, historyOf, toldChanges } from "@sagong/client/objects/object-history";
-import type { ObjectSession } from "@sagong/client/objects/object-session";
+import {
+  authorText,
+  historyOf,
+  ObjectError,
+  objectEvents,
+  type ObjectSession,
+  type ServerResource,
+  splitLines,
+  toldChanges,
+} from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import type { Answer } from "../why/answer.js";
-import { gatherFacts } from "../why/gather-facts.js";
 import { explain } from "../why/explain.js";
 import type { ContainerLog, Listener, Question, Reply } from "../why/facts.js";
-import { readNodeRoom } from "./read-node-room.js";
+import { gatherFacts } from "../why/gather-facts.js";
 import type { InquirySession } from "./inquiry-session.js";
+import { readNodeRoom } from "./read-node-room.js";
 
 export interface Explained {
   readonly answer: Answer;

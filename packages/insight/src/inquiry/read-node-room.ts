@@ -3,10 +3,9 @@
  * kubelets.
  */
 import { isApiError, NODES } from "@sagong/api";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import type { KubeletConfiguration } from "@sagong/client/agent/kubelet-configuration";
-import type { StatsSummary } from "@sagong/client/agent/stats-summary";
-import type { ApiCalls } from "@sagong/client/objects/api-calls";
+import { unitsOf } from "@sagong/api/meta";
+import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
+import type { ApiCalls } from "@sagong/client/objects";
 import { resourcePath } from "@sagong/client/rest";
 import type { NodeRoom, RoomSignal } from "../why/facts.js";
 

@@ -2,7 +2,7 @@
  * Explains the state of an object: a sentence about it, the deciding field, possible solutions, and
  * the causes.
  */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import type { NodeFit } from "./placement/check-placement.js";
 
 export interface Answer {

@@ -1,10 +1,8 @@
 /** Explains what Sagong's ingress does with the annotations and back ends that it cannot serve. Pure. */
+import { INGRESS_CLASSES, NAMESPACES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
-import { allowsExternalBackends } from "@sagong/api/kinds/networking/external-backends";
-import { foreignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
-import { isOurIngress } from "@sagong/api/kinds/networking/ingress-class";
-import { INGRESS_CLASSES, NAMESPACES } from "@sagong/api/resources";
+import { allowsExternalBackends, foreignSettings, isOurIngress } from "@sagong/api/kinds";
 import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
 import type { Facts } from "./facts.js";
 

@@ -1,5 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
-import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS } from "@sagong/api/resources";
+import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { CRASHING, NODE, READY, object, pod, told } from "./testing/given-objects.js";
 import { whyOf } from "./testing/why-of.js";

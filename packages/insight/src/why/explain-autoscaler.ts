@@ -1,15 +1,15 @@
 /** Explains why an autoscaler does not scale. Pure. */
-import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import {
   DEPLOYMENTS,
   PODS,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+} from "@sagong/api";
+import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { matchesLabels } from "@sagong/api/selectors";
 import { shellWord } from "@sagong/base";
 import { type Answer, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";

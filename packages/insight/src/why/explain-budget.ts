@@ -1,7 +1,7 @@
 /** Explains why a disruption budget allows no disruptions. Pure. */
+import { PODS } from "@sagong/api";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { PODS } from "@sagong/api/resources";
-import { matchesLabels, selectorText } from "@sagong/api/selectors/label-selector";
+import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";

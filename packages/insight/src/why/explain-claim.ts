@@ -2,13 +2,17 @@
  * Explains why a claim has no volume or is not deleted. Pure. Uses the rules of the scheduler and
  * the controller.
  */
+import { PERSISTENT_VOLUMES, PODS, STORAGE_CLASSES } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { PERSISTENT_VOLUMES, PODS, STORAGE_CLASSES } from "@sagong/api/resources";
-import { findVolume, hasProvisioner, waitsForConsumer } from "@sagong/api/types/volume-binding";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
+import {
+  classNameOf,
+  findVolume,
+  hasEnded,
+  hasProvisioner,
+  volumeClaimNames,
+  waitsForConsumer,
+} from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, listed, nameOf, trouble, well } from "./answer.js";
 import { explainDataSource } from "./explain-data-source.js";

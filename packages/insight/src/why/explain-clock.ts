@@ -3,7 +3,7 @@
  * report only looks old, as if the store took no writes. Then `why` on the node's machine tells. Pure.
  */
 import type { Node } from "@sagong/api/gen/core-v1";
-import { humanDuration } from "@sagong/api/printing/duration";
+import { humanDuration } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble } from "./answer.js";
 import type { Facts } from "./facts.js";
 

@@ -2,11 +2,11 @@
  * Explains why the data for a claim's new volume is not available yet. The source can be a snapshot
  * or another claim. Pure.
  */
+import { PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api/resources";
-import { LOCAL_PROVISIONER } from "@sagong/api/types/volume-binding";
+import { unitsOf } from "@sagong/api/meta";
+import { LOCAL_PROVISIONER } from "@sagong/api/types";
 import { type Answer, nameOf, trouble, withNamespace } from "./answer.js";
 import { explainSnapshot } from "./explain-snapshot.js";
 import type { Facts } from "./facts.js";

@@ -1,8 +1,7 @@
 /** Explains why a deleted object still exists: which finalizers it waits for. Pure. */
+import { type KubeObject, PODS, REPLICA_SETS, type Resource } from "@sagong/api";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { ageOf } from "@sagong/api/printing/duration";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { PODS, REPLICA_SETS } from "@sagong/api/resources";
+import { ageOf } from "@sagong/api/meta";
 import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, trouble } from "./answer.js";
 import type { Facts } from "./facts.js";

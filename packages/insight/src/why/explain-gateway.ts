@@ -2,9 +2,9 @@
  * Explains gateways and their attached routes with the conditions that their controllers have
  * written. Pure.
  */
+import { GATEWAY_CLASSES, GATEWAYS } from "@sagong/api";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { GATEWAY_CLASSES, GATEWAYS } from "@sagong/api/resources";
 import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";

@@ -1,16 +1,18 @@
 /** Tests the explanations of ingresses, gateways and routes that do not work. */
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api/resource";
 import {
+  apiVersionOf,
   GATEWAY_CLASSES,
   GATEWAYS,
   HTTP_ROUTES,
   INGRESS_CLASSES,
   INGRESSES,
+  type KubeObject,
   NAMESPACES,
+  type Resource,
   SECRETS,
   SERVICES,
-} from "@sagong/api/resources";
-import { podOf } from "@sagong/scheduler/testing/cluster-objects";
+} from "@sagong/api";
+import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { whyOf } from "./testing/why-of.js";
 

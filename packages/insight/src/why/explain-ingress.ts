@@ -2,17 +2,16 @@
  * Explains why an ingress does not work: checks its class, its certificates, and the service behind
  * each path. Pure.
  */
+import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import { defaultIngressClassOf } from "@sagong/api/kinds/networking/ingress-class";
-import { CLASS_ANNOTATION } from "@sagong/api/kinds/networking/ingress-rules";
-import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api/resources";
+import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
 import { shellWord } from "@sagong/base";
 import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
-import { together } from "./similar-answers.js";
 import { explainAnnotations, isForbiddenBackend } from "./explain-annotations.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainAnswers, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
+import { together } from "./similar-answers.js";
 
 interface PlacedBackend {
   readonly backend: IngressBackend | undefined;

@@ -1,5 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
-import { NODES } from "@sagong/api/resources";
+import { type KubeObject, NODES } from "@sagong/api";
 import { expect, it } from "vitest";
 import { whyOf } from "./testing/why-of.js";
 

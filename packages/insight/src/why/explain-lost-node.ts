@@ -1,8 +1,7 @@
 /** Explains a node that no longer reports: since when, what happens to its pods, and what to do. Pure. */
+import { LEASES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { removeNodeCommand } from "@sagong/api/meta/remove-node-command";
-import { ageOf, humanDuration } from "@sagong/api/printing/duration";
-import { LEASES } from "@sagong/api/resources";
+import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble } from "./answer.js";
 import type { Facts } from "./facts.js";
 

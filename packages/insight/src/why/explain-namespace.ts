@@ -2,15 +2,14 @@
  * Explains why a deleted namespace still exists: which objects remain, and what prevents their
  * deletion. Pure.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
+import { qualifiedResource, type Resource } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
-import { ageOf } from "@sagong/api/printing/duration";
-import type { Resource } from "@sagong/api/resource";
+import { ageOf } from "@sagong/api/meta";
 import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
-import { together } from "./similar-answers.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { explainPod } from "./pods/explain-pod.js";
+import { together } from "./similar-answers.js";
 
 /** Resources that never delay the deletion of a namespace. */
 const PASSING = ["events", "events.events.k8s.io", "endpoints"];

@@ -1,6 +1,6 @@
 /** Explains why a node accepts no pods or is not ready. Pure. */
 import type { Node } from "@sagong/api/gen/core-v1";
-import { ageOf } from "@sagong/api/printing/duration";
+import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainClock } from "./explain-clock.js";
 import { explainFinalizers } from "./explain-deletion.js";

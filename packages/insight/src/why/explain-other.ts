@@ -2,9 +2,9 @@
  * Explains objects of any kind, including custom resources, with their finalizers and conditions.
  * Pure.
  */
+import type { KubeObject, Resource } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";

@@ -1,6 +1,6 @@
 /** Explains a node whose pod check has failed. Pure. */
 import type { Node } from "@sagong/api/gen/core-v1";
-import { FIX_PREFIX, POD_CHECK_CONDITION } from "@sagong/api/types/pod-check";
+import { FIX_PREFIX, POD_CHECK_CONDITION } from "@sagong/api/types";
 import { type Answer, nameOf, trouble } from "./answer.js";
 
 export function explainPodCheck(node: Node): Answer | undefined {

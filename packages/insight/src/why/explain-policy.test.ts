@@ -1,11 +1,6 @@
+import { type KubeObject, NETWORK_POLICIES, PODS, type Resource } from "@sagong/api";
 import type { NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { NETWORK_POLICIES, PODS } from "@sagong/api/resources";
-import {
-  namespaceObject,
-  podObject,
-  policyObject,
-} from "@sagong/network/network-policy/testing/objects";
+import { namespaceObject, podObject, policyObject } from "@sagong/network/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "./answer.js";
 import { whyOf } from "./testing/why-of.js";

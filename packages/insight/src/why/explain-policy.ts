@@ -2,16 +2,20 @@
  * Explains a network policy: which pods it applies to, what it allows, and who can reach these pods
  * with all policies together. Pure.
  */
+import { keyOf, keyText, NAMESPACES, NETWORK_POLICIES, NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { NAMESPACES, NETWORK_POLICIES, NODES, PODS } from "@sagong/api/resources";
-import { matchesLabels, selectorText } from "@sagong/api/selectors/label-selector";
-import { evaluatePolicies, type Known } from "@sagong/network/network-policy/plan/predict-decision";
-import { hasEnded, sharesItsNodesNetwork } from "@sagong/network/network-policy/plan/pod-facts";
-import { policyRules } from "@sagong/network/network-policy/plan/policy-rules";
-import { TrafficPlan } from "@sagong/network/network-policy/plan/traffic-plan";
-import type { PortRange, Protocol } from "@sagong/network/network-policy/plan/traffic-rules";
+import { matchesLabels, selectorText } from "@sagong/api/selectors";
+import {
+  evaluatePolicies,
+  hasEnded,
+  type Known,
+  policyRules,
+  type PortRange,
+  type Protocol,
+  sharesItsNodesNetwork,
+  TrafficPlan,
+} from "@sagong/network/network-policy/plan";
 import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";

@@ -3,7 +3,7 @@
  * largest consumers, and solutions. Pure.
  */
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
-import { ageOf } from "@sagong/api/printing/duration";
+import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble } from "./answer.js";
 import type { Facts, NodeRoom, PodUse, RoomSignal } from "./facts.js";
 import { amountText } from "./placement/amount-text.js";

@@ -1,9 +1,9 @@
 /** Explains why a Service does not respond. Pure. */
+import { ENDPOINT_SLICES, PODS } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { ageOf } from "@sagong/api/printing/duration";
-import { ENDPOINT_SLICES, PODS } from "@sagong/api/resources";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { selectorText } from "@sagong/api/selectors/label-selector";
+import { ageOf } from "@sagong/api/meta";
+import { selectorText } from "@sagong/api/selectors";
+import { hasEnded } from "@sagong/api/types";
 import { type Answer, counted, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainTargetPorts } from "./explain-target-ports.js";

@@ -1,12 +1,14 @@
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api/resource";
 import {
+  apiVersionOf,
+  type KubeObject,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
+  type Resource,
   STORAGE_CLASSES,
   VOLUME_SNAPSHOT_CLASSES as CLASSES,
   VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
   VOLUME_SNAPSHOTS as SNAPSHOTS,
-} from "@sagong/api/resources";
+} from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { whyOf } from "./testing/why-of.js";
 

@@ -2,16 +2,16 @@
  * Explains why a snapshot is not ready. Uses the rules of its controller
  * (controllers/volume-snapshot). Pure.
  */
-import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import type { VolumeSnapshot } from "@sagong/api/gen/snapshot-v1";
 import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   VOLUME_SNAPSHOT_CLASSES,
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
-} from "@sagong/api/resources";
-import { contentNameOf, DEFAULT_CLASS } from "@sagong/api/types/volume-snapshot-names";
+} from "@sagong/api";
+import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import type { VolumeSnapshot } from "@sagong/api/gen/snapshot-v1";
+import { contentNameOf, DEFAULT_CLASS } from "@sagong/api/types";
 import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";

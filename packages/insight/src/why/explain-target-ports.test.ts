@@ -1,5 +1,5 @@
+import { SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { SERVICES } from "@sagong/api/resources";
 import { describe, expect, it } from "vitest";
 import type { Listener } from "./facts.js";
 import { whyOf } from "./testing/why-of.js";

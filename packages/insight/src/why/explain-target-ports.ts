@@ -1,6 +1,6 @@
 /** Checks whether pods listen on the ports to which a Service sends connections. Pure. */
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { portsOf } from "@sagong/api/types/service-ports";
+import { portsOf } from "@sagong/api/types";
 import { type Answer, listed, nameOf, trouble } from "./answer.js";
 import type { Facts, Listener } from "./facts.js";
 

@@ -1,4 +1,3 @@
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
   CRON_JOBS,
@@ -6,6 +5,7 @@ import {
   DEPLOYMENTS,
   EVENTS,
   JOBS,
+  type KubeObject,
   NAMESPACES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
@@ -13,10 +13,11 @@ import {
   POD_DISRUPTION_BUDGETS,
   PODS,
   REPLICA_SETS,
+  type Resource,
   SERVICES,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import { podOf } from "@sagong/scheduler/testing/cluster-objects";
+} from "@sagong/api";
+import { podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { CRASHING, NODE, READY, object, ownedBy, pod, told } from "./testing/given-objects.js";
 import { whyOf } from "./testing/why-of.js";

@@ -2,8 +2,6 @@
  * Entry point: explains the state of any object. Pure. `Facts` describes how the required data is
  * read.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CRON_JOBS,
   DAEMON_SETS,
@@ -13,20 +11,22 @@ import {
   HTTP_ROUTES,
   INGRESSES,
   JOBS,
+  type KubeObject,
   NAMESPACES,
   NETWORK_POLICIES,
   NODES,
   PERSISTENT_VOLUME_CLAIMS,
   POD_DISRUPTION_BUDGETS,
   PODS,
+  qualifiedResource,
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
+  type Resource,
   SERVICES,
   STATEFUL_SETS,
   VOLUME_SNAPSHOTS,
-} from "@sagong/api/resources";
+} from "@sagong/api";
 import { type Answer } from "./answer.js";
-import { together } from "./similar-answers.js";
 import { explainAutoscaler } from "./explain-autoscaler.js";
 import { explainBudget } from "./explain-budget.js";
 import { explainClaim } from "./explain-claim.js";
@@ -40,6 +40,7 @@ import { explainService } from "./explain-service.js";
 import { explainSnapshot } from "./explain-snapshot.js";
 import type { Facts } from "./facts.js";
 import { explainPod } from "./pods/explain-pod.js";
+import { together } from "./similar-answers.js";
 import { explainDaemonSet } from "./workloads/explain-daemon-set.js";
 import { explainCronJob, explainJob } from "./workloads/explain-job.js";
 import {

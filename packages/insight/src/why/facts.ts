@@ -3,11 +3,16 @@
  * Missing data is recorded as open. The caller reads it and repeats the judgement. Judges therefore
  * need no I/O, and only relevant data is read. Pure.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
+import {
+  keyText,
+  type KubeObject,
+  type ObjectKey,
+  qualifiedResource,
+  type Resource,
+} from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import type { FieldChange } from "@sagong/api/patch/changed-fields";
-import { type KubeObject, keyText, type ObjectKey, type Resource } from "@sagong/api/resource";
-import type { Plugins } from "@sagong/scheduler/framework/plugin";
+import type { FieldChange } from "@sagong/api/patch";
+import type { Plugins } from "@sagong/scheduler/framework";
 
 export type Question =
   | {

@@ -2,8 +2,8 @@
  * Repeats a judgement until it needs no more data. Missing data is read between two rounds. Pure,
  * except for `read`.
  */
-import { loadDeviceSelectors } from "@sagong/api/cel/load-device-selectors";
-import { RESOURCE_SLICES } from "@sagong/api/resources";
+import { RESOURCE_SLICES } from "@sagong/api";
+import { loadDeviceSelectors } from "@sagong/api/cel";
 import { Facts, type FactsAbout, type Question, type Reply } from "./facts.js";
 
 /**

@@ -1,5 +1,5 @@
 /** Says how long ago something happened, without "0s ago". Pure. */
-import { humanDuration } from "@sagong/api/printing/duration";
+import { humanDuration } from "@sagong/api/meta";
 
 /** `5m ago`, or `just now` for less than a second. */
 export function agoText(ms: number): string {

@@ -2,15 +2,15 @@
  * Describes what a network policy allows. The text continues a sentence that begins with the
  * policy's name. Pure.
  */
-import { rangeText } from "@sagong/api/meta/ip-range";
-import { selectorText } from "@sagong/api/selectors/label-selector";
+import { rangeText } from "@sagong/api/meta";
+import { selectorText } from "@sagong/api/selectors";
 import type {
   Peer,
   PodSelection,
   PolicyRules,
   PortMatch,
   TrafficRule,
-} from "@sagong/network/network-policy/plan/traffic-rules";
+} from "@sagong/network/network-policy/plan";
 import { listed } from "./answer.js";
 
 export function policyText({ subjects, ingress, egress }: PolicyRules): string {

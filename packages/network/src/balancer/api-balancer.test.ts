@@ -5,8 +5,8 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type ClusterPki, openPki } from "@sagong/client/pki/pki";
-import { RestConnection } from "@sagong/client/rest/rest-connection";
+import { type ClusterPki, openPki } from "@sagong/client/pki";
+import { RestConnection } from "@sagong/client/rest";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { ApiBalancer, SERVER_NAME } from "./api-balancer.js";
 

@@ -9,7 +9,7 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type Clock, delay, type Logger } from "@sagong/base";
-import { deadline } from "@sagong/client/objects/deadline";
+import { deadline } from "@sagong/client/objects";
 import { isServerReady } from "./server-health.js";
 
 export interface ApiBalancerOptions {

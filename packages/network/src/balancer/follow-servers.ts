@@ -4,11 +4,11 @@
  * use another one.
  */
 import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { ENDPOINT_SLICES } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ENDPOINT_SLICES } from "@sagong/api/resources";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { replaceFile } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
 import type { ApiBalancer } from "./api-balancer.js";
 
 export interface FollowOptions {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request } from "node:https";
 import type { Clock } from "@sagong/base";
-import { deadline } from "@sagong/client/objects/deadline";
+import { deadline } from "@sagong/client/objects";
 
 const ANSWER_MS = 2_000;
 

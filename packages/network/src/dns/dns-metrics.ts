@@ -14,7 +14,7 @@ import {
   PROMETHEUS_TEXT,
 } from "@sagong/base";
 import { registerProcessMetrics } from "@sagong/base/real";
-import type { ListeningServer } from "@sagong/client/controller/listening-server";
+import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
 import { serveAnswers } from "../proxy/health/http-responses.js";
 import type { Query } from "./query.js";

@@ -1,10 +1,9 @@
 /** Finds the objects for DNS records in informers. */
+import { ENDPOINT_SLICES, PODS, SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ENDPOINT_SLICES, PODS, SERVICES } from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_NAMESPACE, BY_SERVICE } from "@sagong/client/controller/informer-indexes";
-import type { IndexDefinition } from "@sagong/client/informer/object-index";
+import { BY_NAMESPACE, BY_SERVICE, type ControllerContext } from "@sagong/client/controller";
+import type { IndexDefinition } from "@sagong/client/informer";
 import { addressesOf } from "./zone/cluster-zone.js";
 import type { Directory } from "./zone/directory.js";
 import { reverseName } from "./zone/reverse-name.js";

@@ -1,4 +1,4 @@
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
+import { ipFamilyOf } from "@sagong/api/meta";
 
 export interface SocketAddress {
   readonly host: string;

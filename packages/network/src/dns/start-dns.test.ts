@@ -1,16 +1,16 @@
 import { createSocket } from "node:dgram";
+import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { Resolver } from "node:dns/promises";
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { ENDPOINT_SLICES, NAMESPACES, SERVICES } from "@sagong/api/resources";
+import { ENDPOINT_SLICES, NAMESPACES, SERVICES } from "@sagong/api";
+import { SERVICE_LABEL } from "@sagong/api/kinds";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { framed, MessageFrames } from "./message-frames.js";
-import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 import { type SocketAddress, socketAddressText } from "./socket-address.js";
+import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
 const namespace = "default";

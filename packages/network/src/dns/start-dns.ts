@@ -1,7 +1,10 @@
 /** Starts a DNS server for the names in a cluster. Queries for all other names are forwarded. */
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { PublishedService } from "@sagong/client/controller/published-service";
+import {
+  type ComponentDependencies,
+  ControllerContext,
+  PublishedService,
+  type RunningComponent,
+} from "@sagong/client/controller";
 import { DnsMetrics } from "./dns-metrics.js";
 import { informerDirectory } from "./informer-directory.js";
 import { DnsListener } from "./listener.js";

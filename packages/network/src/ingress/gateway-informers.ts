@@ -1,25 +1,30 @@
 /** Gateways and routes from informers, and their status. */
-import { isApiError } from "@sagong/api/api-status";
-import type { Gateway, GatewayClass, HTTPRoute } from "@sagong/api/gen/gateway-v1";
-import { isServed, type KubeObject, keyOf, keyText } from "@sagong/api/resource";
 import {
   GATEWAY_CLASSES,
   GATEWAYS,
   HTTP_ROUTES,
+  isApiError,
+  isServed,
+  keyOf,
+  keyText,
+  type KubeObject,
   NAMESPACES,
   REFERENCE_GRANTS,
   SECRETS,
   SERVICES,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import type { Gateway, GatewayClass, HTTPRoute } from "@sagong/api/gen/gateway-v1";
+import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import { delay, errorText } from "@sagong/base";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { createMissing } from "@sagong/client/controller/create-and-delete";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import { condition, gatewayStatus, merged, routeStatus } from "./routes/gateway-conditions.js";
-import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
-import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
+import {
+  type ControllerContext,
+  createMissing,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 import { usesPatterns } from "./routes/convert-http-route.js";
+import { condition, gatewayStatus, merged, routeStatus } from "./routes/gateway-conditions.js";
+import { type GatewayPlan, planGateways } from "./routes/gateway-routes.js";
 import { loadPatternCompiler, type PatternCompiler } from "./routes/regular-expression.js";
 
 export const TLS_SECRETS = { fieldSelector: "type=kubernetes.io/tls" };

@@ -1,23 +1,24 @@
 /** Writes the addresses to the status of ingresses, warns of their foreign annotations, and maintains our IngressClass. */
-import { isApiError } from "@sagong/api/api-status";
+import { INGRESS_CLASSES, INGRESSES, isApiError, keyOf, keyText, SERVICES } from "@sagong/api";
 import type { Ingress, IngressLoadBalancerIngress } from "@sagong/api/gen/networking-v1";
-import { foreignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
 import {
   CONTROLLER_NAME,
-  defaultIngressClassOf,
   DEFAULT_CLASS_ANNOTATION,
+  defaultIngressClassOf,
+  foreignSettings,
   isOurIngress,
-} from "@sagong/api/kinds/networking/ingress-class";
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api/resources";
-import type { Controller, ControllerContext } from "@sagong/client/controller/controller-context";
-import type { PublishedService } from "@sagong/client/controller/published-service";
-import { createMissing } from "@sagong/client/controller/create-and-delete";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
+} from "@sagong/api/kinds";
+import { ipFamilyOf } from "@sagong/api/meta";
+import {
+  type Controller,
+  type ControllerContext,
+  createMissing,
+  EventRecorder,
+  type PublishedService,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
 
 export const CLASS_NAME = "sagong";
 /** Key for the IngressClass in the queue. No ingress can have this key. */

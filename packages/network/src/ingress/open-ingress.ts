@@ -2,12 +2,14 @@
  * The parts that every process of an ingress has: routes, endpoints and certificates from
  * informers, and the connections of clients.
  */
+import { SECRETS } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { SECRETS } from "@sagong/api/resources";
-import type { ComponentDependencies } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { PublishedService } from "@sagong/client/controller/published-service";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import {
+  type ComponentDependencies,
+  ControllerContext,
+  PublishedService,
+} from "@sagong/client/controller";
+import type { KeyPair } from "@sagong/client/pki";
 import { GatewayInformers, servesGateways, TLS_SECRETS } from "./gateway-informers.js";
 import { Certificates } from "./http/certificates.js";
 import { ConnectionPool } from "./http/connection-pool.js";

@@ -1,18 +1,17 @@
 /** Routes and endpoints of the cluster, from informers. */
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { allowsExternalBackends } from "@sagong/api/kinds/networking/external-backends";
-import { isOurIngress } from "@sagong/api/kinds/networking/ingress-class";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
 import {
   ENDPOINT_SLICES,
   INGRESS_CLASSES,
   INGRESSES,
+  keyOf,
+  keyText,
+  type KubeObject,
   NAMESPACES,
   SERVICES,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import { allowsExternalBackends, isOurIngress, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Clock } from "@sagong/base";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_LABEL, labelKey } from "@sagong/client/controller/informer-indexes";
+import { BY_LABEL, type ControllerContext, labelKey } from "@sagong/client/controller";
 import type { GatewayInformers } from "./gateway-informers.js";
 import { type CertificateUse, certificatesOf } from "./routes/certificate-use.js";
 import { ingressRoutes } from "./routes/ingress-routes.js";

@@ -1,11 +1,7 @@
 import { createServer } from "node:http";
+import { GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { GATEWAYS, HTTP_ROUTES, INGRESS_CLASSES, INGRESSES, SERVICES } from "@sagong/api/resources";
-import {
-  type IngressCluster,
-  openIngressCluster,
-  ruleTo,
-} from "@sagong/orchestrator/testing/ingress-cluster";
+import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 let cluster: IngressCluster;

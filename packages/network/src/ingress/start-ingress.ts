@@ -4,7 +4,7 @@
  */
 import { networkInterfaces } from "node:os";
 import { errorText } from "@sagong/base";
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
+import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
 import { selfSignedPair } from "./http/certificates.js";
 import { IngressStatus } from "./ingress-status.js";
 import { openIngress } from "./open-ingress.js";

@@ -1,9 +1,9 @@
+import { NETWORK_POLICIES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NETWORK_POLICIES, PODS } from "@sagong/api/resources";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Nftables } from "../nftables/nftables.js";
 import {

@@ -7,13 +7,23 @@
  * I1 Nothing is written to the kernel before all policies, pods and namespaces are known.
  * I2 After a refused transaction the whole table is created again.
  */
+import {
+  keyOf,
+  keyText,
+  type KubeObject,
+  NAMESPACES,
+  NETWORK_POLICIES,
+  PODS,
+  type Resource,
+} from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText, type KubeObject, type Resource } from "@sagong/api/resource";
-import { NAMESPACES, NETWORK_POLICIES, PODS } from "@sagong/api/resources";
 import { errorText, Mutex } from "@sagong/base";
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
+import {
+  type ComponentDependencies,
+  ControllerContext,
+  type RunningComponent,
+  WorkQueue,
+} from "@sagong/client/controller";
 import { Nftables } from "../nftables/nftables.js";
 import { PolicyTable } from "./nftables/enforce-policies.js";
 import { TrafficPlan } from "./plan/traffic-plan.js";

@@ -2,10 +2,10 @@
  * The nodes that a proxy serves. All nodes on one machine share its network, so the pods of each of
  * them are local.
  */
+import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import type { Informer } from "@sagong/client/informer/informer";
+import type { ControllerContext } from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { ProxyNode } from "./plan/plan-service.js";
 import type { NodeNetwork } from "./service-proxy.js";
 

@@ -5,16 +5,19 @@
  *
  *   change ──▶ mark service ──GATHER──▶ plan ──▶ differences ──▶ proxy, health check ports
  */
+import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ENDPOINT_SLICES, SERVICES } from "@sagong/api/resources";
-import { TRIGGER_TIME } from "@sagong/api/types/endpoints-trigger-time";
+import { TRIGGER_TIME } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { BY_SERVICE, serviceKeyOf } from "@sagong/client/controller/informer-indexes";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import type { Informer } from "@sagong/client/informer/informer";
+import {
+  BY_SERVICE,
+  type ControllerContext,
+  EventRecorder,
+  referenceTo,
+  serviceKeyOf,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { HealthCheck } from "./health/health-check-ports.js";
 import type { ProxyHealth } from "./health/proxy-health.js";
 import type { OnDemandTraffic } from "./on-demand/on-demand-traffic.js";

@@ -1,5 +1,5 @@
 /** Remembers the planned rules of each service, so that a proxy only gets the differences. Pure. */
-import { equalTrees } from "@sagong/api/patch/json-tree";
+import { equalTrees } from "@sagong/api/codec";
 import { ruleKey, type ServiceRule } from "./service-rule.js";
 
 export class ServiceChangeTracker {

@@ -1,8 +1,8 @@
-import { ENDPOINT_SLICES, EVENTS, NODES, SERVICES } from "@sagong/api/resources";
+import { ENDPOINT_SLICES, EVENTS, NODES, SERVICES } from "@sagong/api";
 import { type Clock, MetricsRegistry, seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type ProxyOptions, type RunningProxy, startProxy } from "./start-proxy.js";
 

@@ -4,10 +4,14 @@
  */
 import { MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
-import { type FlagTexts, ZPages } from "@sagong/client/controller/zpages";
-import type { ListeningServer } from "@sagong/client/controller/listening-server";
+import {
+  type ComponentDependencies,
+  ControllerContext,
+  type FlagTexts,
+  type ListeningServer,
+  type RunningComponent,
+  ZPages,
+} from "@sagong/client/controller";
 import type { SocketAddress } from "../dns/socket-address.js";
 import { HealthCheckPorts } from "./health/health-check-ports.js";
 import { type HttpAnswer, serveAnswers } from "./health/http-responses.js";

@@ -1,15 +1,15 @@
 /** Options of a node agent, and what it gets from its process: the API, a runtime, time and a logger. */
 import type { Clock, Logger, MetricsRegistry, Random } from "@sagong/base";
-import type { FlagTexts } from "@sagong/client/controller/zpages";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import type { FlagTexts } from "@sagong/client/controller";
 import type { DockerConfig } from "../images/registry-client/credentials.js";
 import type { RegistrySettings } from "../images/registry-client/registry-settings.js";
 import type { NodeNetworkOptions } from "./network/node-network.js";
 import type { ImageVerification } from "./pod/images/verification-policy.js";
 import type { EvictionOptions } from "./pressure/eviction-manager.js";
 import type { Signals } from "./pressure/node-pressure.js";
-import type { HostProcessPolicy } from "./runtime/runtime-kind.js";
 import type { ContainerRuntime } from "./runtime/runtime.js";
+import type { HostProcessPolicy } from "./runtime/runtime-kind.js";
 import type { AgentServerOptions } from "./server/agent-server.js";
 
 export interface NodeAgentOptions {

@@ -13,7 +13,7 @@
  */
 import { resolve } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { PodCheckResult } from "@sagong/api/types/pod-check";
+import type { PodCheckResult } from "@sagong/api/types";
 import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
 import { Heartbeat } from "./node-status/heartbeat.js";

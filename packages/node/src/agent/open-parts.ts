@@ -1,9 +1,9 @@
 /** Creates the parts of an agent and connects them. The agent (agent.ts) starts and closes them. */
+import { NODES, PODS, SERVICES } from "@sagong/api";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
-import { NODES, PODS, SERVICES } from "@sagong/api/resources";
 import type { MetricsRegistry } from "@sagong/base";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { Informer } from "@sagong/client/informer/informer";
+import { EventRecorder } from "@sagong/client/controller";
+import { Informer } from "@sagong/client/informer";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
 import { NodeDevices } from "./devices/node-devices.js";
 import { NodeNetwork } from "./network/node-network.js";

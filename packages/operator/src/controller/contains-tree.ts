@@ -1,5 +1,5 @@
 /** Compares a wanted object with the one in the cluster. Pure. */
-import { fieldOf, isTree } from "@sagong/api/patch/json-tree";
+import { fieldOf, isTree } from "@sagong/api/codec";
 
 /**
  * Whether `actual` has all values of `wanted`. It may have more fields, which the server or others have set. Lists must

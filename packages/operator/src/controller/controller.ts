@@ -1,5 +1,5 @@
 /** Defines a controller: a function that makes the cluster as an object wants it. */
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import type { Kind } from "../kind/kind.js";
 import { runControllers, type RunOptions } from "../run/run-controllers.js";
 import { type KnownKind, type KnownKinds, type OtherKind, resourceOf } from "./owned-kinds.js";

@@ -1,4 +1,26 @@
 /** Kinds that a controller can own or read by their name alone. */
+import {
+  CONFIG_MAPS,
+  CRON_JOBS,
+  DAEMON_SETS,
+  DEPLOYMENTS,
+  HORIZONTAL_POD_AUTOSCALERS,
+  INGRESSES,
+  JOBS,
+  type KubeObject,
+  LIMIT_RANGES,
+  NAMESPACES,
+  NETWORK_POLICIES,
+  PERSISTENT_VOLUME_CLAIMS,
+  POD_DISRUPTION_BUDGETS,
+  PODS,
+  type Resource,
+  RESOURCE_QUOTAS,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+  SERVICES,
+  STATEFUL_SETS,
+} from "@sagong/api";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
@@ -15,27 +37,6 @@ import type {
 } from "@sagong/api/gen/core-v1";
 import type { Ingress, NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import {
-  CONFIG_MAPS,
-  CRON_JOBS,
-  DAEMON_SETS,
-  DEPLOYMENTS,
-  HORIZONTAL_POD_AUTOSCALERS,
-  INGRESSES,
-  JOBS,
-  LIMIT_RANGES,
-  NAMESPACES,
-  NETWORK_POLICIES,
-  PERSISTENT_VOLUME_CLAIMS,
-  POD_DISRUPTION_BUDGETS,
-  PODS,
-  RESOURCE_QUOTAS,
-  SECRETS,
-  SERVICE_ACCOUNTS,
-  SERVICES,
-  STATEFUL_SETS,
-} from "@sagong/api/resources";
 
 /** Kubernetes' kinds by name. */
 export interface KnownKinds {

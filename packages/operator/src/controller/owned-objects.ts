@@ -6,20 +6,19 @@
  * OO2 A write is visible to the next read, even if the watch has not reported it yet.
  * OO3 No request is sent for an object that is already as wanted.
  */
-import { ifFound } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
-import { apiVersionOf, type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { BY_CONTROLLER } from "@sagong/client/controller/informer-indexes";
-import { MutationCache } from "@sagong/client/controller/mutation-cache";
+import { apiVersionOf, ifFound, keyOf, keyText, type KubeObject, type Resource } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import {
+  BY_CONTROLLER,
+  type ControllerContext,
   controllerOf,
   controllerRef,
   hashText,
   isGoing,
-} from "@sagong/client/controller/owner-reference";
-import type { Informer } from "@sagong/client/informer/informer";
-import { readinessOf } from "@sagong/client/objects/readiness";
+  MutationCache,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
+import { readinessOf } from "@sagong/client/objects";
 import { containsTree } from "./contains-tree.js";
 
 /** Label of owned objects. Its value is the name of their controller. */

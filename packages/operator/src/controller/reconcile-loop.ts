@@ -9,24 +9,24 @@
  * RL2 The controller's own writes do not start another run.
  * RL3 Owned objects are deleted only after a run that has named all of them.
  */
-import { isApiError } from "@sagong/api/api-status";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
+import { isApiError, keyOf, keyText, type KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import { errorText, parseDurationMs, type Timer } from "@sagong/base";
-import type {
-  Controller as ControlLoop,
-  ControllerContext,
-} from "@sagong/client/controller/controller-context";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { MutationCache } from "@sagong/client/controller/mutation-cache";
-import { isGoing, referenceTo } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { Informer } from "@sagong/client/informer/informer";
+import {
+  type Controller as ControlLoop,
+  type ControllerContext,
+  type EventRecorder,
+  isGoing,
+  MutationCache,
+  referenceTo,
+  WorkQueue,
+  writeStatus,
+} from "@sagong/client/controller";
+import type { Informer } from "@sagong/client/informer";
 import type { Controller, Duration, Outcome } from "./controller.js";
 import { nextStatus, type ObjectStatus, type ReportedCondition } from "./next-status.js";
-import { OwnedObjects } from "./owned-objects.js";
 import { resourceOf } from "./owned-kinds.js";
+import { OwnedObjects } from "./owned-objects.js";
 import { RunTools } from "./run-tools.js";
 
 interface WithStatus extends KubeObject {

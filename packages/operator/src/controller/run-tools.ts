@@ -1,11 +1,10 @@
 /** The functions that `reconcile` and `cleanup` get, for one run with one object. */
-import { ifFound } from "@sagong/api/api-status";
+import { ifFound, type KubeObject, type Resource } from "@sagong/api";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import type { Clock } from "@sagong/base";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { readinessOf } from "@sagong/client/objects/readiness";
+import type { ObjectClient } from "@sagong/client";
+import type { EventRecorder } from "@sagong/client/controller";
+import { readinessOf } from "@sagong/client/objects";
 import type { Owned, Tools } from "./controller.js";
 import type { ReportedCondition } from "./next-status.js";
 import { type KnownKind, type OtherKind, resourceOf } from "./owned-kinds.js";

@@ -2,13 +2,13 @@
  * Defines a custom resource: one schema gives the TypeScript types of its objects and the
  * CustomResourceDefinition.
  */
+import type { KubeObject, Resource } from "@sagong/api";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
   JSONSchemaProps,
 } from "@sagong/api/gen/apiextensions-v1";
 import type { Condition, ObjectMeta } from "@sagong/api/gen/meta-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import { objectSchema, withRules } from "./field-schema.js";
 import {
   type AnyVersion,

@@ -1,6 +1,6 @@
 /** Older versions of a kind, which clients may still use. Objects are stored in the latest one. Pure. */
+import type { KubeObject } from "@sagong/api";
 import type { CustomResourceDefinitionVersion } from "@sagong/api/gen/apiextensions-v1";
-import type { KubeObject } from "@sagong/api/resource";
 import type { SchemaValue } from "./kind.js";
 import type { Shape } from "./shape.js";
 import type { StandardSchema } from "./standard-schema.js";

@@ -2,8 +2,8 @@
  * Accepts schemas of other libraries, by the interface "Standard JSON Schema" (standardschema.dev), and converts their
  * JSON schema (draft 2020-12) to the structural form that Kubernetes requires. Pure.
  */
+import { isTree, type Tree } from "@sagong/api/codec";
 import type { JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
-import { isTree, type Tree } from "@sagong/api/patch/json-tree";
 
 /** A schema of zod 4.2, ArkType 2.1.28, valibot with `toStandardJsonSchema()`, or later versions. */
 export interface StandardSchema<Output = unknown> {

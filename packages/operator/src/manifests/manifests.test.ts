@@ -1,5 +1,5 @@
+import type { KubeObject } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import type { KubeObject } from "@sagong/api/resource";
 import { expect, it } from "vitest";
 import { controller, kind } from "../index.js";
 import { manifests } from "./manifests.js";

@@ -1,9 +1,9 @@
 /** The manifests that install controllers in a cluster. Pure. */
+import type { KubeObject } from "@sagong/api";
 import type { WebhookClientConfig } from "@sagong/api/gen/admissionregistration-v1";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
-import type { KubeObject } from "@sagong/api/resource";
 import type { Controller } from "../controller/controller.js";
 import { webhookService } from "../webhooks/run-webhooks.js";
 import {

@@ -1,8 +1,7 @@
 /** The least rights that controllers need, from the kinds that they declare. Pure. */
+import { EVENTS, LEASES, type Resource, SECRETS } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import type { Resource } from "@sagong/api/resource";
-import { EVENTS, LEASES, SECRETS } from "@sagong/api/resources";
+import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import type { Controller } from "../controller/controller.js";
 import { resourceOf } from "../controller/owned-kinds.js";
 import { MUTATING, VALIDATING, webhooksOf } from "../webhooks/webhook-configurations.js";

@@ -2,13 +2,11 @@
 import { hostname } from "node:os";
 import { type LogLevel, MetricsRegistry, seededRandom } from "@sagong/base";
 import { randomSeed, realClock, registerProcessMetrics, streamLogger } from "@sagong/base/real";
-import { findKubeconfig } from "@sagong/client/rest/find-kubeconfig";
-import { RestConnection } from "@sagong/client/rest/rest-connection";
-import { RestObjectClient } from "@sagong/client/rest/rest-object-client";
+import { findKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
 import type { Controller } from "../controller/controller.js";
+import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.js";
 import { runWebhooks } from "../webhooks/run-webhooks.js";
 import { hasWebhooks } from "../webhooks/webhook-configurations.js";
-import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.js";
 import { recordedRuns } from "./recorded-runs.js";
 import { serveHealth } from "./serve-health.js";
 import { startControllers } from "./start-controllers.js";

@@ -1,11 +1,7 @@
 /** Serves the health and metrics of a process with controllers over HTTP, for probes and Prometheus. */
 import { createServer } from "node:http";
 import { type MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
-import {
-  type ListenAddress,
-  listening,
-  type ListeningServer,
-} from "@sagong/client/controller/listening-server";
+import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
 
 const HEALTH: readonly (string | undefined)[] = ["/healthz", "/livez", "/readyz"];
 

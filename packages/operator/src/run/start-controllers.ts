@@ -1,13 +1,13 @@
 /** Starts controllers with given dependencies: for programs, tests and simulations. */
-import type { KubeObject } from "@sagong/api/resource";
-import type { ComponentDependencies } from "@sagong/client/controller/component";
-import { ControllerContext } from "@sagong/client/controller/controller-context";
+import type { KubeObject } from "@sagong/api";
 import {
+  type ComponentDependencies,
+  ControllerContext,
+  EventRecorder,
   type PreparedComponent,
+  runWithoutElection,
   startElectedComponent,
-} from "@sagong/client/controller/elected-component";
-import { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { runWithoutElection } from "@sagong/client/controller/run-without-election";
+} from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
 import { ReconcileLoop } from "../controller/reconcile-loop.js";
 

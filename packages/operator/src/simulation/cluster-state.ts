@@ -1,7 +1,6 @@
 /** Compares the results of two runs of an operator. Pure. */
-import { isTree } from "@sagong/api/patch/json-tree";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { writeJson } from "@sagong/api/codec/json";
+import { keyOf, keyText, type KubeObject } from "@sagong/api";
+import { isTree, writeJson } from "@sagong/api/codec";
 
 /** Values by their path, such as `Service default/docs: spec.ports`. */
 export type ClusterState = ReadonlyMap<string, string>;

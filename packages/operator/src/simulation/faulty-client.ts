@@ -2,15 +2,18 @@
  * A connection to the API server that loses requests and answers, is late, and shows old states. After a crash of its
  * process, no call returns, so that nothing behind an `await` runs any more.
  */
-import { ApiError, ifFound } from "@sagong/api/api-status";
 import {
-  type KubeObject,
+  ApiError,
+  EVENTS,
+  ifFound,
   keyOf,
   keyText,
+  type KubeObject,
   type ObjectKey,
+  type ObjectList,
   type Resource,
-} from "@sagong/api/resource";
-import { EVENTS } from "@sagong/api/resources";
+  type WatchEvent,
+} from "@sagong/api";
 import { type Clock, delay } from "@sagong/base";
 import type {
   CreateOptions,
@@ -23,8 +26,7 @@ import type {
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "@sagong/client/object-client";
-import type { ObjectList, WatchEvent } from "@sagong/api/resource";
+} from "@sagong/client";
 import type { Faults } from "./faults.js";
 
 export interface Write {

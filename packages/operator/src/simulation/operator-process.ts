@@ -1,6 +1,6 @@
 /** A process of the simulated operator. It can crash at any moment, and leaves nothing behind. */
 import { type Clock, createLogger, type Random, type Timer } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { Controller } from "../controller/controller.js";
 import { type RunningControllers, startControllers } from "../run/start-controllers.js";
 import type { Faults } from "./faults.js";

@@ -9,12 +9,10 @@
  * SI4 Nothing is left of deleted objects.
  * SI5 A generated value, such as a password, is never replaced.
  */
-import type { KubeObject } from "@sagong/api/resource";
-import { changedFields } from "@sagong/api/patch/changed-fields";
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
-import { keyText } from "@sagong/api/resource";
+import { keyText, type KubeObject } from "@sagong/api";
+import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { randomBelow } from "@sagong/base";
-import { elapse } from "@sagong/insight/fork/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import type { Controller } from "../controller/controller.js";
 import { type ClusterState, differences, isGenerated, stateOf } from "./cluster-state.js";
 import type { Write } from "./faulty-client.js";

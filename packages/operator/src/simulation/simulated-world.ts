@@ -1,9 +1,16 @@
 /** A control plane in virtual time with the simulated operator and its user. */
-import { ifFound } from "@sagong/api/api-status";
-import { apiVersionOf, type KubeObject, keyOf, keyText, type Resource } from "@sagong/api/resource";
-import { NAMESPACES, NODES } from "@sagong/api/resources";
+import {
+  apiVersionOf,
+  ifFound,
+  keyOf,
+  keyText,
+  type KubeObject,
+  NAMESPACES,
+  NODES,
+  type Resource,
+} from "@sagong/api";
 import { type Random, seededRandom } from "@sagong/base";
-import { ClusterFork } from "@sagong/insight/fork/cluster-fork";
+import { ClusterFork } from "@sagong/insight/fork";
 import type { Controller } from "../controller/controller.js";
 import { resourceOf } from "../controller/owned-kinds.js";
 import { type ClusterState, stateOf } from "./cluster-state.js";

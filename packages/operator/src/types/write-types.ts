@@ -1,7 +1,6 @@
 /** Writes the TypeScript types of kinds that others have defined. Pure. */
+import { isTree, writeJson } from "@sagong/api/codec";
 import type { CustomResourceDefinition, JSONSchemaProps } from "@sagong/api/gen/apiextensions-v1";
-import { isTree } from "@sagong/api/patch/json-tree";
-import { writeJson } from "@sagong/api/codec/json";
 
 /** Returns a module with an interface for the objects of each kind, and a constant that names the kind. */
 export function writeTypes(definitions: readonly CustomResourceDefinition[]): string {

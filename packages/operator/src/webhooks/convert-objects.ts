@@ -1,6 +1,6 @@
 /** Answers the API server's requests to convert objects between the versions of a kind. Pure. */
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import type { Controller } from "../controller/controller.js";
 

@@ -1,7 +1,6 @@
 /** Answers the API server's questions about new and changed objects with an author's functions. */
-import type { KubeObject } from "@sagong/api/resource";
-import { writeJson } from "@sagong/api/codec/json";
-import { equalTrees, type Tree } from "@sagong/api/patch/json-tree";
+import type { KubeObject } from "@sagong/api";
+import { equalTrees, type Tree, writeJson } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import type { Controller } from "../controller/controller.js";
 

@@ -2,13 +2,12 @@
  * Serves webhooks in a pod. All replicas have the same certificate, from a secret that the first one creates. The
  * webhook configurations trust its authority.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { ifFound, isApiError, SECRETS } from "@sagong/api";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import { SECRETS } from "@sagong/api/resources";
+import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import type { ListenAddress, ListeningServer } from "@sagong/client/controller/listening-server";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import type { ListenAddress, ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
 import { currentCertificates, type WebhookCertificates } from "./webhook-certificates.js";
 import { MUTATING, VALIDATING, webhooksOf } from "./webhook-configurations.js";

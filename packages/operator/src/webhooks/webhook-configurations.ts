@@ -1,11 +1,11 @@
 /** The manifests that make an API server ask the webhooks of controllers. Pure. */
+import type { Resource } from "@sagong/api";
 import type {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
   WebhookClientConfig,
 } from "@sagong/api/gen/admissionregistration-v1";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
-import type { Resource } from "@sagong/api/resource";
 import type { Controller } from "../controller/controller.js";
 
 const GROUP = "admissionregistration.k8s.io";

@@ -1,14 +1,9 @@
 /** Serves the webhooks of controllers over HTTPS. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { isTree } from "@sagong/api/patch/json-tree";
+import { isTree, readJson, writeJson } from "@sagong/api/codec";
 import { errorText, type Logger } from "@sagong/base";
-import {
-  type ListenAddress,
-  listening,
-  type ListeningServer,
-} from "@sagong/client/controller/listening-server";
+import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
 import { convertObjects } from "./convert-objects.js";
 import {

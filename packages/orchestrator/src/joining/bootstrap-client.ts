@@ -1,12 +1,10 @@
 /** Requests of a machine with a bootstrap token, before it is part of the cluster. */
-import { ifFound } from "@sagong/api/api-status";
-import { removeNodeCommand } from "@sagong/api/meta/remove-node-command";
-import { CONFIG_MAPS, NODES } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { deadline } from "@sagong/client/objects/deadline";
-import { type BootstrapToken, parseBootstrapToken } from "@sagong/client/pki/bootstrap-token";
-import type { Kubeconfig } from "@sagong/client/rest/kubeconfig";
-import { RestConnection } from "@sagong/client/rest/rest-connection";
+import { CONFIG_MAPS, ifFound, NODES } from "@sagong/api";
+import { removeNodeCommand } from "@sagong/api/meta";
+import type { ObjectClient } from "@sagong/client";
+import { deadline } from "@sagong/client/objects";
+import { type BootstrapToken, parseBootstrapToken } from "@sagong/client/pki";
+import { type Kubeconfig, RestConnection } from "@sagong/client/rest";
 import type { ClusterInfo } from "./cluster-info.js";
 import {
   type ClusterSettings,

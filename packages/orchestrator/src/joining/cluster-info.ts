@@ -3,9 +3,9 @@
  * machines that only have a bootstrap token (kubeadm). Pure.
  */
 import { createHash, timingSafeEqual, X509Certificate } from "node:crypto";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { type BootstrapToken, clusterInfoSignature } from "@sagong/client/pki/bootstrap-token";
+import { type BootstrapToken, clusterInfoSignature } from "@sagong/client/pki";
 import { stringify } from "yaml";
 
 export const CLUSTER_INFO = { namespace: "kube-public", name: "cluster-info" } as const;

@@ -2,7 +2,7 @@
  * Cluster settings that nodes need. They are stored in the config maps that kubeadm and other tools
  * use: `kubeadm-config` (address ranges) and `kubelet-config` (DNS) in kube-system. Pure.
  */
-import { KUBERNETES_YAML, parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { KUBERNETES_YAML, parseKubernetesYaml } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
 import { KUBERNETES_VERSION } from "@sagong/base";
 import { stringify } from "yaml";

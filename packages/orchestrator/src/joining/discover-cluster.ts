@@ -5,12 +5,12 @@
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
+import { CONFIG_MAPS } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS } from "@sagong/api/resources";
 import { type Clock, delay, errorText, hasCode } from "@sagong/base";
-import { deadline } from "@sagong/client/objects/deadline";
-import type { BootstrapToken } from "@sagong/client/pki/bootstrap-token";
-import { resourcePath } from "@sagong/client/rest/rest-path";
+import { deadline } from "@sagong/client/objects";
+import type { BootstrapToken } from "@sagong/client/pki";
+import { resourcePath } from "@sagong/client/rest";
 import {
   authorityHash,
   checkSignature,

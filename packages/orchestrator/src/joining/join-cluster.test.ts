@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { expect, it } from "vitest";
 import { writeClusterInfo } from "./cluster-info.js";
 import { joinCluster, writeAccess } from "./join-cluster.js";

@@ -6,11 +6,13 @@
 import { randomUUID, X509Certificate } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
 import type { Clock } from "@sagong/base";
-import { writeKubeconfig } from "@sagong/client/pki/kubeconfig-file";
-import type { KeyPair } from "@sagong/client/pki/pki";
-import { type Kubeconfig, loadKubeconfig } from "@sagong/client/rest/kubeconfig";
-import { RestConnection } from "@sagong/client/rest/rest-connection";
-import { RestObjectClient } from "@sagong/client/rest/rest-object-client";
+import { type KeyPair, writeKubeconfig } from "@sagong/client/pki";
+import {
+  type Kubeconfig,
+  loadKubeconfig,
+  RestConnection,
+  RestObjectClient,
+} from "@sagong/client/rest";
 import { checkName, connectionTo, fetchSettings, serverAt, tokenOf } from "./bootstrap-client.js";
 import { authorityHash, type ClusterInfo } from "./cluster-info.js";
 import { discoverCluster } from "./discover-cluster.js";

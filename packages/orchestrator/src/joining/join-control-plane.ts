@@ -2,11 +2,10 @@
  * Collects the data that a machine needs to join the control plane: its address, the cluster's
  * settings and the keys. Changes nothing in the cluster or on this machine.
  */
-import { isApiError } from "@sagong/api/api-status";
-import { KEYS_PATH, type ControlPlaneSecrets } from "@sagong/apiserver/server/join-control-plane";
-import { createBoxReader, type SealedBox } from "@sagong/client/pki/sealed-box";
-import { RestConnection } from "@sagong/client/rest/rest-connection";
-import { RestObjectClient } from "@sagong/client/rest/rest-object-client";
+import { isApiError } from "@sagong/api";
+import { type ControlPlaneSecrets, KEYS_PATH } from "@sagong/apiserver";
+import { createBoxReader, type SealedBox } from "@sagong/client/pki";
+import { RestConnection, RestObjectClient } from "@sagong/client/rest";
 import { checkName, connectionTo, fetchSettings, serverAt, tokenOf } from "./bootstrap-client.js";
 import type { ClusterSettings } from "./cluster-settings.js";
 import { type DiscoveryDependencies, discoverCluster } from "./discover-cluster.js";

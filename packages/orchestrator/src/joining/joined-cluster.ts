@@ -4,10 +4,10 @@
  * the cluster's settings.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import { replaceFile } from "@sagong/base/real";
+import type { KeyPair } from "@sagong/client/pki";
 import type { ClusterSettings } from "./cluster-settings.js";
 import { JoinError } from "./join-error.js";
 

@@ -3,10 +3,9 @@
  * is that of one machine. This machine may be off, removed, or at another address since.
  */
 import { isIP } from "node:net";
-import { ifFound } from "@sagong/api/api-status";
-import { CONFIG_MAPS, ENDPOINT_SLICES } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { API_SERVERS, serversOf } from "@sagong/network/balancer/follow-servers";
+import { CONFIG_MAPS, ENDPOINT_SLICES, ifFound } from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
+import { API_SERVERS, serversOf } from "@sagong/network/balancer";
 import { CLUSTER_INFO, type ClusterInfo, readClusterInfo } from "./cluster-info.js";
 import { KUBEADM_CONFIG, KUBELET_CONFIG, readSettings } from "./cluster-settings.js";
 import { publishCluster } from "./publish-cluster.js";

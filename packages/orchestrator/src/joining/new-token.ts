@@ -4,15 +4,8 @@
  */
 import { randomInt } from "node:crypto";
 import type { Secret } from "@sagong/api/gen/core-v1";
-import {
-  JOINING_CONTROL_PLANES,
-  JOINING_NODES,
-} from "@sagong/apiserver/authorization/defaults/bootstrap-token-roles";
-import {
-  BOOTSTRAP_NAMESPACE,
-  BOOTSTRAP_TOKEN_TYPE,
-  bootstrapSecretName,
-} from "@sagong/client/pki/bootstrap-token";
+import { JOINING_CONTROL_PLANES, JOINING_NODES } from "@sagong/apiserver";
+import { BOOTSTRAP_NAMESPACE, BOOTSTRAP_TOKEN_TYPE, bootstrapSecretName } from "@sagong/client/pki";
 import { authorityHash, type ClusterInfo, endpointOf } from "./cluster-info.js";
 
 export interface TokenOptions {

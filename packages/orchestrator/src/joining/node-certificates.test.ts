@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VirtualClock } from "@sagong/base";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { expect, it, onTestFinished } from "vitest";
 import { writeServingPair } from "./joined-cluster.js";
 import { servingCertificate } from "./node-certificates.js";

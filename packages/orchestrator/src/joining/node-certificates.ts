@@ -3,18 +3,15 @@
  * while it runs.
  */
 import { X509Certificate } from "node:crypto";
-import { ifFound } from "@sagong/api/api-status";
-import { NODES } from "@sagong/api/resources";
+import { ifFound, NODES } from "@sagong/api";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
-import { currentCertificate, type ShownPair } from "@sagong/client/current-certificate";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { isMatchingPair } from "@sagong/client/pki/key-pair-files";
-import type { KeyPair } from "@sagong/client/pki/pki";
-import type { NodeAgent } from "@sagong/node/agent/agent";
+import { currentCertificate, type ObjectClient, type ShownPair } from "@sagong/client";
+import { isMatchingPair, type KeyPair } from "@sagong/client/pki";
+import type { NodeAgent } from "@sagong/node";
 import { findRenewedCa, type JoinedNode, readConfig, writeAccess } from "./join-cluster.js";
 import { UnreachableError } from "./join-error.js";
-import { renewCertificate } from "./renew-certificate.js";
 import { kubeconfigOf, readServingPair, writeServingPair } from "./joined-cluster.js";
+import { renewCertificate } from "./renew-certificate.js";
 import { requestCertificate } from "./request-certificate.js";
 
 export interface CertificateDependencies {

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { type Clock, errorText } from "@sagong/base";
-import { deadline } from "@sagong/client/objects/deadline";
+import { deadline } from "@sagong/client/objects";
 import { UnreachableError } from "./join-error.js";
 
 const CONNECT_MS = 5_000;

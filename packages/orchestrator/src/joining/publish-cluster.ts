@@ -1,10 +1,8 @@
 /** Publishes the cluster's address and the settings that nodes need to join. */
 import { X509Certificate } from "node:crypto";
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { CONFIG_MAPS, ifFound, isApiError, keyOf } from "@sagong/api";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { CONFIG_MAPS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import {
   authorityHash,
   CLUSTER_INFO,

@@ -1,15 +1,16 @@
-import { X509Certificate } from "node:crypto";
+import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { generateKeyPairSync } from "node:crypto";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
-import { readCertificateRequest } from "@sagong/client/pki/certificate-request";
-import { openPki } from "@sagong/client/pki/pki";
-import { signCertificateRequest } from "@sagong/client/pki/sign-certificate-request";
-import { writeCertificateRequest } from "@sagong/client/pki/write-certificate-request";
+import {
+  openPki,
+  readCertificateRequest,
+  signCertificateRequest,
+  writeCertificateRequest,
+} from "@sagong/client/pki";
+import { elapse } from "@sagong/insight/fork";
 import { afterAll, expect, it } from "vitest";
-import { elapse } from "../testing/virtual-time.js";
 import { renewCertificate } from "./renew-certificate.js";
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-keep-"));

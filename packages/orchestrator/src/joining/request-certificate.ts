@@ -1,11 +1,10 @@
 /** Requests a certificate from the cluster, and waits until it is approved and signed. */
 import { generateKeyPairSync, randomUUID } from "node:crypto";
+import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api/resources";
 import { type Clock, delay } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import type { KeyPair } from "@sagong/client/pki/pki";
-import { writeCertificateRequest } from "@sagong/client/pki/write-certificate-request";
+import type { ObjectClient } from "@sagong/client";
+import { type KeyPair, writeCertificateRequest } from "@sagong/client/pki";
 import { JoinError } from "./join-error.js";
 
 export interface AskedCertificate {

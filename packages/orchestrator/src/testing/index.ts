@@ -1,11 +1,6 @@
-// Test suites that every implementation of an interface must pass
-export { type ObjectClientFixture, objectClientSuite } from "./object-client-suite.js";
-// Environments for tests
-export { type MemoryCluster, openMemoryCluster } from "./memory-cluster.js";
-export { createAdmission } from "@sagong/apiserver/admission/create-admission";
-export { type Answer, answeringServer, type AnsweringServer } from "./answering-server.js";
-export {
-  type ExtensionServer,
-  extensionServer,
-  type ExtensionServerOptions,
-} from "./extension-server.js";
+/** `sagong/testing`: clusters for tests. */
+export type { Cluster } from "../cluster.js";
+export type { ClusterSettings } from "../cluster-location.js";
+export { ClusterError } from "../layout/options.js";
+export { startCluster } from "./start-cluster.js";
+export { simulate, type SimulateOptions, SimulationError } from "@sagong/operator/parts";

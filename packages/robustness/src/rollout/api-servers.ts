@@ -3,16 +3,11 @@
  * store, and its real client. They are stopped and started. Programs with a connection to a stopped
  * server are told at once.
  */
-import { silentLogger } from "@sagong/base";
-import {
-  InProcessClient,
-  loadSchema,
-  POD_METRICS,
-  type PodMetrics,
-  Registry,
-} from "@sagong/orchestrator/parts";
-import type { ObjectClient } from "@sagong/orchestrator/client";
-import { type Random, randomBelow } from "@sagong/base";
+import { POD_METRICS, type PodMetrics } from "@sagong/api/kinds";
+import { loadSchema } from "@sagong/api/load-schema";
+import { InProcessClient, Registry } from "@sagong/apiserver/registry";
+import { type Random, randomBelow, silentLogger } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
 import type { World } from "../world/world.js";
 import { SimulatedProcess } from "./simulated-process.js";
 import { StoreLink, type SimulatedStore } from "./simulated-store.js";

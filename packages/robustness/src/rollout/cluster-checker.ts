@@ -3,13 +3,14 @@
  * remaining objects at the end. Also records which program requested a change, for the checkers of
  * workloads.
  */
-import type { KubeObject, Pod } from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { World } from "../world/world.js";
-import type { ViolationLog } from "./violation-log.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
 import { ownerOf } from "./object-facts.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { StoreChange, SimulatedStore } from "./simulated-store.js";
+import type { RequestObserver, Verb } from "./simulated-watch.js";
+import type { ViolationLog } from "./violation-log.js";
 import type { Asked } from "./workload.js";
 
 /**

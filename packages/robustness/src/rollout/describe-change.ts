@@ -1,5 +1,7 @@
 /** Describes a change of the store in one line, so that people can follow a rollout. */
-import type { Deployment, KubeObject, Pod, ReplicaSet } from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { StoreChange } from "./simulated-store.js";
 
 export function describeChange({ key, version, before, after }: StoreChange): string {

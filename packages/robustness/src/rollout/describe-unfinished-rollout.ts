@@ -2,7 +2,8 @@
  * Decides whether a rollout has finished, by the Deployment's status and the objects in the store.
  * Returns undefined if it has, otherwise the first missing part, for people.
  */
-import type { Deployment, Pod, ReplicaSet } from "@sagong/orchestrator/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { ownedBy, isServing } from "./object-facts.js";
 import type { SimulatedStore } from "./simulated-store.js";
 

@@ -1,5 +1,6 @@
 /** Facts about objects that the checkers use. They share no code with the controllers. */
-import type { KubeObject, Pod, PodSpec } from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Pod, PodSpec } from "@sagong/api/gen/core-v1";
 
 /** The uid of the controller that owns the object; empty if there is none. */
 export function ownerOf(object: KubeObject | undefined): string {

@@ -3,14 +3,10 @@
  * and simulated nodes, without faults. Virtual time shows where components wait, and CPU time shows
  * the cost.
  */
-import {
-  type Deployment,
-  DEPLOYMENTS,
-  POD_DISRUPTION_BUDGETS,
-  type PodDisruptionBudget,
-  type Service,
-  SERVICES,
-} from "@sagong/orchestrator/api";
+import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS, SERVICES } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { Service } from "@sagong/api/gen/core-v1";
+import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { SimulatedWorld } from "../world/simulated-world.js";
 import { describeUnfinishedRollout } from "./describe-unfinished-rollout.js";
 import { RolloutCluster } from "./rollout-cluster.js";

@@ -1,4 +1,4 @@
-import type { Deployment } from "@sagong/orchestrator/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { describe, expect, it } from "vitest";
 import { boundsOf } from "./rollout-bounds.js";
 

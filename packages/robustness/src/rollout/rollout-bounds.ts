@@ -3,7 +3,7 @@
  * RollingUpdateDeployment: maxSurge is rounded up, and maxUnavailable down. If both are 0, one pod
  * may be unavailable, because otherwise nothing could change).
  */
-import type { Deployment } from "@sagong/orchestrator/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 
 export interface RolloutBounds {
   /** Maximum number of pods. */

@@ -1,4 +1,5 @@
-import type { Deployment, Pod, ReplicaSet } from "@sagong/orchestrator/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { beforeEach, describe, expect, it } from "vitest";
 import { SimulatedWorld } from "../world/simulated-world.js";
 import { RolloutChecker } from "./rollout-checker.js";

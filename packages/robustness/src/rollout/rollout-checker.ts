@@ -24,16 +24,18 @@
  * may decide with older data, or with data from the time of the failure if the pod has recovered:
  * pods that seem unavailable are deleted first. The order of deletions is not verified either.
  */
-import type { Deployment, KubeObject, Pod, ReplicaSet } from "@sagong/orchestrator/api";
-import { equalTrees, type Event } from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import type { Violation } from "../history/history.js";
 import type { World } from "../world/world.js";
-import { ViolationLog } from "./violation-log.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
 import { isActive, isLive, ownerOf } from "./object-facts.js";
 import { boundsOf } from "./rollout-bounds.js";
 import { EPOCH_MS, type SimulatedProcess } from "./simulated-process.js";
 import type { StoreChange } from "./simulated-store.js";
+import type { RequestObserver, Verb } from "./simulated-watch.js";
+import { ViolationLog } from "./violation-log.js";
 
 /** Maximum time from reading the informers to sending the last write: the longest reconciliation. */
 const REASONING_MS = 10_000;

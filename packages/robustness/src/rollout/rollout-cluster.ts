@@ -2,25 +2,26 @@
  * The cluster of one run: the real control plane on simulated processes, its user, the faults, and
  * the checkers, which see every change of the store.
  */
+import type { PodMetrics } from "@sagong/api/kinds";
 import { createLogger, type Logger } from "@sagong/base";
-import { startControllerManager, startScheduler } from "@sagong/orchestrator";
-import type { ObjectClient } from "@sagong/orchestrator/client";
-import type { PodMetrics } from "@sagong/orchestrator/parts";
+import type { ObjectClient } from "@sagong/client";
+import { startControllerManager } from "@sagong/controllers";
+import { startScheduler } from "@sagong/scheduler";
 import type { SimulatedWorld } from "../world/simulated-world.js";
-import { SimulatedApiClient } from "./simulated-api-client.js";
 import { ApiServers } from "./api-servers.js";
 import { ClusterChecker } from "./cluster-checker.js";
+import { ComponentProgram, type Program, type ProgramOptions } from "./component-program.js";
 import { describeChange } from "./describe-change.js";
 import type { FaultAction } from "./fault-plan.js";
-import { ViolationLog } from "./violation-log.js";
-import { type RequestObserver, NetworkState } from "./simulated-watch.js";
-import { ComponentProgram, type Program, type ProgramOptions } from "./component-program.js";
 import type { RolloutPlan, RolloutStep } from "./rollout-plan.js";
+import { SimulatedApiClient } from "./simulated-api-client.js";
 import { metricsOf } from "./simulated-metrics.js";
 import { SimulatedNode } from "./simulated-node.js";
 import { SimulatedProcess } from "./simulated-process.js";
-import { SimulatedUser } from "./simulated-user.js";
 import { type StoreChange, SimulatedStore } from "./simulated-store.js";
+import { SimulatedUser } from "./simulated-user.js";
+import { type RequestObserver, NetworkState } from "./simulated-watch.js";
+import { ViolationLog } from "./violation-log.js";
 import type { UserAction, Workload, WorkloadChecker } from "./workload.js";
 
 export class RolloutCluster {

@@ -8,7 +8,6 @@
  * AL2 a request reaches the server within `REQUEST_MAX_MS`, or never. Later deliveries are not
  * simulated: only an API with fencing is safe against them, and Kubernetes has none.
  */
-import { randomBelow, randomFraction } from "@sagong/base";
 import {
   ApiError,
   type KubeObject,
@@ -16,18 +15,19 @@ import {
   type ObjectList,
   type Resource,
   type WatchEvent,
-} from "@sagong/orchestrator/api";
+} from "@sagong/api";
+import { randomBelow, randomFraction } from "@sagong/base";
 import type {
   DeleteOptions,
   ListOptions,
   ObjectClient,
-  PatchOptions,
   OtherResources,
+  PatchOptions,
   RequestOptions,
   UpdateOptions,
   WatchOptions,
   WriteOptions,
-} from "@sagong/orchestrator/client";
+} from "@sagong/client";
 import type { ApiServer, ApiServers } from "./api-servers.js";
 import { SimulatedWatch, type Surroundings, type Verb } from "./simulated-watch.js";
 

@@ -2,8 +2,9 @@
  * The resource usage of pods, as metrics-server would report it. The ready pods of an app share the
  * load in an annotation of its Deployment. Pods on a node without an agent have no metrics.
  */
-import type { Deployment, Pod } from "@sagong/orchestrator/api";
-import type { PodMetrics } from "@sagong/orchestrator/parts";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { PodMetrics } from "@sagong/api/kinds";
 import { isServing } from "./object-facts.js";
 import { EPOCH_MS } from "./simulated-process.js";
 import type { SimulatedStore } from "./simulated-store.js";

@@ -4,10 +4,12 @@
  * ever becomes ready, and whether it ends by itself. Pods belong to the machine: a new agent finds
  * them, and after a power loss they start again.
  */
+import { isApiError, keyOf, PODS, type Resource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { randomBelow, silentLogger, type Timer } from "@sagong/base";
-import { isApiError, keyOf, type Pod, PODS, type Resource } from "@sagong/orchestrator/api";
-import type { ObjectClient } from "@sagong/orchestrator/client";
-import { Heartbeat, Informer, type NodeFacts, StatusManager } from "@sagong/orchestrator/parts";
+import type { ObjectClient } from "@sagong/client";
+import { Informer } from "@sagong/client/informer";
+import { Heartbeat, type NodeFacts, StatusManager } from "@sagong/node";
 import type { World } from "../world/world.js";
 import { EPOCH_MS, SimulatedProcess } from "./simulated-process.js";
 import {

@@ -4,19 +4,19 @@
  * its own `StoreLink`, which takes time: others may write between a server's read and its write,
  * and its watches may be seconds behind.
  */
-import { MemoryStorage } from "@sagong/orchestrator/parts";
-import type {
-  ListRequest,
-  Storage,
-  StorageBatch,
-  StorageChange,
-  StorageCondition,
-  StorageWatch,
-  Stored,
-  StoredList,
-} from "@sagong/orchestrator/parts";
+import type { KubeObject } from "@sagong/api";
+import {
+  type ListRequest,
+  MemoryStorage,
+  type Storage,
+  type StorageBatch,
+  type StorageChange,
+  type StorageCondition,
+  type StorageWatch,
+  type Stored,
+  type StoredList,
+} from "@sagong/apiserver/storage";
 import { delay } from "@sagong/base";
-import type { KubeObject } from "@sagong/orchestrator/api";
 import type { World } from "../world/world.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 

@@ -2,7 +2,6 @@
  * A user who creates and changes objects, like kubectl. Each change is retried until the API server
  * accepts it. Changes are made in the requested order.
  */
-import { delay, randomBelow } from "@sagong/base";
 import {
   DEPLOYMENTS,
   isApiError,
@@ -10,12 +9,13 @@ import {
   type KubeObject,
   NAMESPACES,
   NODES,
-  type Pod,
   PODS,
   REPLICA_SETS,
   type Resource,
-} from "@sagong/orchestrator/api";
-import type { ObjectClient } from "@sagong/orchestrator/client";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { delay, randomBelow } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
 import { describeMissingField } from "./describe-missing-field.js";
 import { ownerOf } from "./object-facts.js";
 import type { SimulatedProcess } from "./simulated-process.js";

@@ -1,7 +1,7 @@
 /** The state of a program's network, and the watches over it. Each watch shows its objects late, but in order. */
+import type { KubeObject, Resource, WatchEvent } from "@sagong/api";
 import { randomBelow } from "@sagong/base";
-import type { KubeObject, Resource, WatchEvent } from "@sagong/orchestrator/api";
-import type { WatchOptions } from "@sagong/orchestrator/client";
+import type { WatchOptions } from "@sagong/client";
 import type { World } from "../world/world.js";
 import type { ApiServer } from "./api-servers.js";
 import type { SimulatedProcess } from "./simulated-process.js";

@@ -6,13 +6,14 @@
  * To add one: create such a file, add it to `workloads/all-workloads.ts`, and add its guarantees with
  * their sources to `rollout-guarantees.ts`.
  */
+import type { KubeObject, Resource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Random } from "@sagong/base";
-import type { KubeObject, Pod, Resource } from "@sagong/orchestrator/api";
 import type { World } from "../world/world.js";
-import type { RequestObserver, Verb } from "./simulated-watch.js";
 import type { ClusterSize, FaultStep } from "./fault-plan.js";
-import type { ViolationLog } from "./violation-log.js";
 import type { StoreChange, SimulatedStore } from "./simulated-store.js";
+import type { RequestObserver, Verb } from "./simulated-watch.js";
+import type { ViolationLog } from "./violation-log.js";
 
 /** A user's request, as plain data: a plan can be printed, shortened and run again. */
 export type UserRequest =

@@ -6,7 +6,7 @@
  *   filter, …     the plugins enabled there, plus the ones of multiPoint that support this extension
  *                 point and are not disabled there
  */
-import type { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { FieldErrors } from "@sagong/api/validation";
 import { EXTENSION_POINTS, type ExtensionPoint, PLUGINS } from "../plugins/plugin-definitions.js";
 import type { PluginChoice, PluginsConfiguration } from "./configuration.js";
 

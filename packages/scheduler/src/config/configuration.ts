@@ -3,7 +3,7 @@
  * tables for parsing the files. Names and defaults are those of Kubernetes.
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import type { TypeFacts, TypeRef } from "@sagong/api/schema/schema";
+import type { TypeFacts, TypeRef } from "@sagong/api/schema";
 import type { ExtenderConfiguration } from "../extenders/extender-settings.js";
 import { EXTENSION_POINTS, type ExtensionPoint } from "../plugins/plugin-definitions.js";
 

@@ -1,5 +1,5 @@
 /** The field `leaderElection` of the scheduler's configuration. Pure. */
-import type { Check } from "@sagong/api/types/checks";
+import type { Check } from "@sagong/api/validation";
 import type { LeaderElectionConfiguration } from "./configuration.js";
 
 export interface LeaderSettings {

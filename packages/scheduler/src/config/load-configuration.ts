@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { loadSchema } from "@sagong/api/load-schema";
 import { errorText } from "@sagong/base";
-import { decodeManifest } from "@sagong/client/objects/decode-manifest";
-import { ObjectError } from "@sagong/client/objects/object-error";
+import { decodeManifest, ObjectError } from "@sagong/client/objects";
 import { readSchedulerConfiguration, type SchedulerSettings } from "./read-configuration.js";
 
 /**

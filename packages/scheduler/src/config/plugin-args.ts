@@ -3,9 +3,8 @@
  * words as in Kubernetes. Pure.
  */
 import type { TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import { checkNodeAffinity } from "@sagong/api/types/affinity";
-import { all, type Check, each, fields } from "@sagong/api/types/checks";
-import { checkSpread } from "@sagong/api/types/topology-spread";
+import { checkNodeAffinity, checkSpread } from "@sagong/api/types";
+import { all, type Check, each, fields } from "@sagong/api/validation";
 import type { ScoringStrategy, ShapePoint, WeighedResource } from "../plugins/allocation-score.js";
 import type { PluginSettings } from "../plugins/plugin-definitions.js";
 import type {

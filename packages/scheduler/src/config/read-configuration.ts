@@ -5,11 +5,10 @@
  * `parallelism`, the tuning in `clientConnection`, `delayCacheUntilActive` and profiling are accepted
  * but have no effect. They tune the implementation of kube-scheduler and do not change where pods run.
  */
-import { checkFields, FieldTypeError } from "@sagong/api/codec/check-fields";
-import { Schema } from "@sagong/api/schema/schema";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
-import { ObjectError } from "@sagong/client/objects/object-error";
-import { parseManifests } from "@sagong/client/objects/parse-manifests";
+import { checkFields, FieldTypeError } from "@sagong/api/codec";
+import { Schema } from "@sagong/api/schema";
+import { FieldErrors } from "@sagong/api/validation";
+import { ObjectError, parseManifests } from "@sagong/client/objects";
 import {
   type ExtenderSettings,
   extenderSettings,

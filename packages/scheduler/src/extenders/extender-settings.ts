@@ -2,8 +2,8 @@
  * The field `extenders` of the scheduler's configuration: external programs that are asked about
  * nodes over HTTP. Pure.
  */
-import { isExtended } from "@sagong/api/types/resource-name";
-import type { FieldErrors } from "@sagong/api/validation/field-errors";
+import { isExtended } from "@sagong/api/types";
+import type { FieldErrors } from "@sagong/api/validation";
 import { parseDurationMs } from "@sagong/base";
 
 /** An extender in kubescheduler.config.k8s.io/v1. */

@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
+import { EVENTS, NAMESPACES, NODES, PODS, PRIORITY_CLASSES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { EVENTS, NAMESPACES, NODES, PODS, PRIORITY_CLASSES } from "@sagong/api/resources";
 import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import type { RunningComponent } from "@sagong/client/controller/component";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import type { RunningComponent } from "@sagong/client/controller";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { readSchedulerConfiguration } from "../config/read-configuration.js";
 import { startScheduler } from "../start-scheduler.js";

@@ -3,7 +3,7 @@
  * topology. Pure.
  */
 import type { Pod, PodAffinityTerm } from "@sagong/api/gen/core-v1";
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import type { Labels } from "@sagong/api/selectors";
 import { selectorMatcher } from "./selector-matcher.js";
 
 /** The parts of a pod that affinity terms and selectors read. */

@@ -1,5 +1,5 @@
 /** Amounts of resources as whole numbers. Sums are exact below 2^53. Pure. */
-import { parseQuantity } from "@sagong/api/meta/quantity";
+import { parseQuantity } from "@sagong/api/meta";
 
 /**
  * Amounts by resource name: CPU in thousandths, all others in whole units (bytes, pods, devices).

@@ -8,7 +8,7 @@
  */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import type { Labels } from "@sagong/api/selectors";
 import {
   type ClusterView,
   type DeviceView,
@@ -16,17 +16,17 @@ import {
   NO_STORAGE,
   type StorageView,
 } from "./cluster-view.js";
+import { DefaultSelectors } from "./default-selectors.js";
 import { DomainTally, type Topology } from "./domain-tally.js";
+import { EquivalenceCache } from "./equivalence-cache.js";
 import { ImageSpread } from "./image-spread.js";
 import { NodeInfo } from "./node-info.js";
 import { type Nomination, Nominations } from "./nominations.js";
-import { EquivalenceCache } from "./equivalence-cache.js";
 import type { CandidateNode } from "./plugin.js";
 import { PodClasses } from "./pod-classes.js";
-import { isBeingResized } from "./pod-requests.js";
 import { classKeyOf, type PodInfo, podInfoOf, podKey } from "./pod-info.js";
+import { isBeingResized } from "./pod-requests.js";
 import { DisruptionBudgets } from "./preemption/disruption-budgets.js";
-import { DefaultSelectors } from "./default-selectors.js";
 
 interface Place {
   readonly nodeName: string;

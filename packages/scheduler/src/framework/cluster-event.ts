@@ -2,7 +2,7 @@
  * Changes in the cluster that may make a waiting pod schedulable (the subset of kube-scheduler's
  * ClusterEvents that our plugins need). Heartbeats are not included. Pure.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import { writeJson } from "@sagong/api/codec";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { NamespaceLabels } from "./affinity-term.js";
 import type { CandidateNode } from "./plugin.js";

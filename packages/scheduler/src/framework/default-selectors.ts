@@ -2,9 +2,9 @@
  * Selectors for a pod and its siblings: those of its services and of its controller
  * (kube-scheduler's DefaultSelector). Pods without spread constraints are spread by them. Pure.
  */
+import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api/resource";
 
 type Equal = Readonly<Record<string, string>>;
 

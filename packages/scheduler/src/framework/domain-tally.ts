@@ -3,7 +3,7 @@
  * key are calculated when they are first needed, and then updated. A decision therefore does not
  * have to visit all nodes. Pure.
  */
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import type { Labels } from "@sagong/api/selectors";
 
 /** Labels of all nodes. `version` changes whenever a label changes. */
 export interface Topology {

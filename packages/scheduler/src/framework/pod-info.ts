@@ -1,6 +1,6 @@
 /** A pod with precalculated values that plugins need repeatedly. Pure. */
+import { keyOf, keyText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
 import { type AffinityTerms, affinityTermsOf, type PodIdentity } from "./affinity-term.js";
 import type { Amounts } from "./amounts.js";
 import { type HostPort, hostPortsOf } from "./host-ports.js";

@@ -3,9 +3,9 @@
  * resource.PodRequests). While a pod is being resized (KEP-1287), the larger of its requested and
  * its current resources counts. Pure.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { ResourceList } from "@sagong/api/types/pod-totals";
+import type { ResourceList } from "@sagong/api/types";
 import { type Amounts, amountsOf, largest, plus } from "./amounts.js";
 
 /**

@@ -1,9 +1,5 @@
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import {
-  type Labels,
-  type LabelMatcher,
-  matchesLabels,
-} from "@sagong/api/selectors/label-selector";
+import { type LabelMatcher, type Labels, matchesLabels } from "@sagong/api/selectors";
 
 /** Compiles a selector that is matched with many objects. An undefined selector matches nothing. */
 export function selectorMatcher(selector: LabelSelector | undefined): LabelMatcher {

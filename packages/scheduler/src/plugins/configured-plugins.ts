@@ -3,7 +3,7 @@
  * plugin with a modified pod that contains the configured values.
  */
 import type { NodeAffinity, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import { matchesTerm } from "@sagong/api/selectors/node-selector";
+import { matchesTerm } from "@sagong/api/selectors";
 import type { ClusterView } from "../framework/cluster-view.js";
 import { DomainCounts } from "../framework/domain-counts.js";
 import type { FilterPlugin, Refusal, ScorePlugin } from "../framework/plugin.js";

@@ -3,7 +3,7 @@
  * affinity's terms.
  */
 import type { Node, NodeSelectorTerm, Pod } from "@sagong/api/gen/core-v1";
-import { matchesTerm } from "@sagong/api/selectors/node-selector";
+import { matchesTerm } from "@sagong/api/selectors";
 import {
   type NodeLocalFilterPlugin,
   normalizeByMax,

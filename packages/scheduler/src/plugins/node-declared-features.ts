@@ -1,5 +1,5 @@
-import { mayRestartAll } from "@sagong/api/types/container";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { mayRestartAll } from "@sagong/api/types";
 import type { FilterPlugin, Refusal } from "../framework/plugin.js";
 
 const REFUSAL: Refusal = {

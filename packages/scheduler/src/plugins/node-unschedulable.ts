@@ -1,5 +1,5 @@
-import { writeJson } from "@sagong/api/codec/json";
-import { tolerates } from "@sagong/api/tolerations";
+import { tolerates } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { FilterPlugin, Refusal } from "../framework/plugin.js";
 
 const TAINT = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };

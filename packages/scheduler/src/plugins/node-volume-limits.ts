@@ -5,8 +5,7 @@
  */
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { CSINode } from "@sagong/api/gen/storage-v1";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
+import { classNameOf, volumeClaimNames } from "@sagong/api/types";
 import type { StorageView } from "../framework/cluster-view.js";
 import type { FilterPlugin, Refusal } from "../framework/plugin.js";
 

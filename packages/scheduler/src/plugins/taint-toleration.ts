@@ -1,6 +1,6 @@
-import { writeJson } from "@sagong/api/codec/json";
+import { tolerates } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Node, Pod, Taint } from "@sagong/api/gen/core-v1";
-import { tolerates } from "@sagong/api/tolerations";
 import {
   type FilterPlugin,
   normalizeByMax,

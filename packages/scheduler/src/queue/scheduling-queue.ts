@@ -17,7 +17,7 @@
  * SQ2 Events that happen while a pod is being tried count as if they happened afterwards.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { claimNameOf } from "@sagong/api/types/pod-resource-claims";
+import { claimNameOf } from "@sagong/api/types";
 import type { Clock, Timer } from "@sagong/base";
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.js";

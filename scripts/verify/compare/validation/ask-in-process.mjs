@@ -3,9 +3,10 @@
  * The answers of Sagong's API machinery without a server: registry, admission and validation with
  * storage in memory.
  */
+import { createAdmission } from "@sagong/apiserver";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { createAdmission, openMemoryCluster } from "@sagong/orchestrator/testing";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { answerOf } from "./answers.mjs";
 import { atVersion } from "./cases.mjs";
 
@@ -28,7 +29,7 @@ export class InProcessServer {
    */
   #made = new Map();
 
-  /** @param {import("@sagong/orchestrator/testing").MemoryCluster} cluster */
+  /** @param {import("@sagong/insight/fork").MemoryCluster} cluster */
   constructor(cluster) {
     this.#cluster = cluster;
   }

@@ -6,11 +6,11 @@ import {
   labelValueErrors,
   qualifiedNameErrors,
 } from "../../meta/names.js";
-import { formatCheck } from "../../structural/value-formats.js";
+import { requestUriError } from "../../meta/request-uri.js";
+import { formatCheck } from "../../meta/value-formats.js";
 import { func, method, NO_EXTENT, type Overload, traversal } from "../language/functions.js";
 import { type CelType, opaqueType } from "../language/types.js";
 import { OpaqueValue, Optional } from "../language/values.js";
-import { requestUriError } from "../../meta/request-uri.js";
 
 const TYPE = opaqueType("kubernetes.NamedFormat");
 

@@ -8,8 +8,8 @@ import type {
 import { indexIn } from "../../list-search.js";
 import { pathSegmentErrors, qualifiedNameErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
-import { withDefaults } from "../../types/type-definition.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { withDefaults } from "../../validation/type-definition.js";
 import { validateSelector } from "../../validation/validate-selector.js";
 
 export const FAILURE_POLICIES: readonly string[] = ["Fail", "Ignore"];

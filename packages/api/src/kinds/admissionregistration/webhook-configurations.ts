@@ -3,7 +3,7 @@ import type {
   MutatingWebhookConfiguration,
   ValidatingWebhookConfiguration,
 } from "../../gen/admissionregistration-v1.js";
-import { withDefaults } from "../../types/type-definition.js";
+import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, integerColumn, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";

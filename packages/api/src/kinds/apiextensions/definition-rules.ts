@@ -1,11 +1,11 @@
 /** Validation of a CustomResourceDefinition (k8s.io/apiextensions-apiserver pkg/apis/apiextensions/validation). */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
   CustomResourceDefinitionSpec,
 } from "../../gen/apiextensions-v1.js";
 import { dnsLetterLabelErrors, dnsSubdomainErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { checkApproval } from "./api-approval.js";

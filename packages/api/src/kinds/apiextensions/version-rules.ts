@@ -1,4 +1,5 @@
 /** Validation of a custom resource's versions: names, schemas, subresources, columns and selectable fields. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   CustomResourceColumnDefinition,
   CustomResourceDefinitionSpec,
@@ -6,7 +7,6 @@ import type {
   CustomResourceSubresources,
 } from "../../gen/apiextensions-v1.js";
 import { dnsLetterLabelErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import { checkCustomSchema } from "../../structural/check-schema-once.js";
 import type { JSONSchemaProps } from "../../structural/json-schema-props.js";

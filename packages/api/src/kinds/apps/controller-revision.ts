@@ -1,6 +1,6 @@
 /** Controller revisions: earlier templates of a stateful set or daemon set, for rollbacks. */
+import { isTree } from "../../codec/json-tree.js";
 import type { ControllerRevision } from "../../gen/apps-v1.js";
-import { isTree } from "../../patch/json-tree.js";
 import { CONTROLLER_REVISIONS } from "../../resources.js";
 import { immutable, notNegative } from "../../validation/validate-amount.js";
 import { AGE, column, NAME } from "../columns.js";

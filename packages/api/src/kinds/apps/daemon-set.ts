@@ -1,7 +1,7 @@
 /** Daemon sets: one pod on each selected node. */
 import { type Integer, parseInteger, successor } from "../../codec/integer.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { DaemonSet } from "../../gen/apps-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { DAEMON_SETS } from "../../resources.js";
 import { AGE, column, integerColumn, labelsText, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition, Strategy } from "../kind-definition.js";

@@ -1,11 +1,11 @@
 /** Validation of stateful sets (k8s.io/kubernetes pkg/apis/apps/validation). */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { StatefulSet } from "../../gen/apps-v1.js";
 import type { Volume } from "../../gen/core-v1.js";
 import { dnsLabelErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
-import { formed } from "../../types/checks.js";
 import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
+import { formed } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import {
   isZero,

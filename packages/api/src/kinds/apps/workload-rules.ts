@@ -1,11 +1,11 @@
 /** Validation that all workload controllers share: replicas, selector, and a template that matches the selector. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { PodTemplateSpec } from "../../gen/core-v1.js";
 import type { LabelSelector } from "../../gen/meta-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { matchesLabels } from "../../selectors/label-selector.js";
-import { checkLabelSelector } from "../../types/label-selector.js";
 import { checkPodTemplate } from "../../types/pod-template.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { checkLabelSelector } from "../../validation/label-selector.js";
 import { notNegative } from "../../validation/validate-amount.js";
 
 const MISMATCH = "`selector` does not match template `labels`";

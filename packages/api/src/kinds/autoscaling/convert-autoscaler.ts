@@ -5,6 +5,7 @@
  * loses nothing.
  */
 import { badRequest } from "../../api-status.js";
+import { isTree } from "../../codec/json-tree.js";
 import type { HorizontalPodAutoscaler as Old } from "../../gen/autoscaling-v1.js";
 import type {
   HorizontalPodAutoscaler,
@@ -14,7 +15,6 @@ import type {
   MetricSpec,
   MetricStatus,
 } from "../../gen/autoscaling-v2.js";
-import { isTree } from "../../patch/json-tree.js";
 import { metricOf, type OldMetric, oldMetricOf, statusOf } from "./v1-metrics.js";
 
 const PREFIX = "autoscaling.alpha.kubernetes.io";

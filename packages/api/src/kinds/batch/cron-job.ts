@@ -1,6 +1,6 @@
 /** Cron jobs: a job at each time of a schedule. */
 import type { CronJob } from "../../gen/batch-v1.js";
-import { ageOf } from "../../printing/duration.js";
+import { ageOf } from "../../meta/duration.js";
 import { CRON_JOBS } from "../../resources.js";
 import { AGE, booleanColumn, column, integerColumn, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

@@ -1,7 +1,7 @@
 /** Validation of changes to a job: immutable fields, and fields that can change while the job is suspended. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Job, JobSpec } from "../../gen/batch-v1.js";
 import type { Container, PodTemplateSpec } from "../../gen/core-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { immutable } from "../../validation/validate-amount.js";
 import { hasCondition } from "./job-status-rules.js";

@@ -1,6 +1,6 @@
 /** Jobs: pods that run until enough of them have succeeded. */
 import type { Job, JobSpec } from "../../gen/batch-v1.js";
-import { humanDuration } from "../../printing/duration.js";
+import { humanDuration } from "../../meta/duration.js";
 import { JOBS } from "../../resources.js";
 import { AGE, column, NAME, TEMPLATE_COLUMNS } from "../columns.js";
 import type { KindDefinition, Strategy } from "../kind-definition.js";

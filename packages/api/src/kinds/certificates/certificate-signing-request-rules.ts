@@ -1,12 +1,12 @@
 /** Validation of a certificate signing request (k8s.io/kubernetes pkg/apis/certificates/validation). */
+import { decodeBase64 } from "../../codec/base64.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
 } from "../../gen/certificates-v1.js";
-import { decodeBase64 } from "../../codec/base64.js";
 import { findBy } from "../../list-search.js";
 import { dnsLabelError, dnsSubdomainError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 

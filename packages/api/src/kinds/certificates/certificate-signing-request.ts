@@ -7,7 +7,7 @@ import type {
   CertificateSigningRequestCondition,
 } from "../../gen/certificates-v1.js";
 import { findBy, indexIn } from "../../list-search.js";
-import { humanDuration } from "../../printing/duration.js";
+import { humanDuration } from "../../meta/duration.js";
 import type { KubeObject } from "../../resource.js";
 import { CERTIFICATE_SIGNING_REQUESTS } from "../../resources.js";
 import { AGE, column, NAME } from "../columns.js";

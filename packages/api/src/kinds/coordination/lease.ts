@@ -1,6 +1,6 @@
 import type { Lease, LeaseSpec } from "../../gen/coordination-v1.js";
 import { LEASES } from "../../resources.js";
-import { fields, positive } from "../../types/checks.js";
+import { fields, positive } from "../../validation/checks.js";
 import { notNegative } from "../../validation/validate-amount.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

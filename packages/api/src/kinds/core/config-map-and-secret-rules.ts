@@ -1,11 +1,11 @@
 /** Validation of config maps and secrets: keys, sizes, required keys of a secret's type, and immutable data. */
 import { decodeUtf8 } from "@sagong/base";
 import { base64ByteLength, decodeBase64 } from "../../codec/base64.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { ConfigMap, Secret } from "../../gen/core-v1.js";
 import { isLonger } from "../../meta/byte-size.js";
 import { configKeyErrors } from "../../meta/formats.js";
-import { equalTrees } from "../../patch/json-tree.js";
-import { formed } from "../../types/checks.js";
+import { formed } from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 /** Maximum size of an object's data: 1 MiB. */

@@ -8,6 +8,7 @@ import type {
 import { ipFamilyOf } from "../../meta/ip-address.js";
 import { dnsLabelErrors, dnsSubdomainErrors, qualifiedNameErrors } from "../../meta/names.js";
 import { checkEndpointIp, checkIp } from "../../types/address.js";
+import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
 import {
   all,
   type Check,
@@ -17,8 +18,7 @@ import {
   isEmpty,
   oneOf,
   whole,
-} from "../../types/checks.js";
-import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
+} from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 const ADDRESSES = each(

@@ -3,9 +3,9 @@
  * written through events.k8s.io/v1 have stricter rules than those of the core group, which old
  * clients use (kubernetes: validation of events).
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Event } from "../../gen/core-v1.js";
 import { qualifiedNameError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 const MAX_REPORTING_INSTANCE = 128;

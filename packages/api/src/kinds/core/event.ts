@@ -1,9 +1,10 @@
 /** Events, served in the core group and in events.k8s.io (`../events/event.ts`). */
 import type { Event } from "../../gen/core-v1.js";
-import { ageOf } from "../../printing/duration.js";
+import { ageOf } from "../../meta/duration.js";
 import { EVENTS } from "../../resources.js";
+import type { SelectableField } from "../../selectors/field-selector.js";
 import { column, wideColumn } from "../columns.js";
-import type { Column, KindDefinition, SelectableField } from "../kind-definition.js";
+import type { Column, KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, plain } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
 import { validateCoreEvent } from "./event-rules.js";

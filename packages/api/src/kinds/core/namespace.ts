@@ -4,7 +4,7 @@ import type { Namespace } from "../../gen/core-v1.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
 import type { KubeObject } from "../../resource.js";
 import { NAMESPACES } from "../../resources.js";
-import { formed } from "../../types/checks.js";
+import { formed } from "../../validation/checks.js";
 import { FieldErrors } from "../../validation/field-errors.js";
 import { checkFinalizerDomain } from "../../validation/validate-meta.js";
 import { AGE, column, NAME } from "../columns.js";

@@ -2,8 +2,8 @@
  * Validation of persistent volume claims. The spec is immutable, except that a bound claim can
  * request more storage.
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { PersistentVolumeClaim } from "../../gen/core-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { checkClaimSpec } from "../../types/persistent-volume-claim-spec.js";
 import { amountOf } from "../../types/resource-requirements.js";
 import type { FieldErrors } from "../../validation/field-errors.js";

@@ -1,4 +1,5 @@
 /** Validation of persistent volumes (k8s.io/kubernetes ValidatePersistentVolume and its updates). */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   CSIPersistentVolumeSource,
   LocalVolumeSource,
@@ -8,12 +9,19 @@ import type {
 } from "../../gen/core-v1.js";
 import { backstepErrors } from "../../meta/formats.js";
 import { dnsSubdomainErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { checkNodeSelector } from "../../types/affinity.js";
-import { all, type Check, fields, formed, oneOf, required, source } from "../../types/checks.js";
 import { checkAccessModes } from "../../types/persistent-volume-claim-spec.js";
 import { amountOf } from "../../types/resource-requirements.js";
 import { checkCsiDriver, checkHostPath, checkNfs } from "../../types/volume-source.js";
+import {
+  all,
+  type Check,
+  fields,
+  formed,
+  oneOf,
+  required,
+  source,
+} from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { immutable } from "../../validation/validate-amount.js";
 

@@ -6,7 +6,7 @@ import type {
   Pod,
 } from "../../gen/core-v1.js";
 import { findBy } from "../../list-search.js";
-import { humanDuration } from "../../printing/duration.js";
+import { humanDuration } from "../../meta/duration.js";
 
 /** The number of ready containers and of all containers, including sidecars. */
 export function readyText(pod: Pod): string {

@@ -3,9 +3,9 @@
  * ones cannot be changed or removed (ValidatePodEphemeralContainersUpdate). The rules of the type
  * check their fields.
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Pod } from "../../gen/core-v1.js";
 import { findBy } from "../../list-search.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { KubeObject } from "../../resource.js";
 import { MIRROR_ANNOTATION } from "../../types/mirror-pod.js";
 import type { FieldErrors } from "../../validation/field-errors.js";

@@ -3,6 +3,7 @@
  * containers and a few other fields. While a scheduling gate holds the pod, its placement can
  * change too.
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   Container,
   NodeAffinity,
@@ -11,7 +12,6 @@ import type {
   PodSpec,
   Toleration,
 } from "../../gen/core-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { checkPodAnnotationUpdate } from "../../types/pod-annotations.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 

@@ -1,8 +1,8 @@
-import { completed } from "@sagong/apiserver/registry/stored-form";
+import { completed } from "@sagong/apiserver/registry";
 import { describe, expect, it } from "vitest";
-import { loadSchema } from "../../load-schema.js";
 import type { Deployment } from "../../gen/apps-v1.js";
 import type { Pod } from "../../gen/core-v1.js";
+import { loadSchema } from "../../load-schema.js";
 import { DEPLOYMENT } from "../apps/deployment.js";
 import { POD } from "./pod.js";
 

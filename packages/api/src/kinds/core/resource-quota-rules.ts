@@ -1,6 +1,6 @@
 /** Validation of resource quotas: total limits for a namespace, or for some of its pods. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { ResourceQuota, ResourceQuotaSpec } from "../../gen/core-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { checkResourceName } from "../../types/resource-name.js";
 import { checkAmount } from "../../types/resource-requirements.js";
 import type { FieldErrors } from "../../validation/field-errors.js";

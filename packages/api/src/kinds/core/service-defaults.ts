@@ -1,8 +1,8 @@
 /** Defaults for services (k8s.io/kubernetes SetDefaults_Service, alloc.go). */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Service, ServicePort } from "../../gen/core-v1.js";
 import { ipFamilyOf } from "../../meta/ip-address.js";
-import { equalTrees } from "../../patch/json-tree.js";
-import { withDefaults } from "../../types/type-definition.js";
+import { withDefaults } from "../../validation/type-definition.js";
 import { hasClusterIp, isReachable, type ServiceSpec } from "./service-types.js";
 
 const AFFINITY_SECONDS = 10_800;

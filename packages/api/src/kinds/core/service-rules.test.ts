@@ -1,11 +1,11 @@
-import { completed } from "@sagong/apiserver/registry/stored-form";
+import { completed } from "@sagong/apiserver/registry";
 import { describe, expect, it } from "vitest";
 import type { Service } from "../../gen/core-v1.js";
 import { loadSchema } from "../../load-schema.js";
 import { errorsOf } from "../../testing/kind-errors.js";
 import { NAME_PART } from "../../testing/name-forms.js";
-import { SERVICE } from "./service.js";
 import { FieldErrors } from "../../validation/field-errors.js";
+import { SERVICE } from "./service.js";
 
 /** Takes any object, because users can write wrong types. */
 function serviceErrors(spec: object): string[] {

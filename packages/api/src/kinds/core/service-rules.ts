@@ -1,11 +1,11 @@
 /** Validation of services (k8s.io/kubernetes pkg/apis/core/validation, ValidateService). */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Service, ServicePort } from "../../gen/core-v1.js";
 import { legacyRangeError } from "../../meta/ip-range.js";
 import { dnsLabelError, dnsSubdomainError, qualifiedNameError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { checkPortReference, PROTOCOLS } from "../../types/container-port.js";
-import { checkLabels } from "../../types/label-selector.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { checkLabels } from "../../validation/label-selector.js";
 import { validateClusterIps, validateExternalIps } from "./service-address-rules.js";
 import { hasHealthCheck, hasNodePorts, isReachable, type ServiceSpec } from "./service-types.js";
 

@@ -3,9 +3,9 @@
  * Fields that the new type does not have are removed. If the client changed such a field, it stays
  * and the rules refuse it (k8s.io/kubernetes pkg/registry/core/service).
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { Service, ServicePort } from "../../gen/core-v1.js";
 import { findBy } from "../../list-search.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { withFamilies } from "./service-defaults.js";
 import {
   hasClusterIp,

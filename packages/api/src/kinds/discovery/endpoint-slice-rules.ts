@@ -13,6 +13,7 @@ import {
   qualifiedNameErrors,
 } from "../../meta/names.js";
 import { checkEndpointIp, checkIp } from "../../types/address.js";
+import { PROTOCOLS } from "../../types/container-port.js";
 import {
   all,
   type Check,
@@ -22,10 +23,9 @@ import {
   formed,
   oneOf,
   required,
-} from "../../types/checks.js";
-import { PROTOCOLS } from "../../types/container-port.js";
-import { checkLabels } from "../../types/label-selector.js";
+} from "../../validation/checks.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { checkLabels } from "../../validation/label-selector.js";
 
 const MAX_ENDPOINTS = 1_000;
 const MAX_ADDRESSES = 100;

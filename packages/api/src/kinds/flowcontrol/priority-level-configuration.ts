@@ -7,8 +7,8 @@ import type {
   QueuingConfiguration,
 } from "../../gen/flowcontrol-v1.js";
 import type { Given, Resource } from "../../resource.js";
-import { withDefaults } from "../../types/type-definition.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, NO_WARNINGS, withMetadataOf, workload } from "../strategies.js";

@@ -8,13 +8,13 @@ import type {
   IngressTLS,
 } from "../../gen/networking-v1.js";
 import { isIn } from "../../list-search.js";
+import { portNameErrors } from "../../meta/formats.js";
 import { legacyIpError } from "../../meta/ip-range.js";
 import { dnsLabelError, dnsSubdomainError, wildcardError } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import { checkHostName } from "../../types/address.js";
+import { validatePort } from "../../types/validate-port.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { portNameErrors } from "../../meta/formats.js";
-import { validatePort } from "../../validation/validate-port.js";
 import { validateTypedReference } from "./typed-reference.js";
 
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";

@@ -1,7 +1,7 @@
 /** IP addresses in use. The object's name is the address, and it refers to the address's owner. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { IPAddress, ParentReference } from "../../gen/networking-v1.js";
 import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { column, NAME } from "../columns.js";

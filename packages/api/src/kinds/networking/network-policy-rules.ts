@@ -13,8 +13,8 @@ import {
   rangeText,
 } from "../../meta/ip-range.js";
 import type { Given } from "../../resource.js";
+import { validatePort, validateTargetPort } from "../../types/validate-port.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
-import { validatePort, validateTargetPort } from "../../validation/validate-port.js";
 import { validateSelector } from "../../validation/validate-selector.js";
 
 const TYPES = ["Ingress", "Egress"];

@@ -1,7 +1,7 @@
 /** Role bindings: grant a role to users, in one namespace or in the whole cluster. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { ClusterRoleBinding, RoleBinding, Subject } from "../../gen/rbac-v1.js";
 import { dnsSubdomainError, pathSegmentErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, column, NAME, wideColumn } from "../columns.js";

@@ -2,6 +2,7 @@
  * Validation of a resource claim's status: its allocated devices and its consumers
  * (pkg/apis/resource/validation).
  */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   AllocationResult,
   DeviceRequestAllocationResult,
@@ -10,7 +11,6 @@ import type {
 } from "../../gen/resource-v1.js";
 import { indexIn } from "../../list-search.js";
 import { dnsSubdomainError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { validateConditions } from "../../validation/validate-conditions.js";

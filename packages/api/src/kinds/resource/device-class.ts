@@ -1,8 +1,8 @@
 /** Device classes: select the devices of a class and configure them. Claims refer to a class. */
 import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { DeviceClass } from "../../gen/resource-v1.js";
 import { qualifiedNameError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, NAME } from "../columns.js";

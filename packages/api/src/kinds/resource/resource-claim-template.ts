@@ -1,7 +1,7 @@
 /** Claim templates: each pod that refers to one gets its own claim. */
 import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { ResourceClaimTemplate } from "../../gen/resource-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import { validateLabels } from "../../validation/validate-meta.js";
 import { AGE, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

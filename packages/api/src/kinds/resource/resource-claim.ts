@@ -1,7 +1,7 @@
 /** Resource claims: the devices that a pod needs, the allocated devices, and the pods that use them. */
 import { loadDeviceSelectors } from "../../cel/load-device-selectors.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { ResourceClaim } from "../../gen/resource-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Resource } from "../../resource.js";
 import { AGE, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

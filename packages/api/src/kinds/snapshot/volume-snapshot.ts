@@ -1,6 +1,6 @@
 /** Volume snapshots: created from a claim's volume, or bound to an existing snapshot in the storage system. */
 import type { VolumeSnapshot } from "../../gen/snapshot-v1.js";
-import { ageOf } from "../../printing/duration.js";
+import { ageOf } from "../../meta/duration.js";
 import { VOLUME_SNAPSHOTS } from "../../resources.js";
 import { AGE, booleanColumn, column, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";

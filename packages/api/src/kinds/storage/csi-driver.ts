@@ -1,10 +1,10 @@
 /** CSI drivers: the storage drivers of the cluster and their capabilities. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { CSIDriver, CSIDriverSpec, TokenRequest } from "../../gen/storage-v1.js";
-import { equalTrees } from "../../patch/json-tree.js";
-import { withDefaults } from "../../types/type-definition.js";
 import type { Given } from "../../resource.js";
 import { CSI_DRIVERS } from "../../resources.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { withDefaults } from "../../validation/type-definition.js";
 import { AGE, booleanColumn, column, listText, NAME } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, plain } from "../strategies.js";

@@ -1,8 +1,8 @@
 /** CSI nodes: the storage drivers on a node. Each object has the name of its node. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type { CSINode, CSINodeDriver } from "../../gen/storage-v1.js";
 import { indexIn } from "../../list-search.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, integerColumn, NAME } from "../columns.js";

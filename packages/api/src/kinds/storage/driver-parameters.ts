@@ -1,6 +1,6 @@
 /** The common part of storage classes: a driver, and parameters that only the driver understands. */
+import { equalTrees } from "../../codec/json-tree.js";
 import { dnsSubdomainError, qualifiedNameErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 
 const MAX_PARAMETERS = 512;

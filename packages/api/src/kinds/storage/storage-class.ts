@@ -1,17 +1,17 @@
 /** Storage classes: which driver creates the volumes, and with which parameters. */
-import type { StorageClass } from "../../gen/storage-v1.js";
+import { equalTrees } from "../../codec/json-tree.js";
 import type { TopologySelectorTerm } from "../../gen/core-v1.js";
+import type { StorageClass } from "../../gen/storage-v1.js";
 import { indexIn } from "../../list-search.js";
 import { qualifiedNameErrors } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given } from "../../resource.js";
 import { STORAGE_CLASSES } from "../../resources.js";
+import { deprecatedNodeLabel } from "../../types/deprecated-node-labels.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column } from "../columns.js";
 import type { KindDefinition } from "../kind-definition.js";
 import { METADATA_ONLY, plain } from "../strategies.js";
 import { COLLECTION_VERBS } from "../verbs.js";
-import { deprecatedNodeLabel } from "../../types/deprecated-node-labels.js";
 import { forbidChanges, validateDriverName, validateParameters } from "./driver-parameters.js";
 
 const DEFAULT_CLASS = [

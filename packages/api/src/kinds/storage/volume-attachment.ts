@@ -1,4 +1,5 @@
 /** Volume attachments: requested in the spec, reported in the status. */
+import { equalTrees } from "../../codec/json-tree.js";
 import type {
   VolumeAttachment,
   VolumeAttachmentSource,
@@ -6,7 +7,6 @@ import type {
   VolumeError,
 } from "../../gen/storage-v1.js";
 import { dnsSubdomainError } from "../../meta/names.js";
-import { equalTrees } from "../../patch/json-tree.js";
 import type { Given, Resource } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
 import { AGE, booleanColumn, column, NAME } from "../columns.js";

@@ -2,9 +2,9 @@
  * Answers of the authorizer for CEL expressions. Expressions are synchronous. If a decision needs
  * an external request, the expression is evaluated again when the answer has arrived.
  */
-import type { Authorizer, Decision } from "@sagong/api/access/authorizer";
-import type { Decide } from "@sagong/api/cel/libraries/access-checks";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import type { AccessAttributes, User } from "@sagong/api";
+import type { Authorizer, Decision } from "@sagong/api/access";
+import type { Decide } from "@sagong/api/cel";
 
 class AnswerPending extends Error {
   override readonly name: string = "AnswerPending";

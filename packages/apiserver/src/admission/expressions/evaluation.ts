@@ -2,14 +2,20 @@
  * Evaluates the expressions of a policy or webhook for one write. All of them share a cost budget
  * (k8s.io/apiserver, plugin/cel/activation.go).
  */
-import type { Compiled } from "@sagong/api/cel/expression";
-import { jsonValue } from "@sagong/api/cel/json-values";
-import { CostExceeded, type Inputs } from "@sagong/api/cel/language/run";
-import { CelError, MapValue, type Value } from "@sagong/api/cel/language/values";
-import { AuthorizerValue, ResourceCheck } from "@sagong/api/cel/libraries/access-checks";
-import { MAX_EXPRESSION_COST } from "@sagong/api/cel/admission-expressions";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import {
+  AuthorizerValue,
+  CelError,
+  type Compiled,
+  CostExceeded,
+  type Inputs,
+  jsonValue,
+  MapValue,
+  MAX_EXPRESSION_COST,
+  ResourceCheck,
+  type Value,
+} from "@sagong/api/cel";
+import type { KindDefinition } from "@sagong/api/kinds";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
 import type { AccessAnswers } from "./access-answers.js";
 

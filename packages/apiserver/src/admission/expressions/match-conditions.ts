@@ -1,8 +1,5 @@
 /** Match conditions of a webhook or policy (plugin/webhook/matchconditions). */
-import type { Compiled } from "@sagong/api/cel/expression";
-import type { Environment } from "@sagong/api/cel/language/environment";
-import type { Inputs } from "@sagong/api/cel/language/run";
-import { compileForWrite } from "@sagong/api/cel/admission-expressions";
+import { type Compiled, compileForWrite, type Environment, type Inputs } from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { errorText } from "@sagong/base";
 import { CONDITIONS_BUDGET, Evaluation, ExpressionError } from "./evaluation.js";

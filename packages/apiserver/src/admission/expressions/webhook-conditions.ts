@@ -1,5 +1,5 @@
 // The CEL functions that webhooks need. Loaded with the first match condition.
-import { writeEnvironment } from "@sagong/api/cel/admission-expressions";
+import { writeEnvironment } from "@sagong/api/cel";
 import type { MatchCondition } from "@sagong/api/gen/admissionregistration-v1";
 import { MatchConditions } from "./match-conditions.js";
 

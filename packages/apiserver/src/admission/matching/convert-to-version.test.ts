@@ -1,17 +1,14 @@
+import type { KubeObject, Resource } from "@sagong/api";
 import {
+  CUSTOM_RESOURCE_DEFINITIONS,
   MUTATING_WEBHOOK_CONFIGURATION,
   VALIDATING_WEBHOOK_CONFIGURATION,
-} from "@sagong/api/kinds/admissionregistration/webhook-configurations";
-import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds/apiextensions/custom-resource-definition";
-import type { KubeObject, Resource } from "@sagong/api/resource";
+} from "@sagong/api/kinds";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import {
-  openDefinition,
-  serveCustomResources,
-} from "@sagong/orchestrator/testing/custom-resources";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { webhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { webhookServer } from "@sagong/fixtures/webhook-server";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, expect, it } from "vitest";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { createAdmission } from "../create-admission.js";

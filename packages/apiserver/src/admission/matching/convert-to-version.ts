@@ -1,6 +1,6 @@
 /** Converts objects of a custom resource to another version. */
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf, type KubeObject } from "@sagong/api/resource";
+import { apiVersionOf, type KubeObject } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 
 export interface Versions {
   readonly from: KindDefinition;

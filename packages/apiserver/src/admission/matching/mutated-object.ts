@@ -1,13 +1,11 @@
 /** Validates and converts an object that a webhook or policy has changed. */
-import { badRequest, invalid } from "@sagong/api/api-status";
-import { readObject } from "@sagong/api/codec/read-object";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { timeText } from "@sagong/api/meta/time-text";
-import type { KubeObject } from "@sagong/api/resource";
+import { badRequest, invalid, type KubeObject } from "@sagong/api";
+import { type KindDefinition, readObject } from "@sagong/api/kinds";
+import { timeText } from "@sagong/api/meta";
 import { completed, fromStored, toStored } from "../../registry/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
-import { partOf } from "./subresource.js";
 import { convertToVersion } from "./convert-to-version.js";
+import { partOf } from "./subresource.js";
 
 export interface ChangedView {
   /** Version of the changed object. */

@@ -2,8 +2,8 @@
  * Decides which webhooks and policies run a second time, because the object was changed after they
  * had seen it (KEP-1144).
  */
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { AdmissionRequest } from "../admission.js";
 
 export class Reinvocation {

@@ -1,4 +1,4 @@
-import type { KindDefinition, Subresource } from "@sagong/api/kinds/kind-definition";
+import type { KindDefinition, Subresource } from "@sagong/api/kinds";
 import type { AdmissionRequest } from "../admission.js";
 
 /** The subresource with this name. Undefined for whole objects. */

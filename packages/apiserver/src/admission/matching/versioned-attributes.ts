@@ -3,17 +3,14 @@
  * the new and old object in the version that they request, and the user. Its parts are created on
  * demand.
  */
-import { notFound } from "@sagong/api/api-status";
-import { userInfo } from "@sagong/api/kinds/authentication/user-info";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api/resource";
-import { NAMESPACES } from "@sagong/api/resources";
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import { apiVersionOf, type KubeObject, NAMESPACES, notFound, type Resource } from "@sagong/api";
+import { type KindDefinition, userInfo } from "@sagong/api/kinds";
+import type { Labels } from "@sagong/api/selectors";
 import { fromStored } from "../../registry/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import type { KindOfWrite } from "../write-kind-cache.js";
-import { partOf } from "./subresource.js";
 import { areConverted, convertToVersion } from "./convert-to-version.js";
+import { partOf } from "./subresource.js";
 
 export class VersionedAttributes {
   readonly request: AdmissionRequest;

@@ -3,15 +3,14 @@
  * evaluated once per kind of write, names and labels for each object (k8s.io/apiserver,
  * plugin/webhook/predicates and plugin/policy/matching).
  */
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import type { ResourceIdentity } from "@sagong/api/resource-catalogue";
+import type { ResourceCatalogue, ResourceIdentity } from "@sagong/api";
 import type {
   MatchResources,
   NamedRuleWithOperations,
 } from "@sagong/api/gen/admissionregistration-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { labelMatcher, type LabelMatcher } from "@sagong/api/selectors/label-selector";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { type LabelMatcher, labelMatcher } from "@sagong/api/selectors";
 import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 import type { VersionedAttributes } from "./versioned-attributes.js";
 

@@ -1,5 +1,5 @@
 /** Checks of the level `baseline`, which forbids known privilege escalations. Sorted by id, like in Kubernetes. */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, LifecycleHandler, Probe } from "@sagong/api/gen/core-v1";
 import {
   type Check,

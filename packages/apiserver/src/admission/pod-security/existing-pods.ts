@@ -3,10 +3,9 @@
  * unless they are host processes. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { type LevelVersion, textOf } from "./pod-policy.js";
+import { hasEnded, PROCESS_HANDLER } from "@sagong/api/types";
 import { findViolations } from "./find-violations.js";
+import { type LevelVersion, textOf } from "./pod-policy.js";
 
 /** Maximum number of checked pods (defaultNamespaceMaxPodsToCheck). */
 const MAX_PODS = 3_000;

@@ -2,9 +2,8 @@
  * Sagong's addition to the level "baseline": a pod must not run as processes of the machine. Nodes
  * enforce the same, because they can also choose host processes for a pod that asks for none. Pure.
  */
-import { nodeNameOf } from "@sagong/api/access/node-user";
-import { isHostImage } from "@sagong/api/types/host-image";
-import { HOST_PROCESS_CHECK, PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import { nodeNameOf } from "@sagong/api/access";
+import { HOST_PROCESS_CHECK, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import type { AdmissionRequest } from "../admission.js";
 import { type Check, containersText, namesWhere } from "./violation.js";
 

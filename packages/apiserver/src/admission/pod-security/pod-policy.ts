@@ -1,6 +1,6 @@
 /** The pod security policy in a namespace's labels (k8s.io/pod-security-admission, api/helpers.go). Pure. */
-import type { Labels } from "@sagong/api/selectors/label-selector";
-import type { FieldErrors } from "@sagong/api/validation/field-errors";
+import type { Labels } from "@sagong/api/selectors";
+import type { FieldErrors } from "@sagong/api/validation";
 
 const LEVELS = ["privileged", "baseline", "restricted"] as const;
 

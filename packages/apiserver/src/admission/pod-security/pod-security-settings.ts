@@ -2,8 +2,8 @@
  * The configuration of the plug-in PodSecurity: `PodSecurityConfiguration` of
  * pod-security.admission.config.k8s.io.
  */
-import { writeJson } from "@sagong/api/codec/json";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { writeJson } from "@sagong/api/codec";
+import { FieldErrors } from "@sagong/api/validation";
 import { AdmissionSettingsError } from "../settings-error.js";
 import {
   isVersion,

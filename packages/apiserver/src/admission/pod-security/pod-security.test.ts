@@ -1,12 +1,18 @@
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { DEPLOYMENTS, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api/resources";
-import { HOST_PROCESS_CHECK } from "@sagong/api/types/host-processes";
+import {
+  DEPLOYMENTS,
+  type KubeObject,
+  NAMESPACES,
+  PODS,
+  type Resource,
+  RUNTIME_CLASSES,
+} from "@sagong/api";
+import { HOST_PROCESS_CHECK } from "@sagong/api/types";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import { SERVER_CONTEXT, type WriteContext } from "../../registry/write-context.js";
 import { WriteNotes } from "../../registry/warnings-and-audit-annotations.js";
+import { SERVER_CONTEXT, type WriteContext } from "../../registry/write-context.js";
 import { createAdmission } from "../create-admission.js";
 import { warningsOfPods } from "./existing-pods.js";
 

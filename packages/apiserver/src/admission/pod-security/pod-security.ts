@@ -3,19 +3,17 @@
  * create violating pods are accepted with a warning (k8s.io/pod-security-admission,
  * admission/admission.go). Changes nothing.
  */
-import { invalid } from "@sagong/api/api-status";
+import { invalid, type KubeObject, NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api";
 import type { Namespace, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { NAMESPACES, PODS, RUNTIME_CLASSES } from "@sagong/api/resources";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import { admissionForbidden } from "../admission-forbidden.js";
 import { warningsOfPods } from "./existing-pods.js";
+import { findViolations, violationText } from "./find-violations.js";
 import { isHostProcessCheck } from "./host-processes.js";
 import { isStricter, MODES, type PodPolicy, policyOf, PREFIX, textOf } from "./pod-policy.js";
 import type { PodSecuritySettings } from "./pod-security-settings.js";
 import type { PodShape } from "./violation.js";
-import { findViolations, violationText } from "./find-violations.js";
 
 const TEMPLATES: readonly string[] = [
   "cronjobs.batch",

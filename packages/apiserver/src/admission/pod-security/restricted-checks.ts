@@ -1,5 +1,5 @@
 /** Additional checks of the level `restricted`, which requires pods to give up privileges that they do not need. */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Volume } from "@sagong/api/gen/core-v1";
 import { seccompProfile } from "./baseline-checks.js";
 import {

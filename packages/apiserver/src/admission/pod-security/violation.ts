@@ -1,5 +1,5 @@
 /** Violations in a pod, with the texts of Kubernetes' PodSecurity (k8s.io/pod-security-admission, policy). Pure. */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type {
   Container,
   PodSecurityContext,

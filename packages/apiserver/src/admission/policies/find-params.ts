@@ -1,7 +1,7 @@
 /** Finds the objects that a binding passes to its policy as parameters (plugin/policy/generic, CollectParams). */
-import { isReview, type KindDefinition } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import type { KubeObject } from "@sagong/api";
+import { isReview, type KindDefinition } from "@sagong/api/kinds";
+import { matchesLabels } from "@sagong/api/selectors";
 import { fromStored } from "../../registry/stored-form.js";
 import type { AdmissionReader } from "../admission.js";
 import type { Binding, Policy } from "./policy-list.js";

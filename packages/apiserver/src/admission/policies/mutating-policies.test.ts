@@ -1,15 +1,16 @@
+import { CONFIG_MAPS, servedKinds } from "@sagong/api";
 import type {
   MutatingAdmissionPolicySpec,
   Mutation,
 } from "@sagong/api/gen/admissionregistration-v1";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { MUTATING_ADMISSION_POLICY } from "@sagong/api/kinds/admissionregistration/mutating-admission-policy";
-import { MUTATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds/admissionregistration/mutating-admission-policy-binding";
-import { servedKinds } from "@sagong/api/runtime-config";
-import { CONFIG_MAPS } from "@sagong/api/resources";
+import {
+  type KindDefinition,
+  MUTATING_ADMISSION_POLICY,
+  MUTATING_ADMISSION_POLICY_BINDING,
+} from "@sagong/api/kinds";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import { createAdmission } from "../create-admission.js";
 

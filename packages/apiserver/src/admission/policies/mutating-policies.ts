@@ -2,23 +2,21 @@
  * MutatingAdmissionPolicy: changes objects by CEL rules, according to bindings
  * (plugin/policy/mutating/dispatcher.go). Each policy sees the changes of the previous ones.
  */
-import { detailsOf } from "@sagong/api/api-status";
+import { detailsOf, type KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type {
   MutatingAdmissionPolicy,
   MutatingAdmissionPolicyBinding,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { MUTATING_ADMISSION_POLICY } from "@sagong/api/kinds/admissionregistration/mutating-admission-policy";
-import { MUTATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds/admissionregistration/mutating-admission-policy-binding";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
+import { MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
-import { VersionedAttributes } from "../matching/versioned-attributes.js";
-import { Reinvocation } from "../matching/reinvocation.js";
-import { mutatedObject } from "../matching/mutated-object.js";
 import { FinalRefusal } from "../final-refusal.js";
-import { PolicyCache } from "./policy-cache.js";
+import { mutatedObject } from "../matching/mutated-object.js";
+import { Reinvocation } from "../matching/reinvocation.js";
+import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { findParams } from "./find-params.js";
+import { PolicyCache } from "./policy-cache.js";
 import type { BoundPolicy } from "./policy-list.js";
 import type * as PolicyMutations from "./policy-mutations.js";
 

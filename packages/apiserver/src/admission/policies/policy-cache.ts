@@ -1,5 +1,5 @@
 /** The cached policies of one kind. They are prepared again only after a change. */
-import type { Resource } from "@sagong/api/resource";
+import type { Resource } from "@sagong/api";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import { isConsequence } from "../matching/subresource.js";
 import { kindOfWrite } from "../matching/versioned-attributes.js";

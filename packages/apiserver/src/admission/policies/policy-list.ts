@@ -1,9 +1,8 @@
 /** All policies of one kind with their bindings, prepared for matching against writes. */
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import type { KubeObject, ResourceCatalogue } from "@sagong/api";
 import type { MatchResources, ParamKind, ParamRef } from "@sagong/api/gen/admissionregistration-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 import { WriteMatcher } from "../matching/write-matcher.js";
+import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 
 /** The fields that validating and mutating policies have in common. */
 export interface Policy extends KubeObject {

@@ -2,19 +2,18 @@
  * The compiled mutations of a MutatingAdmissionPolicy (plugin/policy/mutating). Loaded with the
  * first policy, because CEL is a large module.
  */
-import type { Compiled } from "@sagong/api/cel/expression";
-import { madeJson } from "@sagong/api/cel/mutation-types";
 import {
+  type Compiled,
   type CompiledMutation,
   compileMutation,
+  composed,
+  madeJson,
   mutationEnvironment,
-} from "@sagong/api/cel/mutations";
-import { composed } from "@sagong/api/cel/admission-expressions";
+} from "@sagong/api/cel";
 import type { MutatingAdmissionPolicy } from "@sagong/api/gen/admissionregistration-v1";
-import { FieldShapes } from "@sagong/api/managed-fields/field-shape";
-import { mergeApplied } from "@sagong/api/managed-fields/merge-applied";
-import { jsonPatch } from "@sagong/api/patch/json-patch";
-import type { Schema } from "@sagong/api/schema/schema";
+import { FieldShapes, mergeApplied } from "@sagong/api/managed-fields";
+import { jsonPatch } from "@sagong/api/patch";
+import type { Schema } from "@sagong/api/schema";
 import { Evaluation, inputsOf, POLICY_BUDGET, type SeenWrite } from "../expressions/evaluation.js";
 import { MatchConditions } from "../expressions/match-conditions.js";
 

@@ -3,8 +3,7 @@
  * (plugin/policy/validating/validator.go). Loaded with the first policy, because CEL is a large
  * module.
  */
-import type { Compiled } from "@sagong/api/cel/expression";
-import { compileForWrite, composed, writeEnvironment } from "@sagong/api/cel/admission-expressions";
+import { type Compiled, compileForWrite, composed, writeEnvironment } from "@sagong/api/cel";
 import type {
   ValidatingAdmissionPolicy,
   Validation,

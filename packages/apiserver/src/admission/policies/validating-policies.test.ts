@@ -1,20 +1,27 @@
-import { ADMIN_ACCESS } from "@sagong/api/access/union-authorizer";
+import {
+  CONFIG_MAPS,
+  DEPLOYMENTS,
+  type KubeObject,
+  NAMESPACES,
+  type Resource,
+  type User,
+} from "@sagong/api";
+import { ADMIN_ACCESS } from "@sagong/api/access";
 import type {
   NamedRuleWithOperations,
   ParamRef,
   ValidatingAdmissionPolicySpec,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds/admissionregistration/validating-admission-policy";
-import { VALIDATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds/admissionregistration/validating-admission-policy-binding";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { CONFIG_MAPS, DEPLOYMENTS, NAMESPACES } from "@sagong/api/resources";
-import type { User } from "@sagong/api/user";
+import {
+  VALIDATING_ADMISSION_POLICY,
+  VALIDATING_ADMISSION_POLICY_BINDING,
+} from "@sagong/api/kinds";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "../../registry/write-context.js";
 import { WriteNotes } from "../../registry/warnings-and-audit-annotations.js";
+import { SERVER_CONTEXT } from "../../registry/write-context.js";
 import { createAdmission } from "../create-admission.js";
 
 let opened: MemoryCluster | undefined;

@@ -3,21 +3,22 @@
  * (plugin/policy/validating/dispatcher.go). Changes nothing. A write without matching policies
  * costs only a lookup in a list.
  */
-import { detailsOf, forbidden, type StatusReason } from "@sagong/api/api-status";
+import { detailsOf, forbidden, type KubeObject, type StatusReason } from "@sagong/api";
 import type {
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { VALIDATING_ADMISSION_POLICY } from "@sagong/api/kinds/admissionregistration/validating-admission-policy";
-import { VALIDATING_ADMISSION_POLICY_BINDING } from "@sagong/api/kinds/admissionregistration/validating-admission-policy-binding";
-import type { KubeObject } from "@sagong/api/resource";
+import {
+  VALIDATING_ADMISSION_POLICY,
+  VALIDATING_ADMISSION_POLICY_BINDING,
+} from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
 import type { SeenWrite } from "../expressions/evaluation.js";
-import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { FinalRefusal } from "../final-refusal.js";
-import { PolicyCache } from "./policy-cache.js";
+import { VersionedAttributes } from "../matching/versioned-attributes.js";
 import { ConfigurationError, findParams } from "./find-params.js";
+import { PolicyCache } from "./policy-cache.js";
 import type { BoundPolicy } from "./policy-list.js";
 import type * as PolicyVerdicts from "./policy-validator.js";
 import type { Denial, PolicyValidator } from "./policy-validator.js";

@@ -2,8 +2,8 @@
  * Parses the response of a webhook, an AdmissionReview of admission.k8s.io (k8s.io/apiserver,
  * plugin/webhook/request and plugin/webhook/errors).
  */
-import { internalError, REASON_CODES } from "@sagong/api/api-status";
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { internalError, REASON_CODES } from "@sagong/api";
+import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import { FinalRefusal } from "../final-refusal.js";

@@ -1,16 +1,15 @@
-import { writeJson } from "@sagong/api/codec/json";
+import { CONFIG_MAPS, DEPLOYMENTS, type KubeObject, NAMESPACES, PODS } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { RuleWithOperations } from "@sagong/api/gen/admissionregistration-v1";
 import {
   MUTATING_WEBHOOK_CONFIGURATION,
+  POD,
   VALIDATING_WEBHOOK_CONFIGURATION,
-} from "@sagong/api/kinds/admissionregistration/webhook-configurations";
-import { POD } from "@sagong/api/kinds/core/pod";
-import type { KubeObject } from "@sagong/api/resource";
-import { CONFIG_MAPS, DEPLOYMENTS, NAMESPACES, PODS } from "@sagong/api/resources";
+} from "@sagong/api/kinds";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { type WebhookServer, webhookServer } from "@sagong/orchestrator/testing/webhook-server";
+import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-server";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import type { InProcessClient } from "../../registry/in-process-client.js";
 import { SERVER_CONTEXT } from "../../registry/write-context.js";

@@ -9,25 +9,24 @@
  * AW3 Webhooks are never called for writes of webhook configurations and policies, so that a broken one
  *     can always be deleted.
  */
-import { internalError } from "@sagong/api/api-status";
+import { internalError, type KubeObject, type Resource } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import {
+  type KindDefinition,
   MUTATING_WEBHOOK_CONFIGURATION,
   VALIDATING_WEBHOOK_CONFIGURATION,
-} from "@sagong/api/kinds/admissionregistration/webhook-configurations";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
-import { jsonPatch } from "@sagong/api/patch/json-patch";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject, Resource } from "@sagong/api/resource";
+} from "@sagong/api/kinds";
+import { jsonPatch } from "@sagong/api/patch";
 import { errorText, type Logger } from "@sagong/base";
 import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "../admission.js";
+import { mutatedObject } from "../matching/mutated-object.js";
+import { Reinvocation } from "../matching/reinvocation.js";
 import { isConsequence } from "../matching/subresource.js";
 import { VersionedAttributes, kindOfWrite } from "../matching/versioned-attributes.js";
-import { mutatedObject } from "../matching/mutated-object.js";
+import { checkMatchConditions } from "./check-match-conditions.js";
 import { sendAdmissionReview, WebhookFailure } from "./send-admission-review.js";
 import { type Configuration, type Hook, WebhookList } from "./webhook-list.js";
-import { checkMatchConditions } from "./check-match-conditions.js";
-import { Reinvocation } from "../matching/reinvocation.js";
 
 export interface WebhookPluginDependencies {
   readonly webhooks: WebhookClient;

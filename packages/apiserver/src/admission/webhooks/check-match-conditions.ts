@@ -1,9 +1,9 @@
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { AdmissionReader } from "../admission.js";
+import { admissionForbidden } from "../admission-forbidden.js";
 import type { MatchConditions } from "../expressions/match-conditions.js";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
-import { admissionForbidden } from "../admission-forbidden.js";
 import type { Webhook } from "./webhook-list.js";
 
 const COMPILED = new WeakMap<Webhook, MatchConditions>();

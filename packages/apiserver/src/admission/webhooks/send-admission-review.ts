@@ -1,11 +1,10 @@
 /** Sends one admission request to a webhook. */
 import { randomUUID } from "node:crypto";
-import { badRequest } from "@sagong/api/api-status";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+import { badRequest } from "@sagong/api";
+import type { KindDefinition } from "@sagong/api/kinds";
 import { errorText } from "@sagong/base";
 import type { WebhookClient } from "../../webhook/webhook-client.js";
 import type { VersionedAttributes } from "../matching/versioned-attributes.js";
-import type { Webhook } from "./webhook-list.js";
 import {
   decodedPatch,
   refusalBy,
@@ -13,6 +12,7 @@ import {
   type AdmissionResponse,
   admissionResponse,
 } from "./admission-response.js";
+import type { Webhook } from "./webhook-list.js";
 
 /** The webhook could not be reached, or its response was invalid. The failure policy decides what happens. */
 export class WebhookFailure extends Error {

@@ -1,13 +1,13 @@
 /** All webhooks of one kind, sorted by configuration name and prepared for matching against writes. */
-import type { ResourceCatalogue } from "@sagong/api/resource-catalogue";
+import type { ResourceCatalogue } from "@sagong/api";
 import type {
   MutatingWebhook,
   MutatingWebhookConfiguration,
   ValidatingWebhook,
   ValidatingWebhookConfiguration,
 } from "@sagong/api/gen/admissionregistration-v1";
-import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 import { WriteMatcher } from "../matching/write-matcher.js";
+import { WriteKindCache, type KindOfWrite } from "../write-kind-cache.js";
 
 export type Webhook = MutatingWebhook | ValidatingWebhook;
 export type Configuration = MutatingWebhookConfiguration | ValidatingWebhookConfiguration;

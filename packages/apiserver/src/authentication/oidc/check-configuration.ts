@@ -1,6 +1,6 @@
 /** Validates an AuthenticationConfiguration, with the error texts of Kubernetes (apis/apiserver/validation). */
-import { FieldErrors } from "@sagong/api/validation/field-errors";
-import { certificatesIn } from "@sagong/client/pki/certificate-authorities";
+import { FieldErrors } from "@sagong/api/validation";
+import { certificatesIn } from "@sagong/client/pki";
 import type {
   AuthenticationConfiguration,
   ClaimMappings,

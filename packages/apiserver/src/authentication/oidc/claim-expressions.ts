@@ -2,10 +2,15 @@
  * CEL expressions about the claims of a token and the resulting user (k8s.io/apiserver,
  * authentication/cel). Their variables are `claims` and `user`.
  */
-import { compileExpression, kubernetesEnvironment, type Rules } from "@sagong/api/cel/expression";
-import { jsonOf, jsonValue } from "@sagong/api/cel/json-values";
-import { extend } from "@sagong/api/cel/language/environment";
-import { DYN } from "@sagong/api/cel/language/types";
+import {
+  compileExpression,
+  DYN,
+  extend,
+  jsonOf,
+  jsonValue,
+  kubernetesEnvironment,
+  type Rules,
+} from "@sagong/api/cel";
 
 export type ClaimExpression =
   | { readonly evaluate: (json: unknown) => unknown }

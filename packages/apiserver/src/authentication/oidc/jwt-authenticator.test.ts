@@ -1,12 +1,12 @@
 import { generateKeyPairSync, type KeyObject, randomUUID } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { realClock } from "@sagong/base/real";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { exportJWK, SignJWT } from "jose";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { JwtAuthenticator } from "./authentication-configuration.js";

@@ -1,5 +1,5 @@
 /** Authenticates users of an identity provider by their ID tokens (OpenID Connect Core 1.0, §3.1.3.7). */
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
 import type { Clock } from "@sagong/base";
 import type { ApiTokens } from "../api-tokens.js";
 import { AuthenticationError } from "../authenticator.js";

@@ -1,6 +1,6 @@
 /** Maps the claims of a verified token to a user, by the rules of the issuer's configuration. Pure. */
-import { userInfo } from "@sagong/api/kinds/authentication/user-info";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { userInfo } from "@sagong/api/kinds";
 import { AuthenticationError } from "../authenticator.js";
 import { CREDENTIAL_ID } from "../client-certificate.js";
 import type { JwtAuthenticator } from "./authentication-configuration.js";

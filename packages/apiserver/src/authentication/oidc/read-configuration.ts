@@ -1,6 +1,6 @@
 /** Reads the file of `--authentication-config`. */
 import { readFileSync } from "node:fs";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import { checkShape, type Shape } from "../../settings/check-shape.js";
 import type { AuthenticationConfiguration } from "./authentication-configuration.js";

@@ -1,5 +1,5 @@
 /** Adds Kubernetes' default roles and bindings to a policy if they are missing. Pure. */
-import { keyOf } from "@sagong/api/resource";
+import { keyOf } from "@sagong/api";
 import type { RbacPolicy } from "../rbac/rbac-policy.js";
 import { defaultPolicy } from "./default-policy.js";
 

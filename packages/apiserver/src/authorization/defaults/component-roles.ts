@@ -3,7 +3,7 @@
  * contain. For example, the controller manager acts for the accounts of its controllers, and nodes
  * create local volumes and enforce network policies. Pure.
  */
-import { CONTROLLER_ACCOUNTS } from "@sagong/api/access/controller-accounts";
+import { CONTROLLER_ACCOUNTS } from "@sagong/api/access";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
 import type { NamespaceRole } from "./namespace-roles.js";
 import { EVENTS, may, READ, READ_AND_UPDATE } from "./rules.js";

@@ -1,5 +1,5 @@
-import { controllerUser } from "@sagong/api/access/account-user";
-import type { User } from "@sagong/api/user";
+import type { User } from "@sagong/api";
+import { controllerUser } from "@sagong/api/access";
 import { describe, expect, it } from "vitest";
 import { RbacPolicy } from "../rbac/rbac-policy.js";
 import { addDefaults } from "./add-defaults.js";

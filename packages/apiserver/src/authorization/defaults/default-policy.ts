@@ -7,18 +7,18 @@ import type {
   RoleBinding,
   Subject,
 } from "@sagong/api/gen/rbac-v1";
-import { aggregatedRules } from "@sagong/api/types/cluster-role-aggregation";
-import { CLUSTER_BINDINGS } from "./cluster-bindings.js";
-import { CLUSTER_ROLES } from "./cluster-roles.js";
-import { AUTO_UPDATE } from "./reconcile-role.js";
-import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.js";
-import { controllerRules } from "./controller-rules.js";
+import { aggregatedRules } from "@sagong/api/types";
 import {
   JOINING_BINDINGS,
   JOINING_CLUSTER_ROLES,
   BOOTSTRAP_TOKEN_ROLES,
 } from "./bootstrap-token-roles.js";
+import { CLUSTER_BINDINGS } from "./cluster-bindings.js";
+import { CLUSTER_ROLES } from "./cluster-roles.js";
+import { COMPONENT_NAMESPACE_ROLES, COMPONENT_ROLES } from "./component-roles.js";
+import { controllerRules } from "./controller-rules.js";
 import { NAMESPACE_ROLES } from "./namespace-roles.js";
+import { AUTO_UPDATE } from "./reconcile-role.js";
 import { account } from "./subjects.js";
 
 export interface DefaultPolicy {

@@ -3,14 +3,14 @@
  * its start (k8s.io/component-helpers auth/rbac/reconciliation). Additions by admins are kept, and
  * nothing is removed. Pure.
  */
+import type { KubeObject } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type {
   ClusterRole,
   ClusterRoleBinding,
   PolicyRule,
   RoleBinding,
 } from "@sagong/api/gen/rbac-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
 import { uncovered } from "../rbac/rule-coverage.js";
 
 /** Annotation with which `false` protects an object from these changes. */

@@ -1,6 +1,6 @@
-import type { Decision } from "@sagong/api/access/authorizer";
+import type { AccessAttributes } from "@sagong/api";
+import type { Decision } from "@sagong/api/access";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { AccessAttributes } from "@sagong/api/user";
 import { describe, expect, it } from "vitest";
 import { CLUSTER_ROLES } from "../defaults/cluster-roles.js";
 import { NodeAccess } from "./node-access.js";

@@ -3,12 +3,10 @@
  * objects that these pods use (k8s.io/kubernetes plugin/pkg/auth/authorizer/node). The admission
  * plug-in NodeRestriction limits what they may write. Pure.
  */
-import type { AccessRules, Authorizer, Decision } from "@sagong/api/access/authorizer";
-import { nodeNameOf } from "@sagong/api/access/node-user";
-import { qualifiedResource } from "@sagong/api/api-status";
+import { type AccessAttributes, qualifiedResource, type User } from "@sagong/api";
+import { type AccessRules, type Authorizer, type Decision, nodeNameOf } from "@sagong/api/access";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { selectedValue } from "@sagong/api/selectors/field-selector";
-import type { AccessAttributes, User } from "@sagong/api/user";
+import { selectedValue } from "@sagong/api/selectors";
 import { ruleAllows } from "../rbac/rule-matches.js";
 import type { NodeGraph } from "./node-graph.js";
 

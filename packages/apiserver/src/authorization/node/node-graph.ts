@@ -7,9 +7,9 @@
  *
  * Pure.
  */
+import { keyText, type ObjectKey } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { keyText, type ObjectKey } from "@sagong/api/resource";
 import { podReferences } from "./pod-references.js";
 
 interface KnownPod {

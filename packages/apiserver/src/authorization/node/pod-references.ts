@@ -2,10 +2,9 @@
  * Objects of its namespace that a pod uses. Its node may only read these (k8s.io/kubernetes
  * pkg/api/v1/pod, VisitPodSecretNames and VisitPodConfigmapNames). Pure.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, Pod, Volume } from "@sagong/api/gen/core-v1";
-import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
-import { claimNameOf } from "@sagong/api/types/pod-resource-claims";
+import { claimNameOf, MIRROR_ANNOTATION } from "@sagong/api/types";
 
 export interface PodReference {
   readonly resource:

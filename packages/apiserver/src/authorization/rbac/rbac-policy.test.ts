@@ -1,5 +1,5 @@
+import type { AccessAttributes, User } from "@sagong/api";
 import type { PolicyRule, Subject } from "@sagong/api/gen/rbac-v1";
-import type { AccessAttributes, User } from "@sagong/api/user";
 import { describe, expect, it } from "vitest";
 import { may, paths } from "../defaults/rules.js";
 import { RbacPolicy } from "./rbac-policy.js";

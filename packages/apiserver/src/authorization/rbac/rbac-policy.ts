@@ -5,10 +5,9 @@
  *
  * P1 Every subject of a known binding is in the index of the binding's namespace, or of the cluster.
  */
-import type { AccessRules, Authorizer, Decision } from "@sagong/api/access/authorizer";
+import type { AccessAttributes, ObjectKey, User } from "@sagong/api";
+import type { AccessRules, Authorizer, Decision } from "@sagong/api/access";
 import type { ClusterRole, PolicyRule, Role, RoleBinding, Subject } from "@sagong/api/gen/rbac-v1";
-import type { ObjectKey } from "@sagong/api/resource";
-import type { AccessAttributes, User } from "@sagong/api/user";
 import { ruleAllows } from "./rule-matches.js";
 
 /** A binding without a namespace is a cluster role binding. */

@@ -3,8 +3,8 @@
  * themselves (k8s.io/component-helpers auth/rbac/validation, k8s.io/kubernetes
  * pkg/registry/rbac/validation). Pure.
  */
+import { runAtOnce, type Steps } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import { runAtOnce, type Steps } from "@sagong/api/steps";
 import { ALL, pathCovers } from "./rule-matches.js";
 
 /** A rule for a single action: each list has at most one value. */

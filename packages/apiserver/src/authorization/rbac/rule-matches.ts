@@ -2,8 +2,8 @@
  * Evaluates whether a rule of a role allows a request (k8s.io/kubernetes
  * pkg/apis/rbac/v1/evaluation_helpers.go). Pure.
  */
+import type { AccessAttributes } from "@sagong/api";
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
-import type { AccessAttributes } from "@sagong/api/user";
 
 export const ALL = "*";
 

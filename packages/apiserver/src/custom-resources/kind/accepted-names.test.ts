@@ -2,7 +2,7 @@ import type {
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
 } from "@sagong/api/gen/apiextensions-v1";
-import { openDefinition } from "@sagong/orchestrator/testing/custom-resources";
+import { openDefinition } from "@sagong/fixtures/custom-resources";
 import { describe, expect, it } from "vitest";
 import { acceptNames } from "./accepted-names.js";
 

@@ -7,7 +7,7 @@ import type {
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
 } from "@sagong/api/gen/apiextensions-v1";
-import type { DefinitionCondition } from "@sagong/api/kinds/apiextensions/definition-conditions";
+import type { DefinitionCondition } from "@sagong/api/kinds";
 
 export interface AcceptedNames {
   readonly names: CustomResourceDefinitionNames;

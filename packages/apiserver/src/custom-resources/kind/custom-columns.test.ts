@@ -1,4 +1,4 @@
-import type { KubeObject } from "@sagong/api/resource";
+import type { KubeObject } from "@sagong/api";
 import { expect, it } from "vitest";
 import { columnsOf } from "./custom-columns.js";
 

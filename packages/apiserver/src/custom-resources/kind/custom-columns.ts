@@ -1,12 +1,10 @@
 /** The columns of `kubectl get` that a definition describes by JSONPath (`additionalPrinterColumns`). */
-import { isNumber } from "@sagong/api/codec/integer";
+import type { KubeObject } from "@sagong/api";
+import { isNumber } from "@sagong/api/codec";
 import type { CustomResourceColumnDefinition } from "@sagong/api/gen/apiextensions-v1";
-import { evaluatePath, valueText } from "@sagong/api/json-path/eval-json-path";
-import { JsonPathError, parseRelaxedPath } from "@sagong/api/json-path/parse-json-path";
-import { NAME } from "@sagong/api/kinds/columns";
-import type { Column } from "@sagong/api/kinds/kind-definition";
-import { humanDuration } from "@sagong/api/printing/duration";
-import type { KubeObject } from "@sagong/api/resource";
+import { evaluatePath, JsonPathError, parseRelaxedPath, valueText } from "@sagong/api/json-path";
+import { type Column, NAME } from "@sagong/api/kinds";
+import { humanDuration } from "@sagong/api/meta";
 
 /** Default column. */
 const AGE: CustomResourceColumnDefinition = {

@@ -1,7 +1,7 @@
-import { encodeOpenApiV2 } from "@sagong/api/openapi/encode-openapi-v2";
-import type { Tree } from "@sagong/api/patch/json-tree";
+import type { Tree } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
-import type { JSONSchemaProps } from "@sagong/api/structural/json-schema-props";
+import { encodeOpenApiV2 } from "@sagong/api/openapi";
+import type { JSONSchemaProps } from "@sagong/api/structural";
 import { expect, it } from "vitest";
 import { customDocuments } from "./custom-documents.js";
 

@@ -2,15 +2,10 @@
  * Creates the OpenAPI definitions of a custom resource and its list (k8s.io/apiextensions-apiserver
  * pkg/controller/openapi/builder).
  */
+import type { Tree } from "@sagong/api/codec";
 import type { CustomResourceDefinitionVersion } from "@sagong/api/gen/apiextensions-v1";
-import {
-  type Dialect,
-  LIST_META,
-  objectProperties,
-  referenceTo,
-} from "@sagong/api/openapi/object-properties";
-import type { Tree } from "@sagong/api/patch/json-tree";
-import type { JSONSchemaProps } from "@sagong/api/structural/json-schema-props";
+import { type Dialect, LIST_META, objectProperties, referenceTo } from "@sagong/api/openapi";
+import type { JSONSchemaProps } from "@sagong/api/structural";
 import { publishedSchema } from "./published-schema.js";
 
 export interface CustomNames {

@@ -2,26 +2,25 @@
  * Creates a KindDefinition for one version of a custom resource, from its CustomResourceDefinition
  * (k8s.io/apiextensions-apiserver pkg/registry/customresource).
  */
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, apiVersionOf } from "@sagong/api";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
 } from "@sagong/api/gen/apiextensions-v1";
-import type {
-  CustomForm,
-  KindDefinition,
-  Rules,
-  StoredVersions,
-  Strategy,
-  Subresource,
-} from "@sagong/api/kinds/kind-definition";
-import { plain, type WithParts } from "@sagong/api/kinds/strategies";
-import { status } from "@sagong/api/kinds/subresources";
-import { COLLECTION_VERBS } from "@sagong/api/kinds/verbs";
-import { apiVersionOf } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { CustomSchema } from "@sagong/api/structural/custom-schema";
-import { loadSchemaRules } from "@sagong/api/structural/load-schema-rules";
+import {
+  COLLECTION_VERBS,
+  type CustomForm,
+  type KindDefinition,
+  plain,
+  type Rules,
+  status,
+  type StoredVersions,
+  type Strategy,
+  type Subresource,
+  type WithParts,
+} from "@sagong/api/kinds";
+import type { Schema } from "@sagong/api/schema";
+import { type CustomSchema, loadSchemaRules } from "@sagong/api/structural";
 import { columnsOf } from "./custom-columns.js";
 import { customDocuments } from "./custom-documents.js";
 import { checkReplicas, customScale } from "./custom-scale.js";

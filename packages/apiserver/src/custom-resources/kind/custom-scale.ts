@@ -1,15 +1,10 @@
 /** The subresource `scale` of a custom resource. The definition contains the paths of its fields. */
-import { ApiError, badRequest } from "@sagong/api/api-status";
-import { isInteger } from "@sagong/api/codec/integer";
-import { writeJson } from "@sagong/api/codec/json";
+import { ApiError, badRequest, type KubeObject } from "@sagong/api";
+import { isInteger, isTree, writeJson } from "@sagong/api/codec";
 import type { CustomResourceSubresourceScale } from "@sagong/api/gen/apiextensions-v1";
 import type { Scale } from "@sagong/api/gen/autoscaling-v1";
-import type { Subresource } from "@sagong/api/kinds/kind-definition";
-import type { WithParts } from "@sagong/api/kinds/strategies";
-import { scaleOfPods } from "@sagong/api/kinds/subresources";
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import type { FieldErrors } from "@sagong/api/validation/field-errors";
+import { scaleOfPods, type Subresource, type WithParts } from "@sagong/api/kinds";
+import type { FieldErrors } from "@sagong/api/validation";
 
 export function customScale(paths: CustomResourceSubresourceScale): Subresource<WithParts> {
   const { specReplicasPath, statusReplicasPath, labelSelectorPath = "" } = paths;

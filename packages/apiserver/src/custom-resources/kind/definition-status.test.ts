@@ -1,7 +1,7 @@
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
-import { definitionCondition } from "@sagong/api/kinds/apiextensions/definition-conditions";
-import { loadSchemaRules } from "@sagong/api/structural/load-schema-rules";
-import { openDefinition } from "@sagong/orchestrator/testing/custom-resources";
+import { definitionCondition } from "@sagong/api/kinds";
+import { loadSchemaRules } from "@sagong/api/structural";
+import { openDefinition } from "@sagong/fixtures/custom-resources";
 import { beforeAll, expect, it } from "vitest";
 import { withStatus } from "./definition-status.js";
 

@@ -1,16 +1,15 @@
 /** Computes the status of a definition: its accepted names, and whether its resource is served. */
-import { decodeBase64 } from "@sagong/api/codec/base64";
+import { decodeBase64 } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
-import { approvalConditions } from "@sagong/api/kinds/apiextensions/api-approval";
 import {
+  approvalConditions,
   type DefinitionCondition,
   definitionCondition,
   isConditionTrue,
   withConditions,
-} from "@sagong/api/kinds/apiextensions/definition-conditions";
-import { checkCustomSchema } from "@sagong/api/structural/check-schema-once";
-import type { JSONSchemaProps } from "@sagong/api/structural/json-schema-props";
-import { FieldErrors } from "@sagong/api/validation/field-errors";
+} from "@sagong/api/kinds";
+import { checkCustomSchema, type JSONSchemaProps } from "@sagong/api/structural";
+import { FieldErrors } from "@sagong/api/validation";
 import { decodeUtf8 } from "@sagong/base";
 import { acceptNames } from "./accepted-names.js";
 

@@ -3,7 +3,7 @@ import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
 } from "@sagong/api/gen/apiextensions-v1";
-import { compareVersions } from "@sagong/api/meta/version-order";
+import { compareVersions } from "@sagong/api/meta";
 
 export function deprecationOf(
   { spec }: CustomResourceDefinition,

@@ -1,7 +1,7 @@
 /** Warns about new finalizers without a domain, because other programs could use the same name. */
-import { qualifiedNameErrors } from "@sagong/api/meta/names";
-import type { KubeObject } from "@sagong/api/resource";
-import { isStandardFinalizer } from "@sagong/api/validation/validate-meta";
+import type { KubeObject } from "@sagong/api";
+import { qualifiedNameErrors } from "@sagong/api/meta";
+import { isStandardFinalizer } from "@sagong/api/validation";
 
 export function finalizerWarnings(
   { metadata: now }: KubeObject,

@@ -2,14 +2,17 @@
  * Reads a custom resource from a client. The metadata is validated against Kubernetes' type. From
  * the rest, fields that are not in the schema are removed; the kind's rules validate it later.
  */
-import type { CheckedTree, FieldCheck } from "@sagong/api/codec/check-fields";
-import { checkFields } from "@sagong/api/codec/check-fields";
-import { duplicateFields } from "@sagong/api/codec/parse-json";
-import type { Tree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
-import type { Schema } from "@sagong/api/schema/schema";
-import type { CustomSchema } from "@sagong/api/structural/custom-schema";
-import { normalizeZeroValues } from "@sagong/api/types/normalize-zero-values";
+import type { KubeObject } from "@sagong/api";
+import {
+  type CheckedTree,
+  checkFields,
+  duplicateFields,
+  type FieldCheck,
+  type Tree,
+} from "@sagong/api/codec";
+import type { Schema } from "@sagong/api/schema";
+import type { CustomSchema } from "@sagong/api/structural";
+import { normalizeZeroValues } from "@sagong/api/types";
 
 const METADATA_TYPE = "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata";
 

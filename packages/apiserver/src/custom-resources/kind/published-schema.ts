@@ -3,9 +3,9 @@
  * schema, version 2 only the parts that kubectl understands (k8s.io/apiextensions-apiserver
  * pkg/apiserver/schema and pkg/controller/openapi/v2).
  */
-import { type Dialect, objectProperties } from "@sagong/api/openapi/object-properties";
-import { equalTrees, type Tree } from "@sagong/api/patch/json-tree";
-import type { JSONSchemaProps } from "@sagong/api/structural/json-schema-props";
+import { equalTrees, type Tree } from "@sagong/api/codec";
+import { type Dialect, objectProperties } from "@sagong/api/openapi";
+import type { JSONSchemaProps } from "@sagong/api/structural";
 
 export function publishedSchema(props: JSONSchemaProps, dialect: Dialect): Tree {
   return dialect === "v2" ? v2Schema(props) : v3Schema(props);

@@ -1,9 +1,8 @@
 /** Fields of a custom resource that field selectors may use (KEP-4358). */
+import type { KubeObject } from "@sagong/api";
 import type { SelectableField as OfferedField } from "@sagong/api/gen/apiextensions-v1";
-import { evaluatePath, valueText } from "@sagong/api/json-path/eval-json-path";
-import { parseRelaxedPath } from "@sagong/api/json-path/parse-json-path";
-import type { SelectableField } from "@sagong/api/kinds/kind-definition";
-import type { KubeObject } from "@sagong/api/resource";
+import { evaluatePath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
+import type { SelectableField } from "@sagong/api/selectors";
 
 export function selectableFieldsOf(
   fields: readonly OfferedField[] = [],

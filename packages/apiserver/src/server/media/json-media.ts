@@ -1,8 +1,5 @@
 /** JSON, and formats for people that are derived from it: indented JSON and YAML. */
-import type { ObjectType } from "@sagong/api/codec/encode-protobuf";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { escaped } from "@sagong/api/codec/json-text";
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { escaped, KUBERNETES_YAML, type ObjectType, readJson, writeJson } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import type { ListParts, Media, Parts, StreamMedia, Tree } from "./media.js";

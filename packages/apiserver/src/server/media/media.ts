@@ -2,7 +2,7 @@
  * Responses in one media type, composed of parts. An object is encoded once for all clients
  * (`CachedObject`), and the bytes are used in single responses, lists and watch events.
  */
-import type { ObjectType } from "@sagong/api/codec/encode-protobuf";
+import type { ObjectType } from "@sagong/api/codec";
 
 export type Tree = Readonly<Record<string, unknown>>;
 

@@ -2,10 +2,9 @@
  * Kubernetes' protobuf format: each response is a runtime.Unknown, and watch events are frames with
  * a length prefix.
  */
-import { ApiError } from "@sagong/api/api-status";
-import { encodeMessage, envelopeHead, fieldHead } from "@sagong/api/codec/encode-protobuf";
-import { messageTypeOf } from "@sagong/api/codec/message-type";
-import type { Schema } from "@sagong/api/schema/schema";
+import { ApiError } from "@sagong/api";
+import { encodeMessage, envelopeHead, fieldHead, messageTypeOf } from "@sagong/api/codec";
+import type { Schema } from "@sagong/api/schema";
 import { encodeUtf8 } from "@sagong/base";
 import { type Parts, type StreamMedia, TURN } from "./media.js";
 

@@ -1,4 +1,4 @@
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { yamlParts } from "./yaml-parts.js";

@@ -1,5 +1,5 @@
 /** Writes YAML in parts. The library needs about a second for the largest object. */
-import { KUBERNETES_YAML } from "@sagong/api/codec/kubernetes-yaml";
+import { KUBERNETES_YAML } from "@sagong/api/codec";
 import { encodeUtf8 } from "@sagong/base";
 import { stringify } from "yaml";
 import type { Tree } from "./media.js";

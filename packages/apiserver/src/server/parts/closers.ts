@@ -1,4 +1,4 @@
-import type { Pause } from "@sagong/api/steps";
+import type { Pause } from "@sagong/api";
 import type { MetricsRegistry } from "@sagong/base";
 import type { StartApiServerDependencies } from "../api-server-options.js";
 

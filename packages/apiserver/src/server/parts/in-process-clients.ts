@@ -2,8 +2,8 @@
  * Clients in the API server's process. Each sends its requests as one user, with this user's rights
  * and entries in the audit log.
  */
-import type { User } from "@sagong/api/user";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { User } from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
 import type { Metadata } from "@sagong/rpc";
 import type { AuditTrail } from "../../audit/audit-trail.js";
 import { impersonated } from "../../authentication/impersonation.js";

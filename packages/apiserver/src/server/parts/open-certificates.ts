@@ -5,9 +5,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
-import { renewCertificates } from "@sagong/client/pki/renew-certificates";
-import { type ClusterPki, type KeyPair, openPki } from "@sagong/client/pki/pki";
+import type { NodeClient } from "@sagong/client/agent";
+import { type ClusterPki, type KeyPair, openPki, renewCertificates } from "@sagong/client/pki";
 import { frontProxyOf } from "../../aggregation/front-proxy.js";
 import type { RequestHeaderSettings } from "../../authentication/authentication-options.js";
 import type { StartApiServerOptions } from "../api-server-options.js";

@@ -1,16 +1,15 @@
 /** Opens the ports of a server: the HTTPS API, and the object service for Sagong's components. */
-import { followRevocations } from "@sagong/client/pki/revocations";
-import { readSharedKeys } from "@sagong/client/pki/shared-keys";
+import { followRevocations, readSharedKeys } from "@sagong/client/pki";
 import type { EtcdClient } from "@sagong/kv/client";
-import type { StartApiServerOptions } from "../api-server-options.js";
 import { ApiServer } from "../api-server.js";
+import type { StartApiServerOptions } from "../api-server-options.js";
 import { hostAndPort } from "../host-and-port.js";
+import type { KeySharing } from "../join-control-plane.js";
 import { serveObjectService } from "../serve-object-service.js";
 import type { ApiServerDependencies } from "../server-parts.js";
-import type { KeySharing } from "../join-control-plane.js";
+import type { PartDependencies } from "./closers.js";
 import type { InProcessClients } from "./in-process-clients.js";
 import { type ServerCertificates, trusting } from "./open-certificates.js";
-import type { PartDependencies } from "./closers.js";
 import type { ServerNetwork } from "./server-network.js";
 
 export interface ListenerDependencies

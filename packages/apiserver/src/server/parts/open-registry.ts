@@ -1,15 +1,11 @@
 /** Opens the registry of all served kinds, with the authorizers and the admission of its writes. */
-import { ResourceCatalogue } from "@sagong/api/resource-catalogue";
-import { NAMESPACE } from "@sagong/api/kinds/core/namespace";
-import { serviceKind } from "@sagong/api/kinds/core/service";
-import { SERVICES } from "@sagong/api/resources";
-import { servedKinds } from "@sagong/api/runtime-config";
-import type { ServiceRanges } from "@sagong/api/service-ranges";
-import type { NodeClient } from "@sagong/client/agent/connect-to-agent";
+import { ResourceCatalogue, servedKinds, type ServiceRanges, SERVICES } from "@sagong/api";
+import { NAMESPACE, serviceKind } from "@sagong/api/kinds";
+import type { NodeClient } from "@sagong/client/agent";
 import { createAdmission } from "../../admission/create-admission.js";
 import { DEFAULT_AUTHORIZERS } from "../../authorizers/authorizer-settings.js";
-import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
 import { openAuthorizers } from "../../authorizers/open-authorizers.js";
+import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-file.js";
 import { Registry } from "../../registry/registry.js";
 import { objectKey } from "../../storage/key-path.js";
 import { storeProblem } from "../../storage/store-problem.js";
@@ -17,8 +13,8 @@ import { connectToService } from "../../webhook/connect-to-service.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
-import type { OpenedStorage } from "./open-storage.js";
 import type { PartDependencies } from "./closers.js";
+import type { OpenedStorage } from "./open-storage.js";
 
 export interface RegistryDependencies extends PartDependencies, OpenedStorage {
   readonly ranges: ServiceRanges;

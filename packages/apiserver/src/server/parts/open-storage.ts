@@ -1,13 +1,13 @@
 /** Opens the storage of objects: the client of the store, encryption, history and compaction. */
 import { loadSchema } from "@sagong/api/load-schema";
-import { ServerSchema } from "@sagong/api/schema/server-schema";
+import { ServerSchema } from "@sagong/api/schema";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { reloadEncryption } from "../../encryption/reload-configuration.js";
 import { History, KEPT_MS } from "../../history/history.js";
 import { Compactor } from "../../storage/compactor.js";
 import { KvStorage } from "../../storage/kv-storage.js";
-import { ObjectCodec } from "../../storage/object-codec.js";
 import { LeaseManager } from "../../storage/lease-manager.js";
+import { ObjectCodec } from "../../storage/object-codec.js";
 import { WriteBatcher } from "../../storage/write-batcher.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
 import type { PartDependencies } from "./closers.js";

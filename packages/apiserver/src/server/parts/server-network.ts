@@ -1,9 +1,5 @@
 import { networkInterfaces } from "node:os";
-import {
-  kubernetesServiceIp,
-  parseServiceRanges,
-  type ServiceRanges,
-} from "@sagong/api/service-ranges";
+import { kubernetesServiceIp, parseServiceRanges, type ServiceRanges } from "@sagong/api";
 import type { StartApiServerOptions } from "../api-server-options.js";
 
 export interface ServerNetwork {

@@ -1,17 +1,16 @@
 /** Opens connections for proxied requests. Pods are reached through the agents of their nodes. */
 import type { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
-import { badRequest } from "@sagong/api/api-status";
-import { specialIpError } from "@sagong/api/meta/ip-address";
+import { badRequest } from "@sagong/api";
+import { specialIpError } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
-import { connectToAgent, type NodeClient } from "@sagong/client/agent/connect-to-agent";
-import { requestAgent } from "@sagong/client/agent/request-agent";
+import { connectToAgent, type NodeClient, requestAgent } from "@sagong/client/agent";
 import {
   causeOf,
   openForwardedPort,
   PORT_FORWARD_HEADERS,
-} from "@sagong/client/streaming/forwarded-port";
-import { SpdyConnection } from "@sagong/client/streaming/spdy/spdy-connection";
+  SpdyConnection,
+} from "@sagong/client/streaming";
 import type { Registry } from "../../registry/registry.js";
 import { agentOf } from "../pod-agent.js";
 import { readBody } from "../read-body.js";

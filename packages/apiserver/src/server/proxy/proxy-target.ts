@@ -4,14 +4,12 @@
  * API server never connects to the pod's address. Instead it connects through the agent of the
  * pod's node, which allows access to the pod but to nothing else on its machine.
  */
-import { ApiError, badRequest, ifFound } from "@sagong/api/api-status";
+import { ApiError, badRequest, ifFound } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { POD } from "@sagong/api/kinds/core/pod";
-import { SERVICE } from "@sagong/api/kinds/core/service";
-import { ENDPOINT_SLICE, SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
+import { ENDPOINT_SLICE, POD, SERVICE, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Random } from "@sagong/base";
-import type { AgentAddress } from "@sagong/client/agent/agent-address";
+import type { AgentAddress } from "@sagong/client/agent";
 import type { Registry } from "../../registry/registry.js";
 import { agentOf } from "../pod-agent.js";
 

@@ -12,31 +12,29 @@ import {
   ApiError,
   badRequest,
   isApiError,
+  type KubeObject,
   methodNotAllowed,
   notServed,
-} from "@sagong/api/api-status";
-import { readJson, writeJson } from "@sagong/api/codec/json";
-import { SERVICE_ACCOUNT } from "@sagong/api/kinds/core/service-account";
-import type { KindDefinition } from "@sagong/api/kinds/kind-definition";
+} from "@sagong/api";
+import { isTree, readJson, writeJson } from "@sagong/api/codec";
+import { type KindDefinition, SERVICE_ACCOUNT } from "@sagong/api/kinds";
 import { MAX_TRANSACTION_REQUESTS } from "@sagong/api/limits";
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { KubeObject } from "@sagong/api/resource";
 import { encodeUtf8 } from "@sagong/base";
-import { AnswerBudget, answerTooLarge } from "../../limits/answer-budget.js";
-import { subresourceAccess } from "../../registry/subresource-access.js";
 import type { RequestAudit } from "../../audit/request-audit.js";
+import { AnswerBudget, answerTooLarge } from "../../limits/answer-budget.js";
 import type { Registry } from "../../registry/registry.js";
-import { SERVER_CONTEXT } from "../../registry/write-context.js";
+import { subresourceAccess } from "../../registry/subresource-access.js";
 import { WriteNotes } from "../../registry/warnings-and-audit-annotations.js";
+import { SERVER_CONTEXT } from "../../registry/write-context.js";
 import { PENDING_VERSION } from "../../storage/transaction-storage.js";
-import { type RequestRoute, requestRoute } from "../request-route.js";
-import { beginAudit } from "../begin-audit.js";
 import { authorize } from "../authorize.js";
-import type { ResourceCall } from "../resource-request.js";
+import { beginAudit } from "../begin-audit.js";
 import { jsonListParts, sendParts, sendWarnings } from "../http-exchange.js";
-import type { ServerParts } from "../server-parts.js";
 import { readRequestBody } from "../read-body.js";
+import { type RequestRoute, requestRoute } from "../request-route.js";
 import { handleResource } from "../resource-handler.js";
+import type { ResourceCall } from "../resource-request.js";
+import type { ServerParts } from "../server-parts.js";
 import { type InnerRequest, innerRequest, InnerResponse } from "./inner-exchange.js";
 
 /** Attempts for the whole transaction if other clients change the objects that it has read. */

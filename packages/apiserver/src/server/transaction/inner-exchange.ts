@@ -1,5 +1,5 @@
 /** A request within a transaction, in the form that handlers expect, and its response as a value. */
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { readJson, writeJson } from "@sagong/api/codec";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 
 export interface InnerRequest {

@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
-import type { WatchRule, Workload } from "@sagong/orchestrator/import";
+import type { WatchRule, Workload } from "@sagong/compose";
 import { diskFiles } from "../../import/disk-files.js";
 import { FilePatterns, patternLines } from "./file-patterns.js";
 import { isFile } from "./prepare-shared-folders.js";

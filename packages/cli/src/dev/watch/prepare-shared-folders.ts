@@ -5,15 +5,15 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { removeFolder } from "@sagong/cluster/parts";
-import type { Workload } from "@sagong/orchestrator/import";
+import type { Workload } from "@sagong/compose";
 import {
   hostPlatform,
   ImageError,
   type ImageStore,
   type NamedImage,
   unpackImage,
-} from "@sagong/orchestrator/images";
+} from "@sagong/node/images";
+import { removeFolder } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
 import { copyPath, stagedPath, type StagedFiles } from "./copy-path.js";
 import { unpackWithOwners } from "./unpack-with-owners.js";

@@ -3,7 +3,7 @@
  * image.
  */
 import { relative } from "node:path";
-import type { WatchRule, Workload } from "@sagong/orchestrator/import";
+import type { WatchRule, Workload } from "@sagong/compose";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";
 
 export interface ChangeEffect {

@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { newUserNamespace } from "@sagong/orchestrator/launcher";
+import { newUserNamespace } from "@sagong/node/runtime";
 import type { Io } from "../../terminal.js";
 
 /**

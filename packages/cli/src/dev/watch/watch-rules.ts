@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Clock } from "@sagong/base";
-import type { WatchRule, Workload } from "@sagong/orchestrator/import";
+import type { WatchRule, Workload } from "@sagong/compose";
 import { FilePatterns } from "./file-patterns.js";
 import { FolderWatch } from "./folder-watch.js";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";

@@ -1,6 +1,6 @@
 /** Asks a running cluster about its components and nodes, and lets the nodes check their pods. */
+import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import type { Node } from "@sagong/orchestrator/api";
 import { type ApiWaiting, askPodCheck, readFromCluster } from "../cluster-api.js";
 import type { ClusterFacts, NodeCheck } from "../rules/cluster.js";
 import { ownNode, type Target } from "../target.js";

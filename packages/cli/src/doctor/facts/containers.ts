@@ -4,10 +4,12 @@
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import type { PodCheckStep } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { PodCheckStep } from "@sagong/orchestrator/api";
+import { runTool } from "@sagong/network/nftables";
 import {
   canHaveOwnUsers,
+  findRunc,
   findTool,
   groupsObstacle,
   hasOverlay,
@@ -15,10 +17,9 @@ import {
   listCgroupMounts,
   NodeMonitor,
   overlayTrial,
-  runTool,
+  userNamespaceEntrance,
   versionIn,
-} from "@sagong/orchestrator/doctor";
-import { findRunc, userNamespaceEntrance } from "@sagong/orchestrator/launcher";
+} from "@sagong/node/runtime";
 import type { Io } from "../../terminal.js";
 import { type ContainerFacts, namespaceObstacle } from "../rules/containers.js";
 import { type MachineFacts, nearestExisting } from "./machine.js";

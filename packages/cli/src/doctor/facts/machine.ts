@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { installCommand } from "@sagong/base/real";
-import { canOwnFiles, type RootlessObstacle, rootlessObstacles } from "@sagong/orchestrator/doctor";
+import { canOwnFiles, type RootlessObstacle, rootlessObstacles } from "@sagong/node/runtime";
 
 export interface MachineFacts {
   readonly isLinux: boolean;

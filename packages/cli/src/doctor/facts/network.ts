@@ -1,5 +1,7 @@
 /** Finds out whether pods can have networks, what the firewall does with them, and which ports are in use. */
 import { errorText } from "@sagong/base";
+import { findFirewallBlocks } from "@sagong/node";
+import { CNI_BIN_DIRS, requirePodNetworks, rootlessObstacles } from "@sagong/node/runtime";
 import {
   type ClusterLayout,
   clusterLayout,
@@ -9,9 +11,7 @@ import {
   recordedNetwork,
   takenIngressPorts,
   takenPorts,
-} from "@sagong/cluster/parts";
-import { findFirewallBlocks, rootlessObstacles } from "@sagong/orchestrator/doctor";
-import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/orchestrator/launcher";
+} from "@sagong/orchestrator/parts";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
 import type { Target } from "../target.js";

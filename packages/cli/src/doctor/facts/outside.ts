@@ -4,16 +4,16 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { type Clock, errorText, hasCode } from "@sagong/base";
 import { OutgoingSettings } from "@sagong/base/real";
-import { defaultAddress } from "@sagong/cluster/parts";
+import { systemServers } from "@sagong/network/dns";
 import {
   DOCKER_HUB,
   endpointsOf,
   HttpClient,
   RegistryClient,
   type RegistryEndpoint,
-  systemServers,
-} from "@sagong/orchestrator/doctor";
-import type { RegistrySettings } from "@sagong/orchestrator/images";
+  type RegistrySettings,
+} from "@sagong/node/images";
+import { defaultAddress } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
 import type { DnsFacts, EndpointFacts, RegistryFacts } from "../rules/outside.js";
 

@@ -1,7 +1,7 @@
 /** Judges a cluster and the pod checks of its nodes. Pure. */
 import { join } from "node:path";
+import type { PodCheckResult } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import type { PodCheckResult } from "@sagong/orchestrator/api";
 import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
 import { commandFor, type Target } from "../target.js";
 

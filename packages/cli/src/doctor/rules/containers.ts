@@ -1,8 +1,8 @@
 /** Judges the runtime, overlayfs, user namespaces and control groups. Pure. */
 import { basename } from "node:path";
+import type { PodCheckStep } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import type { PodCheckStep } from "@sagong/orchestrator/api";
-import type { RootlessObstacle } from "@sagong/orchestrator/doctor";
+import type { RootlessObstacle } from "@sagong/node/runtime";
 import type { MachineFacts } from "../facts/machine.js";
 import {
   asRoot,

@@ -1,5 +1,6 @@
 /** Judges pod networks, the firewall and ports. Pure. */
-import type { FirewallBlock, RootlessObstacle } from "@sagong/orchestrator/doctor";
+import type { FirewallBlock } from "@sagong/node";
+import type { RootlessObstacle } from "@sagong/node/runtime";
 import type { MachineFacts } from "../facts/machine.js";
 import { asRoot, capitalized, type Finding, ok, problem, warning, skipped } from "../finding.js";
 import { commandFor, type Target } from "../target.js";

@@ -1,5 +1,5 @@
 /** Machines that test/machines/doctor.test.ts cannot make for real. */
-import { rootlessObstacles } from "@sagong/orchestrator/doctor";
+import { rootlessObstacles } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
 import type { MachineFacts } from "../facts/machine.js";
 import type { Finding } from "../finding.js";

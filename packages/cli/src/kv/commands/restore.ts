@@ -132,7 +132,7 @@ async function restoreCluster(
   dataDir: string,
   read: (fillMembers: (contents: StoreContents, bump: number) => Promise<void>) => Promise<void>,
 ): Promise<void> {
-  const { networkOfStore, replaceMemberData } = await import("@sagong/cluster/parts");
+  const { networkOfStore, replaceMemberData } = await import("@sagong/orchestrator/parts");
   try {
     const { moved, volumes } = await replaceMemberData(dataDir, async (members, ownVolumes) => {
       let network: ReturnType<typeof networkOfStore>;
@@ -184,7 +184,7 @@ async function configOf(args: readonly string[]): Promise<StoreConfig> {
 /** Whether the folder holds a cluster. The check for an empty folder avoids loading the cluster's modules. */
 async function holdsCluster(dataDir: string): Promise<boolean> {
   if ((await namesIn(dataDir)).length === 0) return false;
-  const { recordedMembers } = await import("@sagong/cluster/parts");
+  const { recordedMembers } = await import("@sagong/orchestrator/parts");
   try {
     return recordedMembers(dataDir) !== undefined;
   } catch (error) {

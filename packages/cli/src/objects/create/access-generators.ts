@@ -1,9 +1,9 @@
 /** Generators for roles, role bindings and service accounts. */
-import { apiVersionOf } from "@sagong/orchestrator/api";
-import type { ResourceMap } from "@sagong/orchestrator/objects";
+import { apiVersionOf } from "@sagong/api";
+import type { ResourceMap } from "@sagong/client/objects";
 import type { Command as Program } from "commander";
-import { collect } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
+import { collect } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues } from "./key-values.js";
 

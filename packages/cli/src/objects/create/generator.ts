@@ -1,6 +1,6 @@
 /** Interface of the generators for `sagong create KIND NAME`. */
-import type { KubeObject } from "@sagong/orchestrator/api";
-import type { ResourceMap } from "@sagong/orchestrator/objects";
+import type { KubeObject } from "@sagong/api";
+import type { ResourceMap } from "@sagong/client/objects";
 import type { Command as Program } from "commander";
 import type { Io } from "../../terminal.js";
 

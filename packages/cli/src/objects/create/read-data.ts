@@ -1,8 +1,8 @@
 /** Reads the data of config maps and secrets from arguments, files, folders and files with variables. */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
+import { HIDDEN } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { HIDDEN } from "@sagong/orchestrator/api";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
 import { keyValue } from "./key-values.js";

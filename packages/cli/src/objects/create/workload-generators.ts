@@ -1,8 +1,9 @@
 /** Generators for workloads, disruption budgets and similar objects. */
-import type { CronJob, KubeObject } from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { CronJob } from "@sagong/api/gen/batch-v1";
 import type { Command as Program } from "commander";
-import { addSwitch, collect, integer } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
+import { addSwitch, collect, integer } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues, numberOrText } from "./key-values.js";
 

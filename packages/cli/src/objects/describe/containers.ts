@@ -4,9 +4,9 @@ import type {
   ContainerState,
   ContainerStatus,
   EnvVar,
-  ObjectMeta,
   Probe,
-} from "@sagong/orchestrator/api";
+} from "@sagong/api/gen/core-v1";
+import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { type DescribeText, orNone, sortedEntries, timeText, trueFalse } from "./describe-text.js";
 
 export interface ContainersView {

@@ -1,7 +1,8 @@
 /** Services, endpoints and endpoint slices in the output of `describe`. Pure. */
-import type { Endpoints, EndpointSlice, Service } from "@sagong/orchestrator/api";
-import type { Describer } from "./describer.js";
+import type { Endpoints, Service } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { type DescribeText, orNone } from "./describe-text.js";
+import type { Describer } from "./describer.js";
 import { labelsText } from "./pod-spec.js";
 
 export const describeService: Describer<Service> = (text, service, context) => {

@@ -1,14 +1,8 @@
 /** A node in the output of `describe`: its properties, its capacity and the requests of its pods. Pure. */
-import {
-  ageOf,
-  type Container,
-  milliOf,
-  type Node,
-  type Pod,
-  unitsOf,
-} from "@sagong/orchestrator/api";
-import type { Describer, RelatedObjects } from "./describer.js";
+import type { Container, Node, Pod } from "@sagong/api/gen/core-v1";
+import { ageOf, milliOf, unitsOf } from "@sagong/api/meta";
 import { type DescribeText, orNone, sortedEntries, timeText } from "./describe-text.js";
+import type { Describer, RelatedObjects } from "./describer.js";
 
 const ROLE = "node-role.kubernetes.io/";
 

@@ -1,22 +1,21 @@
 /** Describes one object: reads the related objects, and calls the describer of its kind. */
 import {
-  type Deployment,
   ENDPOINT_SLICES,
-  type EndpointSlice,
   hideSecretValues,
   ifFound,
   type KubeObject,
-  type Lease,
   LEASES,
-  type Pod,
   PODS,
   qualifiedResource,
   REPLICA_SETS,
-  type ReplicaSet,
   type Resource,
-  selectorText,
-} from "@sagong/orchestrator/api";
-import { objectEvents, type ListCall, type ServerResource } from "@sagong/orchestrator/objects";
+} from "@sagong/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Lease } from "@sagong/api/gen/coordination-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { selectorText } from "@sagong/api/selectors";
+import { type ListCall, objectEvents, type ServerResource } from "@sagong/client/objects";
 import type { Session } from "../session/session.js";
 import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
 import { describeNode } from "./describe-node.js";

@@ -1,9 +1,9 @@
 /** A pod in the output of `describe`. Pure. */
-import type { Pod } from "@sagong/orchestrator/api";
-import { humanDuration } from "@sagong/orchestrator/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { humanDuration } from "@sagong/api/meta";
 import { describeContainers } from "./containers.js";
-import type { Describer } from "./describer.js";
 import { type DescribeText, orNone, timeText } from "./describe-text.js";
+import type { Describer } from "./describer.js";
 import { describeTolerations, describeVolumes } from "./pod-spec.js";
 
 export const describePod: Describer<Pod> = (text, pod, { events, nowMs }) => {

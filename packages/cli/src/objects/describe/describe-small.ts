@@ -1,15 +1,10 @@
 /** Kinds with few details in the output of `describe`, and all kinds without a specific describer. Pure. */
-import {
-  type ConfigMap,
-  isTree,
-  type KubeObject,
-  type Namespace,
-  type Secret,
-  type ServiceAccount,
-  valueText,
-} from "@sagong/orchestrator/api";
-import type { Describer } from "./describer.js";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { ConfigMap, Namespace, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
+import { valueText } from "@sagong/api/json-path";
 import { type DescribeText, orNone, sortedEntries } from "./describe-text.js";
+import type { Describer } from "./describer.js";
 
 export const describeNamespace: Describer<Namespace> = (text, namespace, context) => {
   text.field(0, "Name", namespace.metadata.name);

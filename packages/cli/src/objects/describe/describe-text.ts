@@ -2,8 +2,10 @@
  * Builds the text of `describe`: indented lines, with tabs between aligned columns. Contains the
  * parts that all kinds share: labels, times and events. Pure.
  */
+import type { KubeObject } from "@sagong/api";
+import type { Event } from "@sagong/api/gen/core-v1";
+import { ageOf } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
-import { ageOf, type Event, type KubeObject } from "@sagong/orchestrator/api";
 import { alignTabs, DESCRIBE_STYLE } from "../output/align-tabs.js";
 
 export class DescribeText {

@@ -1,13 +1,10 @@
 /** Deployments and replica sets in the output of `describe`. Pure. */
-import {
-  type Deployment,
-  equalTrees,
-  type LabelSelector,
-  type ReplicaSet,
-  selectorText,
-} from "@sagong/orchestrator/api";
-import type { Describer } from "./describer.js";
+import { equalTrees } from "@sagong/api/codec";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { LabelSelector } from "@sagong/api/gen/meta-v1";
+import { selectorText } from "@sagong/api/selectors";
 import { type DescribeText, orNone, timeText } from "./describe-text.js";
+import type { Describer } from "./describer.js";
 import { describePodTemplate } from "./pod-spec.js";
 
 const HASH_LABEL = "pod-template-hash";

@@ -3,24 +3,21 @@
  * kubectl 1.35. `npm test -- --update` updates the expected texts; review the difference.
  */
 import { fileURLToPath } from "node:url";
+import type { KubeObject } from "@sagong/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type {
   ConfigMap,
-  Deployment,
   Endpoints,
-  EndpointSlice,
   Event,
-  KubeObject,
   Node,
   Pod,
   PodSpec,
-  ReplicaSet,
   Secret,
   Service,
   ServiceAccount,
-} from "@sagong/orchestrator/api";
+} from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { describe, expect, it } from "vitest";
-import { DescribeText } from "./describe-text.js";
-import type { DescribeContext, Describer } from "./describer.js";
 import { describeEndpoints, describeEndpointSlice, describeService } from "./describe-network.js";
 import { describeNode } from "./describe-node.js";
 import { describePod } from "./describe-pod.js";
@@ -31,7 +28,9 @@ import {
   describeSecret,
   describeServiceAccount,
 } from "./describe-small.js";
+import { DescribeText } from "./describe-text.js";
 import { describeDeployment, describeReplicaSet } from "./describe-workloads.js";
+import type { DescribeContext, Describer } from "./describer.js";
 
 const CREATED = "2026-01-01T00:00:00Z";
 const NOW_MS = Date.parse(CREATED) + 90 * 60_000;

@@ -1,12 +1,9 @@
 /** Interface of the functions that describe one kind. */
-import type {
-  EndpointSlice,
-  Event,
-  KubeObject,
-  Lease,
-  Pod,
-  ReplicaSet,
-} from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Lease } from "@sagong/api/gen/coordination-v1";
+import type { Event, Pod } from "@sagong/api/gen/core-v1";
+import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import type { DescribeText } from "./describe-text.js";
 
 export interface DescribeContext {

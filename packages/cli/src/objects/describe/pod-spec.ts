@@ -1,6 +1,6 @@
 /** The parts of a pod's spec that pods and pod templates have in common. Pure. */
+import type { PodTemplateSpec, Toleration, Volume } from "@sagong/api/gen/core-v1";
 import { compareText } from "@sagong/base";
-import type { PodTemplateSpec, Toleration, Volume } from "@sagong/orchestrator/api";
 import { describeContainers } from "./containers.js";
 import { type DescribeText, orNone, sortedEntries } from "./describe-text.js";
 

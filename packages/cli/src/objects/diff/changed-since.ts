@@ -5,14 +5,14 @@
 import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/orchestrator/api";
+import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/api";
 import {
   type ApiCalls,
   keyIn,
   manifestTarget,
-  type ServerResource,
   pastSession,
-} from "@sagong/orchestrator/objects";
+  type ServerResource,
+} from "@sagong/client/objects";
 import { readManifests } from "../manifests/read-manifests.js";
 import { throwAll } from "../session/errors.js";
 import { parseTargets } from "../session/resource-arguments.js";

@@ -1,6 +1,6 @@
 /** Two states of an object as texts that can be compared line by line. Pure. */
-import { hideChangedValues, type KubeObject } from "@sagong/orchestrator/api";
-import { LAST_APPLIED, withoutManagedFields, yamlText } from "@sagong/orchestrator/objects";
+import { hideChangedValues, type KubeObject } from "@sagong/api";
+import { LAST_APPLIED, withoutManagedFields, yamlText } from "@sagong/client/objects";
 
 export interface ObjectStates {
   /** Undefined if the object does not exist yet. */

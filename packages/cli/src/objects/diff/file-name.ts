@@ -1,4 +1,4 @@
-import type { ServerResource } from "@sagong/orchestrator/objects";
+import type { ServerResource } from "@sagong/client/objects";
 
 export interface NamedPlace {
   readonly resource: ServerResource;

@@ -1,7 +1,7 @@
 /** Converts objects to text for an editor, and back. Pure. */
+import type { KubeObject } from "@sagong/api";
 import { escapeLine } from "@sagong/base";
-import type { KubeObject } from "@sagong/orchestrator/api";
-import { type Manifest, ObjectError, parseManifests, yamlText } from "@sagong/orchestrator/objects";
+import { type Manifest, ObjectError, parseManifests, yamlText } from "@sagong/client/objects";
 
 const HEADER = [
   "Please edit the object below. Lines beginning with a '#' will be ignored,",

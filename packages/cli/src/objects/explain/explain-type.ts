@@ -7,7 +7,7 @@ import {
   type TypeDocument,
   type TypeSchema,
   typeText,
-} from "@sagong/orchestrator/api";
+} from "@sagong/api/openapi";
 import { CommandError } from "../session/errors.js";
 
 export interface Explained {

@@ -1,6 +1,6 @@
 /** The changes of an object as rows of a table. Pure. */
-import { fieldChangeText } from "@sagong/orchestrator/api";
-import { authorText, type ToldChange } from "@sagong/orchestrator/objects";
+import { fieldChangeText } from "@sagong/api/patch";
+import { authorText, type ToldChange } from "@sagong/client/objects";
 import { alignedTable } from "../output/align-tabs.js";
 
 export interface ChangesView {

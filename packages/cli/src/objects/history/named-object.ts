@@ -1,5 +1,5 @@
 /** Parses the arguments of commands that need exactly one object. */
-import type { ObjectSession } from "@sagong/orchestrator/objects";
+import type { ObjectSession } from "@sagong/client/objects";
 import { CommandError } from "../session/errors.js";
 import { parseTargets, type Target } from "../session/resource-arguments.js";
 

@@ -1,6 +1,6 @@
 import { Readable } from "node:stream";
-import type { Pod } from "@sagong/orchestrator/api";
-import type { ObjectSession } from "@sagong/orchestrator/objects";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ObjectSession } from "@sagong/client/objects";
 import { expect, it } from "vitest";
 import { LogFollower } from "./log-follower.js";
 

@@ -3,9 +3,10 @@
  * once and completely, also if it ended before the next change was seen. The runs of a container
  * are shown one after the other.
  */
-import { isApiError, type Pod, PODS } from "@sagong/orchestrator/api";
-import { queryText, resourcePath } from "@sagong/orchestrator/client";
-import { type LogSource, type ObjectSession, splitLines } from "@sagong/orchestrator/objects";
+import { isApiError, PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { type LogSource, type ObjectSession, splitLines } from "@sagong/client/objects";
+import { queryText, resourcePath } from "@sagong/client/rest";
 
 /** Maximum number of logs that are followed at the same time. Each needs a stream of the server. */
 const MAX_FOLLOWED = 1_000;

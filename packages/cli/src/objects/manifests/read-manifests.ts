@@ -2,14 +2,9 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
-import {
-  decodeManifest,
-  type Manifest,
-  ObjectError,
-  parseManifests,
-} from "@sagong/orchestrator/objects";
-import { CommandError } from "../session/errors.js";
+import { decodeManifest, type Manifest, ObjectError, parseManifests } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
+import { CommandError } from "../session/errors.js";
 
 export interface ManifestChoice {
   /** Files, folders, patterns for either (`apps/*.yaml`), or `-` for standard input. */

@@ -1,11 +1,11 @@
 /** Common code of `label` and `annotate`, which differ only in the changed map. */
+import { hideSecretValues, type KubeObject } from "@sagong/api";
+import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
-import { hideSecretValues, type KubeObject, mergePatch } from "@sagong/orchestrator/api";
-import { keyIn, shownName } from "@sagong/orchestrator/objects";
+import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
-import { addSwitch, collect } from "../session/kubectl-flags.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -15,6 +15,7 @@ import {
 } from "../session/choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
+import { addSwitch, collect } from "../session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "../session/session.js";
 import { type PairChanges, parsePairs } from "./pair-arguments.js";
 

@@ -1,11 +1,11 @@
 /** Parses the value of `-o`. Pure. */
-import { CommandError } from "../session/errors.js";
 import {
   type JsonPath,
   parseJsonPath,
   parseRelaxedPath,
   type TemplateNode,
-} from "@sagong/orchestrator/api";
+} from "@sagong/api/json-path";
+import { CommandError } from "../session/errors.js";
 
 export interface CustomColumn {
   readonly header: string;

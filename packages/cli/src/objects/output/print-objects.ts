@@ -1,18 +1,13 @@
 /** Prints objects in all formats except tables. */
+import { hideSecretValues, type KubeObject } from "@sagong/api";
+import { prettyJson } from "@sagong/api/codec";
+import { evaluatePath, renderTemplate, valueText } from "@sagong/api/json-path";
 import {
-  evaluatePath,
-  hideSecretValues,
-  type KubeObject,
-  renderTemplate,
-  valueText,
-} from "@sagong/orchestrator/api";
-import {
-  prettyJson,
   type ServerResource,
   shownName,
   withoutManagedFields,
   yamlText,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import { EXEMPT } from "../../escaped-output.js";
 import type { Io } from "../../terminal.js";
 import { alignedTable } from "./align-tabs.js";

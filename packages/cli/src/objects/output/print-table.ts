@@ -1,7 +1,8 @@
 /** Prints the server's tables as text. Pure. */
+import type { KubeObject } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import { escapeLine } from "@sagong/base";
-import { type KubeObject, writeJson } from "@sagong/orchestrator/api";
-import type { Table, TableRow } from "@sagong/orchestrator/objects";
+import type { Table, TableRow } from "@sagong/client/objects";
 import { type Row, TABLE_STYLE } from "./align-tabs.js";
 
 export interface TableView {

@@ -1,5 +1,6 @@
-import { type Deployment, type ReplicaSet, REVISION_ANNOTATION } from "@sagong/orchestrator/api";
-import { LAST_APPLIED } from "@sagong/orchestrator/objects";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { REVISION_ANNOTATION } from "@sagong/api/types";
+import { LAST_APPLIED } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
 import { planRestore } from "./restore-revision.js";
 

@@ -1,13 +1,8 @@
 /** Plans `rollout undo`: restores the pod template of an earlier revision. */
-import {
-  type Deployment,
-  equalTrees,
-  REVISION_ANNOTATION,
-  revisionOf,
-  type Integer,
-  type ReplicaSet,
-} from "@sagong/orchestrator/api";
-import { LAST_APPLIED } from "@sagong/orchestrator/objects";
+import { equalTrees, type Integer } from "@sagong/api/codec";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { REVISION_ANNOTATION, revisionOf } from "@sagong/api/types";
+import { LAST_APPLIED } from "@sagong/client/objects";
 import { CommandError } from "../session/errors.js";
 import { revisionAt } from "./revisions.js";
 

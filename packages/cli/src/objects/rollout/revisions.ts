@@ -1,17 +1,12 @@
 /** The revisions of a deployment, which are recorded in its replica sets. */
-import {
-  apiVersionOf,
-  compareIntegers,
-  type Deployment,
-  type Integer,
-  REPLICA_SETS,
-  type ReplicaSet,
-  revisionOf,
-  selectorText,
-} from "@sagong/orchestrator/api";
-import { alignedTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
+import { apiVersionOf, REPLICA_SETS } from "@sagong/api";
+import { compareIntegers, type Integer } from "@sagong/api/codec";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { selectorText } from "@sagong/api/selectors";
+import { revisionOf } from "@sagong/api/types";
 import { DescribeText } from "../describe/describe-text.js";
 import { describePodTemplate } from "../describe/pod-spec.js";
+import { alignedTable, DESCRIBE_STYLE } from "../output/align-tabs.js";
 import { CommandError } from "../session/errors.js";
 import type { Session } from "../session/session.js";
 

@@ -1,6 +1,6 @@
 /** `sagong rollout restart`, `pause` and `resume`: each sends one small patch. */
-import { isTree } from "@sagong/orchestrator/api";
-import { keyIn, shownName } from "@sagong/orchestrator/objects";
+import { isTree } from "@sagong/api/codec";
+import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
 import { CommandError } from "../session/errors.js";

@@ -1,12 +1,13 @@
 /** `sagong rollout history`: shows the revisions of a deployment, or one of them. */
-import { type Deployment, type Integer } from "@sagong/orchestrator/api";
-import { shownName } from "@sagong/orchestrator/objects";
+import type { Integer } from "@sagong/api/codec";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import { shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
-import { revisionNumber } from "../session/kubectl-flags.js";
 import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
 import { CommandError } from "../session/errors.js";
+import { revisionNumber } from "../session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "../session/session.js";
 import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
 import {

@@ -1,8 +1,7 @@
 /** Common code of the `rollout` commands: the choice of objects, and the error for unsupported kinds. */
-import type { KubeObject } from "@sagong/orchestrator/api";
-import { keyIn, type ServerResource } from "@sagong/orchestrator/objects";
+import type { KubeObject } from "@sagong/api";
+import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Command as Program } from "commander";
-import { addSwitch, collect } from "../session/kubectl-flags.js";
 import {
   type ChoiceFlags,
   type ChosenObject,
@@ -10,6 +9,7 @@ import {
   forEachObject,
 } from "../session/choose-objects.js";
 import { CommandError } from "../session/errors.js";
+import { addSwitch, collect } from "../session/kubectl-flags.js";
 import type { Session } from "../session/session.js";
 
 export interface RolledObject extends ChosenObject {

@@ -1,12 +1,8 @@
 /** `sagong rollout status`: reports the progress of a rollout until it is done or has failed. */
-import {
-  type DaemonSet,
-  type Deployment,
-  type Integer,
-  type KubeObject,
-  revisionOf,
-  type StatefulSet,
-} from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import type { Integer } from "@sagong/api/codec";
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
+import { revisionOf } from "@sagong/api/types";
 import {
   daemonSetStatus,
   deadline,
@@ -16,11 +12,11 @@ import {
   type RolloutStatus,
   type ServerResource,
   statefulSetStatus,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { addSwitch, goDurationMs, revisionNumber } from "../session/kubectl-flags.js";
 import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
 import { CommandError } from "../session/errors.js";
+import { addSwitch, goDurationMs, revisionNumber } from "../session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "../session/session.js";
 import {
   declareChoice,

@@ -1,12 +1,14 @@
 /** `sagong rollout undo`: returns to an earlier revision. */
-import { type Deployment, type Integer } from "@sagong/orchestrator/api";
-import { keyIn, shownName } from "@sagong/orchestrator/objects";
+import type { Integer } from "@sagong/api/codec";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { revisionNumber } from "../session/kubectl-flags.js";
 import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
+import { revisionNumber } from "../session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "../session/session.js";
+import { planRestore, skippedText } from "./restore-revision.js";
 import { revisionsOf, revisionText } from "./revisions.js";
 import {
   declareChoice,
@@ -14,7 +16,6 @@ import {
   isDeployment,
   type RolledObject,
 } from "./rollout-objects.js";
-import { planRestore, skippedText } from "./restore-revision.js";
 
 interface UndoFlags extends ChoiceFlags {
   readonly toRevision: Integer;

@@ -1,6 +1,6 @@
 /** Finds the objects that a command acts on: by name, by selector, by type, or from files. */
-import { isApiError } from "@sagong/orchestrator/api";
-import { manifestTarget, ObjectError, type ServerResource } from "@sagong/orchestrator/objects";
+import { isApiError } from "@sagong/api";
+import { manifestTarget, ObjectError, type ServerResource } from "@sagong/client/objects";
 import { readManifests } from "../manifests/read-manifests.js";
 import { CommandError, throwAll } from "./errors.js";
 import { parseTargets } from "./resource-arguments.js";

@@ -1,5 +1,5 @@
 /** `--dry-run`: reports what a command would do, as predicted by the client or by the server. */
-import type { DryRun } from "@sagong/orchestrator/objects";
+import type { DryRun } from "@sagong/client/objects";
 import { CommandError } from "./errors.js";
 
 /** Throws `CommandError`. */

@@ -1,6 +1,6 @@
-import { ApiError } from "@sagong/orchestrator/api";
-import { ConnectionError } from "@sagong/orchestrator/client";
-import { withContext } from "@sagong/orchestrator/objects";
+import { ApiError } from "@sagong/api";
+import { withContext } from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import { describe, expect, it } from "vitest";
 import { CommandError, CommandErrors, errorLine, unexpectedWords } from "./errors.js";
 

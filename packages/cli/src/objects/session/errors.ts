@@ -3,10 +3,10 @@
  * as `error: …`, those of the API server as `Error from server (Reason): …`. For an invalid object,
  * each field gets its own line.
  */
+import { ApiError } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { ApiError } from "@sagong/orchestrator/api";
-import { ConnectionError } from "@sagong/orchestrator/client";
-import { ObjectError, UnknownTypeError } from "@sagong/orchestrator/objects";
+import { ObjectError, UnknownTypeError } from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import { similarCommand } from "../../commands/similar-command.js";
 
 /** An error of a command. The message is one sentence without a prefix. */

@@ -2,7 +2,7 @@
  * kubectl's flag syntax on top of commander: `-n=x` and `--watch=false` have the same meaning as in
  * kubectl, and durations may have several units.
  */
-import { type Integer, parseInteger } from "@sagong/orchestrator/api";
+import { type Integer, parseInteger } from "@sagong/api/codec";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
 /** Declares a boolean flag that also accepts `--name=true` and `--name=false`. */

@@ -1,4 +1,4 @@
-import { ResourceMap, type ServerResource, shownName } from "@sagong/orchestrator/objects";
+import { ResourceMap, type ServerResource, shownName } from "@sagong/client/objects";
 import { describe, expect, it } from "vitest";
 import { parseTargets } from "./resource-arguments.js";
 

@@ -1,5 +1,5 @@
 /** Parses arguments that select objects: `pods`, `pods,svc`, `pod a b`, `pod/a svc/b`, or files. */
-import type { ResourceMap, ServerResource } from "@sagong/orchestrator/objects";
+import type { ResourceMap, ServerResource } from "@sagong/client/objects";
 import { CommandError } from "./errors.js";
 
 export interface Target {

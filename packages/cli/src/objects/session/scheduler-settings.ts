@@ -4,12 +4,9 @@
  */
 import { dirname } from "node:path";
 import { errorText } from "@sagong/base";
-import { readEnvironmentFile, SCHEDULER_CONFIG } from "@sagong/cluster/parts";
-import {
-  type InquirySession,
-  loadSchedulerConfiguration,
-  type SchedulerSettings,
-} from "@sagong/orchestrator/why";
+import type { InquirySession } from "@sagong/insight/inquiry";
+import { readEnvironmentFile, SCHEDULER_CONFIG } from "@sagong/orchestrator/parts";
+import { loadSchedulerConfiguration, type SchedulerSettings } from "@sagong/scheduler/config";
 import type { Command as Program } from "commander";
 import type { Session } from "./session.js";
 

@@ -4,23 +4,23 @@
  */
 import { realClock } from "@sagong/base/real";
 import {
-  ConnectionError,
-  findKubeconfig,
-  type Kubeconfig,
-  RestConnection,
-} from "@sagong/orchestrator/client";
-import {
   ApiCalls,
   deadline,
   discover,
   type ObjectSession,
   pastSession,
-} from "@sagong/orchestrator/objects";
+} from "@sagong/client/objects";
+import {
+  ConnectionError,
+  findKubeconfig,
+  type Kubeconfig,
+  RestConnection,
+} from "@sagong/client/rest";
 import type { Command as Program } from "commander";
 import { createProgram, parseArguments } from "../../command-line.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
-import { collectWhole, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
 import { CommandError, errorLine, ExitCodeError } from "./errors.js";
+import { collectWhole, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
 
 export interface ConnectionFlags {
   readonly kubeconfig?: string;

@@ -5,14 +5,14 @@
  */
 import { dirname, resolve } from "node:path";
 import { hasCode, shellQuoted } from "@sagong/base";
-import { isInUse, lastPortOffset, readEnvironmentFile } from "@sagong/cluster/parts";
-import { KUBECONFIG_CONTEXT } from "@sagong/orchestrator/launcher";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import {
   ConnectionError,
   findKubeconfig,
   type Kubeconfig,
   KubeconfigError,
-} from "@sagong/orchestrator/client";
+} from "@sagong/client/rest";
+import { isInUse, lastPortOffset, readEnvironmentFile } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
 import { typedCommands } from "../../typed-commands.js";
 import { CommandError } from "./errors.js";

@@ -2,7 +2,7 @@
  * Converts the data of the metrics API to table rows. Cells are separated by tabs, and headers come
  * first. Pure.
  */
-import { parseQuantity } from "@sagong/orchestrator/api";
+import { parseQuantity } from "@sagong/api/meta";
 
 /** Amounts as Kubernetes quantities. */
 export interface Usage {

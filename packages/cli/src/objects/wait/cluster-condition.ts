@@ -2,8 +2,8 @@
 import { resolve } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { clusterProcess, Progress } from "@sagong/cluster/parts";
-import { deadline } from "@sagong/orchestrator/objects";
+import { deadline } from "@sagong/client/objects";
+import { clusterProcess, Progress } from "@sagong/orchestrator/parts";
 import { readContainerRecord } from "../../in-container/container-record.js";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";

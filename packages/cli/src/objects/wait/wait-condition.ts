@@ -1,12 +1,7 @@
 /** Conditions of `wait --for`, and their evaluation for an object. Pure. */
-import {
-  evaluatePath,
-  isTree,
-  type JsonPath,
-  type KubeObject,
-  parseRelaxedPath,
-  valueText,
-} from "@sagong/orchestrator/api";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import { evaluatePath, type JsonPath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
 import { CommandError } from "../session/errors.js";
 
 export type WaitCondition =

@@ -1,12 +1,7 @@
 /** The predicted result of a change as text. Pure. */
-import { humanDuration } from "@sagong/orchestrator/api";
-import {
-  amountText,
-  type NodeOutcome,
-  type Outcome,
-  type PlacedPod,
-  type WorkloadOutcome,
-} from "@sagong/orchestrator/fork";
+import { humanDuration } from "@sagong/api/meta";
+import type { NodeOutcome, Outcome, PlacedPod, WorkloadOutcome } from "@sagong/insight/fork";
+import { amountText } from "@sagong/insight/why";
 import { alignedTable } from "../output/align-tabs.js";
 import { explanationText } from "../why/explanation-text.js";
 

@@ -1,5 +1,5 @@
 /** Parses the changes of a prediction: `4cpu,16Gi,zone=a` and `deployment/web=10`. Pure. */
-import type { NewNode } from "@sagong/orchestrator/fork";
+import type { NewNode } from "@sagong/insight/fork";
 import { CommandError } from "../session/errors.js";
 
 /** Throws `CommandError`. `index` is the number of the added node, from 1. */

@@ -1,6 +1,6 @@
 /** Prints answers: first the object and its problem, then the causes, and finally what helps. Pure. */
 import { escapeLine } from "@sagong/base";
-import { allHelp, type Answer, type NodeFit } from "@sagong/orchestrator/why";
+import { allHelp, type Answer, type NodeFit } from "@sagong/insight/why";
 import { typedCommands } from "../../typed-commands.js";
 import { alignedTable } from "../output/align-tabs.js";
 

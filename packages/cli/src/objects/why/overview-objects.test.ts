@@ -1,4 +1,4 @@
-import type { Answer } from "@sagong/orchestrator/why";
+import type { Answer } from "@sagong/insight/why";
 import { expect, it } from "vitest";
 import { withoutEffects } from "./overview-objects.js";
 

@@ -2,8 +2,8 @@
  * Chooses what `sagong why` explains if nothing is named: everything that may be wrong in the
  * cluster. Causes come before their effects, so that the effects can be left out.
  */
-import { isApiError, type KubeObject } from "@sagong/orchestrator/api";
-import type { Answer } from "@sagong/orchestrator/why";
+import { isApiError, type KubeObject } from "@sagong/api";
+import type { Answer } from "@sagong/insight/why";
 import type { ChosenObject } from "../session/choose-objects.js";
 import type { Session } from "../session/session.js";
 

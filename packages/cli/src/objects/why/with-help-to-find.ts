@@ -1,5 +1,5 @@
 /** Helps to find an object that does not exist: the name may be misspelt, or the namespace another one. */
-import { ApiError, isApiError } from "@sagong/orchestrator/api";
+import { ApiError, isApiError } from "@sagong/api";
 import { similarCommand } from "../../commands/similar-command.js";
 import type { ChosenObject } from "../session/choose-objects.js";
 import type { Session } from "../session/session.js";

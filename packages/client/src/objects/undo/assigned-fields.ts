@@ -1,6 +1,6 @@
 /** Fields of `spec` that the cluster sets and that must not be removed: a pod's node, a claim's volume. Pure. */
-import { isTree, type KubeObject, type Resource, type Tree } from "@sagong/api";
-import { qualifiedResource } from "@sagong/api/api-status";
+import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import { isTree, type Tree } from "@sagong/api/codec";
 
 const ASSIGNED: Readonly<Record<string, readonly string[]>> = {
   persistentvolumeclaims: ["volumeName"],

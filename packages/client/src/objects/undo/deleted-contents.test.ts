@@ -1,5 +1,3 @@
-import type { Resource } from "@sagong/api";
-import { notFound } from "@sagong/api/api-status";
 import {
   CONFIG_MAPS,
   DEPLOYMENTS,
@@ -7,11 +5,13 @@ import {
   EVENTS,
   JOBS,
   LEASES,
+  notFound,
   PODS,
   REPLICA_SETS,
+  type Resource,
   RESOURCE_QUOTAS,
   SERVICES,
-} from "@sagong/api/resources";
+} from "@sagong/api";
 import { expect, it } from "vitest";
 import { deletedContents } from "./deleted-contents.js";
 

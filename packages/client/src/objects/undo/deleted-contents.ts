@@ -2,10 +2,9 @@
  * Finds the objects that were deleted together with a namespace or a definition, in the order in
  * which they can be created again. Objects that controllers create are omitted.
  */
-import { isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import { isApiError, type KubeObject, qualifiedResource, ROOT_CA_NAME } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
-import { ROOT_CA_NAME } from "@sagong/api/resources";
 import { errorText } from "@sagong/base";
 import type { ServerResource } from "../discovery.js";
 import { ObjectError } from "../object-error.js";

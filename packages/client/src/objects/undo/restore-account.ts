@@ -2,10 +2,9 @@
  * Restores service accounts and their token secrets. The new account has another uid, so old tokens
  * are invalid.
  */
+import { SECRETS, SERVICE_ACCOUNTS } from "@sagong/api";
 import type { Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
-import { SECRETS, SERVICE_ACCOUNTS } from "@sagong/api/resources";
-import { TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
-import { ACCOUNT_NAME, ACCOUNT_UID } from "../../pki/secret-token.js";
+import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
 import type { CurrentObjects } from "./current-objects.js";
 import type { RestoredObject } from "./restored-object.js";
 

@@ -1,14 +1,10 @@
 /** Restores a claim. It is bound to its former volume if that still contains the data, else to another one. */
+import { PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import { PERSISTENT_VOLUMES } from "@sagong/api/resources";
-import {
-  BIND_COMPLETED,
-  SELECTED_NODE,
-  STORAGE_PROVISIONER,
-} from "@sagong/api/types/volume-binding";
+import { BIND_COMPLETED, SELECTED_NODE, STORAGE_PROVISIONER } from "@sagong/api/types";
 import type { CurrentObjects } from "./current-objects.js";
-import type { RestoredObject } from "./restored-object.js";
 import { withoutIdentity } from "./restore-volume.js";
+import type { RestoredObject } from "./restored-object.js";
 
 /** Annotations about the binding to the former volume. */
 const OF_BINDING: ReadonlySet<string> = new Set([

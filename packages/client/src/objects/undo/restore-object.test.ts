@@ -1,14 +1,15 @@
-import type { KubeObject, Resource } from "@sagong/api";
-import { notFound } from "@sagong/api/api-status";
 import {
   JOBS,
+  type KubeObject,
+  notFound,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
+  type Resource,
   SECRETS,
   SERVICE_ACCOUNTS,
   SERVICES,
-} from "@sagong/api/resources";
+} from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import { CurrentObjects } from "./current-objects.js";
 import { restoreObject } from "./restore-object.js";

@@ -2,16 +2,16 @@
  * Prepares a deleted object for its creation: removes its former identity, status and internal
  * metadata, and references to objects that are gone.
  */
-import { type KubeObject, type ObjectMeta, type Resource } from "@sagong/api";
-import { qualifiedResource } from "@sagong/api/api-status";
+import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import type { CurrentObjects } from "./current-objects.js";
-import type { RestoredObject } from "./restored-object.js";
 import { restoreAccount, remakeSecret } from "./restore-account.js";
-import { remakeSnapshotContent, restoreVolume } from "./restore-volume.js";
 import { restoreClaim } from "./restore-claim.js";
 import { restoreJob } from "./restore-job.js";
 import { restorePod } from "./restore-pod.js";
 import { restoreService } from "./restore-service.js";
+import { remakeSnapshotContent, restoreVolume } from "./restore-volume.js";
+import type { RestoredObject } from "./restored-object.js";
 
 type Remake = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
 

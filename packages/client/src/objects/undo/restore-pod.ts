@@ -1,7 +1,7 @@
 /** Restores a pod. It is scheduled again, unless a user chose its node. */
-import { isTree } from "@sagong/api";
+import { NODES } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
 import type { CurrentObjects } from "./current-objects.js";
 import type { RestoredObject } from "./restored-object.js";
 

@@ -1,8 +1,7 @@
 /** Restores volumes and snapshot contents so that a new claim or snapshot with the former name can use them. */
-import type { ObjectKey } from "@sagong/api";
+import { type ObjectKey, PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { ObjectReference, PersistentVolume } from "@sagong/api/gen/core-v1";
 import type { VolumeSnapshotContent } from "@sagong/api/gen/snapshot-v1";
-import { PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api/resources";
 import type { CurrentObjects } from "./current-objects.js";
 import type { RestoredObject } from "./restored-object.js";
 

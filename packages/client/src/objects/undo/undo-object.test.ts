@@ -1,6 +1,4 @@
-import type { KubeObject } from "@sagong/api";
-import { notFound } from "@sagong/api/api-status";
-import { CONFIG_MAPS, PODS } from "@sagong/api/resources";
+import { CONFIG_MAPS, type KubeObject, notFound, PODS } from "@sagong/api";
 import { expect, it } from "vitest";
 import { planUndo } from "./undo-object.js";
 

@@ -3,16 +3,16 @@
  * rights. Status and identity are not restored. A deleted object is created again.
  */
 import { ifFound, type KubeObject, type ObjectKey, qualifiedResource } from "@sagong/api";
-import { changedFields, type FieldChange } from "@sagong/api/patch/changed-fields";
+import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { type ServerResource, shownName } from "../discovery.js";
 import { ObjectError } from "../object-error.js";
-import type { ToldChange } from "../object-history-types.js";
 import { historyOf, toldChanges } from "../object-history.js";
+import type { ToldChange } from "../object-history-types.js";
 import type { ObjectSession } from "../object-session.js";
 import { momentOf, pastSession } from "../past-session.js";
 import { isAssigned, withAssigned } from "./assigned-fields.js";
-import { restoreFields } from "./restore-fields.js";
 import { CurrentObjects } from "./current-objects.js";
+import { restoreFields } from "./restore-fields.js";
 import { livingOwners, restoreObject } from "./restore-object.js";
 import type { RestoredObject } from "./restored-object.js";
 import { UNDO_MANAGER, writeRestored } from "./write-restored.js";

@@ -1,6 +1,5 @@
 /** Sends the requests that restore an object. */
-import { isApiError, type KubeObject, keyOf, type Resource } from "@sagong/api";
-import { PERSISTENT_VOLUMES } from "@sagong/api/resources";
+import { isApiError, keyOf, type KubeObject, PERSISTENT_VOLUMES, type Resource } from "@sagong/api";
 import type { ObjectSession } from "../object-session.js";
 import { restoreFields } from "./restore-fields.js";
 import type { RestoredObject } from "./restored-object.js";

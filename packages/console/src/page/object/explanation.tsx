@@ -1,6 +1,6 @@
 /** The reason for an object's state, with its causes and with advice. */
-import type { Answer } from "@sagong/insight/why/answer";
 import { useSignal } from "@preact/signals";
+import type { Answer } from "@sagong/insight/why";
 import type { JSX } from "preact";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import { ErrorNote } from "../error-note.js";

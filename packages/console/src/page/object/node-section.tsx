@@ -1,8 +1,8 @@
 /** A node: who uses how much of it, and what would happen if it were drained. */
-import { amountText } from "@sagong/insight/why/placement/amount-text";
 import { useSignal } from "@preact/signals";
+import type { Outcome } from "@sagong/insight/fork";
+import { amountText } from "@sagong/insight/why";
 import type { JSX } from "preact";
-import type { Outcome } from "@sagong/insight/fork/predict-change";
 import type { Amounts, NodeUse, PodUse } from "../../protocol/nodes.js";
 import { ErrorNote } from "../error-note.js";
 import { HealthMark } from "../health-mark.js";

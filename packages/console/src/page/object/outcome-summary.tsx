@@ -1,8 +1,7 @@
 /** The effects of a change: changed fields, pods of each workload, and obstacles. */
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
-import type { FieldChange } from "@sagong/api/patch/changed-fields";
-import type { Outcome } from "@sagong/insight/fork/predict-change";
-import { counted } from "@sagong/insight/why/answer";
+import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
+import type { Outcome } from "@sagong/insight/fork";
+import { counted } from "@sagong/insight/why";
 import type { JSX } from "preact";
 import { HealthMark } from "../health-mark.js";
 import { Cause } from "./explanation.js";

@@ -1,4 +1,4 @@
-import { humanDuration } from "@sagong/api/printing/duration";
+import { humanDuration } from "@sagong/api/meta";
 import type { JSX } from "preact";
 import type { Cell } from "../../protocol/table.js";
 import { nowMs } from "../past.js";

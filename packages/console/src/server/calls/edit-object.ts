@@ -1,12 +1,9 @@
 /** Saves edited objects, and says before what that would change. */
 import { isApiError, type KubeObject, keyOf } from "@sagong/api";
-import { changedFields } from "@sagong/api/patch/changed-fields";
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
-import { loadSchema } from "@sagong/client";
+import { loadSchema } from "@sagong/api/load-schema";
+import { changedFields, fieldChangeText } from "@sagong/api/patch";
 import { type Edit, ObjectError, parseManifests, patchEdited } from "@sagong/client/objects";
-import { put } from "@sagong/insight/fork/changes";
-import { copyCluster } from "@sagong/insight/fork/copy-cluster";
-import { predictChange } from "@sagong/insight/fork/predict-change";
+import { copyCluster, predictChange, put } from "@sagong/insight/fork";
 import type { EditedObject, EditPlan } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { findConflicts } from "./find-conflicts.js";

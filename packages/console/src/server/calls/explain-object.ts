@@ -1,7 +1,7 @@
-import { Inquiry } from "@sagong/insight/inquiry/inquiry";
-import { allHelp, type Answer } from "@sagong/insight/why/answer";
-import { type ObjectSession, UnknownTypeError } from "@sagong/client/objects";
 import { qualifiedResource } from "@sagong/api";
+import { type ObjectSession, UnknownTypeError } from "@sagong/client/objects";
+import { Inquiry } from "@sagong/insight/inquiry";
+import { allHelp, type Answer } from "@sagong/insight/why";
 import type { Explanation, ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 

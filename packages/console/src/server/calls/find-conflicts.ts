@@ -1,6 +1,6 @@
 /** Finds the fields that an edit and somebody else have changed to different values. */
 import type { KubeObject } from "@sagong/api";
-import { changedFields, type FieldChange } from "@sagong/api/patch/changed-fields";
+import { changedFields, type FieldChange } from "@sagong/api/patch";
 
 export interface EditVersions {
   /** The object when the edit began. */

@@ -1,5 +1,6 @@
 /** Finds the rollout that a change of a workload began, in the workload's history. */
-import type { DaemonSet, Deployment, KubeObject, StatefulSet } from "@sagong/api";
+import type { KubeObject } from "@sagong/api";
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
 import {
   daemonSetStatus,
   deploymentStatus,

@@ -1,4 +1,6 @@
-import { isTree, type KubeObject, type PodSpec, type Service } from "@sagong/api";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { PodSpec, Service } from "@sagong/api/gen/core-v1";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { OfferedPort, PortChoice } from "../../protocol/ports.js";
 import type { ClusterAccess } from "../cluster-access.js";

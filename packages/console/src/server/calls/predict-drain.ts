@@ -1,6 +1,4 @@
-import { drain } from "@sagong/insight/fork/changes";
-import { checkNode, copyCluster } from "@sagong/insight/fork/copy-cluster";
-import { type Outcome, predictChange } from "@sagong/insight/fork/predict-change";
+import { checkNode, copyCluster, drain, type Outcome, predictChange } from "@sagong/insight/fork";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";
 

@@ -3,8 +3,8 @@
  * so the history has the earlier ones: the lists of all full hours contain all of them. These lists
  * do not change, so each is read once.
  */
-import { type Event, EVENTS, isApiError, PODS, qualifiedResource } from "@sagong/api";
-import type { Pod } from "@sagong/api/gen/core-v1";
+import { EVENTS, isApiError, PODS, qualifiedResource } from "@sagong/api";
+import type { Event, Pod } from "@sagong/api/gen/core-v1";
 import { historyOf, type ObjectSession, pastSession } from "@sagong/client/objects";
 import type { MarkedObject, RestartMark, WarningMark } from "../../protocol/timeline.js";
 import { findRestarts } from "../../timeline/find-restarts.js";

@@ -1,11 +1,11 @@
 /** Reads what the pods of a node request, and what they use at present. */
-import { isApiError, type Node, NODES, type Pod, PODS } from "@sagong/api";
-import { isReady } from "@sagong/api/types/pod-state";
+import { isApiError, NODES, PODS } from "@sagong/api";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
-import type { PodStats, StatsSummary } from "@sagong/client/agent/stats-summary";
+import type { PodStats, StatsSummary } from "@sagong/client/agent";
 import type { ObjectSession } from "@sagong/client/objects";
-import { amountsOf } from "@sagong/scheduler/framework/amounts";
-import { podRequests } from "@sagong/scheduler/framework/pod-requests";
+import { amountsOf, podRequests } from "@sagong/scheduler/framework";
 import type { Amounts, NodeUse, PodUse } from "../../protocol/nodes.js";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ClusterAccess } from "../cluster-access.js";

@@ -1,5 +1,4 @@
-import { DEPLOYMENTS } from "@sagong/api/resources";
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, DEPLOYMENTS } from "@sagong/api";
 import { describe, expect, it } from "vitest";
 import type { ClusterAccess } from "../cluster-access.js";
 import { LastingAnswers } from "../lasting-answers.js";

@@ -4,7 +4,7 @@
  * again only if their objects have changed.
  */
 import { isApiError, type KubeObject, keyOf, qualifiedResource } from "@sagong/api";
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
+import { fieldChangeText } from "@sagong/api/patch";
 import {
   type ApiCalls,
   authorText,
@@ -14,8 +14,8 @@ import {
   toldChanges,
 } from "@sagong/client/objects";
 import type { ChangeMark, Timeline, TimelineQuery, TimelineRow } from "../../protocol/timeline.js";
-import { healthOf, healthPeriods, type ObjectState } from "../../timeline/health-periods.js";
 import { addMarks } from "../../timeline/add-marks.js";
+import { healthOf, healthPeriods, type ObjectState } from "../../timeline/health-periods.js";
 import { mergeDeletions } from "../../timeline/merge-deletions.js";
 import { rowInRange } from "../../timeline/row-in-range.js";
 import type { ClusterAccess } from "../cluster-access.js";

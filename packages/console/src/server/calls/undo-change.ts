@@ -1,4 +1,4 @@
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
+import { fieldChangeText } from "@sagong/api/patch";
 import { planUndo, undo, undoContents } from "@sagong/client/objects";
 import type { UndoRequest } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";

@@ -4,7 +4,8 @@
  */
 import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
-import { ifFound, type Pod, PODS } from "@sagong/api";
+import { ifFound, PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { ObjectError, openPodPorts, podPort, type PodPorts } from "@sagong/client/objects";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { OfferedPort, PortChoice } from "../../protocol/ports.js";

@@ -1,7 +1,6 @@
+import { BUILT_IN_KINDS } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
-import { BUILT_IN_KINDS } from "@sagong/api/kinds/built-in-kinds";
-import { openApiV3 } from "@sagong/api/openapi/openapi-v3";
-import type { TypeDocument } from "@sagong/api/openapi/type-schema";
+import { openApiV3, type TypeDocument } from "@sagong/api/openapi";
 import { describe, expect, it } from "vitest";
 import { fieldsAt } from "./fields-at.js";
 

@@ -1,5 +1,5 @@
 /** Finds the possible fields at a place of an object in an OpenAPI v3 document. Pure. */
-import { isTree } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
 import {
   type GroupVersionKind,
   resolved,
@@ -7,7 +7,7 @@ import {
   type TypeDocument,
   type TypeSchema,
   typeText,
-} from "@sagong/api/openapi/type-schema";
+} from "@sagong/api/openapi";
 import { yamlText } from "@sagong/client/objects";
 import { type FieldHelp, type FieldList, ITEM } from "../../protocol/schema.js";
 

@@ -3,8 +3,7 @@
  * have up to several megabytes, so the latest ones are kept for some minutes.
  */
 import { isApiError } from "@sagong/api";
-import { groupVersionPath } from "@sagong/api/openapi/openapi-v3";
-import type { TypeDocument } from "@sagong/api/openapi/type-schema";
+import { groupVersionPath, type TypeDocument } from "@sagong/api/openapi";
 import type { ObjectSession, ServerResource } from "@sagong/client/objects";
 
 const MAX_DOCUMENTS = 5;

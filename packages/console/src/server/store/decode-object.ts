@@ -1,10 +1,10 @@
 /** Decodes objects of an API server: Sagong's or Kubernetes' own, as msgpack, protobuf or JSON. */
-import { isTree, type KubeObject } from "@sagong/api";
-import { storedKindOf } from "@sagong/apiserver/encryption/stored-kinds";
-import { STORE_ROOT } from "@sagong/apiserver/storage/key-path";
-import { ObjectCodec } from "@sagong/apiserver/storage/object-codec";
+import type { KubeObject } from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import { loadSchema } from "@sagong/api/load-schema";
+import { storedKindOf } from "@sagong/apiserver";
+import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, startsWithBytes } from "@sagong/base";
-import { loadSchema } from "@sagong/client";
 
 /** First bytes of Sagong's own format, of Kubernetes' protobuf, and of encrypted objects. */
 const MARKS: readonly Uint8Array[] = ["\0sg\u0001", "k8s\0", "k8s:enc:"].map(encodeUtf8);

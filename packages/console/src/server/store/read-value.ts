@@ -1,6 +1,6 @@
 /** Reads the value of a key, in the form that people can read best. */
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
-import { STORE_ROOT } from "@sagong/apiserver/storage/key-path";
+import { STORE_ROOT } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";

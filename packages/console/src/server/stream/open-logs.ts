@@ -4,8 +4,8 @@
  */
 import { isApiError, PODS } from "@sagong/api";
 import { delay, errorText } from "@sagong/base";
-import { queryText, resourcePath } from "@sagong/client";
 import { type ObjectSession, splitLines } from "@sagong/client/objects";
+import { queryText, resourcePath } from "@sagong/client/rest";
 import { type ContainerRun, containerRuns } from "../../logs/container-runs.js";
 import type { LogLine } from "../../protocol/logs.js";
 import type { ObjectPlace } from "../../protocol/objects.js";

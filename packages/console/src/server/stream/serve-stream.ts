@@ -1,15 +1,15 @@
 /** Serves the WebSocket of one page: everything that it shows and that changes by itself. */
 import { decodeUtf8, errorText } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
-import type { AcceptedSocket } from "@sagong/client/streaming/accept-websocket";
+import type { AcceptedSocket } from "@sagong/client/streaming";
 import type { OpeningRequest, StreamRequest, StreamUpdate } from "../../protocol/stream.js";
 import type { ClusterAccess } from "../cluster-access.js";
 import { OpenKeys } from "./open-keys.js";
-import { OpenTerminal } from "./open-terminal.js";
-import type { PartOptions } from "./part-options.js";
 import { OpenLogs } from "./open-logs.js";
 import { OpenObject } from "./open-object.js";
 import { OpenTable } from "./open-table.js";
+import { OpenTerminal } from "./open-terminal.js";
+import type { PartOptions } from "./part-options.js";
 
 /** A part of a page that gets updates. */
 interface OpenPart {

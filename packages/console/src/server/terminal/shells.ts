@@ -1,9 +1,10 @@
 /** All open shells. They outlive the connection of their page for a while. */
 import { randomBytes } from "node:crypto";
-import { isApiError, type Pod, qualifiedResource } from "@sagong/api";
+import { isApiError, qualifiedResource } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Timer } from "@sagong/base";
-import { ConnectionError } from "@sagong/client";
 import { defaultContainer, ObjectError } from "@sagong/client/objects";
+import { ConnectionError } from "@sagong/client/rest";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { ShellRequest } from "../../protocol/terminal.js";
 import { findTopOwner } from "../calls/find-owner-tree.js";

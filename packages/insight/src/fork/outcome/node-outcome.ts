@@ -1,7 +1,6 @@
 /** Compares the requested resources of each node before and after a change. Pure. */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { type Amounts, amountsOf, plus } from "@sagong/scheduler/framework/amounts";
-import { podRequests } from "@sagong/scheduler/framework/pod-requests";
+import { type Amounts, amountsOf, plus, podRequests } from "@sagong/scheduler/framework";
 import { hasEnded } from "./workload-outcome.js";
 
 export interface NodeOutcome {

@@ -2,11 +2,11 @@
  * Summarizes the effects of a change on the pods of each workload: new, deleted and assigned pods,
  * and the lowest number of ready pods in between. Pure.
  */
+import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
 import { nameOf } from "../../why/answer.js";
-import { replicasAskedFor, type Workload } from "./workload.js";
 import type { PodChanges } from "./pod-changes.js";
+import { replicasAskedFor, type Workload } from "./workload.js";
 
 export interface PlacedPod {
   readonly pod: string;

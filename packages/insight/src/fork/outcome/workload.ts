@@ -1,7 +1,6 @@
 /** Workloads, for which pods are created, and their requested replicas. Pure. */
+import { DAEMON_SETS, JOBS, type KubeObject, type Resource } from "@sagong/api";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { DAEMON_SETS, JOBS } from "@sagong/api/resources";
 
 export interface Workload {
   readonly resource: Resource;

@@ -1,5 +1,4 @@
 /** Builds the cluster view for the scheduler's plugins from the known data. Pure. */
-import type { Pod } from "@sagong/api/gen/core-v1";
 import {
   CSI_NODES,
   DEVICE_CLASSES,
@@ -11,15 +10,16 @@ import {
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
   STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import { volumeClaimNames } from "@sagong/api/types/volume-claims";
-import { ClusterCache } from "@sagong/scheduler/framework/cluster-cache";
-import type {
-  ClusterView,
-  DeviceView,
-  StorageView,
-} from "@sagong/scheduler/framework/cluster-view";
-import { devicesIn } from "@sagong/scheduler/plugins/dynamic-resources/device-pools";
+} from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import { volumeClaimNames } from "@sagong/api/types";
+import {
+  ClusterCache,
+  type ClusterView,
+  type DeviceView,
+  type StorageView,
+} from "@sagong/scheduler/framework";
+import { devicesIn } from "@sagong/scheduler/plugins";
 import type { Facts } from "../facts.js";
 
 /** Undefined if the server denies access to nodes or pods. */

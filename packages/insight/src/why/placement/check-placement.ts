@@ -3,11 +3,16 @@
  * node, while the scheduler stops at the first one. Pure.
  */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import type { ClusterView } from "@sagong/scheduler/framework/cluster-view";
-import { portsConflict } from "@sagong/scheduler/framework/host-ports";
-import type { CandidateNode, FilterPlugin, Refusal } from "@sagong/scheduler/framework/plugin";
-import { type PodInfo, podInfoOf } from "@sagong/scheduler/framework/pod-info";
-import { untolerated } from "@sagong/scheduler/plugins/taint-toleration";
+import {
+  type CandidateNode,
+  type ClusterView,
+  type FilterPlugin,
+  type PodInfo,
+  podInfoOf,
+  portsConflict,
+  type Refusal,
+} from "@sagong/scheduler/framework";
+import { untolerated } from "@sagong/scheduler/plugins";
 import { taintHelp, taintText, uncordonHelp } from "../taint-help.js";
 import { amountText } from "./amount-text.js";
 import { rulesOf, withoutAffinity } from "./pod-rules.js";

@@ -1,7 +1,7 @@
 /** Explains volumes of a pod whose files are on a machine that has left the cluster. Pure. */
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
 import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { NODES, PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api/resources";
-import { volumeClaimName, volumeClaimNames } from "@sagong/api/types/volume-claims";
+import { volumeClaimName, volumeClaimNames } from "@sagong/api/types";
 import { type Answer, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";
 

@@ -1,7 +1,7 @@
+import { PODS } from "@sagong/api";
 import type { Node, PodSpec } from "@sagong/api/gen/core-v1";
-import { PODS } from "@sagong/api/resources";
-import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins/default-plugins";
-import { type NodeParts, nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
+import { nodeOf, type NodeParts, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { whyOf, whyPod } from "../testing/why-of.js";
 

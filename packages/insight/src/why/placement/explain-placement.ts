@@ -3,15 +3,15 @@
  * solutions. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Plugins } from "@sagong/scheduler/framework/plugin";
-import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins/default-plugins";
+import type { Plugins } from "@sagong/scheduler/framework";
+import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
 import { type Answer, nameOf, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { groupBy } from "../group-by.js";
 import { amountText } from "./amount-text.js";
 import { clusterOf } from "./build-cluster-view.js";
-import { explainLostVolumes } from "./explain-lost-volumes.js";
 import { checkPlacement, type NodeFit, type Obstacle } from "./check-placement.js";
+import { explainLostVolumes } from "./explain-lost-volumes.js";
 
 /** Maximum number of solutions. Each one is sufficient on its own. */
 const MAX_WAYS = 3;

@@ -3,8 +3,8 @@
  * this rule. With that pod the scheduler's own plugin tells whether this rule refuses a node. Pure.
  */
 import type { Affinity, Node, Pod, PodAffinityTerm, PodSpec } from "@sagong/api/gen/core-v1";
-import { selectorText } from "@sagong/api/selectors/label-selector";
-import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { selectorText } from "@sagong/api/selectors";
+import { volumeClaimName } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
 import { isMachineLabel } from "./machine-labels.js";
 

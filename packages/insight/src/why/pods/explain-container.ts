@@ -6,11 +6,12 @@ import type {
   ContainerStatus,
   Pod,
 } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
-import { ageOf } from "@sagong/api/printing/duration";
+import { ageOf } from "@sagong/api/meta";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { causeLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, trouble, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
+import { templateHelp } from "../workloads/pod-template.js";
 import {
   eventsAbout,
   livenessFailure,
@@ -18,7 +19,6 @@ import {
   reasonsSince,
   timeOf,
 } from "./container-events.js";
-import { templateHelp } from "../workloads/pod-template.js";
 import { hostProcessHelp, refusedFallback } from "./host-process-help.js";
 import { imageHelp, isUnanswered } from "./image-help.js";
 import { canEndContainer, portHelp } from "./port-help.js";

@@ -1,5 +1,5 @@
 import type { Container, ContainerStatus, Event, Pod, PodSpec } from "@sagong/api/gen/core-v1";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import { whyPod } from "../testing/why-of.js";

@@ -1,18 +1,16 @@
 /**
  * Explains why a pod waits, is not ready, restarts repeatedly, has failed, or is not deleted. Pure.
  */
-import { WAIT_FOR } from "@sagong/api/types/wait-for-annotation";
+import { NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
-import { ageOf, humanDuration } from "@sagong/api/printing/duration";
-import { NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api/resources";
-import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { ageOf, humanDuration } from "@sagong/api/meta";
+import { HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
 import { withNamespace, type Answer, nameOf, trouble, well, withoutHelp } from "../answer.js";
 import { explainClaim } from "../explain-claim.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import { readiness } from "../explain-node.js";
-import { explainPressure } from "../explain-pressure.js";
 import { policiesOf } from "../explain-policy.js";
+import { explainPressure } from "../explain-pressure.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
 import { missingFolderHelp } from "../placement/explain-lost-volumes.js";

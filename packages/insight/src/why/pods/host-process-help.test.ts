@@ -1,5 +1,5 @@
-import type { KubeObject } from "@sagong/api/resource";
-import { podOf } from "@sagong/scheduler/testing/cluster-objects";
+import type { KubeObject } from "@sagong/api";
+import { podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
 import { whyPod } from "../testing/why-of.js";
 

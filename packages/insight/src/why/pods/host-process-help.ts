@@ -1,8 +1,7 @@
 /** Advice for pods that may not run as processes of their machine. Pure. */
+import { NODES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
-import { isHostImage } from "@sagong/api/types/host-image";
-import { HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import { HOST_PROCESS_FORBIDDEN, isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import type { Facts } from "../facts.js";
 
 /** Advice for a container that waits with the reason HostProcessForbidden. */

@@ -1,7 +1,6 @@
+import { DAEMON_SETS, type KubeObject, REPLICA_SETS } from "@sagong/api";
 import type { PodSpec } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { DAEMON_SETS, REPLICA_SETS } from "@sagong/api/resources";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import { whyOf, whyPod } from "../testing/why-of.js";
 

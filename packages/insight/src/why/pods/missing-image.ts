@@ -2,10 +2,9 @@
  * Finds pods that run programs of the machine because their image is not available. They can be
  * ready without running what their image contains. Pure.
  */
+import { NODES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
-import { isHostImage } from "@sagong/api/types/host-image";
-import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import { isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import { type Answer, nameOf, well } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { together } from "../similar-answers.js";

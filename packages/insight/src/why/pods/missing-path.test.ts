@@ -1,6 +1,6 @@
+import type { KubeObject } from "@sagong/api";
 import type { Event, PersistentVolumeSpec, Volume } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import { whyPod } from "../testing/why-of.js";

@@ -2,9 +2,9 @@
  * Explains a pod whose volume needs a folder, file or device that its node does not have. The node
  * names only the path, in an event. Pure.
  */
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api/resources";
-import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { volumeClaimName } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
 import { type Answer, nameOf, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";

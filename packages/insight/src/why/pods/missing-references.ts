@@ -1,5 +1,5 @@
 /** Finds missing objects that a pod needs: config maps, secrets, their keys, and claims. Pure. */
-import { shellWord, similarNames } from "@sagong/base";
+import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, type Resource, SECRETS } from "@sagong/api";
 import type {
   ConfigMap,
   Container,
@@ -8,8 +8,7 @@ import type {
   Secret,
   Volume,
 } from "@sagong/api/gen/core-v1";
-import type { Resource } from "@sagong/api/resource";
-import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from "@sagong/api/resources";
+import { shellWord, similarNames } from "@sagong/base";
 import { type Answer, nameOf, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";

@@ -2,8 +2,8 @@
  * Solutions if another pod uses the port of a pod. Pods that are processes share the machine's
  * network. If one of them listens on all addresses, it occupies the port for every pod. Pure.
  */
+import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { PODS } from "@sagong/api/resources";
 import type { Facts } from "../facts.js";
 import { podTemplate } from "../workloads/pod-template.js";
 

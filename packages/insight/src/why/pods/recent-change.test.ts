@@ -1,7 +1,7 @@
+import { PODS } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
-import { PODS } from "@sagong/api/resources";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
-import { changedFields } from "@sagong/api/patch/changed-fields";
+import { changedFields } from "@sagong/api/patch";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { expect, it } from "vitest";
 import type { PastChange } from "../facts.js";
 import { whyOf } from "../testing/why-of.js";

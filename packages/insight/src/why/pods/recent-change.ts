@@ -2,20 +2,20 @@
  * Finds the change after which a container began to fail. Considers the config maps and secrets
  * that the pod uses, and the template from which it was created. Pure.
  */
-import { qualifiedResource } from "@sagong/api/api-status";
-import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
-import type { FieldChange } from "@sagong/api/patch/changed-fields";
-import { fieldChangeText } from "@sagong/api/patch/field-change-text";
-import { isTree } from "@sagong/api/patch/json-tree";
-import type { ObjectKey, Resource } from "@sagong/api/resource";
 import {
   CONFIG_MAPS,
   DAEMON_SETS,
   DEPLOYMENTS,
+  type ObjectKey,
+  qualifiedResource,
+  type Resource,
   SECRETS,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
-import { type FileUpdate, parseUpdatedFiles, UPDATED_FILES } from "@sagong/api/types/updated-files";
+} from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
+import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
+import { type FileUpdate, parseUpdatedFiles, UPDATED_FILES } from "@sagong/api/types";
 import { type Answer, listed, nameOf, trouble, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";

@@ -1,8 +1,7 @@
 /** Objects of a simulated cluster, and the sentences of an answer about them. */
+import { type KubeObject, NODES, PODS, type Resource } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import type { KubeObject, Resource } from "@sagong/api/resource";
-import { NODES, PODS } from "@sagong/api/resources";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import type { Answer } from "../answer.js";
 
 interface Parts {

@@ -1,7 +1,6 @@
 /** Calls `explain` for a simulated cluster that consists of a list of objects. */
+import { apiVersionOf, keyText, type KubeObject, PODS, type Resource } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import { apiVersionOf, type KubeObject, keyText, type Resource } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import type { Answer } from "../answer.js";
 import { explain } from "../explain.js";
 import {

@@ -1,14 +1,13 @@
 /** Explains why a DaemonSet has no pods on some nodes. Pure. */
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { nodeAffinity } from "@sagong/scheduler/plugins/node-affinity";
-import { taintToleration } from "@sagong/scheduler/plugins/taint-toleration";
+import { nodeAffinity, taintToleration } from "@sagong/scheduler/plugins";
 import { type Answer, counted, nameOf, trouble, well } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { clusterOf } from "../placement/build-cluster-view.js";
-import { obstacleAnswers, waysOut } from "../placement/explain-placement.js";
 import { checkPlacement } from "../placement/check-placement.js";
+import { obstacleAnswers, waysOut } from "../placement/explain-placement.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { explainUnseen } from "./explain-replicas.js";
 import { creationFailure, podsOf, troubledPods } from "./owned-pods.js";

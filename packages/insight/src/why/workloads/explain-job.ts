@@ -1,9 +1,8 @@
 /** Explains why a Job does not finish, or why a CronJob creates no jobs. Pure. */
+import { CRON_JOBS, JOBS } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { cronTimes } from "@sagong/api/meta/cron-times";
-import { humanDuration } from "@sagong/api/printing/duration";
-import { CRON_JOBS, JOBS } from "@sagong/api/resources";
+import { cronTimes, humanDuration } from "@sagong/api/meta";
 import { withNamespace, type Answer, counted, nameOf, trouble, well } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";

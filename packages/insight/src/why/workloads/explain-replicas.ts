@@ -1,13 +1,12 @@
 /** Explains why a Deployment, ReplicaSet or StatefulSet has too few ready pods. Pure. */
+import { DEPLOYMENTS, type KubeObject, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, ReplicationController } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { DEPLOYMENTS, REPLICA_SETS } from "@sagong/api/resources";
 import { withNamespace, type Answer, counted, nameOf, trouble, well } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
-import { rolloutChange } from "../pods/recent-change.js";
 import { withMissingImages } from "../pods/missing-image.js";
+import { rolloutChange } from "../pods/recent-change.js";
 import { creationFailure, isReady, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
 import { ordinalOf } from "./pod-template.js";
 

@@ -1,7 +1,6 @@
 /** A rollout that does not finish: who began it, and who set the limit that stops it. */
+import { DEPLOYMENTS, type KubeObject } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { DEPLOYMENTS } from "@sagong/api/resources";
 import { expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import type { PastChange } from "../facts.js";

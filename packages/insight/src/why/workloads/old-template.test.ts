@@ -1,8 +1,7 @@
 /** Tests pods from an outdated template: what they block, and how to remove them. */
+import { DEPLOYMENTS, type KubeObject, PODS, STATEFUL_SETS } from "@sagong/api";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { DEPLOYMENTS, PODS, STATEFUL_SETS } from "@sagong/api/resources";
-import { nodeOf, podOf } from "@sagong/scheduler/testing/cluster-objects";
+import { nodeOf, podOf } from "@sagong/scheduler/testing";
 import { describe, expect, it } from "vitest";
 import type { Answer } from "../answer.js";
 import { whyOf } from "../testing/why-of.js";

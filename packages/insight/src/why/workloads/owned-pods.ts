@@ -1,13 +1,12 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
+import { type KubeObject, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { KubeObject } from "@sagong/api/resource";
-import { PODS, RESOURCE_QUOTAS } from "@sagong/api/resources";
 import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, trouble } from "../answer.js";
-import { together } from "../similar-answers.js";
 import type { Facts } from "../facts.js";
 import { explainPod } from "../pods/explain-pod.js";
 import { latestChange } from "../pods/recent-change.js";
+import { together } from "../similar-answers.js";
 
 /**
  * Maximum number of pods whose logs and events are read. The pods of one owner usually have the

@@ -2,18 +2,19 @@
  * Finds the workload from whose template a pod was created, and whether the template has changed
  * since. Pure.
  */
-import { compareIntegers } from "@sagong/api/codec/integer";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { OwnerReference } from "@sagong/api/gen/meta-v1";
-import { revisionOf } from "@sagong/api/meta/deployment-revision";
-import type { KubeObject, Resource } from "@sagong/api/resource";
 import {
   CONTROLLER_REVISIONS,
   DAEMON_SETS,
   DEPLOYMENTS,
+  type KubeObject,
   REPLICA_SETS,
+  type Resource,
   STATEFUL_SETS,
-} from "@sagong/api/resources";
+} from "@sagong/api";
+import { compareIntegers } from "@sagong/api/codec";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { OwnerReference } from "@sagong/api/gen/meta-v1";
+import { revisionOf } from "@sagong/api/types";
 import { nameOf, withNamespace } from "../answer.js";
 import type { Facts } from "../facts.js";
 

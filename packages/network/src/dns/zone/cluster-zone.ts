@@ -14,8 +14,8 @@
  */
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointPort, EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { SERVICE_LABEL } from "@sagong/api/kinds/discovery/endpoint-slice";
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
+import { SERVICE_LABEL } from "@sagong/api/kinds";
+import { ipFamilyOf } from "@sagong/api/meta";
 import type { Directory } from "./directory.js";
 import type { RecordData, ZoneRecord } from "./record.js";
 import { reverseName } from "./reverse-name.js";

@@ -1,5 +1,4 @@
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
-import { parseIp } from "@sagong/api/meta/ip-range";
+import { ipFamilyOf, parseIp } from "@sagong/api/meta";
 
 /** The name of an address's PTR record. Undefined if `address` is invalid. */
 export function reverseName(address: string): string | undefined {

@@ -3,7 +3,7 @@ import { generateKeyPairSync, X509Certificate } from "node:crypto";
 import { createSecureContext, type SecureContext } from "node:tls";
 import type { Secret } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { KeyPair } from "@sagong/client/pki";
 import { encodeName, keyIdentifier, writeCertificate } from "@sagong/rpc/x509";
 import type { CertificateUse } from "../routes/certificate-use.js";
 

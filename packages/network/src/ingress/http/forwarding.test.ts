@@ -13,16 +13,12 @@ import {
   createServer as createHttp2Server,
   type ServerHttp2Stream,
 } from "node:http2";
-import { connect, createServer as createTcpServer, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:https";
+import { connect, createServer as createTcpServer, type Socket } from "node:net";
 import { connect as connectTls, type TLSSocket } from "node:tls";
-import { INGRESSES, SECRETS, SERVICES } from "@sagong/api/resources";
+import { INGRESSES, SECRETS, SERVICES } from "@sagong/api";
 import { VirtualClock } from "@sagong/base";
-import {
-  type IngressCluster,
-  openIngressCluster,
-  ruleTo,
-} from "@sagong/orchestrator/testing/ingress-cluster";
+import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { selfSignedPair } from "./certificates.js";

@@ -1,12 +1,12 @@
 /** Tests the filters of HTTPRoutes over real connections. */
 import { createServer } from "node:http";
+import { GATEWAYS, HTTP_ROUTES } from "@sagong/api";
 import type { HTTPRoute } from "@sagong/api/gen/gateway-v1";
-import { GATEWAYS, HTTP_ROUTES } from "@sagong/api/resources";
 import {
   type IngressCluster,
   openIngressCluster,
   type TestAnswer,
-} from "@sagong/orchestrator/testing/ingress-cluster";
+} from "@sagong/fixtures/ingress-cluster";
 import { afterEach, beforeEach, expect, it } from "vitest";
 
 let cluster: IngressCluster;

@@ -1,18 +1,7 @@
 /** Tests routes with protecting annotations and filters, beside a broader route to the same service. */
 import { createServer } from "node:http";
-import {
-  EVENTS,
-  GATEWAYS,
-  HTTP_ROUTES,
-  INGRESSES,
-  NAMESPACES,
-  SERVICES,
-} from "@sagong/api/resources";
-import {
-  type IngressCluster,
-  openIngressCluster,
-  ruleTo,
-} from "@sagong/orchestrator/testing/ingress-cluster";
+import { EVENTS, GATEWAYS, HTTP_ROUTES, INGRESSES, NAMESPACES, SERVICES } from "@sagong/api";
+import { type IngressCluster, openIngressCluster, ruleTo } from "@sagong/fixtures/ingress-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 
 const namespace = "default";

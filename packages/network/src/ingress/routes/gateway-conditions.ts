@@ -1,10 +1,10 @@
 /** Builds the status of gateways and routes from a plan. */
+import { HTTP_ROUTES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { HTTP_ROUTES } from "@sagong/api/resources";
+import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import type { PlannedListener, PlannedParent } from "./gateway-routes.js";
-import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
 import type { Fault } from "./listeners.js";
 
 export interface ConditionContext {

@@ -3,6 +3,7 @@
  * either served completely or not at all. If a part of it is not supported, its status says which
  * one, and its rules with filters of other controllers refuse their requests.
  */
+import { GATEWAYS, HTTP_ROUTES, keyOf, keyText, type KubeObject } from "@sagong/api";
 import type { Namespace, Secret, Service } from "@sagong/api/gen/core-v1";
 import type {
   BackendObjectReference,
@@ -15,9 +16,7 @@ import type {
   ParentReference,
   ReferenceGrant,
 } from "@sagong/api/gen/gateway-v1";
-import { CONTROLLER_NAME } from "@sagong/api/kinds/networking/ingress-class";
-import { type KubeObject, keyOf, keyText } from "@sagong/api/resource";
-import { GATEWAYS, HTTP_ROUTES } from "@sagong/api/resources";
+import { CONTROLLER_NAME } from "@sagong/api/kinds";
 import type { CertificateUse } from "./certificate-use.js";
 import {
   actionOf,

@@ -1,7 +1,7 @@
 /** Converts an ingress to routes. */
+import { keyOf } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import { foreignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
-import { keyOf } from "@sagong/api/resource";
+import { foreignSettings } from "@sagong/api/kinds";
 import { protectRoute } from "./protect-route.js";
 import type { Action, Entry, Route } from "./route.js";
 

@@ -1,8 +1,8 @@
 /** Decides which requests a gateway's listener accepts, and which routes can attach to it. */
+import { GATEWAYS, HTTP_ROUTES } from "@sagong/api";
 import type { Namespace } from "@sagong/api/gen/core-v1";
 import type { Gateway, Listener, ReferenceGrant } from "@sagong/api/gen/gateway-v1";
-import { GATEWAYS, HTTP_ROUTES } from "@sagong/api/resources";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import { matchesLabels } from "@sagong/api/selectors";
 import type { Entry } from "./route.js";
 
 export interface Fault {

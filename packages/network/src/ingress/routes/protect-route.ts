@@ -1,9 +1,6 @@
 /** Applies the protecting annotations of an ingress to its routes. */
-import {
-  EXPRESSION_SYNTAX,
-  type ForeignSettings,
-} from "@sagong/api/kinds/networking/foreign-annotations";
-import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta/ip-range";
+import { EXPRESSION_SYNTAX, type ForeignSettings } from "@sagong/api/kinds";
+import { type IpRange, parseIp, rangeHolds } from "@sagong/api/meta";
 import type { Action, ClientLists, PathMatch, Route } from "./route.js";
 
 const CLOSED: Action = {

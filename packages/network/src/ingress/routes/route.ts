@@ -2,8 +2,8 @@
  * Common form of all routes. Ingresses and HTTPRoutes are both converted to it, and share one
  * table.
  */
-import type { ForeignSettings } from "@sagong/api/kinds/networking/foreign-annotations";
-import type { ObjectKey } from "@sagong/api/resource";
+import type { ObjectKey } from "@sagong/api";
+import type { ForeignSettings } from "@sagong/api/kinds";
 import type { Pattern } from "./regular-expression.js";
 
 /** The port through which a request arrived. */

@@ -4,8 +4,8 @@
  */
 import { Server } from "node:net";
 import { errorText, type Timer } from "@sagong/base";
-import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller/component";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { ComponentDependencies, RunningComponent } from "@sagong/client/controller";
+import type { KeyPair } from "@sagong/client/pki";
 import type { IngressServer } from "../http/ingress-server.js";
 import { openIngress } from "../open-ingress.js";
 import { INGRESS_DEFAULTS } from "../start-ingress.js";

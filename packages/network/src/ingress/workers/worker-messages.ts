@@ -1,5 +1,5 @@
 /** Messages between the first process of an ingress and its workers, over Node's IPC channel. */
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { KeyPair } from "@sagong/client/pki";
 import type { Entry } from "../routes/route.js";
 import type { ProcessLoad } from "./plan-processes.js";
 

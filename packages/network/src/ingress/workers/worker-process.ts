@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { KeyPair } from "@sagong/client/pki/pki";
+import type { KeyPair } from "@sagong/client/pki";
 import type { OpenPort } from "../http/ingress-server.js";
 import type { ProcessLoad } from "./plan-processes.js";
 import type { MessageFromWorker, MessageToWorker } from "./worker-messages.js";

@@ -6,7 +6,7 @@
  *    changes.
  * I2 Within a transaction nothing is used before it exists, or deleted while it is still used.
  */
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
+import { ipFamilyOf } from "@sagong/api/meta";
 import type { PodPolicies } from "../plan/pod-policies.js";
 import type { TrafficChange } from "../plan/traffic-plan.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";

@@ -1,8 +1,7 @@
 /**
  * Writes the rules of policies in the language of nft. Each line accepts one kind of connection.
  */
-import type { IpFamily } from "@sagong/api/meta/ip-address";
-import { type IpRange, rangeText } from "@sagong/api/meta/ip-range";
+import { type IpFamily, type IpRange, rangeText } from "@sagong/api/meta";
 import { nftName } from "../../nftables/nft-text.js";
 import type {
   Direction,

@@ -8,7 +8,7 @@
  * pod's, but the sender's address is not replaced yet. Packets between a pod and its own node never pass
  * this hook. "Accept" only ends one of the two chains, so a connection between two pods must pass both.
  */
-import type { IpFamily } from "@sagong/api/meta/ip-address";
+import type { IpFamily } from "@sagong/api/meta";
 import { nftName } from "../../nftables/nft-text.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
 import { FAMILIES, FAMILY_WORDS, namedPortSet, selectionSet } from "./rule-text.js";

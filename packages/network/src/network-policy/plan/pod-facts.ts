@@ -1,6 +1,6 @@
 /** The parts of a pod that matter for network policies. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import type { Labels } from "@sagong/api/selectors";
 import type { Protocol } from "./traffic-rules.js";
 
 export interface PodFacts {

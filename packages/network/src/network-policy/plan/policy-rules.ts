@@ -9,8 +9,8 @@ import type {
   NetworkPolicyPeer,
   NetworkPolicyPort,
 } from "@sagong/api/gen/networking-v1";
-import { parseRange } from "@sagong/api/meta/ip-range";
-import { selectorText } from "@sagong/api/selectors/label-selector";
+import { parseRange } from "@sagong/api/meta";
+import { selectorText } from "@sagong/api/selectors";
 import type {
   Peer,
   PodSelection,

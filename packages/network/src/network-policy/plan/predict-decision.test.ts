@@ -1,6 +1,6 @@
 import { BlockList, isIPv4 } from "node:net";
 import type { IPBlock, NetworkPolicyPeer, NetworkPolicyPort } from "@sagong/api/gen/networking-v1";
-import { matchesLabels } from "@sagong/api/selectors/label-selector";
+import { matchesLabels } from "@sagong/api/selectors";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { namespaceObject, podObject, policyObject } from "../testing/objects.js";

@@ -3,7 +3,7 @@
  * rules of nftables/enforce-policies.ts block the connections, with the same results. Both ignore
  * connections between a pod and its own node.
  */
-import { type IpAddress, parseIp, rangeHolds } from "@sagong/api/meta/ip-range";
+import { type IpAddress, parseIp, rangeHolds } from "@sagong/api/meta";
 import type { PodPolicies } from "./pod-policies.js";
 import {
   type Direction,

@@ -9,10 +9,10 @@
  */
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
-import { labelMatcher, type Labels } from "@sagong/api/selectors/label-selector";
+import { labelMatcher, type Labels } from "@sagong/api/selectors";
 import { type PodFacts, podFacts } from "./pod-facts.js";
-import { policyRules } from "./policy-rules.js";
 import { type PodMatcher, type PodPolicies, podPolicies } from "./pod-policies.js";
+import { policyRules } from "./policy-rules.js";
 import type { PodSelection, PolicyRules } from "./traffic-rules.js";
 
 export interface TrafficPlanOptions {

@@ -3,7 +3,7 @@
  * packet filters.
  */
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { IpRange } from "@sagong/api/meta/ip-range";
+import type { IpRange } from "@sagong/api/meta";
 
 export const DIRECTIONS = ["ingress", "egress"] as const;
 export type Direction = (typeof DIRECTIONS)[number];

@@ -1,8 +1,8 @@
 /** Creates API objects with the fields that matter for policies. */
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy, NetworkPolicySpec } from "@sagong/api/gen/networking-v1";
-import { NETWORK_POLICY } from "@sagong/api/kinds/networking/network-policy";
-import type { Labels } from "@sagong/api/selectors/label-selector";
+import { NETWORK_POLICY } from "@sagong/api/kinds";
+import type { Labels } from "@sagong/api/selectors";
 
 export interface PodParts {
   readonly addresses: readonly string[];

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import type { IpFamily } from "@sagong/api/meta/ip-address";
+import type { IpFamily } from "@sagong/api/meta";
 import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.js";
 import type { Protocol } from "../plan/traffic-rules.js";

@@ -4,7 +4,7 @@
  * none, as in kube-proxy (pkg/proxy/healthcheck/service_health.go).
  */
 import { errorText, hasCode } from "@sagong/base";
-import type { ListeningServer } from "@sagong/client/controller/listening-server";
+import type { ListeningServer } from "@sagong/client/controller";
 import { type HttpAnswer, serveAnswers } from "./http-responses.js";
 
 export interface HealthCheck {

@@ -1,12 +1,8 @@
 /** A small HTTP server that answers GET requests by path. Used for health checks and metrics. */
 import { createServer } from "node:http";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import { errorText, websiteRefusal } from "@sagong/base";
-import {
-  type ListenAddress,
-  listening,
-  type ListeningServer,
-} from "@sagong/client/controller/listening-server";
+import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
 
 export interface HttpAnswer {
   readonly status?: number;

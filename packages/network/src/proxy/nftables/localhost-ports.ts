@@ -4,7 +4,7 @@
  * needs `route_localnet`, which would let neighbouring machines connect to services on this
  * machine's loopback addresses.
  */
-import { isLoopback } from "@sagong/api/meta/ip-address";
+import { isLoopback } from "@sagong/api/meta";
 import type { RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
 import type { ListenPlace } from "../userspace/listen-places.js";

@@ -5,7 +5,7 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { isLoopback } from "@sagong/api/meta/ip-address";
+import { isLoopback } from "@sagong/api/meta";
 import type { ServiceRule } from "../service-rule.js";
 
 const execute = promisify(execFile);

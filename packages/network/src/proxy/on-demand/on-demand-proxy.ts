@@ -3,7 +3,7 @@
  * The kernel can neither hold a connection nor tell how long a service was not used. It forwards the
  * connections of these services to a port of this process, and all others to the endpoints.
  */
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
+import { ipFamilyOf } from "@sagong/api/meta";
 import { errorText } from "@sagong/base";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";

@@ -3,13 +3,11 @@
  * controller reads them. Events are the one object that the proxies of all nodes may write: a right to
  * change Services would also let a node redirect their traffic. No timer runs without connections.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { EVENTS, isApiError, SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
-import { EVENTS, SERVICES } from "@sagong/api/resources";
-import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/types/scale-to-zero";
+import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
-import type { ControllerContext } from "@sagong/client/controller/controller-context";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
+import { type ControllerContext, referenceTo } from "@sagong/client/controller";
 import type { OnDemandTraffic } from "./on-demand-traffic.js";
 
 export interface UseReportsParts {

@@ -1,7 +1,6 @@
 /** All endpoints of a service port from its EndpointSlices, before a selection is made. */
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
-import { ipText, parseIp } from "@sagong/api/meta/ip-range";
+import { ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
 import type { Endpoint, IpFamily, Protocol } from "../service-rule.js";
 
 export interface Candidate extends Endpoint {

@@ -1,4 +1,4 @@
-import { ON_DEMAND } from "@sagong/api/types/scale-to-zero";
+import { ON_DEMAND } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { onDemandEndpoint } from "./on-demand-endpoint.js";
 

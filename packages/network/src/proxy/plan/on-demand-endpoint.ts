@@ -4,7 +4,7 @@
  * ready, and reports the use. Pure.
  */
 import type { Service } from "@sagong/api/gen/core-v1";
-import { ON_DEMAND } from "@sagong/api/types/scale-to-zero";
+import { ON_DEMAND } from "@sagong/api/types";
 
 /** Undefined if the service always has pods, and connections go to these. */
 export function onDemandEndpoint(

@@ -5,9 +5,9 @@
  */
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { hasHealthCheck, type ServiceSpec } from "@sagong/api/kinds/core/service-types";
-import { ipText, parseIp, parseRange, rangeHolds, rangeText } from "@sagong/api/meta/ip-range";
-import { ON_DEMAND } from "@sagong/api/types/scale-to-zero";
+import { hasHealthCheck, type ServiceSpec } from "@sagong/api/kinds";
+import { ipText, parseIp, parseRange, rangeHolds, rangeText } from "@sagong/api/meta";
+import { ON_DEMAND } from "@sagong/api/types";
 import type { IpFamily, Protocol, ServiceRule } from "../service-rule.js";
 import { candidatesOf, canonicalIp } from "./candidate.js";
 import { endpointsByPolicy, type Place } from "./traffic-policy.js";

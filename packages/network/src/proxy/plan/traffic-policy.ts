@@ -2,7 +2,7 @@
  * Selects the endpoints for connections that begin on this node or arrive at it, by the service's
  * `internalTrafficPolicy`, `externalTrafficPolicy` and the topology hints. Pure.
  */
-import { isReachable, type ServiceSpec } from "@sagong/api/kinds/core/service-types";
+import { isReachable, type ServiceSpec } from "@sagong/api/kinds";
 import type { Endpoint, ServiceRule } from "../service-rule.js";
 import type { Candidate } from "./candidate.js";
 

@@ -2,8 +2,7 @@
  * Addresses and ports on which this machine listens for a rule, and the endpoints for each client.
  * Pure, except for the parsing of addresses.
  */
-import { ipFamilyOf, isLoopback } from "@sagong/api/meta/ip-address";
-import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta/ip-range";
+import { ipFamilyOf, isLoopback, parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 import type { NodeNetwork } from "../service-proxy.js";
 import type { Endpoint, IpFamily, ServiceRule } from "../service-rule.js";
 

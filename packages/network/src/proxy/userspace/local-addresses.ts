@@ -4,7 +4,7 @@
  * disappear together with the interface, and a killed proxy leaves only one interface behind. The
  * system does not list the interface as running, so node ports do not use its addresses.
  */
-import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta/ip-range";
+import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 import { errorText, type Logger } from "@sagong/base";
 import { runTool } from "../../nftables/run-tool.js";
 import type { ServiceRule } from "../service-rule.js";

@@ -1,6 +1,6 @@
 /** Addresses of this machine on which node ports listen (kube-proxy's --nodeport-addresses). */
 import { networkInterfaces } from "node:os";
-import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta/ip-range";
+import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 import type { NodeNetwork } from "../service-proxy.js";
 
 /** All addresses of the machine, the node's own ones, or those within the given ranges. */

@@ -4,7 +4,7 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { ipFamilyOf } from "@sagong/api/meta/ip-address";
+import { ipFamilyOf } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
 import type { Endpoint, IpFamily } from "../service-rule.js";
 import { endpointKey } from "./endpoint-choice.js";

@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseKubernetesYaml } from "@sagong/api/codec/kubernetes-yaml";
+import { parseKubernetesYaml } from "@sagong/api/codec";
 import { errorText } from "@sagong/base";
 import { RuntimeError } from "../runtime/runtime.js";
 

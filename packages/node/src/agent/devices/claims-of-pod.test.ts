@@ -1,8 +1,8 @@
+import { PODS, RESOURCE_CLAIMS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { PODS, RESOURCE_CLAIMS } from "@sagong/api/resources";
-import { consumerOf } from "@sagong/api/types/pod-resource-claims";
+import { consumerOf } from "@sagong/api/types";
 import { VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { claimsWithDevices } from "./claims-of-pod.js";
 

@@ -1,11 +1,9 @@
 /** Finds the resource claims of a pod that is about to start, and checks that their devices are allocated. */
-import { ifFound } from "@sagong/api/api-status";
+import { ifFound, keyOf, PODS, RESOURCE_CLAIMS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS, RESOURCE_CLAIMS } from "@sagong/api/resources";
-import { claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types/pod-resource-claims";
-import type { ObjectClient } from "@sagong/client/object-client";
+import { claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types";
+import type { ObjectClient } from "@sagong/client";
 import { DeviceError } from "../pod/volumes/volume-context.js";
 
 export interface UsedClaim {

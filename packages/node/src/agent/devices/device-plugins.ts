@@ -5,7 +5,7 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   DevicePluginService,
@@ -13,7 +13,7 @@ import {
   type RegisterRequest,
   RegistrationService,
 } from "@sagong/api/gen/grpc/device-plugin";
-import { isExtended } from "@sagong/api/types/resource-name";
+import { isExtended } from "@sagong/api/types";
 import { errorText, type Logger, TaskGroup } from "@sagong/base";
 import {
   type Channel,

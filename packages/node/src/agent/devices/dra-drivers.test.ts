@@ -1,12 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NODES, RESOURCE_SLICES } from "@sagong/api/resources";
+import { NODES, RESOURCE_SLICES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { DraDrivers } from "./dra-drivers.js";
 import { DeviceRecords } from "./device-records.js";
+import { DraDrivers } from "./dra-drivers.js";
 
 describe("DraDrivers", () => {
   const clock = new VirtualClock();

@@ -5,14 +5,13 @@
  * CD1: every driver that may have prepared a claim is told to unprepare it, whatever fails in
  * between.
  */
-import { ifFound } from "@sagong/api/api-status";
+import { ifFound, RESOURCE_SLICES } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Claim, DraPluginService } from "@sagong/api/gen/grpc/dra";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import type { ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { RESOURCE_SLICES } from "@sagong/api/resources";
 import { type Clock, errorText, KeyMutex, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { type Channel, RpcError } from "@sagong/rpc";
 import { DeviceError } from "../pod/volumes/volume-context.js";
 import type { UsedClaim } from "./claims-of-pod.js";

@@ -8,12 +8,12 @@ import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { CDI_FOLDERS, cdiVariables } from "./cdi-variables.js";
-import { DraDrivers } from "./dra-drivers.js";
 import { claimsWithDevices } from "./claims-of-pod.js";
 import { DevicePlugins, type PluggedResource } from "./device-plugins.js";
 import { DeviceRecords } from "./device-records.js";
+import { DraDrivers } from "./dra-drivers.js";
 import { PluginWatcher } from "./plugin-watcher.js";
 
 export interface NodeDevicesOptions {

@@ -1,5 +1,5 @@
 /** Parses the query of a log request and selects the matching lines of a CRI log. Pure. */
-import { type LogOptions, parseLogOptions } from "@sagong/api/log-options";
+import { type LogOptions, parseLogOptions } from "@sagong/api";
 
 export interface LogQuery extends Omit<LogOptions, "sinceSeconds" | "sinceTime"> {
   readonly sinceMs: number | undefined;

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 
 const SETTINGS = "/proc/sys/net/bridge";
 const NAMES: readonly string[] = ["bridge-nf-call-iptables", "bridge-nf-call-ip6tables"];

@@ -1,6 +1,6 @@
 /** Lets the traffic of pods through the machine's firewall. */
 import { findExecutable, toolFolders } from "@sagong/base/real";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 import { CHAINS, type FirewallNeeds, planFirewall } from "./plan-firewall.js";
 
 /** Command prefix that enters another network namespace. */

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { replaceFile } from "@sagong/base/real";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 import type { PodRoute, Reach } from "./plan-routes.js";
 
 /**

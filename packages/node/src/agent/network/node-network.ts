@@ -5,13 +5,13 @@
  * by hand.
  */
 import { createHash } from "node:crypto";
+import { NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { NODES } from "@sagong/api/resources";
 import { type Clock, errorText, type Logger, type Random } from "@sagong/base";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import type { ObjectClient } from "@sagong/client";
+import { WorkQueue } from "@sagong/client/controller";
+import { Informer } from "@sagong/client/informer";
+import { runTool } from "@sagong/network/nftables";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { showBridgedPackets } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";

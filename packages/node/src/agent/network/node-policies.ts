@@ -3,15 +3,11 @@
  * pod before its first container starts. If the node may not read policies (other API servers give
  * nodes no such right), they are not enforced, and an event of the node reports this.
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
-import { NETWORK_POLICIES, PODS } from "@sagong/api/resources";
+import { ifFound, isApiError, NETWORK_POLICIES, PODS } from "@sagong/api";
 import { delay, errorText, type Logger } from "@sagong/base";
-import type { ComponentDependencies } from "@sagong/client/controller/component";
-import {
-  type RunningNetworkPolicies,
-  startNetworkPolicies,
-} from "@sagong/network/network-policy/start-network-policies";
-import { Nftables } from "@sagong/network/nftables/nftables";
+import type { ComponentDependencies } from "@sagong/client/controller";
+import { type RunningNetworkPolicies, startNetworkPolicies } from "@sagong/network/network-policy";
+import { Nftables } from "@sagong/network/nftables";
 import type { ContainerRuntime, PodSandboxConfig } from "../runtime/runtime.js";
 
 export interface NodePoliciesOptions {

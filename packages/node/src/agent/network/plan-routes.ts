@@ -4,7 +4,7 @@
  * 7348), because routers do not know pod addresses. Pure.
  */
 import type { Node } from "@sagong/api/gen/core-v1";
-import { parseRange, rangeText } from "@sagong/api/meta/ip-range";
+import { parseRange, rangeText } from "@sagong/api/meta";
 
 /** The way to an address: this machine itself, a direct link, or a router. */
 export type Reach = "self" | "link" | "gateway";

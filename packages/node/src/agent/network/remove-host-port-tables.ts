@@ -2,7 +2,7 @@
  * Removes what the CNI plug-in `portmap` leaves behind after the last pod with a host port is gone:
  * chains in the table `nat` of iptables, which other programs may use too.
  */
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 
 const FAMILIES = ["ip", "ip6"] as const;
 /** Contains a jump to a chain per pod. */

@@ -1,8 +1,8 @@
 /** Removes this node's rules from the machine's packet filter when the agent closes. */
 import { errorText, type Logger } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables/run-tool";
-import { removeHostPortTables } from "./remove-host-port-tables.js";
+import { runTool } from "@sagong/network/nftables";
 import { removalOf } from "./masquerade.js";
+import { removeHostPortTables } from "./remove-host-port-tables.js";
 
 export interface RemoveRulesOptions {
   readonly table: string;

@@ -1,15 +1,13 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, LEASES, NAMESPACES, NODES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { LEASES, NAMESPACES, NODES } from "@sagong/api/resources";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import type { ObjectClient } from "@sagong/client";
+import { elapse, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 import { Heartbeat, LEASE_NAMESPACE } from "./heartbeat.js";
 import type { NodeFacts } from "./node-object.js";
-import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 
 let clock: VirtualClock;
 let cluster: MemoryCluster;

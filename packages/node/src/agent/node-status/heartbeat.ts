@@ -4,14 +4,15 @@
  * registered only once per start: if somebody deletes it while the agent runs, it stays deleted
  * until the agent starts again.
  */
-import { isApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
+import { isApiError, LEASES, NODES } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
-import { microTimeText } from "@sagong/api/meta/time-text";
-import { LEASES, NODES } from "@sagong/api/resources";
+import { microTimeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
+import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 import {
   advertisedChanges,
   conditionEvents,
@@ -21,8 +22,6 @@ import {
   pluggedChanges,
   type PluggedResources,
 } from "./node-object.js";
-import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
-import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 
 export interface HeartbeatDependencies {
   readonly client: ObjectClient;

@@ -1,6 +1,6 @@
 /** Events about this node, such as `Starting` and `EvictionThresholdMet`. */
 import type { Logger } from "@sagong/base";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
+import type { EventRecorder } from "@sagong/client/controller";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
 export interface NodeEventsDependencies {

@@ -1,7 +1,7 @@
 /** Builds the Node object that this agent registers and updates. Pure. */
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { isExtended } from "@sagong/api/types/resource-name";
+import { timeText } from "@sagong/api/meta";
+import { isExtended } from "@sagong/api/types";
 import { KUBERNETES_VERSION } from "@sagong/base";
 import type { NodePressure } from "../pressure/node-pressure.js";
 

@@ -6,11 +6,7 @@
  */
 import { join } from "node:path";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
-import {
-  podCheckFailure,
-  type PodCheckResult,
-  type PodCheckStep,
-} from "@sagong/api/types/pod-check";
+import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong/api/types";
 import { errorText, type Logger, type Timer } from "@sagong/base";
 import type { NodeAgentOptions } from "../agent-options.js";
 import { findFirewallBlocks } from "../network/find-firewall-blocks.js";

@@ -1,6 +1,6 @@
 /** Starts one container on a machine that need not have a node, in the same way as a node would. */
 import { join } from "node:path";
-import type { PodCheckStep } from "@sagong/api/types/pod-check";
+import type { PodCheckStep } from "@sagong/api/types";
 import { type NodeRuntimeDependencies, openNodeRuntime } from "../runtime/open-runtime.js";
 import { runProbes } from "./run-probes.js";
 

@@ -5,9 +5,9 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { ACCOUNT_FOLDER } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import { ACCOUNT_FOLDER } from "@sagong/api/resources";
-import { apiServerUrl } from "@sagong/client/rest/in-cluster-config";
+import { apiServerUrl } from "@sagong/client/rest";
 import { stringify } from "yaml";
 import { mountSource } from "./volumes/prepare-volumes.js";
 import type { VolumeContext } from "./volumes/volume-context.js";

@@ -2,13 +2,16 @@
  * Decides whether this node accepts a pod that was assigned to it, by the scheduler or by
  * `nodeName` (the kubelet's lifecycle/predicate.go). Uses the scheduler's own plugins. Pure.
  */
+import { tolerates } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { tolerates } from "@sagong/api/tolerations";
-import { NodeInfo } from "@sagong/scheduler/framework/node-info";
-import type { CandidateNode, NodeLocalFilterPlugin } from "@sagong/scheduler/framework/plugin";
-import { type PodInfo, podInfoOf } from "@sagong/scheduler/framework/pod-info";
-import { nodeAffinity } from "@sagong/scheduler/plugins/node-affinity";
-import { nodePorts } from "@sagong/scheduler/plugins/node-ports";
+import {
+  type CandidateNode,
+  NodeInfo,
+  type NodeLocalFilterPlugin,
+  type PodInfo,
+  podInfoOf,
+} from "@sagong/scheduler/framework";
+import { nodeAffinity, nodePorts } from "@sagong/scheduler/plugins";
 import type { PendingResize } from "./resize/pod-allocation.js";
 import { forbiddenSysctl } from "./safe-sysctls.js";
 

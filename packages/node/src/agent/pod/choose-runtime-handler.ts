@@ -10,7 +10,7 @@
  */
 import { join } from "node:path";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage } from "@sagong/api/types/host-image";
+import { isHostImage } from "@sagong/api/types";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 
 export interface HandlerQuestion {

@@ -2,11 +2,11 @@
  * Computes a container's environment from its spec: first envFrom, then env in order. `$(NAME)` is
  * replaced by the value of an earlier variable. Config maps and secrets are passed as data. Pure.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { ConfigMap, Container, EnvVarSource, Pod, Secret } from "@sagong/api/gen/core-v1";
 import { RuntimeError } from "../runtime/runtime.js";
-import { expandVariables } from "./expand-variables.js";
 import { downwardField, type PodAddresses, resourceField } from "./downward-api.js";
+import { expandVariables } from "./expand-variables.js";
 
 export interface EnvironmentInput extends PodAddresses {
   readonly pod: Pod;

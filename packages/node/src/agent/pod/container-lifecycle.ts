@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { RuntimeImage } from "../runtime/image-service.js";
 import {
@@ -14,16 +14,16 @@ import {
   type RuntimeHandler,
 } from "../runtime/runtime.js";
 import { containerConfig } from "./container-config.js";
+import { MIN_GRACE_MS, MIN_STOP_MS, ownGraceMs } from "./grace-period.js";
 import { ensureImage } from "./images/ensure-image.js";
 import { MissingImageError } from "./images/image-error.js";
 import type { ImagePuller } from "./images/image-puller.js";
-import { runLifecycleHandler } from "./run-lifecycle-handler.js";
-import type { PodEventSink } from "./pod-event.js";
-import { MIN_GRACE_MS, MIN_STOP_MS, ownGraceMs } from "./grace-period.js";
 import type { PodAction } from "./plan-pod-actions.js";
+import type { PodEventSink } from "./pod-event.js";
 import { isAttempt, isEphemeral, type StartFailure } from "./pod-observation.js";
 import { resourceAnnotations } from "./resize/container-resources.js";
 import { containerLimits, hasPodLimits, podLimits, roomFor } from "./resize/resource-limits.js";
+import { runLifecycleHandler } from "./run-lifecycle-handler.js";
 import { checkImageUser, ignoredOf, notApplied } from "./security-context.js";
 import { type VolumeContext, VolumeError } from "./volumes/volume-context.js";
 

@@ -1,5 +1,5 @@
 /** Computes the status of one container, like the kubelet's convertToAPIContainerStatuses. Pure. */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type {
   Container,
   ContainerState as ApiContainerState,
@@ -7,7 +7,7 @@ import type {
   ContainerStateWaiting,
   ContainerStatus,
 } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 import type { ContainerState } from "../runtime/runtime.js";
 import { delayMsAfter, initFailure, willRestart } from "./plan-pod-actions.js";
 import {

@@ -1,7 +1,7 @@
 /** The downward API: fields of a pod, and resources of its containers, as text for variables and files. Pure. */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, Pod, ResourceFieldSelector } from "@sagong/api/gen/core-v1";
-import { parseQuantity } from "@sagong/api/meta/quantity";
+import { parseQuantity } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
 import { RuntimeError } from "../runtime/runtime.js";
 

@@ -2,10 +2,9 @@
  * Finds the runtime for a new pod: the choice of choose-runtime-handler.ts, corrected by the images
  * that are available and by the permission for host processes.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage } from "@sagong/api/types/host-image";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
+import { HOST_PROCESS_FORBIDDEN, isHostImage } from "@sagong/api/types";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import { isProgram } from "../runtime/process/find-program.js";
 import { type ContainerRuntime, RuntimeError } from "../runtime/runtime.js";

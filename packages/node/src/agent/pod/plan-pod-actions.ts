@@ -10,9 +10,10 @@
  *
  * This module only decides; the worker acts. Nothing is planned for a container that is busy.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { ContainerState } from "../runtime/runtime.js";
+import { type GraceChoice, graceMsOf } from "./grace-period.js";
 import {
   attemptsOf,
   isAttempt,
@@ -25,10 +26,9 @@ import {
 } from "./pod-observation.js";
 import { neededResize } from "./resize/container-resources.js";
 import { hasPodLimits } from "./resize/resource-limits.js";
-import { type GraceChoice, graceMsOf } from "./grace-period.js";
 import { restartDelayMs } from "./restart-backoff.js";
-import { backOffAtMs, startFailureDelayMs } from "./start-failure-backoff.js";
 import { restartsAfter, restartsAll } from "./restart-policy.js";
+import { backOffAtMs, startFailureDelayMs } from "./start-failure-backoff.js";
 
 export type PodAction =
   | { readonly kind: "run-sandbox" }

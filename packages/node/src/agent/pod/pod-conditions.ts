@@ -2,12 +2,12 @@
  * Builds the conditions that the node reports for a pod, with the kubelet's texts
  * (status/generate.go). Pure.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { ContainerStatus, PodCondition } from "@sagong/api/gen/core-v1";
-import { mayRestartAll } from "@sagong/api/types/container";
-import { timeText } from "@sagong/api/meta/time-text";
-import { attemptsOf, isSidecar, type PodObservation } from "./pod-observation.js";
+import { timeText } from "@sagong/api/meta";
+import { mayRestartAll } from "@sagong/api/types";
 import { restartCause } from "./plan-pod-actions.js";
+import { attemptsOf, isSidecar, type PodObservation } from "./pod-observation.js";
 import { neededResize } from "./resize/container-resources.js";
 import { hasPodLimits } from "./resize/resource-limits.js";
 

@@ -3,10 +3,10 @@
  * runs, the next agent can still end the containers as the pod's spec requires.
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
 import { join } from "node:path";
-import { readJson, writeJson } from "@sagong/api/codec/json";
+import { readJson, writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { replaceFile } from "@sagong/base/real";
 import type { ContainerState, PodSandbox } from "../runtime/runtime.js";
 
 const FILE = "pod.json";

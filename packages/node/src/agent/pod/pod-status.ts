@@ -2,14 +2,13 @@
  * Builds the status that the node reports for a pod: phase, conditions and container statuses, as
  * the kubelet computes them (pod lifecycle documentation). Pure.
  */
+import { qosClass } from "@sagong/api";
 import type { PodStatus } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
-import { qosClass } from "@sagong/api/pod-qos";
-import { hasEnded } from "@sagong/api/types/pod-state";
-import { podTotals } from "@sagong/api/types/pod-totals";
+import { timeText } from "@sagong/api/meta";
+import { hasEnded, podTotals } from "@sagong/api/types";
 import { containerStatus } from "./container-status.js";
-import { podConditions } from "./pod-conditions.js";
 import { initFailure, isInitialized, willRestart } from "./plan-pod-actions.js";
+import { podConditions } from "./pod-conditions.js";
 import { attemptsOf, type ObservedSandbox, type PodObservation } from "./pod-observation.js";
 import { hasPodLimits } from "./resize/resource-limits.js";
 

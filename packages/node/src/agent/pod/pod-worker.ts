@@ -7,20 +7,22 @@
  * rules.
  */
 import { rmSync } from "node:fs";
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types/pod-state";
+import { hasEnded } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import type { ContainerRuntime, ContainerState, ResourceLimits } from "../runtime/runtime.js";
+import type { Refusal } from "./admit-pod.js";
 import { backoffEvents } from "./backoff-events.js";
 import { ContainerLifecycle } from "./container-lifecycle.js";
 import type { ImagePuller } from "./images/image-puller.js";
+import { lastLogLines } from "./last-log-lines.js";
 import type { NodeContext, PodDevices, PodSources } from "./node-context.js";
-import type { PodEvent, PodEventSink } from "./pod-event.js";
-import type { Refusal } from "./admit-pod.js";
 import { activeDeadlineMs, type PodAction, planPod } from "./plan-pod-actions.js";
 import { RESIZE_IN_PROGRESS } from "./pod-conditions.js";
+import type { PodEvent, PodEventSink } from "./pod-event.js";
+import { PodLoop } from "./pod-loop.js";
 import {
   isAttempt,
   isTerminating,
@@ -28,24 +30,22 @@ import {
   type PodEnd,
   type PodObservation,
 } from "./pod-observation.js";
-import { PodLoop } from "./pod-loop.js";
 import { podStatus } from "./pod-status.js";
 import { addressInUse } from "./ports/port-findings.js";
 import type { PortWatch, ServingPod } from "./ports/port-watch.js";
-import { type PendingResize, PodAllocation } from "./resize/pod-allocation.js";
-import type { ProbeMetrics } from "./probes/probe-metrics.js";
 import { PodProbes } from "./probes/pod-probes.js";
+import type { ProbeMetrics } from "./probes/probe-metrics.js";
 import { ResetContainers } from "./reset-containers.js";
-import { lastLogLines } from "./last-log-lines.js";
+import { type PendingResize, PodAllocation } from "./resize/pod-allocation.js";
 import { withoutBackoff } from "./restart-backoff.js";
 import { SANDBOX_CHANGED, SandboxBackoff } from "./sandbox-backoff.js";
 import { startPodSandbox } from "./start-pod-sandbox.js";
 import { terminationMessage } from "./termination-message.js";
-import { removeMountedFolder } from "./volumes/mounts.js";
 import type { UserRanges } from "./user-ranges.js";
+import { removeMountedFolder } from "./volumes/mounts.js";
 import { PodVolumes } from "./volumes/pod-volumes.js";
-import { volumeRefreshAtMs } from "./volumes/volume-refresh.js";
 import type { VolumeContext } from "./volumes/volume-context.js";
+import { volumeRefreshAtMs } from "./volumes/volume-refresh.js";
 
 export interface PodWorkerOptions {
   /** The pod's folder, for volumes. */

@@ -1,18 +1,18 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
+import { qosClass } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { qosClass } from "@sagong/api/pod-qos";
+import { handlerOf } from "../runtime/combined-runtime.js";
 import {
   type ContainerRuntime,
   type PodSandboxConfig,
   RuntimeError,
   type RuntimeFeatures,
 } from "../runtime/runtime.js";
-import { hostPortsOf } from "./host-ports.js";
-import { podDns } from "./names/pod-dns.js";
-import { machineDns } from "./names/machine-dns.js";
-import { handlerOf } from "../runtime/combined-runtime.js";
-import type { NodeContext } from "./node-context.js";
 import { findHandler, type FoundHandler, type HandlerSources } from "./find-handler.js";
+import { hostPortsOf } from "./host-ports.js";
+import { machineDns } from "./names/machine-dns.js";
+import { podDns } from "./names/pod-dns.js";
+import type { NodeContext } from "./node-context.js";
 import type { PodEventSink } from "./pod-event.js";
 import { podHostname } from "./pod-hostname.js";
 import { savePod } from "./pod-record.js";

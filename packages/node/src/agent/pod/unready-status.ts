@@ -1,5 +1,5 @@
 import type { ContainerStatus, PodStatus } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 
 /**
  * Returns the status of a pod whose containers still run, but must get no more traffic, because

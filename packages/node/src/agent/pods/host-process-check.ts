@@ -6,10 +6,9 @@
  * may create mirror pods, also on kube-apiserver. So it tries one in a dry run that violates
  * "baseline". Nothing that the author of the real pod writes can make this pod comply.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_CHECK } from "@sagong/api/types/host-processes";
-import { MIRROR_ANNOTATION } from "@sagong/api/types/mirror-pod";
+import { HOST_PROCESS_CHECK, MIRROR_ANNOTATION } from "@sagong/api/types";
 
 export function checkPod({ metadata, spec }: Pod, node: Node): Pod {
   const { name = "", uid = "" } = node.metadata;

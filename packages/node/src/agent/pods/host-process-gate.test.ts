@@ -1,4 +1,4 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";

@@ -2,10 +2,10 @@
  * Decides whether a pod may run as processes of the machine. The node's flag or the Pod Security
  * level of the pod's namespace can forbid it. Without an answer of the API server, nothing new is allowed.
  */
+import { PODS } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { PODS } from "@sagong/api/resources";
 import { type Clock, errorText } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { HostProcessVerdict } from "../pod/node-context.js";
 import type { HostProcessPolicy } from "../runtime/runtime-kind.js";
 import { checkPod, levelOfRefusal } from "./host-process-check.js";

@@ -1,6 +1,6 @@
 /** Creates the pods of an agent, with the node's settings and everything that pods refer to. */
 import { hostname } from "node:os";
-import { NODES } from "@sagong/api/resources";
+import { NODES } from "@sagong/api";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
 import { closedFolder } from "../folder-access.js";
 import {

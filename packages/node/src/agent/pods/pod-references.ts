@@ -1,15 +1,14 @@
 /** Everything that the pods of a namespace use: objects of the API, tokens, volumes and devices. */
-import { ifFound } from "@sagong/api/api-status";
+import { CONFIG_MAPS, ifFound, ROOT_CA_NAME, RUNTIME_CLASSES, SECRETS } from "@sagong/api";
 import type { ConfigMap, Secret, Service } from "@sagong/api/gen/core-v1";
-import { CONFIG_MAPS, ROOT_CA_NAME, RUNTIME_CLASSES, SECRETS } from "@sagong/api/resources";
 import type { Clock, Logger } from "@sagong/base";
-import type { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import type { Informer } from "@sagong/client/informer";
 import type { DockerConfig } from "../../images/registry-client/credentials.js";
 import type { NodeDevices } from "../devices/node-devices.js";
-import type { NodeStorage } from "../storage/node-storage.js";
 import { machineCredentials } from "../pod/images/machine-credentials.js";
 import type { PodSources } from "../pod/node-context.js";
+import type { NodeStorage } from "../storage/node-storage.js";
 import type { HostProcessGate } from "./host-process-gate.js";
 import { retryMissingObject } from "./retry-missing-object.js";
 import type { TokenManager } from "./token-manager.js";

@@ -2,7 +2,7 @@
  * Retries reads of objects that controllers create in every new namespace. The first pod may be
  * faster than the controllers.
  */
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import { type Clock, delay } from "@sagong/base";
 
 /**

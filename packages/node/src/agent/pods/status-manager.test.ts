@@ -1,11 +1,8 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { elapse, settle } from "@sagong/orchestrator/testing/virtual-time";
+import type { ObjectClient } from "@sagong/client";
+import { elapse, type MemoryCluster, openMemoryCluster, settle } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { StatusManager } from "./status-manager.js";
 

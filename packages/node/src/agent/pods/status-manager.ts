@@ -5,14 +5,12 @@
  * read first, and only the difference is written.
  */
 import { setMaxListeners } from "node:events";
-import { isApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
+import { isApiError, keyOf, PODS } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
-import { mergePatchBetween } from "@sagong/api/patch/merge-patch";
-import { keyOf } from "@sagong/api/resource";
-import { PODS } from "@sagong/api/resources";
+import { mergePatchBetween } from "@sagong/api/patch";
 import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { PASSING_CONDITIONS } from "../pod/pod-conditions.js";
 import { unreadyStatus } from "../pod/unready-status.js";
 

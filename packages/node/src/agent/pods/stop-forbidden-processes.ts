@@ -3,7 +3,7 @@
  * its label, or under an agent with other flags or of an older version.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types/host-processes";
+import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, delay, type Logger } from "@sagong/base";
 import type { HostProcessVerdict } from "../pod/node-context.js";
 import type { PodEnd } from "../pod/pod-observation.js";

@@ -1,7 +1,7 @@
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { expect, it } from "vitest";
 import { TokenManager } from "./token-manager.js";
 

@@ -3,11 +3,11 @@
  * bound to its pod, so it becomes invalid with the pod, and is renewed long before it expires.
  * Tokens are kept here and in the volumes of their pods.
  */
+import { SERVICE_ACCOUNTS } from "@sagong/api";
 import type { TokenRequest } from "@sagong/api/gen/authentication-v1";
 import type { Pod, ServiceAccountTokenProjection } from "@sagong/api/gen/core-v1";
-import { SERVICE_ACCOUNTS } from "@sagong/api/resources";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient, RequestOptions } from "@sagong/client/object-client";
+import type { ObjectClient, RequestOptions } from "@sagong/client";
 
 /** Share of the lifetime after which a token is renewed. */
 const REFRESH_SHARE = 0.8;

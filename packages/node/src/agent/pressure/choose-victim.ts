@@ -3,10 +3,8 @@
  * kubelet's order and texts (eviction/helpers.go). Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { canonicalQuantity } from "@sagong/api/meta/canonical-quantity";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { priorityOf } from "@sagong/scheduler/framework/pod-info";
-import { podRequests } from "@sagong/scheduler/framework/pod-requests";
+import { canonicalQuantity, unitsOf } from "@sagong/api/meta";
+import { podRequests, priorityOf } from "@sagong/scheduler/framework";
 import type { Signal, Signals } from "./node-pressure.js";
 import { leastOf, type Threshold } from "./thresholds.js";
 

@@ -4,8 +4,8 @@
  * Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { podTotals } from "@sagong/api/types/pod-totals";
+import { unitsOf } from "@sagong/api/meta";
+import { podTotals } from "@sagong/api/types";
 import type { PodDisk } from "../stats/pod-disks.js";
 
 /** The kubelet's names of these limits, for its metric. */

@@ -4,11 +4,10 @@
  * limits. Scarce resources are reported in the Node's conditions, from which a controller creates
  * taints.
  */
+import { qosClass, tolerates } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { qosClass } from "@sagong/api/pod-qos";
-import { tolerates } from "@sagong/api/tolerations";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
-import type { KubeletConfiguration } from "@sagong/client/agent/kubelet-configuration";
+import type { KubeletConfiguration } from "@sagong/client/agent";
 import type { Refusal } from "../pod/admit-pod.js";
 import type { PodEnd } from "../pod/pod-observation.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";

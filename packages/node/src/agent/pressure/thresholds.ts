@@ -1,6 +1,5 @@
 /** Parses eviction thresholds in the format of the kubelet's --eviction-hard and related flags. Pure. */
-import { bytesText } from "@sagong/api/meta/canonical-quantity";
-import { unitsOf } from "@sagong/api/meta/quantity";
+import { bytesText, unitsOf } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
 import type { Amount, Signal, Signals } from "./node-pressure.js";
 

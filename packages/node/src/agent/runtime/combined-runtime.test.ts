@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/orchestrator/testing/agent-cluster";
+import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { openProcessRuntime } from "./process/process-runtime.js";
 import { chooseRuntime, handlerOf } from "./combined-runtime.js";
+import { openProcessRuntime } from "./process/process-runtime.js";
 import type { ContainerRuntime, PodSandboxConfig } from "./runtime.js";
 
 const pod = (uid: string, runtimeHandler?: string): PodSandboxConfig => ({

@@ -3,10 +3,10 @@
  * the machine. pod/choose-runtime-handler.ts decides which pod uses which runtime.
  */
 import { join, resolve } from "node:path";
-import { PROCESS_HANDLER } from "@sagong/api/types/host-processes";
+import { PROCESS_HANDLER } from "@sagong/api/types";
 import type { Clock, Logger, Random } from "@sagong/base";
-import { nodeNetworkList } from "./network/cni-network.js";
 import type { NetworkList } from "./network/cni-config.js";
+import { nodeNetworkList } from "./network/cni-network.js";
 import { openPodNetwork, type PodNetworkOptions } from "./network/open-network.js";
 import { shareNetwork } from "./network/shared-network.js";
 import { ociObstacle } from "./oci/requirements.js";

@@ -3,11 +3,8 @@
  * server authorizes, for example metrics scrapers (k8s.io/kubernetes pkg/kubelet/server/auth.go).
  */
 import type { IncomingMessage } from "node:http";
-import { isAdmin } from "@sagong/api/access/union-authorizer";
-import {
-  DelegatedAccess,
-  type DelegatedAccessDependencies,
-} from "@sagong/client/controller/delegated-access";
+import { isAdmin } from "@sagong/api/access";
+import { DelegatedAccess, type DelegatedAccessDependencies } from "@sagong/client/controller";
 
 /** First part of a path → subresources of the node. Access to any one of them is enough. */
 const PARTS: Readonly<Record<string, readonly string[]>> = {

@@ -3,28 +3,27 @@
  * into pods through it. Clients need a certificate of the cluster's CA or a token of the cluster, and
  * permission for their request (`agent-access.ts`).
  */
+import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
-import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
-import { isApiError } from "@sagong/api/api-status";
-import { writeJson } from "@sagong/api/codec/json";
+import { isApiError } from "@sagong/api";
+import { writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { POD_CHECK_PATH } from "@sagong/api/types/pod-check";
+import { POD_CHECK_PATH } from "@sagong/api/types";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
-import type { KubeletConfiguration } from "@sagong/client/agent/kubelet-configuration";
-import { type FlagTexts, ZPages } from "@sagong/client/controller/zpages";
-import type { StatsSummary } from "@sagong/client/agent/stats-summary";
-import type { AgentAccess } from "./agent-access.js";
+import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
+import { type FlagTexts, ZPages } from "@sagong/client/controller";
 import { parseLogQuery } from "../logs/log-query.js";
 import { readLog } from "../logs/log-reader.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
 import { resourceMetrics } from "../stats/agent-metrics.js";
 import type { findPodListeners } from "../stats/pod-listeners.js";
+import type { DriverRelay } from "../storage/csi/driver-relay.js";
+import type { AgentAccess } from "./agent-access.js";
 import type { StreamServer } from "./streams/stream-server.js";
 import { refuse } from "./streams/upgrade.js";
-import type { DriverRelay } from "../storage/csi/driver-relay.js";
 
 export interface AgentServerOptions {
   readonly host: string;

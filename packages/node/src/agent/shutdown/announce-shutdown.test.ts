@@ -1,5 +1,4 @@
-import { ApiError } from "@sagong/api/api-status";
-import { ENDPOINT_SLICES, NODES } from "@sagong/api/resources";
+import { ApiError, ENDPOINT_SLICES, NODES } from "@sagong/api";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import {
   type AgentCluster,
@@ -8,9 +7,8 @@ import {
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
   processesIn,
-} from "@sagong/orchestrator/testing/agent-cluster";
-import { type MemoryCluster, openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+} from "@sagong/fixtures/agent-cluster";
+import { elapse, type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { announceShutdown } from "./announce-shutdown.js";
 

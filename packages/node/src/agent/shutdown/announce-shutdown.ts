@@ -7,11 +7,10 @@
  *
  * A shutdown never depends on the API server: the time for all this is limited.
  */
+import { ENDPOINT_SLICES, keyOf, keyText, NODES } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import { ENDPOINT_SLICES, NODES } from "@sagong/api/resources";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import type { Heartbeat } from "../node-status/heartbeat.js";
 import type { StatusManager } from "../pods/status-manager.js";
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { type Clock, MetricsRegistry } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { expect, it } from "vitest";
 import { AgentMetrics } from "./agent-metrics.js";
 

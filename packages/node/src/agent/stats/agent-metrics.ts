@@ -2,11 +2,11 @@
  * The kubelet's Prometheus metrics: about itself (/metrics, pkg/kubelet/metrics) and about
  * containers' resource usage (/metrics/resource, KEP-1916).
  */
-import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { X509Certificate } from "node:crypto";
+import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { type Clock, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
-import type { PodStats, StatsSummary } from "@sagong/client/agent/stats-summary";
+import type { PodStats, StatsSummary } from "@sagong/client/agent";
 import type { LocalLimit } from "../pressure/ephemeral-storage-limits.js";
 import type { Signal } from "../pressure/node-pressure.js";
 import type { ContainerState, PodSandbox } from "../runtime/runtime.js";

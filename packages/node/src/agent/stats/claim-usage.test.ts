@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NODES } from "@sagong/api/resources";
+import { NODES } from "@sagong/api";
 import { MetricsRegistry, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { openMemoryCluster } from "@sagong/orchestrator/testing/memory-cluster";
+import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CsiDrivers } from "../storage/csi/csi-drivers.js";
 import { CsiVolumes } from "../storage/csi/csi-volumes.js";

@@ -1,6 +1,6 @@
 /** Network counters of the machine, per interface (proc(5), /proc/net/dev). */
 import { readFileSync } from "node:fs";
-import type { InterfaceStats } from "@sagong/client/agent/stats-summary";
+import type { InterfaceStats } from "@sagong/client/agent";
 
 /** Counters of an interface, including those that are not in `/stats/summary`. */
 export interface InterfaceCounters extends InterfaceStats {

@@ -1,11 +1,11 @@
 /** Resource usage of this node's pods, for clients of its agent. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Clock, Logger } from "@sagong/base";
-import type { StatsSummary } from "@sagong/client/agent/stats-summary";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import type { StatsSummary } from "@sagong/client/agent";
 import type { Signals } from "../pressure/node-pressure.js";
-import type { DriverUsage } from "./claim-usage.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type CadvisorInput, cadvisorMetrics } from "./cadvisor-metrics.js";
+import type { DriverUsage } from "./claim-usage.js";
 import { DiskStats } from "./disk-stats.js";
 import { MACHINE, machineCapacity, machineUsage } from "./machine-usage.js";
 import { networkStats } from "./network-stats.js";

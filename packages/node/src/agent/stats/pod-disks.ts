@@ -1,7 +1,7 @@
 /** Disk usage of pods. Expensive, because all files in their folders are counted. */
 import { join } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { volumeClaimName } from "@sagong/api/types";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type ClaimUsage, claimUsage, type DriverUsage } from "./claim-usage.js";
 import { type FolderUsage, folderUsage } from "./folder-usage.js";

@@ -3,7 +3,7 @@
  * are not measured. The API server uses it for metrics.k8s.io. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { timeText } from "@sagong/api/meta/time-text";
+import { timeText } from "@sagong/api/meta";
 import type {
   FsStats,
   InterfaceStats,
@@ -11,7 +11,7 @@ import type {
   PodNetworkStats,
   PodStats,
   StatsSummary,
-} from "@sagong/client/agent/stats-summary";
+} from "@sagong/client/agent";
 import type { Amount, Signals } from "../pressure/node-pressure.js";
 import type { ContainerState } from "../runtime/runtime.js";
 import type { FolderUsage } from "./folder-usage.js";

@@ -1,5 +1,5 @@
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { UsageSampler } from "./usage-sampler.js";
 

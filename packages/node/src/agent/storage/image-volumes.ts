@@ -5,11 +5,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { ImageVolumeSource } from "@sagong/api/gen/core-v1";
-import { defaultPullPolicy } from "@sagong/api/types/container";
+import { defaultPullPolicy } from "@sagong/api/types";
 import type { Clock, Random } from "@sagong/base";
-import { ImageError } from "../../images/image-error.js";
 import { parseImageReference, referenceText } from "../../images/format/image-reference.js";
 import { hostPlatform } from "../../images/format/platform.js";
+import { ImageError } from "../../images/image-error.js";
 import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 import { ImageStore } from "../../images/store/image-store.js";
 import type { NamedImage } from "../../images/store/name-index.js";

@@ -1,19 +1,15 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, STORAGE_CLASSES } from "@sagong/api";
 import type { Container } from "@sagong/api/gen/core-v1";
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import { LOCAL_PROVISIONER, SELECTED_NODE } from "@sagong/api/types/volume-binding";
+import { LOCAL_PROVISIONER, SELECTED_NODE } from "@sagong/api/types";
 import {
   type AgentCluster,
   eventually,
   openAgentCluster,
   PROCESS_TEST_TIMEOUT_MS,
   statusOf,
-} from "@sagong/orchestrator/testing/agent-cluster";
+} from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });

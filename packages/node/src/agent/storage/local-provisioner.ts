@@ -10,37 +10,34 @@
  */
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import {
+  ifFound,
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  type ObjectKey,
+  PERSISTENT_VOLUME_CLAIMS,
+  PERSISTENT_VOLUMES,
+  type Resource,
+  STORAGE_CLASSES,
+} from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import {
-  type KubeObject,
-  keyOf,
-  keyText,
-  type ObjectKey,
-  type Resource,
-} from "@sagong/api/resource";
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  STORAGE_CLASSES,
-} from "@sagong/api/resources";
-import {
   bindingPatch,
+  classNameOf,
   isHeldBy,
   LOCAL_PROVISIONER,
   nodeOfVolume,
   PROVISIONED_BY,
   SELECTED_NODE,
   VOLUME_PROTECTION,
-} from "@sagong/api/types/volume-binding";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
+} from "@sagong/api/types";
 import type { Clock, Logger } from "@sagong/base";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { WorkQueue } from "@sagong/client/controller/work-queue";
-import { Informer } from "@sagong/client/informer/informer";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { type EventRecorder, referenceTo, WorkQueue } from "@sagong/client/controller";
+import { Informer } from "@sagong/client/informer";
 import { VolumeError } from "../pod/volumes/volume-context.js";
 import { makeVolumeFolder, volumeFolder } from "./volume-folder.js";
 

@@ -3,30 +3,28 @@
  * drivers, whose file systems are expanded here.
  */
 import { join } from "node:path";
-import { ifFound } from "@sagong/api/api-status";
-import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import type { ObjectKey } from "@sagong/api/resource";
 import {
+  ifFound,
+  type ObjectKey,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
-} from "@sagong/api/resources";
-import { withoutResizes } from "@sagong/api/types/volume-expansion-status";
+} from "@sagong/api";
+import type { PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
+import { unitsOf } from "@sagong/api/meta";
+import { withoutResizes } from "@sagong/api/types";
 import type { Clock, Logger, Random } from "@sagong/base";
-import type { EventRecorder } from "@sagong/client/controller/event-recorder";
-import { referenceTo } from "@sagong/client/controller/owner-reference";
-import { writeStatus } from "@sagong/client/controller/write-status";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
+import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/controller";
 import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
+import type { ImageAccess } from "../pod/images/image-access.js";
+import type { PodDevices } from "../pod/node-context.js";
+import { VolumeError } from "../pod/volumes/volume-context.js";
+import type { ClaimUsage } from "../stats/claim-usage.js";
 import { CsiDrivers } from "./csi/csi-drivers.js";
 import { CsiVolumes, type PublishRequest } from "./csi/csi-volumes.js";
 import { ImageVolumes, type UnpackRequest } from "./image-volumes.js";
 import { LocalProvisioner } from "./local-provisioner.js";
-import type { ImageAccess } from "../pod/images/image-access.js";
-import { VolumeError } from "../pod/volumes/volume-context.js";
-import type { ClaimUsage } from "../stats/claim-usage.js";
-import type { PodDevices } from "../pod/node-context.js";
 
 export interface NodeStorageDependencies {
   readonly client: ObjectClient;

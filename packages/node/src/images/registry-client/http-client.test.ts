@@ -8,7 +8,7 @@ import { type AddressInfo, connect, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OutgoingSettings, realClock } from "@sagong/base/real";
-import { openPki } from "@sagong/client/pki/pki";
+import { openPki } from "@sagong/client/pki";
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { HttpClient, readAnswer } from "./http-client.js";
 

@@ -12,19 +12,15 @@
  * verified: the allowed rate of growth (policies), which a new leader measures from the beginning,
  * as in upstream.
  */
+import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
+import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import { type Random, randomBelow } from "@sagong/base";
-import {
-  type Deployment,
-  DEPLOYMENTS,
-  HORIZONTAL_POD_AUTOSCALERS,
-  type HorizontalPodAutoscaler,
-  type KubeObject,
-} from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
-import type { Verb } from "../simulated-watch.js";
 import { LOAD_ANNOTATION } from "../simulated-metrics.js";
 import type { SimulatedProcess } from "../simulated-process.js";
 import type { StoreChange } from "../simulated-store.js";
+import type { Verb } from "../simulated-watch.js";
 import type { Scene, UserAction, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";
 import { labelled, NAMESPACE } from "./pod-template.js";
 import { create, deletePod, overTime, patch } from "./user-actions.js";

@@ -4,8 +4,9 @@
  * - `cron-once`: a scheduled time creates a single job, even if that job was deleted.
  * - `cron-forbid`: with concurrencyPolicy Forbid no job is created while another one is running.
  */
+import { CRON_JOBS } from "@sagong/api";
+import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { CRON_JOBS, type CronJob, type Job } from "@sagong/orchestrator/api";
 import { ownedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";

@@ -6,8 +6,10 @@
  *   without one. A pod that became unready by itself, or was deleted by others, counts as ready for
  *   `LATE_MS`, because an informer may be late.
  */
+import { DAEMON_SETS } from "@sagong/api";
+import type { DaemonSet } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { DAEMON_SETS, type DaemonSet, type Pod } from "@sagong/orchestrator/api";
 import { imageOf, isActive, isServing, ownedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";

@@ -1,5 +1,5 @@
 /** A Deployment whose pods leave a tainted node quickly. */
-import type { Deployment } from "@sagong/orchestrator/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { labelled, NAMESPACE } from "./pod-template.js";
 
 const NAME = "web";

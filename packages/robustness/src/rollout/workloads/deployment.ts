@@ -3,8 +3,9 @@
  * strategy and pause. One change may happen during another. The guarantees are in
  * `rollout-checker.ts`.
  */
+import { DEPLOYMENTS } from "@sagong/api";
+import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { type Deployment, DEPLOYMENTS } from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { RolloutChecker } from "../rollout-checker.js";
 import type { UserAction, UserStep, Workload, WorkloadPlan } from "../workload.js";

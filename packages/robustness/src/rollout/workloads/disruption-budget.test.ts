@@ -1,9 +1,10 @@
-import { type Pod, POD_DISRUPTION_BUDGETS } from "@sagong/orchestrator/api";
+import { POD_DISRUPTION_BUDGETS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
 import { SimulatedWorld } from "../../world/simulated-world.js";
-import { ViolationLog } from "../violation-log.js";
-import type { Verb } from "../simulated-watch.js";
 import { SimulatedStore } from "../simulated-store.js";
+import type { Verb } from "../simulated-watch.js";
+import { ViolationLog } from "../violation-log.js";
 import { DISRUPTION_BUDGET } from "./disruption-budget.js";
 
 const POD: Pod = {

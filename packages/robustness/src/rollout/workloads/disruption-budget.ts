@@ -5,13 +5,10 @@
  *   A pod that was lost in another way counts as ready for `LATE_MS`, because the API server may
  *   learn of it late.
  */
+import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import {
-  DEPLOYMENTS,
-  type Pod,
-  POD_DISRUPTION_BUDGETS,
-  type PodDisruptionBudget,
-} from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";

@@ -6,8 +6,10 @@
  * - `job-one-an-index`: an index never has two active pods.
  * - `job-parallelism`: no pod is created beyond the largest parallelism that the job has had.
  */
+import { JOBS } from "@sagong/api";
+import type { Job } from "@sagong/api/gen/batch-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { type Job, JOBS, type Pod } from "@sagong/orchestrator/api";
 import { isActive, ownedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";

@@ -3,8 +3,9 @@
  *
  * - `lost-node-replaced`: when it returns, its pods are already ready on other nodes.
  */
+import { DEPLOYMENTS } from "@sagong/api";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { DEPLOYMENTS, type Node, type Pod } from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { isServing } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";

@@ -10,14 +10,10 @@
  *
  * Objects that were created less than `LATE_MS` before may have been missed.
  */
+import { DEPLOYMENTS, NAMESPACES } from "@sagong/api";
+import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Namespace } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import {
-  type Deployment,
-  DEPLOYMENTS,
-  type Namespace,
-  NAMESPACES,
-  type ReplicaSet,
-} from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { ownedBy } from "../object-facts.js";
 import { EPOCH_MS } from "../simulated-process.js";

@@ -1,5 +1,5 @@
 /** Pods of simulated workloads. Their annotations control the simulated nodes. */
-import type { PodTemplateSpec } from "@sagong/orchestrator/api";
+import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 
 export const NAMESPACE = "default";
 

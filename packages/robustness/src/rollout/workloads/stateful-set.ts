@@ -9,8 +9,10 @@
  * An informer may be late, so a pod still counts as ready, and a lower partition or size as set,
  * for `LATE_MS`. Not verified: the order while pods fail by themselves.
  */
+import { STATEFUL_SETS } from "@sagong/api";
+import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Random, randomBelow } from "@sagong/base";
-import { type Pod, STATEFUL_SETS, type StatefulSet } from "@sagong/orchestrator/api";
 import { imageOf, isReady, isServing, ownedBy, ownerOf } from "../object-facts.js";
 import type { StoreChange } from "../simulated-store.js";
 import type { Scene, Workload, WorkloadChecker, WorkloadPlan } from "../workload.js";

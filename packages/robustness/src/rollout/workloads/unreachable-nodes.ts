@@ -4,8 +4,8 @@
  *
  * - `no-eviction-in-silence`: no pod is deleted, neither then nor when the first nodes are back.
  */
+import { DEPLOYMENTS } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
-import { DEPLOYMENTS } from "@sagong/orchestrator/api";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import type { Workload, WorkloadPlan } from "../workload.js";
 import { leaving } from "./deployment-with-toleration.js";

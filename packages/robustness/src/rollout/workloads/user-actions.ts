@@ -1,6 +1,6 @@
 /** Short functions for the actions of workloads' users. */
+import type { KubeObject, Resource } from "@sagong/api";
 import { type Random, randomBelow } from "@sagong/base";
-import type { KubeObject, Resource } from "@sagong/orchestrator/api";
 import type { UserAction, UserStep } from "../workload.js";
 
 /** Time for the cluster to start before the first change. */

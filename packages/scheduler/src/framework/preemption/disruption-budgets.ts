@@ -7,11 +7,11 @@
  * DB1 A pod that this scheduler evicts does not count as healthy, whatever its status says until it is
  *     gone.
  */
+import { keyOf, keyText } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
-import { keyOf, keyText } from "@sagong/api/resource";
-import type { LabelMatcher, Labels } from "@sagong/api/selectors/label-selector";
-import { isReady } from "@sagong/api/types/pod-state";
+import type { LabelMatcher, Labels } from "@sagong/api/selectors";
+import { isReady } from "@sagong/api/types";
 import type { PodInfo } from "../pod-info.js";
 import { selectorMatcher } from "../selector-matcher.js";
 

@@ -1,4 +1,4 @@
-import { loadDeviceSelectors } from "@sagong/api/cel/load-device-selectors";
+import { loadDeviceSelectors } from "@sagong/api/cel";
 import type {
   Device,
   DeviceClaim,

@@ -6,7 +6,7 @@
  * AD1 Either all claims get what they request, or none of them gets anything.
  * AD2 A device is allocated only once, except for requests with adminAccess.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import { writeJson } from "@sagong/api/codec";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type {
   AllocationResult,

@@ -2,7 +2,7 @@
  * Builds the allocation for a claim's status: the devices, their configuration, and the nodes that
  * can access them. Pure.
  */
-import { writeJson } from "@sagong/api/codec/json";
+import { writeJson } from "@sagong/api/codec";
 import type { Node, NodeSelector, NodeSelectorTerm } from "@sagong/api/gen/core-v1";
 import type {
   AllocationResult,

@@ -1,7 +1,7 @@
 /** Devices that a node can access, according to their drivers' ResourceSlices. Pure. */
 import type { Node, NodeSelector } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, Device, ResourceSlice } from "@sagong/api/gen/resource-v1";
-import { matchesTerm } from "@sagong/api/selectors/node-selector";
+import { matchesTerm } from "@sagong/api/selectors";
 
 export interface Place {
   readonly nodeName?: string | undefined;

@@ -1,5 +1,6 @@
 /** Parses the device requests of a claim, and checks which devices satisfy them. Pure. */
-import { deviceSelectors } from "@sagong/api/cel/load-device-selectors";
+import { matchesTaint } from "@sagong/api";
+import { deviceSelectors } from "@sagong/api/cel";
 import type {
   Device,
   DeviceClass,
@@ -8,7 +9,6 @@ import type {
   ExactDeviceRequest,
   ResourceClaim,
 } from "@sagong/api/gen/resource-v1";
-import { matchesTaint } from "@sagong/api/tolerations";
 import { errorText } from "@sagong/base";
 import type { OfferedDevice } from "./device-pools.js";
 

@@ -4,8 +4,8 @@
  */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, ResourceClaim } from "@sagong/api/gen/resource-v1";
-import { matchesTerm } from "@sagong/api/selectors/node-selector";
-import { canBeReserved, claimsOfPod, isReservedFor } from "@sagong/api/types/pod-resource-claims";
+import { matchesTerm } from "@sagong/api/selectors";
+import { canBeReserved, claimsOfPod, isReservedFor } from "@sagong/api/types";
 import type { DeviceView } from "../../framework/cluster-view.js";
 import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
 import {

@@ -4,9 +4,9 @@
  */
 import type { Node, Pod, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
-import type { LabelMatcher } from "@sagong/api/selectors/label-selector";
-import type { ClusterView } from "../../framework/cluster-view.js";
+import type { LabelMatcher } from "@sagong/api/selectors";
 import type { PodIdentity } from "../../framework/affinity-term.js";
+import type { ClusterView } from "../../framework/cluster-view.js";
 import type { PodClass } from "../../framework/pod-classes.js";
 import { selectorMatcher } from "../../framework/selector-matcher.js";
 import { requiredNodeAffinity } from "../node-affinity.js";

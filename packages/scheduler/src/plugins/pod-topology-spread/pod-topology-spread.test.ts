@@ -1,5 +1,5 @@
+import { REPLICA_SETS } from "@sagong/api";
 import type { Node, Pod, PodSpec, TopologySpreadConstraint } from "@sagong/api/gen/core-v1";
-import { REPLICA_SETS } from "@sagong/api/resources";
 import { describe, expect, it } from "vitest";
 import type { CandidateNode } from "../../framework/plugin.js";
 import {

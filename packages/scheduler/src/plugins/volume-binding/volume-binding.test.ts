@@ -1,9 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
-import {
-  LOCAL_PROVISIONER,
-  NODES_WITHOUT_ROOM,
-  SELECTED_NODE,
-} from "@sagong/api/types/volume-binding";
+import { LOCAL_PROVISIONER, NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { NO_STORAGE, type StorageView } from "../../framework/cluster-view.js";
 import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../../testing/cluster-objects.js";

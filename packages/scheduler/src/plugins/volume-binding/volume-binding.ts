@@ -4,17 +4,19 @@
  */
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import {
+  classNameOf,
   findVolume,
   hasProvisioner,
   isAllowedOn,
   isWithinReach,
   LOCAL_PROVISIONER,
   NODES_WITHOUT_ROOM,
+  notForPod,
   SELECTED_NODE,
+  volumeClaimName,
+  volumeClaimNames,
   waitsForConsumer,
-} from "@sagong/api/types/volume-binding";
-import { classNameOf } from "@sagong/api/types/storage-class-name";
-import { notForPod, volumeClaimName, volumeClaimNames } from "@sagong/api/types/volume-claims";
+} from "@sagong/api/types";
 import type { ClusterView, StorageView } from "../../framework/cluster-view.js";
 import type { FilterPlugin, Refusal } from "../../framework/plugin.js";
 

@@ -1,5 +1,5 @@
 /** Keywords of an address family in nftables, and functions that format values for rules. */
-import { isLoopback } from "@sagong/api/meta/ip-address";
+import { isLoopback } from "@sagong/api/meta";
 import type { Endpoint, IpFamily, Protocol } from "../../service-rule.js";
 
 export interface Dialect {

@@ -11,9 +11,9 @@
  *   inner-X, outer-X            masquerades before X
  *   own-X, local-X-Y            checks the source address before X or Y
  */
-import { isLoopback } from "@sagong/api/meta/ip-address";
-import type { Chain } from "./chain.js";
+import { isLoopback } from "@sagong/api/meta";
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
+import type { Chain } from "./chain.js";
 import {
   addressWord,
   areLoopback,

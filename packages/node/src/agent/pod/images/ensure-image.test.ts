@@ -13,7 +13,8 @@ import type { Container, Secret } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { buildImage, ImageStore } from "../../../images/index.js";
+import { buildImage } from "../../../images/archive/build-image.js";
+import { ImageStore } from "../../../images/store/image-store.js";
 import {
   type GuardedRegistry,
   startGuardedRegistry,
@@ -21,8 +22,8 @@ import {
 import type { RuntimeImage } from "../../runtime/image-service.js";
 import { OciImages } from "../../runtime/oci/images/oci-images.js";
 import { ensureImage } from "./ensure-image.js";
-import { MissingImageError } from "./image-error.js";
 import { ImageAccess } from "./image-access.js";
+import { MissingImageError } from "./image-error.js";
 import { ImagePuller } from "./image-puller.js";
 import type { ImageVerification } from "./verification-policy.js";
 

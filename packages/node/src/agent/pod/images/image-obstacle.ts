@@ -3,14 +3,14 @@
  * does not provide an image, the pod waits for the image as in Kubernetes. Otherwise a wrong tag
  * would replace a container by programs of the machine.
  */
-import { allContainers } from "@sagong/api/all-containers";
+import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { isHostImage } from "@sagong/api/types/host-image";
+import { isHostImage } from "@sagong/api/types";
 import type { ImageService, PullObstacle } from "../../runtime/image-service.js";
 import { RuntimeError } from "../../runtime/runtime.js";
 import type { PodSources } from "../node-context.js";
-import { pullDecision, pullPolicy } from "./pull-policy.js";
 import { pullCredentials } from "./image-pull-secrets.js";
+import { pullDecision, pullPolicy } from "./pull-policy.js";
 
 interface ImageSources {
   readonly images: ImageService;

@@ -1,5 +1,5 @@
 import type { Container } from "@sagong/api/gen/core-v1";
-import { defaultPullPolicy } from "@sagong/api/types/container";
+import { defaultPullPolicy } from "@sagong/api/types";
 
 /** Returns a container's pull policy. Static pods may have none. For others the API server sets one. */
 export function pullPolicy({ image = "", imagePullPolicy }: Container): string {

@@ -1,4 +1,4 @@
-import { portHolder } from "@sagong/insight/why/pods/port-help";
+import { portHolder } from "@sagong/insight/why";
 import { describe, expect, it } from "vitest";
 import { addressInUse, judgePort, takenText } from "./port-findings.js";
 

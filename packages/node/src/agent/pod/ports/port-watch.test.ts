@@ -1,6 +1,6 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { createLogger, VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
 import { PortWatch } from "./port-watch.js";

@@ -1,10 +1,10 @@
+import { once } from "node:events";
 import { createServer as createHttpServer, type Server as HttpServer } from "node:http";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
-import { once } from "node:events";
 import type { Container, Probe } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { createHealthService, createServer } from "@sagong/rpc";
 import { describe, expect, it, vi } from "vitest";
 import type { ContainerRuntime, ExecResult } from "../../runtime/runtime.js";

@@ -1,10 +1,10 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { VirtualClock } from "@sagong/base";
-import { elapse } from "@sagong/orchestrator/testing/virtual-time";
+import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import type { ContainerRuntime, ContainerState } from "../../runtime/runtime.js";
-import { ProbeMetrics } from "./probe-metrics.js";
 import { PodProbes } from "./pod-probes.js";
+import { ProbeMetrics } from "./probe-metrics.js";
 
 const pod: Pod = {
   metadata: { name: "web", uid: "1" },

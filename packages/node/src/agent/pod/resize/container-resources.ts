@@ -3,10 +3,10 @@
  * updated after a resize. The comparison with the pod's spec shows whether a resize is needed, and
  * whether its resizePolicy requires a restart. Pure.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta/quantity";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import type { ResourceList } from "@sagong/api/types/pod-totals";
+import { milliOf, unitsOf } from "@sagong/api/meta";
+import type { ResourceList } from "@sagong/api/types";
 import type { ContainerState } from "../../runtime/runtime.js";
 
 const RESOURCES_ANNOTATION = "sagong.dev/resources";

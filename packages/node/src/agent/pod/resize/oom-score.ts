@@ -3,10 +3,10 @@
  * without requests, then those that use more than they request (the kubelet's
  * GetContainerOOMScoreAdjust). Pure.
  */
+import { qosClass } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { qosClass } from "@sagong/api/pod-qos";
-import { podRequests } from "@sagong/scheduler/framework/pod-requests";
+import { unitsOf } from "@sagong/api/meta";
+import { podRequests } from "@sagong/scheduler/framework";
 import { isSidecar } from "../pod-observation.js";
 
 const FIRST = 1_000;

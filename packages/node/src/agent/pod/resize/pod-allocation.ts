@@ -5,8 +5,8 @@
  *
  * Granted resources are saved in the pod's record for the next agent.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
-import { equalTrees } from "@sagong/api/patch/json-tree";
 import type { PodEventSink } from "../pod-event.js";
 import { readPod, savePod } from "../pod-record.js";
 

@@ -2,10 +2,10 @@
  * Computes the limits that the runtime enforces for a container and its pod (the kubelet's
  * generateLinuxContainerResources). Pure.
  */
+import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod, ResourceRequirements } from "@sagong/api/gen/core-v1";
-import { milliOf, unitsOf } from "@sagong/api/meta/quantity";
-import { equalTrees } from "@sagong/api/patch/json-tree";
-import { podRequests } from "@sagong/scheduler/framework/pod-requests";
+import { milliOf, unitsOf } from "@sagong/api/meta";
+import { podRequests } from "@sagong/scheduler/framework";
 import type { ResourceLimits } from "../../runtime/runtime.js";
 import type { NodeContext } from "../node-context.js";
 import { enforcedResources } from "./container-resources.js";

@@ -1,8 +1,8 @@
 /** emptyDir volumes: folders of the pod, on disk or in memory. */
 import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import type { EmptyDirVolumeSource } from "@sagong/api/gen/core-v1";
-import { unitsOf } from "@sagong/api/meta/quantity";
-import { podTotals } from "@sagong/api/types/pod-totals";
+import { unitsOf } from "@sagong/api/meta";
+import { podTotals } from "@sagong/api/types";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
 import { isMounted, mayMount, mount } from "./mounts.js";
 import type { VolumeContext } from "./volume-context.js";

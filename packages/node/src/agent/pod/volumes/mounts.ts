@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 
 const MOUNT_INFO = "/proc/self/mountinfo";
 /** Bit 21 of a process' effective capabilities (capabilities(7)). Needed for mounts and host names. */

@@ -5,7 +5,7 @@
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { PersistentVolume } from "@sagong/api/gen/core-v1";
-import { csiVolumeOf } from "@sagong/api/types/csi-volume";
+import { csiVolumeOf } from "@sagong/api/types";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
 import { mountNfs } from "./nfs.js";

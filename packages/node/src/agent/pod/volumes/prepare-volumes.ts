@@ -5,18 +5,17 @@
 import { chmodSync, chownSync, existsSync, mkdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Volume } from "@sagong/api/gen/core-v1";
-import { inlineVolumeOf } from "@sagong/api/types/csi-volume";
-import { volumeClaimName } from "@sagong/api/types/volume-claims";
+import { inlineVolumeOf, volumeClaimName } from "@sagong/api/types";
 import { makeOpenFolder } from "../../folder-access.js";
-import { dataFiles, inside } from "./projected-files.js";
+import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.js";
 import { writeDataFolder } from "./atomic-writer.js";
 import { prepareEmptyDir } from "./empty-dir.js";
 import { groupPolicyOf } from "./fs-group.js";
 import { prepareHostPath } from "./host-path.js";
-import { linkPersistentVolume, setLink } from "./persistent-volume.js";
 import { mountNfs } from "./nfs.js";
+import { linkPersistentVolume, setLink } from "./persistent-volume.js";
+import { dataFiles, inside } from "./projected-files.js";
 import { hasSecrets, keepInMemory } from "./secret-volume.js";
-import { pullCredentials, type SecretCredentials } from "../images/image-pull-secrets.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
 /**

@@ -1,6 +1,6 @@
 /** Builds the files of configMap, secret, downwardAPI and projected volumes, including tokens. */
 import { isAbsolute, normalize } from "node:path";
-import { isApiError } from "@sagong/api/api-status";
+import { isApiError } from "@sagong/api";
 import type {
   DownwardAPIVolumeFile,
   KeyToPath,

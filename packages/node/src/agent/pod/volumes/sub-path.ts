@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, relative } from "node:path";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 import { unmountBelow } from "./mounts.js";
 import type { MountSource } from "./prepare-volumes.js";
 import { VolumeError } from "./volume-context.js";

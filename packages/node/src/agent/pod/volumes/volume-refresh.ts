@@ -3,7 +3,7 @@
  * Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { hasEnded } from "@sagong/api/types/pod-state";
+import { hasEnded } from "@sagong/api/types";
 import { isTerminating } from "../pod-observation.js";
 
 /** The kubelet's sync period. */

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import type { Readable } from "node:stream";
 import { identifyProcess, realClock } from "@sagong/base/real";
-import { eventually } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RemoteProcess } from "../runtime.js";
 import { type ExecOptions, startExec } from "./exec-process.js";

@@ -10,7 +10,7 @@ import {
   RuntimeService,
 } from "@sagong/api/gen/grpc/cri";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { eventually } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually } from "@sagong/fixtures/agent-cluster";
 import { createServer, implement, Outbox, type RpcServer } from "@sagong/rpc";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { LOG_BYTES_MAX } from "../records/rotate-log.js";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ContainerPhase } from "@sagong/api/gen/grpc/cri";
 import { silentLogger, VirtualClock } from "@sagong/base";
-import { eventually } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { ContainerRuntime } from "../runtime.js";
 import { openCriRuntime } from "./cri-runtime.js";

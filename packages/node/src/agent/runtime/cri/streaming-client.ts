@@ -8,14 +8,15 @@ import { request as requestTls } from "node:https";
 import type { Duplex, Writable } from "node:stream";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
-import { COMMAND_HEADERS, requestCommandStreams } from "@sagong/client/streaming/command-streams";
 import {
+  answerOf,
   causeOf,
+  COMMAND_HEADERS,
   openForwardedPort,
   PORT_FORWARD_HEADERS,
-} from "@sagong/client/streaming/forwarded-port";
-import { SpdyConnection } from "@sagong/client/streaming/spdy/spdy-connection";
-import { answerOf } from "@sagong/client/streaming/upgrade-response";
+  requestCommandStreams,
+  SpdyConnection,
+} from "@sagong/client/streaming";
 import { type RemoteProcess, RuntimeError, type TerminalSize } from "../runtime.js";
 
 /** Opens a connection to the runtime's stream server. */

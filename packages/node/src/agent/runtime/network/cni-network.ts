@@ -10,13 +10,20 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { replaceFile } from "@sagong/base/real";
+import { runTool } from "@sagong/network/nftables";
 import { BRIDGE_PREFIX } from "../../network/plan-firewall.js";
 import { RuntimeError } from "../runtime.js";
+import {
+  canCheck,
+  type NetworkList,
+  ownNetworkList,
+  type PluginConfig,
+  readNetworkList,
+} from "./cni-config.js";
 import { callPlugin, type CniResult, type PluginCall } from "./cni-plugin.js";
 import { connectInNamespace } from "./connect-in-namespace.js";
 import { isNamespace, removeNamespace } from "./keep-namespace.js";
@@ -26,13 +33,6 @@ import {
   NAMESPACE_FOLDER,
   openNamespaces,
 } from "./network-namespace.js";
-import {
-  canCheck,
-  type NetworkList,
-  ownNetworkList,
-  type PluginConfig,
-  readNetworkList,
-} from "./cni-config.js";
 import type { PodNetwork, PodPlace } from "./pod-network.js";
 import { requirePodNetworks } from "./requirements.js";
 

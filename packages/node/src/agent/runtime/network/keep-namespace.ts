@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { hasCode } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 
 /** Type of the file system for namespaces (linux/magic.h). */
 const NSFS_MAGIC = 0x6e736673;

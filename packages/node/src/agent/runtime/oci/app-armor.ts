@@ -1,7 +1,7 @@
 /** The kernel's AppArmor: whether it is available, which profiles it has, and loading our default profile. */
 import { readFileSync } from "node:fs";
 import { errorText, type Logger } from "@sagong/base";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 import { findTool } from "./runc.js";
 import { type AppArmor, defaultProfileText } from "./spec/app-armor-profile.js";
 

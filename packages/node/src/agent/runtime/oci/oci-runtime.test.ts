@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
 import { freePort } from "@sagong/base/testing";
-import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { buildImage } from "../../../images/archive/build-image.js";
 import { ImageStore } from "../../../images/store/image-store.js";

@@ -5,7 +5,7 @@
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { findExecutable, toolFolders } from "@sagong/base/real";
-import { runTool } from "@sagong/network/nftables/run-tool";
+import { runTool } from "@sagong/network/nftables";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { RuntimeError } from "../runtime.js";
 import type { RuntimeSpec } from "./spec/runtime-spec.js";

@@ -2,17 +2,12 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
-import { randomSeed, realClock } from "@sagong/base/real";
-import { identifyProcess } from "@sagong/base/real";
-import {
-  eventually,
-  PROCESS_TEST_TIMEOUT_MS,
-  processesIn,
-} from "@sagong/orchestrator/testing/agent-cluster";
+import { identifyProcess, randomSeed, realClock } from "@sagong/base/real";
+import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import type { ContainerRuntime, ContainerState } from "../runtime.js";
 import { type Doom, emitAgent, runAndKill } from "../testing/kill-agent.js";
 import { openProcessRuntime } from "./process-runtime.js";
-import type { ContainerRuntime, ContainerState } from "../runtime.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -5,8 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { readCgroupFacts } from "../cgroups/find-cgroups.js";
+import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import type {
   ContainerConfig,
   ContainerRuntime,
@@ -14,8 +16,6 @@ import type {
   ResourceLimits,
 } from "../runtime.js";
 import { openProcessRuntime } from "./process-runtime.js";
-import { readCgroupFacts } from "../cgroups/find-cgroups.js";
-import { PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/orchestrator/testing/agent-cluster";
+import { PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ContainerConfig, ContainerRuntime } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";

@@ -1,16 +1,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { seededRandom, silentLogger } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
-import { identifyProcess } from "@sagong/base/real";
-import {
-  eventually,
-  PROCESS_TEST_TIMEOUT_MS,
-  processesIn,
-} from "@sagong/orchestrator/testing/agent-cluster";
+import { identifyProcess, realClock } from "@sagong/base/real";
+import { eventually, PROCESS_TEST_TIMEOUT_MS, processesIn } from "@sagong/fixtures/agent-cluster";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { openProcessRuntime } from "./process-runtime.js";
 import type { ContainerConfig, ContainerRuntime, ContainerState } from "../runtime.js";
+import { openProcessRuntime } from "./process-runtime.js";
 
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 

@@ -14,42 +14,24 @@
  */
 import { chownSync, mkdirSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { ACCOUNT_FOLDER } from "@sagong/api/resources";
+import { ACCOUNT_FOLDER } from "@sagong/api";
 import { errorText } from "@sagong/base";
+import { letOthersPass } from "../../folder-access.js";
 import { podInterfaces } from "../../stats/pod-interfaces.js";
 import { readCgroupFacts } from "../cgroups/find-cgroups.js";
 import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
-import { linkMounts, workingDirOf } from "./container-root.js";
-import { newRuntimeId } from "../container-table.js";
 import { startExec } from "../commands/exec-process.js";
-import { findProgram, isProgram } from "./find-program.js";
-import { letOthersPass } from "../../folder-access.js";
-import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
-import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
-import type { PodNetwork } from "../network/pod-network.js";
-import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
-import { endStrays } from "./end-strays.js";
-import {
-  commandAs,
-  findSetpriv,
-  processUser,
-  readIdentityPlace,
-  withoutNewPrivileges,
-} from "./process-user.js";
-import { PodGuard } from "./pod-guard.js";
-import { POD_USER } from "./pod-user.js";
-import { afterShells } from "./shell-variables.js";
-import { hasProcessUsage, usageOf } from "./process-usage.js";
 import { runCommand } from "../commands/run-command.js";
-import { resolvConfOf } from "../sandboxes/resolv-file.js";
-import type { HostSecrets } from "./view/host-secrets.js";
-import { canOwnFiles, withOwnFiles } from "./view/own-files.js";
 import {
   hasTerminals,
   NO_TERMINAL,
   onTerminal,
   terminalEnvironment,
 } from "../commands/terminal.js";
+import { newRuntimeId } from "../container-table.js";
+import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
+import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
+import type { PodNetwork } from "../network/pod-network.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -62,6 +44,24 @@ import {
   RuntimeError,
   type RuntimeFeatures,
 } from "../runtime.js";
+import { resolvConfOf } from "../sandboxes/resolv-file.js";
+import { linkMounts, workingDirOf } from "./container-root.js";
+import { endStrays } from "./end-strays.js";
+import { findProgram, isProgram } from "./find-program.js";
+import { PodGuard } from "./pod-guard.js";
+import { POD_USER } from "./pod-user.js";
+import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
+import { hasProcessUsage, usageOf } from "./process-usage.js";
+import {
+  commandAs,
+  findSetpriv,
+  processUser,
+  readIdentityPlace,
+  withoutNewPrivileges,
+} from "./process-user.js";
+import { afterShells } from "./shell-variables.js";
+import type { HostSecrets } from "./view/host-secrets.js";
+import { canOwnFiles, withOwnFiles } from "./view/own-files.js";
 
 export interface ProcessRuntimeOptions {
   readonly rootDir: string;

@@ -1,6 +1,6 @@
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { runtimeSuite } from "@sagong/orchestrator/testing/runtime-suite";
+import { runtimeSuite } from "@sagong/fixtures/runtime-suite";
 import { openProcessRuntime } from "./process-runtime.js";
 
 runtimeSuite("ProcessRuntime", {

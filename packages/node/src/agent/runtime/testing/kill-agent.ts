@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
-import { emitProgram } from "@sagong/network/testing/emitted-program";
+import { emitProgram } from "@sagong/network/testing";
 
 export interface DoomedOptions {
   readonly rootDir: string;

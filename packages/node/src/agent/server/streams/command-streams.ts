@@ -3,7 +3,7 @@
  * and output, and finally sends the status, from which kubectl takes its exit code.
  */
 import type { Duplex, Readable, Writable } from "node:stream";
-import { ApiError } from "@sagong/api/api-status";
+import { ApiError } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type Clock, errorText } from "@sagong/base";
 import { type RemoteProcess, RuntimeError, type TerminalSize } from "../../runtime/runtime.js";

@@ -7,11 +7,15 @@
  */
 import type { Duplex } from "node:stream";
 import { type Clock, errorText } from "@sagong/base";
-import { SessionWatch } from "@sagong/client/streaming/session-watch";
-import type { Headers } from "@sagong/client/streaming/spdy/header-block";
-import { SpdyConnection, type SpdyStream } from "@sagong/client/streaming/spdy/spdy-connection";
-import { openChannels } from "@sagong/client/streaming/websocket-channels";
-import { TUNNEL_PROTOCOL, tunnelThrough } from "@sagong/client/streaming/websocket-tunnel";
+import {
+  type Headers,
+  openChannels,
+  SessionWatch,
+  SpdyConnection,
+  type SpdyStream,
+  TUNNEL_PROTOCOL,
+  tunnelThrough,
+} from "@sagong/client/streaming";
 import { RuntimeError } from "../../runtime/runtime.js";
 import {
   acceptSpdy,

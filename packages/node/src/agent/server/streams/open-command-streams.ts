@@ -8,11 +8,11 @@ import type { Clock } from "@sagong/base";
 import {
   COMMAND_STREAMS,
   isWanted,
+  openChannels,
+  SessionWatch,
+  SpdyConnection,
   type WantedStreams,
-} from "@sagong/client/streaming/command-streams";
-import { SessionWatch } from "@sagong/client/streaming/session-watch";
-import { SpdyConnection } from "@sagong/client/streaming/spdy/spdy-connection";
-import { openChannels } from "@sagong/client/streaming/websocket-channels";
+} from "@sagong/client/streaming";
 import type { CommandStreams } from "./command-streams.js";
 import {
   acceptSpdy,

@@ -11,7 +11,7 @@
 import type { Duplex } from "node:stream";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import type { WantedStreams } from "@sagong/client/streaming/command-streams";
+import type { WantedStreams } from "@sagong/client/streaming";
 import type {
   ContainerRuntime,
   ContainerState,

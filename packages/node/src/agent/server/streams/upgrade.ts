@@ -1,10 +1,7 @@
 /** Upgrade requests for streams to the kubelet's server, and the responses. */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import {
-  completeHandshake,
-  STREAM_MESSAGE_BYTES_MAX,
-} from "@sagong/client/streaming/websocket-handshake";
+import { completeHandshake, STREAM_MESSAGE_BYTES_MAX } from "@sagong/client/streaming";
 import type { WebSocket } from "ws";
 
 /** A request for another protocol, and its connection. */

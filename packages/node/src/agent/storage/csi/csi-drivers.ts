@@ -2,13 +2,12 @@
  * The storage drivers that are registered on this node. They are published in the node's CSINode
  * object (pkg/volume/csi/nodeinfomanager).
  */
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { CSI_NODES, ifFound, isApiError, NODES } from "@sagong/api";
 import { type NodeGetInfoResponse, NodeService } from "@sagong/api/gen/grpc/csi";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import type { CSINode, CSINodeDriver } from "@sagong/api/gen/storage-v1";
-import { CSI_NODES, NODES } from "@sagong/api/resources";
 import { type Clock, errorText, KeyMutex, type Logger } from "@sagong/base";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { VolumeError } from "../../pod/volumes/volume-context.js";
 import { CsiDriver } from "./csi-driver.js";
 

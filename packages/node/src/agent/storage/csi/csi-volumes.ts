@@ -12,25 +12,18 @@
 import { createHash } from "node:crypto";
 import { lstatSync, mkdirSync, readlinkSync, rmdirSync, unlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ifFound, isApiError } from "@sagong/api/api-status";
+import { CSI_DRIVERS, ifFound, isApiError, NODES, SECRETS, VOLUME_ATTACHMENTS } from "@sagong/api";
 import type { Pod, SecretReference } from "@sagong/api/gen/core-v1";
 import { type Entry, NodeCapability, NodeService, UsageUnit } from "@sagong/api/gen/grpc/csi";
 import type { CSIDriver, VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { CSI_DRIVERS, NODES, SECRETS, VOLUME_ATTACHMENTS } from "@sagong/api/resources";
-import {
-  capabilityOf,
-  contextOf,
-  type CsiVolume,
-  entriesOf,
-  isForGroup,
-} from "@sagong/api/types/csi-volume";
+import { capabilityOf, contextOf, type CsiVolume, entriesOf, isForGroup } from "@sagong/api/types";
 import { type Clock, delay, KeyMutex } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
 import {
   attachmentName,
   isAttachable,
   uniqueVolumeName as recordKey,
-} from "@sagong/client/controller/volume-attachment";
-import type { ObjectClient } from "@sagong/client/object-client";
+} from "@sagong/client/controller";
 import { applyFsGroup, type GroupPolicy } from "../../pod/volumes/fs-group.js";
 import { isMounted } from "../../pod/volumes/mounts.js";
 import { VolumeError } from "../../pod/volumes/volume-context.js";

@@ -7,13 +7,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import {
-  buildImage,
-  ImageStore,
-  pushImage,
-  type RunningRegistry,
-  startRegistry,
-} from "../../../../images/index.js";
+import { buildImage } from "../../../../images/archive/build-image.js";
+import { pushImage } from "../../../../images/push/push-image.js";
+import { type RunningRegistry, startRegistry } from "../../../../images/registry/start-registry.js";
+import { ImageStore } from "../../../../images/store/image-store.js";
 import type { TestContainerd } from "./containerd.js";
 
 export interface GuardedRegistry {

@@ -15,7 +15,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { realClock } from "@sagong/base/real";
-import { buildImage, ImageStore, type NamedImage, saveArchive } from "../../../../images/index.js";
+import { buildImage } from "../../../../images/archive/build-image.js";
+import { saveArchive } from "../../../../images/archive/save-archive.js";
+import { ImageStore } from "../../../../images/store/image-store.js";
+import type { NamedImage } from "../../../../images/store/name-index.js";
 
 /** Image name. Its default command sleeps, so it also serves as sandbox image. */
 export const TEST_IMAGE = "localhost/sagong/busybox:1";

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { seededRandom, silentLogger } from "@sagong/base";
 import { randomSeed, realClock } from "@sagong/base/real";
-import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/orchestrator/testing/agent-cluster";
+import { eventually, PROCESS_TEST_TIMEOUT_MS } from "@sagong/fixtures/agent-cluster";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { buildImage } from "../../../../images/archive/build-image.js";
 import { ImageStore } from "../../../../images/store/image-store.js";

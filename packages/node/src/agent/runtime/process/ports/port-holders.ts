@@ -9,8 +9,7 @@
  */
 import { existsSync, readFileSync, readlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readSockets } from "@sagong/network/proxy/sockets/read-sockets";
-import { answering, type WaitingSocket } from "@sagong/network/proxy/sockets/socket-table";
+import { answering, readSockets, type WaitingSocket } from "@sagong/network/proxy";
 import type { PodNetwork } from "../../network/pod-network.js";
 import type {
   ContainerRuntime,

@@ -4,6 +4,7 @@
  */
 import { cpSync, existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { VOLUME_ATTACHMENTS } from "@sagong/api";
 import {
   ControllerCapability,
   ControllerService,
@@ -19,8 +20,7 @@ import {
   RegistrationService,
   type RegistrationStatus,
 } from "@sagong/api/gen/grpc/plugin-registration";
-import { VOLUME_ATTACHMENTS } from "@sagong/api/resources";
-import type { ObjectClient } from "@sagong/client/object-client";
+import type { ObjectClient } from "@sagong/client";
 import { createServer, implement, RpcError, StatusCode } from "@sagong/rpc";
 
 export interface StorageDriverOptions {

@@ -1,0 +1,15 @@
+/** Authorization questions, and the users of components. */
+export { accountUser, controllerUser } from "./account-user.js";
+export {
+  type AccessRules,
+  ALLOW_ALL,
+  type Authorizer,
+  type Decision,
+  type DecisionListener,
+  requireAccess,
+} from "./authorizer.js";
+export { userOfIdentity } from "./certificate-user.js";
+export { CONTROLLER_ACCOUNTS, type ControllerAccount } from "./controller-accounts.js";
+export { DecisionCache } from "./decision-cache.js";
+export { nodeNameOf, nodeUserName } from "./node-user.js";
+export { ADMIN_ACCESS, isAdmin, UnionAuthorizer } from "./union-authorizer.js";

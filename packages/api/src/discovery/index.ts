@@ -1,0 +1,9 @@
+/** Discovery documents. */
+export { aggregated, group, groupList, legacyVersions, resourceList } from "./discovery.js";
+export {
+  type ApiPriorities,
+  groupListOf,
+  groupOf,
+  type RemoteVersion,
+  withRemoteVersions,
+} from "./remote-versions.js";

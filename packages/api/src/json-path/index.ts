@@ -1,0 +1,9 @@
+/** JSONPath, as kubectl evaluates it. */
+export { evaluatePath, renderTemplate, valueText } from "./eval-json-path.js";
+export {
+  type JsonPath,
+  JsonPathError,
+  parseJsonPath,
+  parseRelaxedPath,
+  type TemplateNode,
+} from "./parse-json-path.js";

@@ -1,0 +1,109 @@
+/** The built-in kinds, each with its rules. */
+export { MUTATING_ADMISSION_POLICY } from "./admissionregistration/mutating-admission-policy.js";
+export { MUTATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/mutating-admission-policy-binding.js";
+export { VALIDATING_ADMISSION_POLICY } from "./admissionregistration/validating-admission-policy.js";
+export { VALIDATING_ADMISSION_POLICY_BINDING } from "./admissionregistration/validating-admission-policy-binding.js";
+export {
+  MUTATING_WEBHOOK_CONFIGURATION,
+  VALIDATING_WEBHOOK_CONFIGURATION,
+} from "./admissionregistration/webhook-configurations.js";
+export { approvalConditions } from "./apiextensions/api-approval.js";
+export {
+  CLEANUP_FINALIZER,
+  CUSTOM_RESOURCE_DEFINITIONS,
+} from "./apiextensions/custom-resource-definition.js";
+export {
+  type DefinitionCondition,
+  definitionCondition,
+  isConditionTrue,
+  withConditions,
+} from "./apiextensions/definition-conditions.js";
+export { prepareSchemaChecks } from "./apiextensions/prepare-schema-checks.js";
+export { API_SERVICES, LOCALLY_AVAILABLE } from "./apiregistration/api-service.js";
+export { TOKEN_REVIEW } from "./authentication/token-review.js";
+export { userInfo } from "./authentication/user-info.js";
+export { SUBJECT_ACCESS_REVIEW } from "./authorization/subject-access-reviews.js";
+export { indexRanges } from "./batch/job-indexes.js";
+export { CONTROLLER_UID_LABELS, JOB_NAME_LABELS } from "./batch/job-labels.js";
+export { BUILT_IN_KINDS } from "./built-in-kinds.js";
+export { CERTIFICATE_SIGNING_REQUEST } from "./certificates/certificate-signing-request.js";
+export { pemBlock } from "./certificates/certificate-signing-request-rules.js";
+export { NAME } from "./columns.js";
+export { LEASE } from "./coordination/lease.js";
+export { CONFIG_MAP } from "./core/config-map.js";
+export { NAMESPACE } from "./core/namespace.js";
+export { NODE } from "./core/node.js";
+export { PERSISTENT_VOLUME_CLAIM } from "./core/persistent-volume-claim.js";
+export { completePod, POD } from "./core/pod.js";
+export { withCondition } from "./core/pod-condition.js";
+export { RESOURCE_QUOTA } from "./core/resource-quota.js";
+export { SERVICE, serviceKind } from "./core/service.js";
+export { SERVICE_ACCOUNT } from "./core/service-account.js";
+export {
+  hasClusterIp,
+  hasHealthCheck,
+  hasNodePorts,
+  isReachable,
+  type ServiceSpec,
+  takesNodePorts,
+} from "./core/service-types.js";
+export { ENDPOINT_SLICE, MANAGED_BY_LABEL, SERVICE_LABEL } from "./discovery/endpoint-slice.js";
+export { FLOW_SCHEMA } from "./flowcontrol/flow-schema.js";
+export { PRIORITY_LEVEL_CONFIGURATION } from "./flowcontrol/priority-level-configuration.js";
+export {
+  type Column,
+  type CustomForm,
+  isReview,
+  type KindDefinition,
+  listKindOf,
+  type PartAccess,
+  type Rules,
+  type ServedKind,
+  type StoredVersions,
+  type Strategy,
+  type Subresource,
+  type TokenError,
+  type TokenUser,
+  type Verb,
+} from "./kind-definition.js";
+export {
+  NODE_METRICS,
+  type NodeMetrics,
+  POD_METRICS,
+  type PodMetrics,
+  type ResourceUsage,
+} from "./metrics/resource-metrics.js";
+export { allowsExternalBackends } from "./networking/external-backends.js";
+export {
+  EXPRESSION_SYNTAX,
+  type ForeignSettings,
+  foreignSettings,
+} from "./networking/foreign-annotations.js";
+export {
+  CONTROLLER_NAME,
+  DEFAULT_CLASS_ANNOTATION,
+  defaultIngressClassOf,
+  isOurIngress,
+} from "./networking/ingress-class.js";
+export { CLASS_ANNOTATION } from "./networking/ingress-rules.js";
+export { NETWORK_POLICY } from "./networking/network-policy.js";
+export { SERVICE_CIDRS } from "./networking/service-cidr.js";
+export { whyNoneAllowed, withDisruptionAllowed } from "./policy/disruption-allowed.js";
+export { POD_DISRUPTION_BUDGET } from "./policy/pod-disruption-budget.js";
+export {
+  type ExpectedKind,
+  inspectObject,
+  type ObjectSource,
+  type ReadObject,
+  readObject,
+  type ReadOptions,
+} from "./read-object.js";
+export { RESOURCE_CLAIM } from "./resource/resource-claim.js";
+export { SYSTEM_PRIORITY_CLASSES } from "./scheduling/system-priorities.js";
+export { defaultClassOf } from "./storage/storage-class.js";
+export { storedType } from "./stored-type.js";
+export { plain, type WithParts } from "./strategies.js";
+export { scaleOfPods, status } from "./subresources.js";
+export { partialMetadata, rowOf, tableOf, type TableOptions } from "./table.js";
+export { validateCreate, validateStatus, validateUpdate } from "./validate-kind.js";
+export { COLLECTION_VERBS } from "./verbs.js";

@@ -1,0 +1,169 @@
+/**
+ * Turns a decoded body or patch into an object of the expected kind. Reports unknown fields for
+ * strict validation and for warnings, with the messages of Kubernetes' decoders.
+ */
+import { type ApiError, badRequest } from "../api-status.js";
+import { checkFields, type FieldCheck, FieldTypeError } from "../codec/check-fields.js";
+import { type FieldValidation, validateFields } from "../codec/field-validation.js";
+import type { Occurrences, WholeFloats } from "../codec/json-parser.js";
+import { isTree, type Tree } from "../codec/json-tree.js";
+import type { CustomForm } from "../kinds/kind-definition.js";
+import { apiVersionOf, type KubeObject } from "../resource.js";
+import type { Schema } from "../schema/schema.js";
+import { normalizeZeroValues } from "../types/normalize-zero-values.js";
+
+export interface ExpectedKind {
+  readonly group: string;
+  readonly version: string;
+  readonly kind: string;
+  readonly custom?: CustomForm;
+}
+
+export interface ReadObject {
+  readonly object: KubeObject;
+  /** Texts for `Warning` headers: unknown and duplicate fields under fieldValidation=Warn. */
+  readonly warnings: readonly string[];
+}
+
+export interface ReadOptions {
+  readonly schema: Schema;
+  readonly fieldValidation: FieldValidation;
+  readonly expected: ExpectedKind;
+}
+
+/** The result of parsing a body. */
+export interface ObjectSource {
+  readonly tree: unknown;
+  readonly occurrences?: Occurrences;
+  readonly wholeFloats?: WholeFloats;
+  /** Errors that the parser found, for strict validation. */
+  readonly errors: readonly string[];
+  /** True for protobuf. Its fields are identified by number and need no type check. */
+  readonly isTyped?: boolean;
+  /** The object before the patch, if the tree is the result of one. */
+  readonly patched?: KubeObject;
+}
+
+/** Reads the object. Throws `ApiError` if it is invalid. */
+export function readObject(source: ObjectSource, options: ReadOptions): ReadObject {
+  const { expected, fieldValidation } = options;
+  if (source.isTyped) {
+    const typeName = options.schema.typeNameOf(expected);
+    const object = asKind(source.tree, options);
+    // Protobuf contains every zero value. Responses must not repeat them.
+    const bare =
+      typeName === undefined ? object : normalizeZeroValues(options.schema, typeName, object);
+    return { object: bare, warnings: [] };
+  }
+  const cannot = (why: string): ApiError =>
+    badRequest(
+      `${expected.kind} in version "${expected.version}" cannot be handled as a ${expected.kind}: ${why}`,
+    );
+  let inspected: InspectedObject;
+  try {
+    inspected = inspectObject(source, options);
+  } catch (error) {
+    if (!(error instanceof FieldTypeError)) throw error;
+    throw cannot(error.message);
+  }
+  const { object, strictErrors } = inspected;
+  const problems = [...source.errors, ...strictErrors];
+  const text = strictText(source.errors, strictErrors);
+  const warnings = validateFields(fieldValidation, problems, { refused: cannot, text });
+  return { object, warnings };
+}
+
+export interface InspectedObject {
+  readonly object: KubeObject;
+  readonly strictErrors: readonly string[];
+}
+
+/**
+ * Checks the fields and returns the object. Throws `FieldTypeError` if a field cannot hold its
+ * value, and `ApiError` for another kind.
+ */
+export function inspectObject(
+  source: ObjectSource,
+  options: Pick<ReadOptions, "schema" | "expected">,
+): InspectedObject {
+  const { value, strictErrors } = checkSourceFields(source, options);
+  return { object: asKind(value, options), strictErrors };
+}
+
+/** Go's YAML decoder joins its errors into one message of several lines. */
+function strictText(yaml: readonly string[], fields: readonly string[]): string {
+  const first = yaml.length === 0 ? [] : [`yaml: unmarshal errors:\n  ${yaml.join("\n  ")}`];
+  return [...first, ...fields].join(", ");
+}
+
+/** Checks the fields. Throws `FieldTypeError`, or `ApiError` if the tree has another kind. */
+function checkSourceFields(
+  { tree, occurrences = new Map(), wholeFloats, patched }: ObjectSource,
+  { schema, expected }: Pick<ReadOptions, "schema" | "expected">,
+): FieldCheck {
+  if (!isTree(tree)) {
+    const got = Array.isArray(tree) ? "array" : tree === null ? "null" : typeof tree;
+    throw badRequest(
+      `the object provided is unrecognized (must be of type ${expected.kind}): the body is ${got}, expected an object`,
+    );
+  }
+  const named = {
+    ...tree,
+    kind: tree["kind"] || expected.kind,
+    apiVersion: tree["apiVersion"] || apiVersionOf(expected),
+  };
+  const typeName = schema.typeNameOf(expected);
+  // An object of another kind gets an error about the kind later, not about unknown fields.
+  if (typeName === undefined || !isOfType(named, schema, typeName))
+    return { value: named, strictErrors: [] };
+  const sent = {
+    value: named,
+    occurrences: renamed(occurrences, { from: tree, to: named }),
+    wholeFloats,
+    done: patched,
+  };
+  return expected.custom?.read(sent) ?? checkFields(schema, typeName, sent);
+}
+
+/** The root object was copied to set its kind. Its duplicate keys must still be reported. */
+function renamed(
+  occurrences: Occurrences,
+  { from, to }: { readonly from: object; readonly to: Tree },
+): Occurrences {
+  const own = occurrences.get(from);
+  if (!own) return occurrences;
+  const added = ["kind", "apiVersion"].filter((key) => !Object.hasOwn(from, key));
+  return new Map([...occurrences, [to, [...own, ...added.map((key) => [key, to[key]] as const)]]]);
+}
+
+/** Types that every group serves, such as DeleteOptions, may name the version of any group. */
+function isOfType(value: Readonly<Record<string, unknown>>, schema: Schema, type: string): boolean {
+  const { kind, apiVersion } = value;
+  if (typeof kind !== "string" || typeof apiVersion !== "string") return false;
+  const slash = apiVersion.indexOf("/");
+  const [group, version] = [apiVersion.slice(0, Math.max(0, slash)), apiVersion.slice(slash + 1)];
+  return schema.typeNameOf({ group, version, kind }) === type;
+}
+
+function asKind(
+  value: unknown,
+  { schema, expected }: Pick<ReadOptions, "schema" | "expected">,
+): KubeObject {
+  if (!isTree(value)) throw badRequest("the body of the request is not an object");
+  const { kind, apiVersion, metadata } = value;
+  const wanted = apiVersionOf(expected);
+  const typeName = schema.typeNameOf(expected);
+  const isExpected =
+    (kind === expected.kind && apiVersion === wanted) ||
+    (typeName !== undefined && isOfType(value, schema, typeName));
+  if (isExpected) return { ...value, metadata: isTree(metadata) ? metadata : {} } as KubeObject; // Its type was checked above.
+  if (kind === expected.kind) {
+    throw badRequest(
+      `the API version in the data (${String(apiVersion)}) does not match the expected API version (${wanted})`,
+    );
+  }
+  const version = String(apiVersion).split("/").at(-1);
+  throw badRequest(
+    `${String(kind)} in version "${version}" cannot be handled as a ${expected.kind}: got ${String(apiVersion)} ${String(kind)}, expected ${wanted} ${expected.kind}`,
+  );
+}

@@ -1,0 +1,87 @@
+/**
+ * Validates an object against the rules of its kind and its types. Objects of older releases may
+ * break newer rules. An update that does not change such a part is accepted, so that the object can
+ * still be labelled, repaired and deleted.
+ */
+import type { StatusCause } from "../gen/meta-v1.js";
+import type { KindDefinition, Rules } from "../kinds/kind-definition.js";
+import { storedType } from "../kinds/stored-type.js";
+import type { KubeObject } from "../resource.js";
+import type { Schema } from "../schema/schema.js";
+import { checkTypes } from "../types/built-in-types.js";
+import { FieldErrors } from "../validation/field-errors.js";
+import { validateMeta, validateMetaUpdate } from "../validation/validate-meta.js";
+
+interface Validated {
+  readonly kind: KindDefinition;
+  readonly schema: Schema;
+  /** The object in its stored form. */
+  readonly object: KubeObject;
+}
+
+export function validateCreate(validated: Validated): readonly StatusCause[] {
+  const { kind, object } = validated;
+  const errors = new FieldErrors();
+  validateAlways(validated, errors);
+  kind.rules.create(object, errors);
+  return errors.causes;
+}
+
+export function validateUpdate(
+  validated: Validated & {
+    readonly before: KubeObject;
+    /** Default: the rules of the kind. */
+    readonly rules?: Pick<Rules<KubeObject>, "update">;
+  },
+): readonly StatusCause[] {
+  const { kind, object, before, rules = kind.rules } = validated;
+  const errors = new FieldErrors();
+  validateMetaUpdate(object.metadata, before.metadata, errors);
+  rules.update(object, before, errors);
+  const held = newErrors(validated, before, validateAlways);
+  return [...errors.causes, ...held];
+}
+
+export function validateStatus(
+  validated: Validated & {
+    readonly before: KubeObject;
+    /** Default: the rules of the kind. */
+    readonly rules?: Pick<Rules<KubeObject>, "status">;
+  },
+): readonly StatusCause[] {
+  const { kind, object, before, rules = kind.rules } = validated;
+  const errors = new FieldErrors();
+  validateMetaUpdate(object.metadata, before.metadata, errors);
+  rules.status(object, before, errors);
+  return [...newErrors(validated, before, validateMetadata), ...errors.causes];
+}
+
+/** The errors that the object did not have before. */
+function newErrors(
+  now: Validated,
+  before: KubeObject,
+  validate: (validated: Validated, errors: FieldErrors) => void,
+): readonly StatusCause[] {
+  const errors = new FieldErrors();
+  validate(now, errors);
+  if (errors.causes.length === 0) return errors.causes;
+  const known = new FieldErrors();
+  validate({ ...now, object: before }, known);
+  const textOf = ({ field, message }: StatusCause): string => `${field}: ${message}`;
+  const texts = new Set(known.causes.map(textOf));
+  return errors.causes.filter((cause) => !texts.has(textOf(cause)));
+}
+
+function validateAlways(validated: Validated, errors: FieldErrors): void {
+  const { kind, schema, object } = validated;
+  validateMetadata(validated, errors);
+  kind.rules.always(object, errors);
+  const typeName = storedType(schema, kind);
+  if (typeName !== undefined) checkTypes({ schema, typeName, object }, errors);
+}
+
+function validateMetadata({ kind, object }: Validated, errors: FieldErrors): void {
+  const { namespaced, rules } = kind;
+  const { nameForm, anyFinalizer } = rules;
+  validateMeta(object.metadata, errors, { namespaced, nameForm, anyFinalizer });
+}

@@ -1,0 +1,26 @@
+/** Names, times, addresses, quantities and schedules. */
+export { bytesText, canonicalQuantity } from "./canonical-quantity.js";
+export { type CronTimes, cronTimes, zonedTimeText } from "./cron-times.js";
+export { ageOf, humanDuration } from "./duration.js";
+export { generateName, safeEncode, sliceSuffix } from "./generate-name.js";
+export { type IpFamily, ipFamilyOf, isLoopback, specialIpError } from "./ip-address.js";
+export {
+  type IpAddress,
+  type IpRange,
+  ipText,
+  parseIp,
+  parseRange,
+  rangeHolds,
+  rangeText,
+} from "./ip-range.js";
+export {
+  dnsLabelError,
+  dnsSubdomainError,
+  pathSegmentErrors,
+  qualifiedNameErrors,
+} from "./names.js";
+export { resolvePercent } from "./percent.js";
+export { milliOf, parseQuantity, unitsOf } from "./quantity.js";
+export { removeNodeCommand } from "./remove-node-command.js";
+export { microTimeText, timeText } from "./time-text.js";
+export { compareVersions, preferredVersions } from "./version-order.js";

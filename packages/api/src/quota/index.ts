@@ -1,0 +1,5 @@
+/** Usage that counts against a resource quota. */
+export { counterOf, mayGrow, type QuotaCounter } from "./counter.js";
+export { type Counted, quotaStatus } from "./quota-status.js";
+export { growthOf, partOf, sumOf } from "./resource-list.js";
+export { covers } from "./scopes.js";

@@ -1,0 +1,143 @@
+/**
+ * Computes how much of a quota a pod uses: its requests and limits until it has ended, and then only
+ * the place of a stored object (`count/pods`).
+ */
+import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.js";
+import { findBy } from "../list-search.js";
+import { qosClass } from "../pod-qos.js";
+import { matchesLabels } from "../selectors/label-selector.js";
+import { hasEnded } from "../types/pod-state.js";
+import { podTotals, type ResourceList } from "../types/pod-totals.js";
+import { isExtended, isHugePages } from "../types/resource-name.js";
+import { amountOf } from "../types/resource-requirements.js";
+import type { QuotaCounter } from "./counter.js";
+import { largestOf, sumOf } from "./resource-list.js";
+
+const COMPUTE = ["cpu", "memory", "ephemeral-storage"];
+const NAMES = [
+  "count/pods",
+  "pods",
+  ...COMPUTE.flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
+];
+/** Resources that every container must specify if a quota limits them. Kubernetes requires no others. */
+const MANDATORY = ["cpu", "memory"].flatMap((name) => [name, `requests.${name}`, `limits.${name}`]);
+
+export const POD_COUNTER: QuotaCounter<Pod> = {
+  counts: (name) =>
+    NAMES.includes(name) ||
+    isHugePages(name) ||
+    name.startsWith("requests.hugepages-") ||
+    (name.startsWith("requests.") && isExtended(name.slice("requests.".length))),
+  usageOf: (pod, nowMs) => {
+    if (!pod.spec || hasEnded(pod) || isOverdue(pod, nowMs)) return { "count/pods": "1" };
+    const { overhead = {} } = pod.spec;
+    const limits = podTotals(pod.spec, "limits", held(pod, "limits"));
+    const limitless = Object.keys(overhead).filter((name) => amountOf(limits[name]) === 0n);
+    const ofLimits = Object.entries(overhead).filter(([name]) => !limitless.includes(name));
+    const usage = usageOf(
+      sumOf([podTotals(pod.spec, "requests", held(pod, "requests")), overhead]),
+      sumOf([limits, Object.fromEntries(ofLimits)]),
+    );
+    return { "count/pods": "1", pods: "1", ...usage };
+  },
+  isInScope: ({ scopeName, operator, values }, pod) => {
+    switch (scopeName) {
+      case "Terminating":
+        return hasDeadline(pod);
+      case "NotTerminating":
+        return !hasDeadline(pod);
+      case "BestEffort":
+        return qosClass(pod) === "BestEffort";
+      case "NotBestEffort":
+        return qosClass(pod) !== "BestEffort";
+      case "CrossNamespacePodAffinity":
+        return affinityTerms(pod).some(
+          ({ namespaces = [], namespaceSelector }) => namespaces.length > 0 || namespaceSelector,
+        );
+      case "PriorityClass": {
+        const name = pod.spec?.priorityClassName;
+        const selector = { matchExpressions: [{ key: scopeName, operator, values }] };
+        return matchesLabels(selector, name ? { [scopeName]: name } : {});
+      }
+      default:
+        return false;
+    }
+  },
+  whyUncountable: (names, { spec }) => {
+    if (!spec || Object.keys({ ...spec.resources?.requests, ...spec.resources?.limits }).length > 0)
+      return undefined;
+    const containers = [...spec.containers, ...(spec.initContainers ?? [])];
+    const wanted = MANDATORY.filter((name) => names.includes(name)).toSorted();
+    const missing = wanted.flatMap((name) => {
+      const without = containers.filter(
+        ({ resources }) => !(name in usageOf(resources?.requests, resources?.limits)),
+      );
+      const silent = [...new Set(without.map((one) => one.name))].toSorted();
+      return silent.length > 0 ? `${name} for: ${silent.join(",")}` : [];
+    });
+    return missing.length > 0 ? `must specify ${missing.join("; ")}` : undefined;
+  },
+  // An update of the deadline moves the pod to quotas with another scope.
+  mayGrow: ({ object, before, subresource }) =>
+    subresource === "resize" ||
+    (subresource === undefined &&
+      hasDeadline(object) !== (before !== undefined && hasDeadline(before))),
+};
+
+/** The usage under all names that quotas can have for it. */
+function usageOf(requests: ResourceList = {}, limits: ResourceList = {}): ResourceList {
+  const usage: Record<string, string> = {};
+  for (const [name, text] of Object.entries(requests)) {
+    if (COMPUTE.includes(name) || isHugePages(name)) usage[name] = text;
+    else if (!isExtended(name)) continue;
+    usage[`requests.${name}`] = text;
+  }
+  for (const name of COMPUTE) {
+    const text = limits[name];
+    if (text !== undefined) usage[`limits.${name}`] = text;
+  }
+  return usage;
+}
+
+/**
+ * The resources that a container uses. During a resize, the larger of the requested and the current
+ * values (KEP-1287).
+ */
+function held(
+  { status }: Pod,
+  list: "limits" | "requests",
+): (container: Container) => ResourceList {
+  const { containerStatuses = [], initContainerStatuses = [], conditions = [] } = status ?? {};
+  const isInfeasible = conditions.some(
+    ({ type, reason }) => type === "PodResizePending" && reason === "Infeasible",
+  );
+  return ({ name, resources }) => {
+    const asked = resources?.[list] ?? {};
+    const found =
+      findBy(containerStatuses, "name", name) ?? findBy(initContainerStatuses, "name", name);
+    if (!found?.resources) return asked;
+    const allocated = list === "requests" ? found.allocatedResources : undefined;
+    return largestOf([isInfeasible ? undefined : asked, found.resources[list], allocated]);
+  };
+}
+
+/** Whether a deleted pod should be gone: twice its grace period has passed since the request. */
+function isOverdue({ metadata }: Pod, nowMs: number): boolean {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
+  if (deletionTimestamp === undefined) return false;
+  return nowMs > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000;
+}
+
+function hasDeadline({ spec }: Pod): boolean {
+  return spec?.activeDeadlineSeconds !== undefined;
+}
+
+function affinityTerms({ spec }: Pod): PodAffinityTerm[] {
+  const { podAffinity, podAntiAffinity } = spec?.affinity ?? {};
+  return [podAffinity, podAntiAffinity].flatMap((affinity) => [
+    ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+    ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(
+      ({ podAffinityTerm }) => podAffinityTerm,
+    ),
+  ]);
+}

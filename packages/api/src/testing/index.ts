@@ -1,0 +1,2 @@
+/** Helpers for tests. */
+export { errorsOf } from "./kind-errors.js";

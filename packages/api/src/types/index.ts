@@ -1,0 +1,109 @@
+/** Rules for the types that several kinds share. */
+export { checkNodeAffinity } from "./affinity.js";
+export { completeTypes } from "./built-in-types.js";
+export { aggregatedRules } from "./cluster-role-aggregation.js";
+export { defaultPullPolicy, mayRestartAll } from "./container.js";
+export {
+  capabilityOf,
+  contextOf,
+  type CsiVolume,
+  csiVolumeOf,
+  entriesOf,
+  inlineVolumeOf,
+  isForGroup,
+} from "./csi-volume.js";
+export { REVISION_ANNOTATION, revisionOf } from "./deployment-revision.js";
+export { TRIGGER_TIME, withTriggerTime } from "./endpoints-trigger-time.js";
+export { isHostImage } from "./host-image.js";
+export { HOST_PROCESS_CHECK, HOST_PROCESS_FORBIDDEN, PROCESS_HANDLER } from "./host-processes.js";
+export { MIRROR_ANNOTATION } from "./mirror-pod.js";
+export { normalizeZeroValues } from "./normalize-zero-values.js";
+export {
+  FIX_PREFIX,
+  POD_CHECK_CONDITION,
+  POD_CHECK_PATH,
+  podCheckFailure,
+  type PodCheckResult,
+  type PodCheckStep,
+} from "./pod-check.js";
+export {
+  canBeReserved,
+  CLAIM_FINALIZER,
+  claimNameOf,
+  claimsOfPod,
+  consumerOf,
+  isDoneWithClaims,
+  isMadeFor,
+  isReservedFor,
+} from "./pod-resource-claims.js";
+export {
+  type Availability,
+  hasEnded,
+  isActive,
+  isAvailable,
+  isReady,
+  isTerminating,
+  nextAvailableAtMs,
+  readyText,
+} from "./pod-state.js";
+export { podTotals, type ResourceList } from "./pod-totals.js";
+export { isExtended } from "./resource-name.js";
+export { amountOf } from "./resource-requirements.js";
+export {
+  IDLE_TIMEOUT,
+  ON_DEMAND,
+  parseIdleTimeoutMs,
+  SERVICE_IN_USE,
+  USE_REPORT_MS,
+} from "./scale-to-zero.js";
+export { portsOf } from "./service-ports.js";
+export { classNameOf } from "./storage-class-name.js";
+export { checkSpread } from "./topology-spread.js";
+export {
+  type FileUpdate,
+  parseUpdatedFiles,
+  UPDATED_FILES,
+  updatedFilesText,
+  UPDATES_MAX,
+} from "./updated-files.js";
+export {
+  BIND_COMPLETED,
+  bindingPatch,
+  CLAIM_PROTECTION,
+  findVolume,
+  hasProvisioner,
+  isAllowedOn,
+  isHeldBy,
+  isVolumeReservedFor,
+  isWithinReach,
+  LOCAL_PROVISIONER,
+  nodeOfVolume,
+  NODES_WITHOUT_ROOM,
+  PROVISIONED_BY,
+  SELECTED_NODE,
+  STORAGE_PROVISIONER,
+  VOLUME_PROTECTION,
+  waitsForConsumer,
+} from "./volume-binding.js";
+export { notForPod, volumeClaimName, volumeClaimNames } from "./volume-claims.js";
+export { withoutResizes } from "./volume-expansion-status.js";
+export {
+  BEING_CREATED,
+  BEING_DELETED,
+  BOUND_PROTECTION,
+  CLAIM_AS_SOURCE,
+  CONTENT_PROTECTION,
+  contentNameOf,
+  DEFAULT_CLASS,
+  MANAGED_BY,
+  SECRET_NAME,
+  SECRET_NAMESPACE,
+  SOURCE_PROTECTION,
+} from "./volume-snapshot-names.js";
+export {
+  type AwaitedWorkload,
+  parseWaitFor,
+  WAIT_FOR,
+  type WaitCondition,
+  waitForText,
+} from "./wait-for-annotation.js";

@@ -1,0 +1,6 @@
+/** Field errors, and checks that all kinds share. */
+export { all, type Check, each, fields } from "./checks.js";
+export { FieldErrors } from "./field-errors.js";
+export { withDefaults } from "./type-definition.js";
+export { validateAnnotations } from "./validate-annotations.js";
+export { isStandardFinalizer, validateLabels } from "./validate-meta.js";

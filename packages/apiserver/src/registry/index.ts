@@ -1,0 +1,5 @@
+/** The verbs, for programs that run an API in their own process. */
+export { AuthorizedClient } from "./authorized-client.js";
+export { InProcessClient } from "./in-process-client.js";
+export { Registry } from "./registry.js";
+export { completed, storable, toStored } from "./stored-form.js";

@@ -1,0 +1,17 @@
+/** Objects in the store. */
+export { objectKey, STORE_ROOT } from "./key-path.js";
+export { KUBERNETES_FORMS, type KubernetesFormat } from "./kubernetes-format.js";
+export { KvStorage } from "./kv-storage.js";
+export { MemoryStorage } from "./memory-storage.js";
+export { ObjectCodec } from "./object-codec.js";
+export type {
+  ListRequest,
+  Storage,
+  StorageBatch,
+  StorageChange,
+  StorageCondition,
+  StorageEvent,
+  StorageWatch,
+  Stored,
+  StoredList,
+} from "./storage.js";

@@ -1,0 +1,61 @@
+/** Compares docs/reference/kubernetes.md with the kinds that the server provides. */
+import { readFileSync } from "node:fs";
+import { apiVersionOf, type ServedDefinition } from "@sagong/api";
+import { BUILT_IN_KINDS } from "@sagong/api/kinds";
+import { loadSchema } from "@sagong/api/load-schema";
+import { expect, it } from "vitest";
+
+const PAGE = readFileSync(
+  new URL("../../../docs/reference/kubernetes.md", import.meta.url),
+  "utf8",
+);
+
+it("lists every kind, and whether anything acts on it", () => {
+  const [, section = ""] = PAGE.split("## Kinds\n");
+  const [list = ""] = section.trimStart().split("\n\n");
+  const shown = list
+    .split(/^- /m)
+    .slice(1)
+    .map((entry) => entry.trim().replaceAll(/\s+/g, " "));
+  const kindsOf = (apiVersion: string, isIdle: boolean): string =>
+    BUILT_IN_KINDS.filter(
+      (kind) => apiVersionOf(kind) === apiVersion && unattended(kind) === isIdle,
+    )
+      .map(({ kind }) => kind)
+      .toSorted()
+      .join(", ");
+  const versions = [...new Set(BUILT_IN_KINDS.map(apiVersionOf))].toSorted();
+  const listed = versions.map((version) => {
+    const idle = kindsOf(version, true);
+    return `\`${version}\`: ${kindsOf(version, false)}${idle && `; stored only: ${idle}`}`;
+  });
+  expect(shown).toEqual(listed);
+});
+
+it("may say that nothing of Kubernetes' stable API is missing", () => {
+  const served = new Set(
+    BUILT_IN_KINDS.flatMap((kind) => [
+      pathOf(kind),
+      ...kind.subresources.map(({ name }) => pathOf({ ...kind, subresource: name })),
+    ]),
+  );
+  const stable = loadSchema().facts.resources.filter(({ version }) => /^v\d+$/.test(version));
+  expect(stable.map(pathOf).filter((path) => !served.has(path))).toEqual([]);
+  expect(PAGE).toContain("Nothing of the stable API is missing.");
+});
+
+/** Whether no component acts on the kind. Kinds that only some nodes support do not count. */
+function unattended(kind: ServedDefinition): boolean {
+  return "unattended" in kind && Boolean(kind.unattended) && typeof kind.unattended !== "object";
+}
+
+interface Place {
+  readonly group: string;
+  readonly resource: string;
+  readonly subresource?: string | undefined;
+}
+
+function pathOf({ group, resource, subresource }: Place): string {
+  const whole = subresource === undefined ? resource : `${resource}/${subresource}`;
+  return group === "" ? whole : `${whole}.${group}`;
+}

@@ -1,0 +1,13 @@
+/** Requests to a node's agent. */
+export { type AgentAddress, agentAddress } from "./agent-address.js";
+export { connectToAgent, type NodeClient } from "./connect-to-agent.js";
+export type { KubeletConfiguration } from "./kubelet-configuration.js";
+export { requestAgent } from "./request-agent.js";
+export type {
+  FsStats,
+  InterfaceStats,
+  MachineStats,
+  PodNetworkStats,
+  PodStats,
+  StatsSummary,
+} from "./stats-summary.js";

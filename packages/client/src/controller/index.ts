@@ -1,0 +1,53 @@
+/** Common code of control loops: work queue, leader election and events. */
+export type { ComponentDependencies, RunningComponent } from "./component.js";
+export {
+  type ComponentServer,
+  type ComponentServerDependencies,
+  type ComponentServerOptions,
+  startComponentServer,
+} from "./component-server.js";
+export { type Controller, ControllerContext } from "./controller-context.js";
+export { carryOutClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
+export { dataOf, templateOf } from "./controller-revisions.js";
+export { createMissing, deleteThis } from "./create-and-delete.js";
+export { DelegatedAccess, type DelegatedAccessDependencies } from "./delegated-access.js";
+export { type PreparedComponent, startElectedComponent } from "./elected-component.js";
+export { SliceControl } from "./endpoint-slice-control.js";
+export { EventRecorder, type RecordedEvent } from "./event-recorder.js";
+export {
+  BY_CONTROLLER,
+  BY_LABEL,
+  BY_NAMESPACE,
+  BY_NODE,
+  BY_SERVICE,
+  labelKey,
+  serviceKeyOf,
+} from "./informer-indexes.js";
+export { type ListenAddress, listening, type ListeningServer } from "./listening-server.js";
+export { MutationCache } from "./mutation-cache.js";
+export { ObjectQueue } from "./object-queue.js";
+export {
+  controllerOf,
+  controllerRef,
+  hashText,
+  isGoing,
+  referenceTo,
+  templateHash,
+} from "./owner-reference.js";
+export { patchThis } from "./patch-this.js";
+export { PendingWrites } from "./pending-writes.js";
+export { PodControl, type PodOwners, type WantedPod } from "./pod-control.js";
+export { PublishedService } from "./published-service.js";
+export { RevisionHistory, type Revisions } from "./revision-history.js";
+export { runWithoutElection } from "./run-without-election.js";
+export { selectedPods } from "./selected-pods.js";
+export { type ResourcesChange, ServedResources } from "./served-resources.js";
+export {
+  attachmentName,
+  isAttachable,
+  uniqueVolumeName,
+  type VolumeId,
+} from "./volume-attachment.js";
+export { WorkQueue } from "./work-queue.js";
+export { asBefore, countCollision, writeStatus } from "./write-status.js";
+export { type FlagTexts, ZPages } from "./zpages.js";

@@ -1,0 +1,3 @@
+/** Local copies of resources. */
+export { Informer } from "./informer.js";
+export type { IndexDefinition } from "./object-index.js";

@@ -1,0 +1,56 @@
+/** The cluster's CA, certificates, keys and kubeconfig files. */
+export {
+  BOOTSTRAP_NAMESPACE,
+  BOOTSTRAP_TOKEN_TYPE,
+  bootstrapEndMs,
+  bootstrapSecretName,
+  type BootstrapToken,
+  bootstrapUser,
+  clusterInfoSignature,
+  parseBootstrapToken,
+  usableToken,
+} from "./bootstrap-token.js";
+export { CertificateAuthorities, certificatesIn } from "./certificate-authorities.js";
+export { renewAuthority } from "./certificate-authority.js";
+export {
+  type AlternativeName,
+  type CertificateRequest,
+  readCertificateRequest,
+} from "./certificate-request.js";
+export { followCertificate } from "./follow-certificate.js";
+export {
+  type NamedUid,
+  readToken,
+  type SecretTokenClaims,
+  signToken,
+  type TokenClaims,
+} from "./json-web-token.js";
+export { isMatchingPair, type KeyPair } from "./key-pair-files.js";
+export { KUBECONFIG_CONTEXT, renewKubeconfig, writeKubeconfig } from "./kubeconfig-file.js";
+export { listCertificates, type ListedCertificate } from "./list-certificates.js";
+export { openServiceAccountKey } from "./open-sa-key.js";
+export {
+  type ClusterPki,
+  FRONT_PROXY_NAME,
+  makeStoreCertificates,
+  openFrontProxy,
+  openPki,
+  STORE_CERTIFICATES,
+} from "./pki.js";
+export { renewCertificates } from "./renew-certificates.js";
+export {
+  certificateSerials,
+  followRevocations,
+  REVOCATIONS,
+  revokeCertificates,
+} from "./revocations.js";
+export { createBoxReader, sealBox, type SealedBox } from "./sealed-box.js";
+export { ACCOUNT_NAME, ACCOUNT_UID, signSecretToken, TOKEN_SECRET_TYPE } from "./secret-token.js";
+export {
+  publicKeysIn,
+  type ServiceAccountKey,
+  ServiceAccountKeys,
+} from "./service-account-keys.js";
+export { readSharedKeys, type SharedKeys, writeSharedKeys } from "./shared-keys.js";
+export { signCertificateRequest } from "./sign-certificate-request.js";
+export { writeCertificateRequest } from "./write-certificate-request.js";

@@ -1,2 +1,0 @@
-// Operators, under the name that the published package gives them.
-export * from "@sagong/operator";

@@ -1,0 +1,54 @@
+/** Reads `depends_on` and `links`, which decide the order in which services start. Pure. */
+import type { AwaitedWorkload, WaitCondition } from "@sagong/api/types";
+import { type Fields, unexpected } from "../source/fields.js";
+
+const CONDITIONS: Readonly<Record<string, WaitCondition>> = {
+  service_started: "started",
+  service_healthy: "ready",
+  service_completed_successfully: "complete",
+};
+
+/** For each service: the conditions under which others depend on it. */
+export type Needs = ReadonlyMap<string, ReadonlySet<string>>;
+
+/** The conditions under which other services depend on each service, by name. */
+export function needsOf(services: readonly Fields[]): Needs {
+  const found = new Map<string, Set<string>>();
+  const need = (name: string, condition: string): void => {
+    found.set(name, (found.get(name) ?? new Set()).add(condition));
+  };
+  for (const service of services) {
+    const needed = service.fields("depends_on");
+    for (const name of needed.keys) {
+      const one = needed.fields(name);
+      const condition = one.text("condition") ?? "service_started";
+      one.pass("restart", "required");
+      one.loseRest();
+      if (!Object.hasOwn(CONDITIONS, condition))
+        throw unexpected(one.at("condition"), condition, Object.keys(CONDITIONS).join(", "));
+      need(name, condition);
+    }
+    for (const link of service.texts("links")) need(link.split(":", 1)[0] ?? "", "service_started");
+  }
+  return found;
+}
+
+/**
+ * The workloads that a service waits for. `labels` has the names of all converted services. Skipped
+ * services, such as those of other profiles, are not waited for. This is reported unless they are
+ * optional.
+ */
+export function awaitedWorkloads(
+  service: Fields,
+  labels: ReadonlyMap<string, string>,
+): readonly AwaitedWorkload[] {
+  const needed = service.fields("depends_on");
+  return needed.keys.flatMap((name) => {
+    const label = labels.get(name);
+    const one = needed.fields(name);
+    const condition = CONDITIONS[one.text("condition") ?? "service_started"];
+    if (label === undefined && one.flag("required") !== false)
+      service.remarks.lose(one.path, `${name} is not converted, so nothing waits for it`);
+    return label === undefined || !condition ? [] : [{ name: label, condition }];
+  });
+}

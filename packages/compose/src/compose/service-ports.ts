@@ -1,0 +1,79 @@
+/** Converts `ports` and `expose`. */
+import { parseIp } from "@sagong/api/meta";
+import { unexpected, type Fields } from "../source/fields.js";
+import type { WorkloadPort } from "../workload.js";
+import { entriesOf } from "./canonical-service.js";
+import { longPorts } from "./short-forms.js";
+
+const PROTOCOLS: Readonly<Record<string, WorkloadPort["protocol"]>> = {
+  tcp: "TCP",
+  udp: "UDP",
+  sctp: "SCTP",
+};
+const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
+const MAX_PORT = 65_535;
+
+export function portsOf(service: Fields): readonly WorkloadPort[] {
+  return [
+    ...entriesOf(service, "ports").flatMap(publishedPorts),
+    ...service.texts("expose").flatMap((text, index) => {
+      const path = `${service.at("expose")}[${index}]`;
+      if (text.includes(":")) throw unexpected(path, text, "a port of the container, such as 80");
+      return longPorts(text, path).map(({ target, protocol }): WorkloadPort => ({
+        number: Number(target),
+        protocol: protocolOf(typeof protocol === "string" ? protocol : "tcp", path),
+        isPublic: false,
+      }));
+    }),
+  ];
+}
+
+/** Other services use the container's port; the published port is for access from outside. */
+function publishedPorts(port: Fields): readonly WorkloadPort[] {
+  const number = portNumber(port.text("target") ?? "", port.at("target"));
+  const protocol = protocolOf(port.text("protocol") ?? "tcp", port.path);
+  const published = publishedNumber(port);
+  const host = port.text("host_ip") ?? "";
+  if (host !== "" && host !== "localhost" && !parseIp(host))
+    throw unexpected(port.at("host_ip"), host, "an IP address of this machine");
+  port.pass("mode", "app_protocol");
+  const name = port.text("name");
+  port.loseRest();
+  const onMachine = {
+    ...(published === undefined ? {} : { number: published }),
+    isLoopback: LOOPBACK.test(host),
+  };
+  if (LOOPBACK.test(host)) {
+    port.remarks.note(
+      port.path,
+      `is for this machine only: use kubectl port-forward to reach port ${number}`,
+    );
+    return [{ number, protocol, name, isPublic: false, published: onMachine }];
+  }
+  const own: WorkloadPort = { number, protocol, name, isPublic: true, published: onMachine };
+  if (published === undefined || published === number) return [own];
+  return [own, { number, protocol, servicePort: published, isPublic: true }];
+}
+
+/** The port on this machine. Of a range such as `8000-8010`, the first one is used. */
+function publishedNumber(port: Fields): number | undefined {
+  const text = port.text("published") ?? "";
+  if (text === "") return undefined;
+  const [first = "", last = first, ...more] = text.split("-");
+  const at = port.at("published");
+  if (more.length > 0) throw unexpected(at, text, "a port, or a range such as 8000-8010");
+  portNumber(last, at);
+  return portNumber(first, at);
+}
+
+function portNumber(text: string, path: string): number {
+  const value = /^\d+$/.test(text) ? Number(text) : 0;
+  if (value > 0 && value <= MAX_PORT) return value;
+  throw unexpected(path, text, "a port from 1 to 65535");
+}
+
+function protocolOf(text: string, path: string): WorkloadPort["protocol"] {
+  const protocol = PROTOCOLS[text.toLowerCase()];
+  if (protocol) return protocol;
+  throw unexpected(path, text, "tcp or udp");
+}

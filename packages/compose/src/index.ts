@@ -1,0 +1,9 @@
+/** Converts Compose files and Marathon apps to Kubernetes manifests. */
+export { parseDotenv } from "./compose/dotenv.js";
+export { importFiles } from "./import-files.js";
+export type { ManifestFile } from "./manifests/workloads-to-manifests.js";
+export { parseSourceTree } from "./parse-source-tree.js";
+export { ImportError } from "./source/import-error.js";
+export type { Remark } from "./source/remarks.js";
+export type { SourceFiles } from "./source/source-files.js";
+export type { WatchRule, Workload } from "./workload.js";

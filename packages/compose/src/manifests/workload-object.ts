@@ -1,0 +1,204 @@
+/** Converts a workload to a Deployment, StatefulSet, DaemonSet or Job. Pure. */
+import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
+import type { Job } from "@sagong/api/gen/batch-v1";
+import type { Container, EnvVar, PodTemplateSpec, Probe, Volume } from "@sagong/api/gen/core-v1";
+import { WAIT_FOR, waitForText } from "@sagong/api/types";
+import { ObjectNames } from "../source/object-names.js";
+import type { DataSet, Mount, Storage, Workload } from "../workload.js";
+import { claimTemplate } from "./data-objects.js";
+
+export interface WorkloadNeeds {
+  /** Name of the Secret with its secret variables. */
+  readonly secretName: string;
+  /** Claims that are created from templates of the workload. */
+  readonly ownClaims: readonly Extract<Storage, { readonly kind: "claim" }>[];
+}
+
+export function workloadObject(
+  workload: Workload,
+  needs: WorkloadNeeds,
+): Deployment | StatefulSet | DaemonSet | Job {
+  const { name, runs, replicas = 1, retries, rollout = {} } = workload;
+  const { minReadySeconds, ...steps } = rollout;
+  const metadata = { name };
+  const template = templateOf(workload, needs);
+  if (runs === "once") {
+    return {
+      apiVersion: "batch/v1",
+      kind: "Job",
+      metadata,
+      spec: {
+        ...(retries === undefined ? {} : { backoffLimit: retries }),
+        template: { ...template, spec: { restartPolicy: "OnFailure", ...podOf(template) } },
+      },
+    };
+  }
+  const selector = { matchLabels: { app: name } };
+  const ready = minReadySeconds === undefined ? {} : { minReadySeconds };
+  if (runs === "on-every-node") {
+    return {
+      apiVersion: "apps/v1",
+      kind: "DaemonSet",
+      metadata,
+      spec: { selector, ...ready, template },
+    };
+  }
+  const count = replicas === 1 ? {} : { replicas };
+  if (needs.ownClaims.length > 0) {
+    return {
+      apiVersion: "apps/v1",
+      kind: "StatefulSet",
+      metadata,
+      spec: {
+        serviceName: name,
+        ...count,
+        selector,
+        ...ready,
+        template,
+        volumeClaimTemplates: needs.ownClaims.map((claim) => claimTemplate(claim, false)),
+      },
+    };
+  }
+  const strategy = Object.keys(steps).length > 0 ? { strategy: { rollingUpdate: steps } } : {};
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata,
+    spec: { ...count, selector, ...strategy, ...ready, template },
+  };
+}
+
+function podOf({ spec }: PodTemplateSpec): NonNullable<PodTemplateSpec["spec"]> {
+  return spec ?? { containers: [] };
+}
+
+function templateOf(workload: Workload, needs: WorkloadNeeds): PodTemplateSpec {
+  const { name, labels, pod, mounts, waitsFor = [] } = workload;
+  const annotations = {
+    ...workload.annotations,
+    ...(waitsFor.length > 0 ? { [WAIT_FOR]: waitForText(waitsFor) } : {}),
+  };
+  const names = new ObjectNames();
+  const volumes = new Map<string, Volume>();
+  const volumeMounts = mounts.map(({ path, isReadOnly, subPath, storage }: Mount) => {
+    const volume = volumeOf(storage, names, needs);
+    if (volume.isMade) volumes.set(volume.name, volume.volume);
+    return {
+      name: volume.name,
+      mountPath: path,
+      ...(subPath === undefined ? {} : { subPath }),
+      ...(isReadOnly && storage.kind !== "data" ? { readOnly: true } : {}),
+    };
+  });
+  const container = containerOf(workload, needs);
+  return {
+    metadata: {
+      labels: { app: name, ...labels },
+      ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
+    },
+    spec: {
+      // Clusters set variables such as REDIS_PORT for each Service. Programs may use the same names
+      // with other meanings.
+      enableServiceLinks: false,
+      ...pod,
+      containers: [{ ...container, ...(volumeMounts.length > 0 ? { volumeMounts } : {}) }],
+      ...(volumes.size > 0 ? { volumes: [...volumes.values()] } : {}),
+    },
+  };
+}
+
+interface PodVolume {
+  readonly name: string;
+  readonly volume: Volume;
+  /** Whether a separate claim object is needed, because no claim template creates it. */
+  readonly isMade: boolean;
+}
+
+function volumeOf(storage: Storage, names: ObjectNames, { ownClaims }: WorkloadNeeds): PodVolume {
+  if (storage.kind === "claim") {
+    const name = names.take(storage.name, `claim ${storage.name}`);
+    const volume = { name, persistentVolumeClaim: { claimName: storage.name } };
+    return { name, volume, isMade: !ownClaims.some((claim) => claim.name === storage.name) };
+  }
+  if (storage.kind === "direct") {
+    const name = names.take(storage.name, JSON.stringify(storage));
+    return { name, volume: { name, ...storage.volume }, isMade: true };
+  }
+  const { set, mode } = storage;
+  const name = names.take(set.name, `${set.isSecret} ${set.name} ${mode}`);
+  const settings = { ...(mode === undefined ? {} : { defaultMode: mode }), ...itemsOf(set) };
+  const volume = set.isSecret
+    ? { name, secret: { secretName: set.name, ...settings } }
+    : { name, configMap: { name: set.name, ...settings } };
+  return { name, volume, isMade: true };
+}
+
+/** Maps keys to paths within folders, because keys cannot contain slashes. */
+function itemsOf({
+  entries = {},
+  paths = {},
+}: DataSet): Pick<NonNullable<Volume["configMap"]>, "items"> {
+  if (Object.keys(paths).length === 0) return {};
+  return { items: Object.keys(entries).map((key) => ({ key, path: paths[key] ?? key })) };
+}
+
+function containerOf(workload: Workload, { secretName }: WorkloadNeeds): Container {
+  const { name, container, variables, variableSets, ports } = workload;
+  const { image, imagePullPolicy, command, args, workingDir, resources, readinessProbe, ...rest } =
+    container;
+  const known = new Set([
+    ...variables.map((variable) => variable.name),
+    ...variableSets.flatMap(({ entries = {} }) => Object.keys(entries)),
+  ]);
+  const literal = (text: string): string => withoutReferences(text, known);
+  const env = variables.map(({ isSecret, value, ...variable }): EnvVar => {
+    if (isSecret) {
+      return { ...variable, valueFrom: { secretKeyRef: { name: secretName, key: variable.name } } };
+    }
+    return value === undefined ? variable : { name: variable.name, value: literal(value) };
+  });
+  const numbers = new Map(ports.map((port) => [`${port.number}${port.protocol}`, port]));
+  return {
+    name,
+    ...(image === undefined ? {} : { image }),
+    ...(imagePullPolicy === undefined ? {} : { imagePullPolicy }),
+    ...(command ? { command: command.map(literal) } : {}),
+    ...(args ? { args: args.map(literal) } : {}),
+    ...(workingDir === undefined ? {} : { workingDir }),
+    ...(numbers.size > 0
+      ? {
+          ports: [...numbers.values()].map(({ number, protocol }) => ({
+            containerPort: number,
+            ...(protocol === "TCP" ? {} : { protocol }),
+          })),
+        }
+      : {}),
+    ...(variableSets.length > 0
+      ? {
+          envFrom: variableSets.map((set) =>
+            set.isSecret ? { secretRef: { name: set.name } } : { configMapRef: { name: set.name } },
+          ),
+        }
+      : {}),
+    ...(env.length > 0 ? { env } : {}),
+    ...(resources ? { resources } : {}),
+    ...rest,
+    ...(readinessProbe ? { readinessProbe: literalProbe(readinessProbe, literal) } : {}),
+  };
+}
+
+/** Also escapes variable references in the commands of probes. */
+function literalProbe(probe: Probe, literal: (text: string) => string): Probe {
+  const command = probe.exec?.command?.map(literal);
+  return command ? { ...probe, exec: { command } } : probe;
+}
+
+/**
+ * Escapes dollar signs that Kubernetes would interpret: it substitutes `$(NAME)`, and replaces `$$`
+ * by a single one.
+ */
+function withoutReferences(text: string, names: ReadonlySet<string>): string {
+  return text.replaceAll(/\$\$+|\$(?=\(([^)]*)\))/g, (signs, name?: string) =>
+    signs.length > 1 || (name !== undefined && names.has(name)) ? signs + signs : signs,
+  );
+}

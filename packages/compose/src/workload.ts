@@ -1,0 +1,137 @@
+/**
+ * The intermediate format between the readers for compose files and Marathon apps and the writer of
+ * manifests: programs with their data and network access. Settings of single containers and pods
+ * already have Kubernetes' format.
+ */
+import type { Container, EnvVar, PodSpec, Volume } from "@sagong/api/gen/core-v1";
+import type { AwaitedWorkload } from "@sagong/api/types";
+
+export interface Workload {
+  /** A DNS label, under which other workloads reach it. */
+  readonly name: string;
+  /** Name in the source, which is also used in references there. */
+  readonly sourceName: string;
+  /** Path in the source: `services.web`. */
+  readonly path: string;
+  readonly runs: "always" | "once" | "on-every-node";
+  readonly replicas?: number | undefined;
+  readonly container: ContainerSettings;
+  readonly pod: PodSettings;
+  readonly variables: readonly Variable[];
+  /** Sets of variables. Later ones have priority. */
+  readonly variableSets: readonly DataSet[];
+  readonly ports: readonly WorkloadPort[];
+  /** Whether other workloads may need to reach it, even though no port is known. */
+  readonly isAddressed: boolean;
+  /** Additional names under which it is reached. */
+  readonly otherNames: readonly string[];
+  readonly mounts: readonly Mount[];
+  readonly labels: Readonly<Record<string, string>>;
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly rollout?: Rollout | undefined;
+  /** Number of retries for a workload that runs once. */
+  readonly retries?: number | undefined;
+  readonly routes: readonly Route[];
+  /** Workloads that must have started before its pods do. */
+  readonly waitsFor?: readonly AwaitedWorkload[] | undefined;
+  /** Arguments of `sagong image build` for its image, if the source has a Dockerfile. */
+  readonly buildArguments?: readonly string[] | undefined;
+  /** Reactions to changed files. Only read for `sagong dev`. */
+  readonly watch?: readonly WatchRule[] | undefined;
+}
+
+export const WATCH_ACTIONS = ["rebuild", "restart", "sync", "sync+restart", "sync+exec"] as const;
+
+/** An entry of `develop.watch` in a compose file. */
+export interface WatchRule {
+  readonly action: (typeof WATCH_ACTIONS)[number];
+  /** Absolute path of a file or folder. */
+  readonly path: string;
+  /** Path in the container to which a `sync` action copies. */
+  readonly target?: string | undefined;
+  /** Patterns like in `.dockerignore`, relative to `path`. */
+  readonly ignore: readonly string[];
+  /** Only paths that match one of these patterns count. Empty: all. */
+  readonly include: readonly string[];
+  readonly initialSync: boolean;
+  /** Command of the action `sync+exec`. */
+  readonly exec?: readonly string[] | undefined;
+}
+
+export type ContainerSettings = Omit<
+  Container,
+  "name" | "env" | "envFrom" | "ports" | "volumeMounts"
+>;
+export type PodSettings = Partial<Omit<PodSpec, "containers" | "volumes">>;
+
+export interface Variable extends EnvVar {
+  /** Whether the value belongs into a Secret. */
+  readonly isSecret?: boolean;
+}
+
+export interface WorkloadPort {
+  /** Port of the program. */
+  readonly number: number;
+  readonly protocol: "TCP" | "UDP" | "SCTP";
+  readonly name?: string | undefined;
+  /** Port of the Service. Default: `number`. */
+  readonly servicePort?: number | undefined;
+  /** Whether the port is reachable from outside of the cluster. */
+  readonly isPublic: boolean;
+  /** Port of the machine on which Compose would publish it. */
+  readonly published?: PublishedPort | undefined;
+}
+
+export interface PublishedPort {
+  /** Undefined: any free port. */
+  readonly number?: number | undefined;
+  /** Whether only this machine may reach it. */
+  readonly isLoopback: boolean;
+}
+
+/** An HTTP route from outside, by host and path. */
+export interface Route {
+  readonly host: string;
+  readonly path: string;
+  /** Must be in `ports`. */
+  readonly port: number;
+}
+
+/** Corresponds to `rollingUpdate` of a Deployment. */
+export interface Rollout {
+  readonly maxSurge?: number | string | undefined;
+  readonly maxUnavailable?: number | string | undefined;
+  readonly minReadySeconds?: number | undefined;
+}
+
+export interface Mount {
+  readonly path: string;
+  readonly isReadOnly: boolean;
+  /** Mounts only this file or folder of the storage. */
+  readonly subPath?: string | undefined;
+  readonly storage: Storage;
+}
+
+export type Storage =
+  | {
+      readonly kind: "claim";
+      readonly name: string;
+      readonly size: string;
+      /** Whether the claim already exists and need not be created. */
+      readonly isExternal: boolean;
+      /** Whether each pod has its own claim. */
+      readonly isPerPod?: boolean;
+    }
+  /** A volume that belongs to the pod or to its node. */
+  | { readonly kind: "direct"; readonly name: string; readonly volume: Omit<Volume, "name"> }
+  | { readonly kind: "data"; readonly set: DataSet; readonly mode?: number | undefined };
+
+/** A ConfigMap or a Secret. */
+export interface DataSet {
+  readonly name: string;
+  readonly isSecret: boolean;
+  /** Undefined if the object already exists and need not be created. */
+  readonly entries?: Readonly<Record<string, string | Uint8Array>> | undefined;
+  /** Paths below the mount by key, for files whose key differs from their path. */
+  readonly paths?: Readonly<Record<string, string>> | undefined;
+}

@@ -1,0 +1,128 @@
+import {
+  CONFIG_MAPS,
+  isApiError,
+  type KubeObject,
+  NAMESPACES,
+  type ObjectKey,
+  type Resource,
+  RESOURCE_QUOTAS,
+} from "@sagong/api";
+import { CUSTOM_RESOURCE_DEFINITIONS, isConditionTrue } from "@sagong/api/kinds";
+import { seededRandom, silentLogger } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { type Controller, ControllerContext, EventRecorder } from "@sagong/client/controller";
+import { openDefinition, serveCustomResources } from "@sagong/fixtures/custom-resources";
+import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
+import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { NamespaceController } from "../namespace/reconciler.js";
+import { ResourceQuotaController } from "../resource-quota/reconciler.js";
+import { GarbageCollector } from "./reconciler.js";
+
+const clock = realClock();
+let cluster: MemoryCluster;
+let stopServing: () => Promise<void>;
+let context: ControllerContext;
+let controllers: readonly Controller[];
+let events: EventRecorder;
+
+beforeAll(async () => {
+  cluster = await openMemoryCluster({ clock });
+  stopServing = serveCustomResources(cluster, clock);
+  const { client } = cluster;
+  context = new ControllerContext({
+    client,
+    clock,
+    random: seededRandom(1),
+    logger: silentLogger,
+  });
+  events = new EventRecorder({ component: "test" }, context);
+  controllers = [
+    new GarbageCollector(context, events, await client.resources()),
+    new NamespaceController(context),
+    new ResourceQuotaController(context),
+  ];
+  await context.synced();
+  for (const controller of controllers) controller.start();
+});
+afterAll(async () => {
+  await Promise.all(controllers.map((controller) => controller.close()));
+  await events.close();
+  await context.close();
+  await stopServing();
+  await cluster.close();
+});
+
+/** Retries the check for up to 20 seconds, because a busy machine is slow. */
+function eventually<T>(check: () => Promise<T>): Promise<T> {
+  return vi.waitFor(check, { timeout: 20_000 });
+}
+
+async function define(plural: string, kind: string): Promise<Resource> {
+  const { client } = cluster;
+  await client.create(CUSTOM_RESOURCE_DEFINITIONS, openDefinition(plural, kind));
+  await eventually(async () => {
+    const key = { name: `${plural}.example.com` };
+    const definition = await client.get(CUSTOM_RESOURCE_DEFINITIONS, key);
+    expect(isConditionTrue(definition, "Established")).toBe(true);
+  });
+  return { group: "example.com", version: "v1", resource: plural, kind, namespaced: true };
+}
+
+function goes(resource: Resource, key: ObjectKey): Promise<void> {
+  return eventually(async () => {
+    const error: unknown = await cluster.client.get(resource, key).catch((one: unknown) => one);
+    expect(isApiError(error, "NotFound")).toBe(true);
+  });
+}
+
+const ownedBy = ({ metadata, kind }: KubeObject): KubeObject["metadata"]["ownerReferences"] => [
+  {
+    apiVersion: "example.com/v1",
+    kind: kind ?? "",
+    name: metadata.name ?? "",
+    uid: metadata.uid ?? "",
+  },
+];
+
+it("what a custom resource owns goes with it, also where its definition is deleted", async () => {
+  const { client } = cluster;
+  const owners = await define("owners", "Owner");
+  for (const name of ["a", "b"]) {
+    const key = { namespace: "default", name };
+    const owner = await client.create(owners, { metadata: key });
+    await client.create(CONFIG_MAPS, { metadata: { ...key, ownerReferences: ownedBy(owner) } });
+  }
+  await client.delete(owners, { namespace: "default", name: "a" });
+  await goes(CONFIG_MAPS, { namespace: "default", name: "a" });
+  await client.get(CONFIG_MAPS, { namespace: "default", name: "b" });
+  await client.delete(CUSTOM_RESOURCE_DEFINITIONS, { name: "owners.example.com" });
+  await goes(CONFIG_MAPS, { namespace: "default", name: "b" });
+});
+
+it("a custom resource goes with its owner and with its namespace, and quotas count it", async () => {
+  const { client } = cluster;
+  const parts = await define("parts", "Part");
+  const namespace = "shop";
+  await client.create(NAMESPACES, { metadata: { name: namespace } });
+  const map = await client.create(CONFIG_MAPS, { metadata: { namespace, name: "owner" } });
+  const { name = "", uid = "" } = map.metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
+  await client.create(parts, { metadata: { namespace, name: "owned", ownerReferences } });
+  await client.delete(CONFIG_MAPS, { namespace, name });
+  await goes(parts, { namespace, name: "owned" });
+  await client.create(RESOURCE_QUOTAS, {
+    metadata: { namespace, name: "few" },
+    spec: { hard: { "count/parts.example.com": "1" } },
+  });
+  await eventually(async () => {
+    const { status } = await client.get(RESOURCE_QUOTAS, { namespace, name: "few" });
+    expect(status?.used).toEqual({ "count/parts.example.com": "0" });
+  });
+  await client.create(parts, { metadata: { namespace, name: "one" } });
+  await expect(client.create(parts, { metadata: { namespace, name: "two" } })).rejects.toThrow(
+    "exceeded quota: few, requested: count/parts.example.com=1, used: count/parts.example.com=1",
+  );
+  await client.delete(NAMESPACES, { name: namespace });
+  await goes(parts, { namespace, name: "one" });
+  await goes(NAMESPACES, { name: namespace });
+});

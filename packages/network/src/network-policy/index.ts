@@ -1,0 +1,2 @@
+/** Enforcement of network policies. */
+export { type RunningNetworkPolicies, startNetworkPolicies } from "./start-network-policies.js";

@@ -1,0 +1,44 @@
+/** Container runtimes, and what they need from a machine. */
+export { groupsObstacle, hasUnifiedGroups, listCgroupMounts } from "./cgroups/find-cgroups.js";
+export { readNetworkList } from "./network/cni-config.js";
+export { CNI_BIN_DIRS } from "./network/cni-network.js";
+export { requirePodNetworks } from "./network/requirements.js";
+export { NodeMonitor } from "./oci/monitor/node-monitor.js";
+export { canHaveOwnUsers, hasOverlay, ociObstacle, overlayTrial } from "./oci/requirements.js";
+export { findRunc, findTool, versionIn } from "./oci/runc.js";
+export { type NodeRuntimeDependencies, openNodeRuntime } from "./open-runtime.js";
+export { openProcessRuntime } from "./process/process-runtime.js";
+export { hostSecrets } from "./process/view/host-secrets.js";
+export { canOwnFiles } from "./process/view/own-files.js";
+export {
+  clusterNamespaceEntrance,
+  entranceOfProcess,
+  findLeftContainers,
+  hasComponentsLeft,
+  hasGroupsWithoutRoot,
+  hasManyIds,
+  newUserNamespace,
+  userNamespaceEntrance,
+  userNamespaceObstacle,
+} from "./rootless/entrance.js";
+export { readHostUser } from "./rootless/host-user.js";
+export {
+  examineTun,
+  obstaclesText,
+  type RootlessObstacle,
+  rootlessObstacles,
+} from "./rootless/rootless-obstacles.js";
+export {
+  type ContainerConfig,
+  type ContainerRuntime,
+  type ContainerState,
+  type PodSandboxConfig,
+  RuntimeError,
+} from "./runtime.js";
+export {
+  HOST_PROCESS_POLICIES,
+  type HostProcessPolicy,
+  RUNTIME_KINDS,
+  type RuntimeKind,
+  type WantedRuntime,
+} from "./runtime-kind.js";

@@ -1,0 +1,2 @@
+/** Helpers for tests. */
+export { missingForImages, writeShellRoot } from "../agent/runtime/oci/testing/shell-image.js";

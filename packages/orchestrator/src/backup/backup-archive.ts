@@ -1,0 +1,122 @@
+/**
+ * The backup of a control plane: one tar archive with everything that new machines need.
+ *
+ *   cluster.json   the record of the machine's data folder: network, API server flags
+ *   pki/…          the keys that all machines of the control plane share
+ *   snapshot.db    the store, in the format of `etcdctl snapshot save`
+ *
+ * The archive gives full control of the cluster, so only its owner can read the file.
+ */
+import { createReadStream } from "node:fs";
+import { open, rename, rm, stat, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { errorText } from "@sagong/base";
+import { syncFolder } from "@sagong/base/real";
+import type { SharedKeys } from "@sagong/client/pki";
+import { readTar, TAR_END, tarHeader, type TarItem, tarPadding } from "@sagong/node/images";
+import { type ClusterRecord, parseRecord } from "../layout/cluster-record.js";
+import { ClusterError } from "../layout/options.js";
+
+export interface BackupContents {
+  readonly record: ClusterRecord;
+  readonly keys: SharedKeys;
+}
+
+const RECORD = "cluster.json";
+const KEYS = "pki/";
+const SNAPSHOT = "snapshot.db";
+const OWNER_ONLY = 0o600;
+/** Maximum size of a record or key. */
+const TEXT_BYTES_MAX = 1024 * 1024;
+
+/** Resolves with the size in bytes when the archive is on disk. Until then it is named `<path>.part`. */
+export async function writeArchive(
+  path: string,
+  { record, keys }: BackupContents,
+  snapshotPath: string,
+): Promise<number> {
+  const part = `${path}.part`;
+  await rm(part, { force: true });
+  const file = await open(part, "wx", OWNER_ONLY);
+  try {
+    const texts = {
+      [RECORD]: `${JSON.stringify(record)}\n`,
+      ...Object.fromEntries(Object.entries(keys).map(([name, key]) => [`${KEYS}${name}`, key])),
+    };
+    await writeFile(file, archiveOf(texts, snapshotPath));
+    await file.sync();
+    const { size } = await file.stat();
+    await file.close();
+    await rename(part, path);
+    await syncFolder(dirname(path));
+    return size;
+  } catch (error) {
+    await file.close().catch(() => {}); // The first error has the reason.
+    await rm(part, { force: true });
+    throw error;
+  }
+}
+
+/**
+ * Reads the whole archive. With `snapshotPath`, writes the snapshot there. Rejects with
+ * `ClusterError` if the file is not a complete backup.
+ */
+export async function readArchive(path: string, snapshotPath?: string): Promise<BackupContents> {
+  let record: ClusterRecord | undefined;
+  let hasSnapshot = false;
+  const keys: Record<string, string> = {};
+  try {
+    for await (const item of readTar(createReadStream(path))) {
+      const { name } = item.entry;
+      if (name === RECORD) record = recordOf(await textOf(item));
+      else if (name.startsWith(KEYS)) keys[name.slice(KEYS.length)] = await textOf(item);
+      else if (name === SNAPSHOT) {
+        hasSnapshot = true;
+        if (snapshotPath !== undefined) {
+          await rm(snapshotPath, { force: true });
+          await writeFile(snapshotPath, item.content, { mode: OWNER_ONLY, flag: "wx" });
+        }
+      }
+    }
+    if (record && hasSnapshot) return { record, keys };
+    throw new Error(`it contains no ${record ? SNAPSHOT : RECORD}`);
+  } catch (error) {
+    throw new ClusterError(
+      `Cannot restore ${path}: ${errorText(error)}; expected a file of \`sagong backup save\``,
+      { cause: error },
+    );
+  }
+}
+
+async function* archiveOf(
+  texts: Readonly<Record<string, string>>,
+  snapshotPath: string,
+): AsyncGenerator<Uint8Array> {
+  for (const [name, content] of Object.entries(texts)) {
+    const bytes = Buffer.from(content);
+    yield Buffer.concat([headerOf(name, bytes.length), bytes, tarPadding(bytes.length)]);
+  }
+  const { size } = await stat(snapshotPath);
+  yield headerOf(SNAPSHOT, size);
+  yield* createReadStream(snapshotPath) as AsyncIterable<Uint8Array>; // No encoding is set.
+  yield Buffer.concat([tarPadding(size), TAR_END]);
+}
+
+function headerOf(name: string, size: number): Uint8Array {
+  return tarHeader({ name, type: "file", size, mode: OWNER_ONLY });
+}
+
+async function textOf({ entry: { name, size }, content }: TarItem): Promise<string> {
+  if (size <= TEXT_BYTES_MAX) return await text(Readable.from(content));
+  throw new Error(`${name} has ${size} bytes, expected at most ${TEXT_BYTES_MAX}`);
+}
+
+function recordOf(content: string): ClusterRecord {
+  const record = parseRecord(content);
+  if (record) return record;
+  const { format } = JSON.parse(content) as { readonly format?: unknown };
+  if (format === 1) throw new Error(`${RECORD} is damaged`);
+  throw new Error(`its format is ${String(format)}, expected 1: a newer version wrote it`);
+}

@@ -1,0 +1,171 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { PersistentVolume } from "@sagong/api/gen/core-v1";
+import { LOCAL_PROVISIONER, PROVISIONED_BY } from "@sagong/api/types";
+import { ObjectCodec } from "@sagong/apiserver/storage";
+import type { StoreContents } from "@sagong/kv/backup";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { OwnVolumes } from "./own-volumes.js";
+
+const ROOT = "/registry/persistentvolumes/";
+const codec = new ObjectCodec();
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-volumes-"));
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+const nodeFolder = (cluster: string, node = "node-1"): string => join(dir, cluster, node);
+const open = (cluster: string): OwnVolumes =>
+  new OwnVolumes((node) => (node.startsWith("node-") ? nodeFolder(cluster, node) : undefined));
+
+/** A volume that a node of the cluster in the folder `first` has created for the claim `default/<claim>`. */
+function volumeOf(claim: string, node = "node-1"): PersistentVolume {
+  const name = `pvc-${claim}`;
+  const onNode = { key: "metadata.name", operator: "In", values: [node] };
+  return {
+    metadata: { name, annotations: { [PROVISIONED_BY]: LOCAL_PROVISIONER } },
+    spec: {
+      claimRef: { namespace: "default", name: claim },
+      local: { path: join(nodeFolder("first", node), "volumes", name) },
+      nodeAffinity: { required: { nodeSelectorTerms: [{ matchFields: [onNode] }] } },
+    },
+  };
+}
+
+function fill(volume: PersistentVolume, content: string): void {
+  const path = volume.spec?.local?.path ?? "";
+  mkdirSync(path, { recursive: true });
+  writeFileSync(join(path, "file"), content);
+}
+
+type Write = readonly [key: string, value: Uint8Array];
+const written = (volume: PersistentVolume): Write => {
+  const key = `${ROOT}${volume.metadata.name}`;
+  return [key, codec.encode(key, volume)];
+};
+
+function contentsOf(writes: readonly Write[]): StoreContents {
+  return {
+    compactRevision: 0,
+    *versions() {
+      for (const [i, [key, value]] of writes.entries()) {
+        const modRevision = i + 2;
+        const version = value.length === 0 ? 0 : 1;
+        yield {
+          sub: 0,
+          version: { key, value, modRevision, createRevision: modRevision, version, lease: 0n },
+        };
+      }
+      return writes.length + 1;
+    },
+    leases: () => [],
+    users: () => [],
+    roles: () => [],
+    authState: () => undefined,
+  };
+}
+
+/** The last volumes in the restored store, by name. */
+function restored(volumes: OwnVolumes, writes: readonly Write[]): Map<string, PersistentVolume> {
+  const found = new Map<string, PersistentVolume>();
+  for (const { version } of volumes.of(contentsOf(writes)).versions()) {
+    if (version.value.length === 0) continue;
+    const volume = codec.decode(version.key, version.value) as PersistentVolume; // Only volumes are written here.
+    found.set(volume.metadata.name ?? "", volume);
+  }
+  return found;
+}
+
+it("a copy of a cluster gets empty folders of its own, and says where the files are", async () => {
+  const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
+  fill(data, "original");
+  const volumes = open("second");
+  const found = restored(volumes, [written(data), written(logs)]);
+  const path = join(nodeFolder("second"), "volumes", "pvc-data");
+  expect(found.get("pvc-data")).toEqual({ ...data, spec: { ...data.spec, local: { path } } });
+  expect(found.get("pvc-logs")?.spec?.local?.path).toBe(
+    join(nodeFolder("second", "node-2"), "volumes", "pvc-logs"),
+  );
+  expect(await volumes.makeMissing()).toEqual([
+    "These claims begin empty, because a backup contains no files of volumes: default/data, default/logs.",
+    `Their former files can be copied: from ${nodeFolder("first")}/volumes to ${nodeFolder("second")}/volumes.`,
+  ]);
+  expect(existsSync(join(path, "file"))).toBe(false);
+  expect(statSync(path).mode & 0o777).toBe(0o777);
+  expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("original");
+});
+
+it("a cluster that is restored into the folder with its volumes keeps their files", async () => {
+  const data = volumeOf("data");
+  fill(data, "kept");
+  const volumes = open("first");
+  expect(restored(volumes, [written(data)]).get("pvc-data")).toEqual(data);
+  expect(await volumes.makeMissing()).toEqual([]);
+  expect(readFileSync(join(data.spec?.local?.path ?? "", "file"), "utf8")).toBe("kept");
+});
+
+it("a volume keeps its path if the restore reaches the cluster's folder through a link", async () => {
+  const data = volumeOf("data");
+  mkdirSync(join(dir, "first"));
+  symlinkSync(join(dir, "first"), join(dir, "link"));
+  const volumes = open("link");
+  expect(restored(volumes, [written(data)]).get("pvc-data")).toEqual(data);
+  await volumes.makeMissing();
+  expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
+});
+
+it("a lost folder is made again, without a place to copy from", async () => {
+  const data = volumeOf("data");
+  const volumes = open("first");
+  restored(volumes, [written(data)]);
+  expect(await volumes.makeMissing()).toEqual([
+    "These claims begin empty, because a backup contains no files of volumes: default/data.",
+  ]);
+  expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
+});
+
+it("volumes of users and of other machines stay as they are", async () => {
+  const data = volumeOf("data");
+  const others: PersistentVolume[] = [
+    { ...data, metadata: { name: "pvc-mine" } },
+    { ...data, spec: { ...data.spec, local: { path: "/srv/node-1/other/pvc-data" } } },
+    { metadata: { name: "pvc-nfs" }, spec: { nfs: { server: "nas", path: "/srv" } } },
+    volumeOf("elsewhere", "machine-b"),
+  ];
+  for (const volume of others) {
+    const volumes = open("second");
+    const [found] = restored(volumes, [written(volume)]).values();
+    expect(found).toEqual(volume);
+    expect(await volumes.makeMissing()).toEqual([]);
+  }
+  expect(existsSync(join(dir, "second"))).toBe(false);
+});
+
+it("a volume that was deleted before the backup gets no folder", async () => {
+  const write = written(volumeOf("data"));
+  const volumes = open("second");
+  restored(volumes, [write, [write[0], new Uint8Array()]]);
+  expect(await volumes.makeMissing()).toEqual([]);
+});
+
+it("says which volumes it cannot read, because they are encrypted", async () => {
+  const volumes = open("second");
+  const value = Buffer.from("k8s:enc:aesgcm:v1:key1:…");
+  const contents = volumes.of(contentsOf([[`${ROOT}pvc-data`, value]]));
+  expect([...contents.versions()].map(({ version }) => version.value)).toEqual([value]);
+  const [sentence] = await volumes.makeMissing();
+  expect(sentence).toContain("pvc-data");
+  expect(sentence).toContain("it is encrypted");
+});

@@ -1,0 +1,148 @@
+/**
+ * Volumes of a restored cluster. The volume that a node creates for a claim is a folder in the
+ * node's own data folder, and its PersistentVolume contains the path. After a restore into another
+ * folder, this path would lead to the files of the original cluster, which may still run.
+ *
+ * Such volumes move to the folder of the restored cluster before its first start. Files that are
+ * already there stay; otherwise the volume begins empty. All other volumes stay unchanged.
+ */
+import { existsSync, realpathSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import type { PersistentVolume } from "@sagong/api/gen/core-v1";
+import { loadSchema } from "@sagong/api/load-schema";
+import { LOCAL_PROVISIONER, nodeOfVolume, PROVISIONED_BY } from "@sagong/api/types";
+import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
+import { errorText } from "@sagong/base";
+import type { FoundVersion, StoreContents } from "@sagong/kv/backup";
+import { makeVolumeFolder, volumeFolder } from "@sagong/node";
+
+const VOLUMES = `${STORE_ROOT}/persistentvolumes/`;
+/** Maximum number of names in a sentence. */
+const NAMES_MAX = 10;
+
+interface OwnVolume {
+  readonly claim: string;
+  /** Path in the backup. */
+  readonly from: string;
+  readonly to: string;
+}
+
+export class OwnVolumes {
+  readonly #folderOfNode: (nodeName: string) => string | undefined;
+  readonly #codec = new ObjectCodec({ schema: loadSchema() });
+  /** By the key of the PersistentVolume. */
+  readonly #volumes = new Map<string, OwnVolume>();
+  /** Reasons by the name of the volume. */
+  readonly #unreadable = new Map<string, string>();
+
+  /** `folderOfNode` returns the data folder of a node; undefined if the cluster's folder does not contain it. */
+  constructor(folderOfNode: (nodeName: string) => string | undefined) {
+    this.#folderOfNode = folderOfNode;
+  }
+
+  /** The contents of a backup, with the paths in the restored cluster. */
+  of(contents: StoreContents): StoreContents {
+    return {
+      compactRevision: contents.compactRevision,
+      versions: () => this.#moved(contents.versions()),
+      leases: () => contents.leases(),
+      users: () => contents.users(),
+      roles: () => contents.roles(),
+      authState: () => contents.authState(),
+    };
+  }
+
+  /**
+   * Creates the folders that do not exist, after all versions have been read. Resolves with
+   * sentences for the user about the volumes that begin empty.
+   */
+  async makeMissing(): Promise<readonly string[]> {
+    const empty = [...this.#volumes.values()].filter(({ to }) => !existsSync(to));
+    for (const { to } of empty) await makeVolumeFolder(to);
+    const places = empty
+      .filter(({ from, to }) => from !== to && existsSync(from))
+      .map(({ from, to }) => `from ${dirname(from)} to ${dirname(to)}`);
+    const sentences: string[] = [];
+    if (empty.length > 0) {
+      const claims = listed(empty.map(({ claim }) => claim).toSorted());
+      sentences.push(
+        `These claims begin empty, because a backup contains no files of volumes: ${claims}.`,
+      );
+    }
+    if (places.length > 0)
+      sentences.push(`Their former files can be copied: ${listed([...new Set(places)])}.`);
+    const [why] = this.#unreadable.values();
+    if (why !== undefined) {
+      const names = listed([...this.#unreadable.keys()]);
+      sentences.push(
+        `These volumes keep their paths, which may lead to the original cluster's files: ${names} (${why}).`,
+      );
+    }
+    return sentences;
+  }
+
+  *#moved(versions: Generator<FoundVersion, number>): Generator<FoundVersion, number> {
+    let next = versions.next();
+    for (; !next.done; next = versions.next()) {
+      const { version } = next.value;
+      if (!version.key.startsWith(VOLUMES)) yield next.value;
+      else yield { ...next.value, version: { ...version, value: this.#move(version) } };
+    }
+    return next.value;
+  }
+
+  /** Returns the new value of a PersistentVolume. */
+  #move({ key, value }: FoundVersion["version"]): Uint8Array {
+    const name = key.slice(VOLUMES.length);
+    const path = key.slice(STORE_ROOT.length);
+    // Only the last version counts.
+    this.#volumes.delete(key);
+    this.#unreadable.delete(name);
+    if (value.length === 0) return value; // A deletion.
+    let volume: PersistentVolume;
+    try {
+      volume = this.#codec.decode(path, value) as PersistentVolume; // The key guarantees the kind.
+    } catch (error) {
+      this.#unreadable.set(name, errorText(error));
+      return value;
+    }
+    const moved = this.#ownVolume(volume);
+    if (!moved) return value;
+    this.#volumes.set(key, moved);
+    if (moved.from === moved.to) return value;
+    const local = { ...volume.spec?.local, path: moved.to };
+    const wanted: PersistentVolume = { ...volume, spec: { ...volume.spec, local } };
+    return this.#codec.encode(path, wanted);
+  }
+
+  /** Undefined if no node of this cluster has created the volume. */
+  #ownVolume(volume: PersistentVolume): OwnVolume | undefined {
+    const { metadata, spec } = volume;
+    const { name = "", annotations } = metadata;
+    const folder = this.#folderOfNode(nodeOfVolume(volume) ?? "");
+    const [from, to] = [spec?.local?.path, folder && volumeFolder(folder, name)];
+    if (annotations?.[PROVISIONED_BY] !== LOCAL_PROVISIONER || !folder || !from || !to)
+      return undefined;
+    // A node that joined with a data folder of its own may have the same name.
+    if (!from.endsWith(join("/", basename(folder), "volumes", name))) return undefined;
+    const { namespace = "", name: claim = "" } = spec?.claimRef ?? {};
+    const isHere = isSameFolder(clusterFolder(from), dirname(folder));
+    return { claim: `${namespace}/${claim}`, from, to: isHere ? from : to };
+  }
+}
+
+/** The cluster's folder of a volume's path: `<folder>/<node>/volumes/<name>`. */
+function clusterFolder(path: string): string {
+  return dirname(dirname(dirname(path)));
+}
+
+/** Whether both paths lead to one folder, for example through a symbolic link. */
+function isSameFolder(a: string, b: string): boolean {
+  return existsSync(a) && existsSync(b) && realpathSync(a) === realpathSync(b);
+}
+
+function listed(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX;
+  const shown = names.slice(0, NAMES_MAX).join(", ");
+  return more > 0 ? `${shown} and ${more} more` : shown;
+}

@@ -1,2 +1,0 @@
-// Clients of any API server.
-export * from "@sagong/client";

@@ -1,0 +1,132 @@
+/** A client for the objects of one kind. Objects are identified by name; the namespace is optional. */
+import type { KubeObject, ObjectKey, Resource } from "@sagong/api";
+import type { Clock } from "@sagong/base";
+import type { DeleteOptions, ObjectClient, PatchType } from "@sagong/client";
+import {
+  followObjects,
+  type InformerOptions,
+  type LiveObjects,
+  type Selection,
+} from "./informer.js";
+
+/** Options of every call on one object. */
+export interface ObjectOptions {
+  /** Default: the client's namespace. */
+  readonly namespace?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Options of calls that write an object. */
+export interface ObjectWriteOptions extends ObjectOptions {
+  /** Writes only this subresource: `status` or `scale`. */
+  readonly subresource?: string | undefined;
+  /** Only checks the change, without writing it. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** Options of `patch()`. */
+export interface ObjectPatchOptions extends ObjectWriteOptions {
+  /** Default: `strategic-merge`, like `kubectl patch`. Custom resources need `merge`. */
+  readonly type?: PatchType | undefined;
+}
+
+/** Options of `delete()`. */
+export interface ObjectDeleteOptions extends ObjectOptions {
+  readonly gracePeriodSeconds?: number | undefined;
+  readonly propagationPolicy?: DeleteOptions["propagationPolicy"];
+}
+
+/**
+ * Reads and writes objects of one kind. If the server refuses a call, it rejects with `ApiError`,
+ * whose `reason` is that of Kubernetes: `NotFound`, `Conflict`, `Invalid` …
+ */
+export interface ResourceClient<T extends KubeObject> {
+  /** Rejects with `NotFound` if the object does not exist. */
+  get(name: string, options?: ObjectOptions): Promise<T>;
+  /** Lists all objects, or those that the options select. */
+  list(options?: Selection & { readonly signal?: AbortSignal }): Promise<readonly T[]>;
+  /** Resolves with the created object, including the defaults that the server added. */
+  create(object: T, options?: Omit<ObjectWriteOptions, "subresource">): Promise<T>;
+  /** Replaces the object. Rejects with `Conflict` if it was changed since it was read. */
+  update(object: T, options?: ObjectWriteOptions): Promise<T>;
+  /** Changes some fields: `patch("web", { spec: { replicas: 3 } })`. */
+  patch(name: string, patch: object, options?: ObjectPatchOptions): Promise<T>;
+  /** Resolves when the deletion is accepted. A pod may need more time to end. */
+  delete(name: string, options?: ObjectDeleteOptions): Promise<void>;
+  /** Creates a local copy of the objects that follows all changes. */
+  informer(options?: InformerOptions): Promise<LiveObjects<T>>;
+}
+
+export interface ResourceClientDependencies {
+  readonly client: ObjectClient;
+  readonly clock: Clock;
+  readonly namespace: string;
+}
+
+export class TypedResourceClient<T extends KubeObject> implements ResourceClient<T> {
+  readonly #resource: Resource<T>;
+  readonly #dependencies: ResourceClientDependencies;
+
+  constructor(resource: Resource<T>, dependencies: ResourceClientDependencies) {
+    this.#resource = resource;
+    this.#dependencies = dependencies;
+  }
+
+  get(name: string, { namespace, signal }: ObjectOptions = {}): Promise<T> {
+    return this.#client.get(this.#resource, this.#key(name, namespace), { signal });
+  }
+
+  async list(options: Selection & { readonly signal?: AbortSignal } = {}): Promise<readonly T[]> {
+    return (await this.#client.list(this.#resource, this.#selected(options))).items;
+  }
+
+  create(object: T, { namespace, ...options }: ObjectWriteOptions = {}): Promise<T> {
+    return this.#client.create(this.#resource, this.#placed(object, namespace), options);
+  }
+
+  update(object: T, { namespace, ...options }: ObjectWriteOptions = {}): Promise<T> {
+    return this.#client.update(this.#resource, this.#placed(object, namespace), options);
+  }
+
+  patch(
+    name: string,
+    patch: object,
+    { namespace, type = "strategic-merge", ...options }: ObjectPatchOptions = {},
+  ): Promise<T> {
+    const key = this.#key(name, namespace);
+    return this.#client.patch(this.#resource, key, patch, { type, ...options });
+  }
+
+  delete(name: string, { namespace, ...options }: ObjectDeleteOptions = {}): Promise<void> {
+    return this.#client.delete(this.#resource, this.#key(name, namespace), options);
+  }
+
+  informer(options: InformerOptions = {}): Promise<LiveObjects<T>> {
+    return followObjects(this.#resource, this.#selected(options), this.#dependencies);
+  }
+
+  get #client(): ObjectClient {
+    return this.#dependencies.client;
+  }
+
+  #place(namespace: string | undefined): string | undefined {
+    return this.#resource.namespaced ? (namespace ?? this.#dependencies.namespace) : undefined;
+  }
+
+  #key(name: string, namespace: string | undefined): ObjectKey {
+    return { name, namespace: this.#place(namespace) };
+  }
+
+  #selected<O extends Selection>(options: O): O {
+    return { ...options, namespace: this.#place(options.namespace) };
+  }
+
+  /** Sets the namespace: from the call's options, else from the object, else from the client. */
+  #placed(object: T, namespace: string | undefined): T {
+    const { metadata } = object;
+    return {
+      ...object,
+      metadata: { ...metadata, namespace: this.#place(namespace ?? metadata.namespace) },
+    };
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Chooses where a cluster in this process lives. Either in a permanent folder with fixed ports, or
+ * in a temporary folder with ports and pod addresses that the system chooses.
+ */
+import { resolve } from "node:path";
+import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";
+import type { Controller } from "@sagong/operator";
+import { DEFAULT_TRANSPORT } from "@sagong/rpc";
+import { type OptionNames, unknownOption } from "./known-options.js";
+import { claimDataDir } from "./layout/claim-data-dir.js";
+import { claimPodRange } from "./layout/claim-pod-range.js";
+import { recordedMembers, recordedNetwork, recordedNodes } from "./layout/cluster-record.js";
+import { writeEnvironmentFile } from "./layout/environment-file.js";
+import { type ClusterLayout, clusterLayout, passingLayout } from "./layout/layout.js";
+import { hasRun } from "./layout/lost-members.js";
+import type { NetworkRecord } from "./layout/network.js";
+import { checkClusterOptions, ClusterError } from "./layout/options.js";
+import { imageObstacle } from "./run/node-namespaces.js";
+import { openGuardedFolder } from "./testing/guarded-folder.js";
+
+/** Options of `startCluster()`. */
+export interface ClusterSettings {
+  /** Folder for the cluster's data. Default: data is not kept, and the system chooses the ports. */
+  readonly dataDir?: string;
+  /** Number of store members: 1, 3 or 5. Default: as in the existing folder, else 1. */
+  readonly members?: number;
+  /** Number of nodes. Default: as at the folder's last start, else 1. */
+  readonly nodes?: number;
+  /** Added to every port. Only for a cluster with a `dataDir`. */
+  readonly portOffset?: number;
+  /** Whether store members that have lost their folder get their data back from the other members. */
+  readonly refillMembers?: boolean;
+  /**
+   * Whether services work: at their own addresses, as node ports on localhost, and as load
+   * balancers. Default: only pods are reachable, at their own addresses.
+   */
+  readonly services?: boolean;
+  /**
+   * API versions and resources to serve, in the format of kube-apiserver's --runtime-config, for
+   * example `api/beta=true`. Default: stable versions only.
+   */
+  readonly runtimeConfig?: string;
+  /**
+   * `images`: pods run from their images, which needs Linux, root and runc. Default: `processes`, so
+   * that containers run their commands as processes of this machine.
+   */
+  readonly containers?: "images" | "processes";
+  /**
+   * `never`: no pod runs as processes of this machine, not even with the image `host`. Needs
+   * `containers: "images"`. Default: `allow`.
+   */
+  readonly hostProcesses?: "allow" | "never";
+  /**
+   * Controllers to install and run in this process, with the rights that `sagong operator manifests` grants. Their kinds
+   * are served when the cluster has started.
+   */
+  readonly controllers?: readonly Controller[];
+}
+
+const SETTINGS: OptionNames<ClusterSettings> = {
+  dataDir: true,
+  members: true,
+  nodes: true,
+  portOffset: true,
+  refillMembers: true,
+  services: true,
+  runtimeConfig: true,
+  containers: true,
+  hostProcesses: true,
+  controllers: true,
+};
+
+export interface ClusterLocation {
+  readonly layout: ClusterLayout;
+  /** Releases the folder and addresses. Call it when nothing uses them any more. */
+  leave(): Promise<void>;
+}
+
+/** Rejects with `ClusterError` naming the setting, its value and what was expected. */
+export async function takePlace(
+  settings: ClusterSettings,
+  env: { readonly PATH?: string | undefined },
+): Promise<ClusterLocation> {
+  const unknown = unknownOption(settings, SETTINGS);
+  if (unknown !== undefined) throw new ClusterError(`Cannot start a cluster: ${unknown}`);
+  const { dataDir, containers = "processes", hostProcesses = "allow" } = settings;
+  if (!HOST_PROCESS_POLICIES.includes(hostProcesses))
+    throw new ClusterError(`--host-processes ${hostProcesses}: expected allow or never`);
+  if (hostProcesses === "never" && containers !== "images")
+    throw new ClusterError('--host-processes never: expected containers: "images" as well');
+  const why = containers === "images" ? imageObstacle({ isSingle: true }) : undefined;
+  if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
+  return dataDir === undefined
+    ? passingPlace(settings, env)
+    : keptPlace(resolve(dataDir), settings);
+}
+
+async function keptPlace(
+  dataDir: string,
+  {
+    members = recordedMembers(dataDir) ?? 1,
+    nodes = recordedNodes(dataDir) ?? 1,
+    portOffset = 0,
+    refillMembers,
+    runtimeConfig,
+    services = false,
+    containers,
+    hostProcesses,
+  }: ClusterSettings,
+): Promise<ClusterLocation> {
+  const transport = DEFAULT_TRANSPORT;
+  const containerRuntime: WantedRuntime =
+    containers === "images"
+      ? { kind: "oci", hostProcesses }
+      : { kind: "auto", prefersProcesses: true };
+  const options = {
+    dataDir,
+    members,
+    nodes,
+    portOffset,
+    refillMembers,
+    runtimeConfig,
+    single: true,
+    transport,
+    proxyMode: services ? "userspace" : "none",
+    containerRuntime,
+  } as const;
+  checkClusterOptions(options);
+  const release = await claimDataDir(options);
+  const found = { network: recordedNetwork(dataDir), hasRun: hasRun(dataDir) };
+  const layout = clusterLayout({ ...options, ...found });
+  writeEnvironmentFile(layout);
+  return { layout, leave: async () => release() };
+}
+
+async function passingPlace(
+  {
+    members = 1,
+    nodes = 1,
+    portOffset,
+    runtimeConfig,
+    services = false,
+    containers,
+    hostProcesses,
+  }: ClusterSettings,
+  env: { readonly PATH?: string | undefined },
+): Promise<ClusterLocation> {
+  if (members !== 1) {
+    throw new ClusterError(`--members ${members}: expected 1 without --data-dir`);
+  }
+  if (portOffset !== undefined) {
+    throw new ClusterError(
+      `--port-offset ${portOffset}: expected --data-dir as well; without it, the system chooses the ports`,
+    );
+  }
+  checkClusterOptions({ members, nodes, portOffset: 0, runtimeConfig });
+  const taken: (() => Promise<void>)[] = [];
+  // Pod addresses are released last, when no pod uses them any more.
+  const leave = async (): Promise<void> => {
+    for (const release of taken.toReversed()) await release();
+  };
+  try {
+    const claim = async (): Promise<string> => {
+      const range = await claimPodRange();
+      taken.push(() => range.release());
+      return range.cidr;
+    };
+    const podCidrs: string[] = [];
+    for (let i = 0; i < nodes; i++) podCidrs.push(await claim());
+    const network: NetworkRecord | undefined = services
+      ? { kind: "host", serviceIps: await claim(), loadBalancerIps: await claim() }
+      : undefined;
+    const folder = await openGuardedFolder(env);
+    taken.push(() => folder.remove());
+    // Tests must behave the same everywhere, and need an image registry only if they ask for images.
+    const kind = containers === "images" ? "oci" : "process";
+    const options = {
+      podCidrs,
+      runtimeConfig,
+      network,
+      containerRuntime: { kind, hostProcesses },
+    } as const;
+    return { layout: passingLayout(folder.path, options), leave };
+  } catch (error) {
+    await leave();
+    throw error;
+  }
+}
+
+/**
+ * Renames the flags in an error's message to the fields of `ClusterSettings`, because programs do
+ * not use flags.
+ */
+export function inFields(error: unknown): unknown {
+  if (!(error instanceof ClusterError)) return error;
+  const { message, cause } = error;
+  const text = message.replaceAll(/--([a-z]+)(?:-([a-z])([a-z]+))?/g, (_, first, initial, rest) =>
+    initial === undefined ? first : `${first}${String(initial).toUpperCase()}${rest}`,
+  );
+  return new ClusterError(text, { cause });
+}

@@ -1,0 +1,255 @@
+/**
+ * A whole cluster in this process, as an object. `sagong` keeps its data in a folder;
+ * `sagong/testing` keeps it only during a test. All operations use the cluster's own ports, like
+ * any outside client.
+ */
+import { tmpdir } from "node:os";
+import type { KubeObject } from "@sagong/api";
+import { backgroundClock, realClock } from "@sagong/base/real";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { Controller } from "@sagong/operator";
+import type { ClusterClient } from "./client/objects/cluster-client.js";
+import { connectCluster } from "./client/objects/connect-cluster.js";
+import type { StoreClient } from "./client/store/store-client.js";
+import {
+  type ClusterLocation,
+  type ClusterSettings,
+  inFields,
+  takePlace,
+} from "./cluster-location.js";
+import { connectOwnStore } from "./connect-own-store.js";
+import type { InstalledControllers } from "./installed-controllers.js";
+import { explainDiskError } from "./layout/disk-error.js";
+import { ClusterError } from "./layout/options.js";
+import {
+  type ApplyOptions,
+  type LogOptions,
+  type ManifestSource,
+  READY_TIMEOUT_MS,
+  type ReadyOptions,
+  type UrlOptions,
+} from "./object-options.js";
+import type { OpenConsole } from "./open-console.js";
+import { type InProcessRun, runSingle } from "./run/run-in-process.js";
+import { parentLookup, ParentWatch } from "./testing/parent-watch.js";
+import { type StopReminder, stopReminder } from "./testing/stop-reminder.js";
+import { reportTimeMs, type Telling, warnBeforeTimeout } from "./testing/warn-before-timeout.js";
+
+/** A running cluster, with the operations that programs and tests need. */
+export interface Cluster {
+  /** Path of a kubeconfig file with all rights, for kubectl, helm and client libraries. */
+  readonly kubeconfig: string;
+  /** Store endpoints for etcdctl and any etcd v3 client: `http://127.0.0.1:…`. */
+  readonly etcdEndpoints: readonly string[];
+  /** Client for keys and values, as returned by `connectStore()` of `sagong/client`. */
+  readonly store: StoreClient;
+  /** Client for typed objects, as returned by `connectCluster()` of `sagong/client`. */
+  readonly client: ClusterClient;
+  /** Creates or updates the objects in the manifests, like `kubectl apply`. */
+  apply(
+    manifests: ManifestSource | readonly ManifestSource[],
+    options?: ApplyOptions,
+  ): Promise<readonly KubeObject[]>;
+  /**
+   * Waits until `deployment/web`, `pod/a`, `service/web` … is ready. The error says what is
+   * missing, with the states, events and logs of its pods.
+   */
+  ready(target: string, options?: ReadyOptions): Promise<KubeObject>;
+  /** Log of a pod, or of the first pod of `deployment/web`. */
+  logs(target: string, options?: LogOptions): Promise<string>;
+  /** URL of a pod, a service, or a pod of `deployment/web`, for example `http://127.…`. Waits until it is ready. */
+  url(target: string, options?: UrlOptions): Promise<string>;
+  /**
+   * Waits until the controllers of `startCluster({ controllers })` have processed every change, and the objects that they
+   * own work. The error says what is missing. Default timeout: 30,000 ms.
+   */
+  settled(options?: { readonly timeoutMs?: number }): Promise<void>;
+  /**
+   * Starts the web console of this cluster, prints its address and resolves with it. The address
+   * signs in one browser within ten minutes. The console ends with the cluster.
+   */
+  console(): Promise<string>;
+  /** Stops everything. A second call waits for the first. */
+  stop(): Promise<void>;
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** Timeout for finding out what is missing. A busy machine answers slowly. */
+const LOOK_MS = 1_200;
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Resolves when pods can run. Rejects with `ClusterError` after it has cleaned up everything. */
+export async function openCluster(settings: ClusterSettings, env: Environment): Promise<Cluster> {
+  const clock = realClock();
+  const sinceMs = clock.monotonicMs();
+  let place: ClusterLocation | undefined;
+  try {
+    place = await takePlace(settings, env);
+    const running = await runSingle(place.layout, {
+      clock,
+      progress: { step: (_what, work) => work(), say: warn },
+      signal: new AbortController().signal,
+      program: ["", ""],
+      env,
+    });
+    const cluster = new OpenCluster(place, running, {
+      clock,
+      sinceMs,
+      tellAfterMs: reportTimeMs(env, process.execArgv),
+    });
+    cluster.remindOfStop(env);
+    const { controllers = [] } = settings;
+    if (controllers.length > 0) await cluster.install(controllers);
+    return cluster;
+  } catch (error) {
+    await place?.leave();
+    throw inFields(explainDiskError(error, place?.layout.dataDir ?? settings.dataDir ?? tmpdir()));
+  }
+}
+
+class OpenCluster implements Cluster {
+  readonly kubeconfig: string;
+  readonly etcdEndpoints: readonly string[];
+  readonly #place: ClusterLocation;
+  readonly #running: InProcessRun;
+  /** Only for test clusters: stops the cluster if the process that started ours ends. */
+  readonly #parent: ParentWatch | undefined;
+  readonly #start: Omit<Telling, "timeoutMs" | "look" | "say">;
+  #reminder: StopReminder | undefined;
+  /** Both clients are created on first use, because many tests need only one or none. */
+  #store: StoreClient | undefined;
+  #client: ClusterClient | undefined;
+  #controllers: InstalledControllers | undefined;
+  #console: Promise<OpenConsole> | undefined;
+  #stopped: Promise<void> | undefined;
+
+  constructor(
+    place: ClusterLocation,
+    running: InProcessRun,
+    start: Omit<Telling, "timeoutMs" | "look" | "say">,
+  ) {
+    this.#place = place;
+    this.#start = start;
+    this.#running = running;
+    this.kubeconfig = place.layout.kubeconfig;
+    this.etcdEndpoints = running.clientUrls;
+    if (place.layout.isKept) return;
+    this.#parent = new ParentWatch({
+      clock: backgroundClock(),
+      isThere: parentLookup(),
+      onGone: () => void this.stop(),
+    });
+  }
+
+  remindOfStop(env: Environment): void {
+    this.#reminder = stopReminder("startCluster()", { env, say: warn });
+  }
+
+  get store(): StoreClient {
+    this.#checkRunning();
+    this.#store ??= connectOwnStore(this.#running);
+    return this.#store;
+  }
+
+  get client(): ClusterClient {
+    this.#checkRunning();
+    this.#client ??= connectCluster({
+      kubeconfig: this.kubeconfig,
+      // The kubeconfig's current context and namespace may have been changed by the user, for kubectl.
+      context: KUBECONFIG_CONTEXT,
+      namespace: "default",
+    });
+    return this.#client;
+  }
+
+  async apply(
+    manifests: ManifestSource | readonly ManifestSource[],
+    options?: ApplyOptions,
+  ): Promise<readonly KubeObject[]> {
+    return this.client.apply(manifests, options);
+  }
+
+  async ready(target: string, options?: ReadyOptions): Promise<KubeObject> {
+    return this.#telling(target, options, this.client.ready(target, options));
+  }
+
+  async logs(target: string, options?: LogOptions): Promise<string> {
+    return this.client.logs(target, options);
+  }
+
+  async url(target: string, options?: UrlOptions): Promise<string> {
+    return this.#telling(target, options, this.client.url(target, options));
+  }
+
+  async settled({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    await this.#controllers?.settled(timeoutMs);
+  }
+
+  async install(controllers: readonly Controller[]): Promise<void> {
+    try {
+      const { InstalledControllers: Installed } = await import("./installed-controllers.js"); // Few clusters have any.
+      const { clock } = this.#start;
+      this.#controllers = await Installed.start(controllers, this, { clock, warn });
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
+  }
+
+  async console(): Promise<string> {
+    this.#checkRunning();
+    this.#console ??= this.#openConsole();
+    const address = (await this.#console).newAddress();
+    console.log(`The web console of this cluster: ${address}`);
+    return address;
+  }
+
+  stop(): Promise<void> {
+    this.#stopped ??= this.#stop();
+    return this.#stopped;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  #telling<T>(
+    target: string,
+    { namespace, timeoutMs = READY_TIMEOUT_MS }: ReadyOptions = {},
+    work: Promise<T>,
+  ): Promise<T> {
+    if (this.#place.layout.isKept) return work;
+    const look = (): Promise<unknown> =>
+      this.client.ready(target, {
+        ...(namespace === undefined ? {} : { namespace }),
+        timeoutMs: LOOK_MS,
+      });
+    return warnBeforeTimeout(work, { ...this.#start, timeoutMs, look, say: warn });
+  }
+
+  #checkRunning(): void {
+    if (this.#stopped) throw new ClusterError("The cluster is stopped");
+  }
+
+  async #openConsole(): Promise<OpenConsole> {
+    const { openConsole } = await import("./open-console.js"); // Few programs use it.
+    return openConsole(this.#place.layout, this.etcdEndpoints, { clock: this.#start.clock, warn });
+  }
+
+  async #stop(): Promise<void> {
+    this.#parent?.close();
+    this.#reminder?.close();
+    const opened = await this.#console?.catch(() => undefined); // Its caller has the error.
+    await opened?.close();
+    await this.#controllers?.close();
+    await Promise.all([this.#client?.close(), this.#store?.close()]);
+    await this.#running.close();
+    await this.#place.leave();
+  }
+}
+
+/** Emits a Node.js process warning: printed once to standard error, and sent to listeners. */
+function warn(message: string): void {
+  process.emitWarning(message, "SagongWarning");
+}

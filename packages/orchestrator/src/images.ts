@@ -1,2 +1,0 @@
-// Container images.
-export * from "@sagong/node/images";

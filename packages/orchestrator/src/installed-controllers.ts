@@ -1,0 +1,151 @@
+/**
+ * Controllers in a test: their kinds and rights are installed as in production, and they run in this process with these
+ * rights.
+ */
+import { readFileSync } from "node:fs";
+import { NAMESPACES } from "@sagong/api";
+import { type Clock, createLogger, delay, seededRandom, silentLogger } from "@sagong/base";
+import { randomSeed } from "@sagong/base/real";
+import type { ObjectClient } from "@sagong/client";
+import { loadKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
+import type { Controller } from "@sagong/operator";
+import {
+  currentCertificates,
+  hasWebhooks,
+  type ManifestOptions,
+  manifests,
+  type RunningControllers,
+  serveWebhooks,
+  startControllers,
+} from "@sagong/operator/parts";
+import type { Cluster } from "./cluster.js";
+import { ClusterError } from "./layout/options.js";
+
+/** Pods of images need some time to start. */
+const SETTLE_LIMIT_MS = 30_000;
+/** Time of a first report. Test runners end a test after 5 s, before our error appears. */
+const TELL_AFTER_MS = 4_500;
+const POLL_MS = 20;
+/** Name and namespace of the controllers' service account. */
+const ACCOUNT = "operator";
+
+interface Parts {
+  /** Client with the rights of the controllers. */
+  readonly client: ObjectClient;
+  readonly admin: ObjectClient;
+  readonly webhooks: { close(): Promise<void> } | undefined;
+  readonly clock: Clock;
+  /** The last warning of the controllers. */
+  readonly problem: () => string | undefined;
+  readonly warn: (text: string) => void;
+}
+
+export class InstalledControllers {
+  readonly #running: RunningControllers;
+  readonly #parts: Parts;
+
+  private constructor(running: RunningControllers, parts: Parts) {
+    this.#running = running;
+    this.#parts = parts;
+  }
+
+  /** Resolves when the kinds are served. */
+  static async start(
+    controllers: readonly Controller[],
+    cluster: Pick<Cluster, "apply" | "ready" | "kubeconfig">,
+    { clock, warn }: Pick<Parts, "clock" | "warn">,
+  ): Promise<InstalledControllers> {
+    const webhooks = await startWebhooks(controllers, clock);
+    const address = webhooks && { webhooks: webhooks.address };
+    await cluster.apply(manifests(controllers, { name: ACCOUNT, ...address }));
+    for (const { kind } of controllers) {
+      await cluster.ready(`customresourcedefinition/${kind.definition.metadata.name}`);
+    }
+    const path = cluster.kubeconfig;
+    const config = loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") });
+    const impersonated = {
+      name: `system:serviceaccount:${ACCOUNT}:${ACCOUNT}`,
+      groups: [
+        "system:serviceaccounts",
+        `system:serviceaccounts:${ACCOUNT}`,
+        "system:authenticated",
+      ],
+    };
+    const client = new RestObjectClient(new RestConnection({ ...config, impersonated }));
+    const admin = new RestObjectClient(new RestConnection(config));
+    let problem: string | undefined;
+    const logger = createLogger("warn", ({ message, fields }) => {
+      problem = `${message}: ${String(fields["error"])}`;
+    });
+    const parts = { client, clock, logger, random: seededRandom(randomSeed()) };
+    const running = startControllers(controllers, { identity: "test" }, parts);
+    return new InstalledControllers(running, {
+      client,
+      admin,
+      clock,
+      warn,
+      webhooks,
+      problem: () => problem,
+    });
+  }
+
+  /** Rejects with `ClusterError`, which names what is missing. */
+  async settled(timeoutMs: number = SETTLE_LIMIT_MS): Promise<void> {
+    const { clock, warn, problem: lastProblem } = this.#parts;
+    const beganMs = clock.monotonicMs();
+    let isTold = false;
+    for (;;) {
+      let pending = this.#running.pending();
+      if (pending.length === 0) {
+        await this.#running.reach(await this.#version());
+        pending = this.#running.pending();
+        if (pending.length === 0) return;
+      }
+      const passedMs = clock.monotonicMs() - beganMs;
+      const problem = lastProblem();
+      const lines = problem === undefined ? pending : [...pending, `last warning: ${problem}`];
+      const missing = lines.map((line) => `\n- ${line}`).join("");
+      if (passedMs > timeoutMs) {
+        throw new ClusterError(`Not settled within ${timeoutMs} ms:${missing}`);
+      }
+      if (passedMs > TELL_AFTER_MS && !isTold) {
+        isTold = true;
+        warn(`Still waiting:${missing}`);
+      }
+      await delay(clock, POLL_MS);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#running.close();
+    await this.#parts.webhooks?.close();
+    await this.#parts.client.close();
+    await this.#parts.admin.close();
+  }
+
+  /** The current version of the cluster. */
+  async #version(): Promise<string> {
+    const { metadata } = await this.#parts.admin.list(NAMESPACES, { limit: 1 });
+    return metadata.resourceVersion ?? "0";
+  }
+}
+
+interface LocalWebhooks {
+  readonly address: NonNullable<ManifestOptions["webhooks"]>;
+  close(): Promise<void>;
+}
+
+/** Serves the webhooks on a port of this machine, where the API server of the cluster runs, too. */
+async function startWebhooks(
+  controllers: readonly Controller[],
+  clock: Clock,
+): Promise<LocalWebhooks | undefined> {
+  if (!hasWebhooks(controllers)) return undefined;
+  const host = "127.0.0.1";
+  const certificates = currentCertificates(undefined, { clock, addresses: [host] });
+  const tls = { cert: certificates["tls.crt"], key: certificates["tls.key"] };
+  const server = await serveWebhooks(controllers, { host, port: 0, tls }, silentLogger);
+  const caBundle = Buffer.from(certificates["ca.crt"]).toString("base64");
+  const address = (path: string) => ({ url: `https://${host}:${server.port}${path}`, caBundle });
+  return { address, close: () => server.close() };
+}

@@ -1,0 +1,58 @@
+/**
+ * Finds out from a store's keys which addresses the services of its cluster have. Services keep
+ * their addresses for life, so a restored cluster must use the same ranges.
+ */
+import { parseServiceIps, serviceIpAt } from "@sagong/api";
+import {
+  dnsServiceIp,
+  hostNetwork,
+  type NetworkRecord,
+  OCTETS,
+  olderNetwork,
+  podNetwork,
+} from "./network.js";
+import { API_PORT } from "./ports.js";
+
+/** Prefix of the keys that reserve an address of a service. */
+const RESERVED = "/registry/ranges/serviceips/";
+/** Host number of the service `kubernetes`, which every cluster has. */
+const API_HOST = 1;
+/**
+ * Key with which an API server reports its port and address. If pods have networks of their own, it
+ * is no loopback address, because pods cannot reach one.
+ */
+const LOCAL_SERVER = /^\/registry\/masterleases\/(\d+)\/127\./;
+
+/** Undefined if the store has no cluster, or one with ranges that Sagong does not choose itself. */
+export function networkOfStore(keys: Iterable<string>): NetworkRecord | undefined {
+  const networks = new Map<string, NetworkRecord>();
+  for (let offset = 0; offset < OCTETS; offset++) {
+    for (const network of [hostNetwork(offset), podNetwork(offset)]) {
+      const [range] = parseServiceIps(network.serviceIps);
+      if (range) networks.set(RESERVED + serviceIpAt(range, API_HOST), network);
+    }
+  }
+  let found: NetworkRecord | undefined;
+  let localPort: number | undefined;
+  for (const key of keys) {
+    found = networks.get(key) ?? found;
+    const [, port] = LOCAL_SERVER.exec(key) ?? [];
+    if (port !== undefined) localPort = Number(port);
+  }
+  // Version 0.1.0 gave services the same addresses as the networks of pods.
+  if (found?.kind !== "pods" || localPort === undefined) return found;
+  return olderNetwork(localPort - API_PORT);
+}
+
+/**
+ * The network of a folder after a restore. `found`: network of the restored store. A folder whose
+ * services already have these addresses keeps its own record.
+ */
+export function restoredNetwork(
+  own: NetworkRecord | undefined,
+  found: NetworkRecord | undefined,
+): NetworkRecord | undefined {
+  const { serviceIps } = own ?? olderNetwork(0);
+  const isSame = !found || dnsServiceIp(found.serviceIps) === dnsServiceIp(serviceIps);
+  return isSame ? own : found;
+}

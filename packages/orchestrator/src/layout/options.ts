@@ -1,0 +1,103 @@
+/** The options of `sagong start`, and their validation. */
+import { RuntimeConfigError, servedKinds } from "@sagong/api";
+import { errorText } from "@sagong/base";
+import type { WantedRuntime } from "@sagong/node/runtime";
+import type { Transport } from "@sagong/rpc";
+import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
+import type { NetworkRecord } from "./network.js";
+
+/**
+ * `userspace`: a process that listens at the services' addresses. `nftables`: the kernel's packet
+ * filter. `none`: services do not work.
+ */
+export const PROXY_MODES = ["userspace", "nftables", "none"] as const;
+export type ProxyMode = (typeof PROXY_MODES)[number];
+
+export interface ClusterOptions {
+  /** Absolute path. */
+  readonly dataDir: string;
+  /** Number of store members: 1, 3 or 5. */
+  readonly members: number;
+  /** Number of node agents. */
+  readonly nodes: number;
+  /** Added to every default port. */
+  readonly portOffset: number;
+  /** Whether everything runs in one process. */
+  readonly single: boolean;
+  /** Whether store members that have lost their folder get their data back from the other members. */
+  readonly refillMembers?: boolean | undefined;
+  /** Whether the folder contains the data of every member. False for a new cluster. */
+  readonly hasRun?: boolean | undefined;
+  /** Method that forwards connections from services to pods. Default: depends on the network. */
+  readonly proxyMode?: ProxyMode | undefined;
+  /** The network that the folder was created with; undefined for folders of version 0.1.0. */
+  readonly network?: NetworkRecord | undefined;
+  /** Address of this machine for pods that have networks of their own. */
+  readonly advertiseAddress?: string | undefined;
+  /** Whether the components run in a network namespace of their own, as pod networks without root need. */
+  readonly isInNamespace?: boolean | undefined;
+  /** Whether the service proxy replaces the address of every client with the node's. */
+  readonly masqueradesAll?: boolean | undefined;
+  /** API versions and resources to serve: kube-apiserver's --runtime-config. */
+  readonly runtimeConfig?: string | undefined;
+  /** Additional flags of `sagong apiserver`, if the server runs in its own process. */
+  readonly apiServerArgs?: readonly string[] | undefined;
+  /** Absolute path of a KubeSchedulerConfiguration file. */
+  readonly schedulerConfig?: string | undefined;
+  /** Retention time of past object states. Default: one day. */
+  readonly historyMs?: number | undefined;
+  /** Default: depends on what the machine supports. */
+  readonly containerRuntime?: WantedRuntime | undefined;
+  /** Transport for gRPC and HTTP/2, between the components and to clients. */
+  readonly transport: Transport;
+}
+
+/** An error that the user can fix. The message is one sentence that says what to do; no stack trace is printed. */
+export class ClusterError extends Error {
+  override readonly name: string = "ClusterError";
+}
+
+const MEMBER_COUNTS = [1, 3, 5];
+/** Each node agent needs a port from 10250 on and a /16 range within 127.64 to 127.255. */
+const NODES_MAX = 100;
+export const PORT_OFFSET_MAX = 50_000;
+
+/** Throws `ClusterError` naming the flag, its value and what was expected. */
+export function checkClusterOptions(
+  options: Pick<
+    ClusterOptions,
+    "members" | "nodes" | "portOffset" | "runtimeConfig" | "schedulerConfig"
+  >,
+): void {
+  if (!MEMBER_COUNTS.includes(options.members)) {
+    throw new ClusterError(`--members ${options.members}: expected 1, 3 or 5`);
+  }
+  checkWhole("--nodes", options.nodes, NODES_MAX);
+  checkWhole("--port-offset", options.portOffset, PORT_OFFSET_MAX);
+  const { runtimeConfig, schedulerConfig } = options;
+  try {
+    if (runtimeConfig !== undefined) servedKinds(runtimeConfig);
+  } catch (error) {
+    if (!(error instanceof RuntimeConfigError)) throw error;
+    throw new ClusterError(`--runtime-config ${runtimeConfig}: ${error.message}`);
+  }
+  try {
+    if (schedulerConfig !== undefined) loadSchedulerConfiguration(schedulerConfig);
+  } catch (error) {
+    throw new ClusterError(`--scheduler-config: ${errorText(error)}`);
+  }
+}
+
+export function isNodeCount(value: unknown): value is number {
+  return typeof value === "number" && isWhole(value, NODES_MAX);
+}
+
+function isWhole(value: number, max: number): boolean {
+  return Number.isInteger(value) && value >= 0 && value <= max;
+}
+
+function checkWhole(flag: string, value: number, max: number): void {
+  if (!isWhole(value, max)) {
+    throw new ClusterError(`${flag} ${value}: expected a whole number from 0 to ${max}`);
+  }
+}

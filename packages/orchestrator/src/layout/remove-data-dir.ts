@@ -1,0 +1,55 @@
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { join } from "node:path";
+import { signalProcess } from "@sagong/base/real";
+import { findLeftContainers } from "@sagong/node/runtime";
+import { readRecord } from "./cluster-record.js";
+import { isInUse } from "./data-dir-lock.js";
+import { nodeFolder } from "./layout.js";
+import { ClusterError } from "./options.js";
+import { keepPresentFiles, ownEntries, removeOwnFiles, unexpectedEntries } from "./own-files.js";
+
+/**
+ * Deletes the data of a cluster on one machine, which must not run. Files that Sagong did not make
+ * stay, and a new cluster may begin beside them. Throws `ClusterError` if the folder is anything else.
+ * Does nothing if it does not exist, or is ready for a new cluster.
+ */
+export function removeDataDir(dataDir: string): void {
+  if (!existsSync(dataDir)) return;
+  const refuse = (why: string): ClusterError =>
+    new ClusterError(`Cannot delete ${dataDir}: ${why}`);
+  const record = readRecord(dataDir);
+  if (!record && unexpectedEntries(dataDir).length === 0) return;
+  if (!record) throw refuse("it contains no Sagong cluster");
+  if (record.machine) {
+    throw refuse(
+      `it belongs to machine ${record.machine.name} of a control plane; use \`sagong node remove\``,
+    );
+  }
+  if (isInUse(dataDir)) throw refuse("its cluster is running; stop it first with `sagong stop`");
+  const root = realpathSync(dataDir);
+  const [mounted] = ownEntries(root, "cluster").flatMap((name) => mountsBelow(join(root, name)));
+  // Deleting would also delete the files of the other file system.
+  if (mounted !== undefined) {
+    throw refuse(
+      `a killed cluster has left ${mounted} mounted; run \`sagong start\` once, which cleans up`,
+    );
+  }
+  if (process.platform === "linux" && process.getuid?.() !== 0) killLeftContainers(dataDir);
+  removeOwnFiles(dataDir, "cluster");
+  keepPresentFiles(dataDir);
+}
+
+/** The mounts of a user's containers are in a namespace, and end with its last process. */
+function killLeftContainers(dataDir: string): void {
+  for (const name of readdirSync(dataDir).filter((one) => nodeFolder(dataDir, one)))
+    for (const pid of findLeftContainers(join(dataDir, name))) signalProcess(pid, "SIGKILL");
+}
+
+/** proc(5): the fifth field is the mount point, with spaces as `\040`. */
+function mountsBelow(folder: string): readonly string[] {
+  if (process.platform !== "linux") return []; // Only Linux nodes mount anything.
+  return readFileSync("/proc/self/mountinfo", "utf8")
+    .split("\n")
+    .map((line) => (line.split(" ")[4] ?? "").replaceAll(String.raw`\040`, " "))
+    .filter((path) => path === folder || path.startsWith(`${folder}/`));
+}

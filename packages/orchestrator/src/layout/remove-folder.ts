@@ -1,0 +1,17 @@
+import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { newUserNamespace } from "@sagong/node/runtime";
+
+/**
+ * Deletes a folder, also if users of containers own files in it. Without root, only the root of a user
+ * namespace with their ids may delete those. Does nothing if the folder does not exist.
+ */
+export function removeFolder(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+  } catch (error) {
+    if (process.platform !== "linux" || process.getuid?.() === 0) throw error;
+    const [program, ...words] = [...newUserNamespace(), "rm", "-rf", "--", folder];
+    if (spawnSync(program, words, { stdio: "ignore" }).status !== 0) throw error;
+  }
+}

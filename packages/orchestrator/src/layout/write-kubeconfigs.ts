@@ -1,0 +1,58 @@
+/**
+ * Writes the cluster's certificates, the token signing key and one kubeconfig per component. This
+ * happens before any component starts, so that no component waits for files of another.
+ */
+import type { Clock } from "@sagong/base";
+import {
+  type ClusterPki,
+  openPki,
+  openServiceAccountKey,
+  renewKubeconfig,
+  writeKubeconfig,
+} from "@sagong/client/pki";
+import { componentKubeconfig, ownKubeconfig } from "./component-commands.js";
+import { type ClusterLayout, HOST } from "./layout.js";
+import { ownServerOf } from "./machine-layout.js";
+
+const CONTROL_PLANE = ["controller-manager", "scheduler", "dns", "ingress", "proxy"] as const;
+/**
+ * Components with leader election. On several machines, each stays with its own API server, because
+ * another machine's instance takes over if that server fails.
+ */
+const LED: ReadonlySet<string> = new Set(["controller-manager", "scheduler"]);
+
+export async function writeKubeconfigs(
+  layout: ClusterLayout,
+  { clock, say }: { readonly clock: Clock; readonly say: (sentence: string) => void },
+): Promise<ClusterPki> {
+  const pki = await openPki(layout.pkiDir, { clock, say });
+  openServiceAccountKey(layout.pkiDir);
+  const { apiUrl: server, objectUrl: objectServer } = layout;
+  const writeComponent = (name: string, user: string, pair: ClusterPki["apiServer"]): void =>
+    writeKubeconfig(componentKubeconfig(layout, name), {
+      server,
+      ...(layout.machine === undefined || LED.has(name) ? { objectServer } : {}),
+      ca: pki.ca,
+      user,
+      pair,
+    });
+  const admin = await pki.clientCertificate("admin", {
+    commonName: "kubernetes-admin",
+    organization: "system:masters",
+  });
+  const access = { server, ca: pki.ca, user: "kubernetes-admin", pair: admin };
+  renewKubeconfig(layout.kubeconfig, access, { say });
+  if (layout.machine !== undefined) {
+    writeKubeconfig(ownKubeconfig(layout), { ...access, server: ownServerOf(layout) });
+  }
+  for (const name of CONTROL_PLANE) {
+    const user = `system:kube-${name}`;
+    const pair = await pki.clientCertificate(name, { commonName: user, organization: "" });
+    writeComponent(name, user, pair);
+  }
+  for (const { name } of layout.nodes) {
+    const pair = await pki.nodeCertificate(name, [...new Set([HOST, layout.address])]);
+    writeComponent(name, `system:node:${name}`, pair);
+  }
+  return pki;
+}

@@ -1,0 +1,150 @@
+/** Connections with which a command on one machine of the control plane administers the others. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Node } from "@sagong/api/gen/core-v1";
+import { type Clock, delay } from "@sagong/base";
+import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { Member, StatusResponse, EtcdClient } from "@sagong/kv/client";
+import { readServers } from "@sagong/network/balancer";
+import { recordedMachine, recordedNetwork } from "../layout/cluster-record.js";
+import type { ClusterLayout } from "../layout/layout.js";
+import { machineLayout } from "../layout/machine-layout.js";
+import { ClusterError } from "../layout/options.js";
+import { CLIENT_PORT } from "../layout/ports.js";
+import { connectGroup } from "./join-store.js";
+
+export interface ControlPlaneAdmin {
+  /** Name of this machine. */
+  readonly name: string;
+  readonly client: ObjectClient;
+  readonly store: EtcdClient;
+  readonly storePkiDir: string;
+  close(): Promise<void>;
+}
+
+export interface ControlPlaneAdminDependencies {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Prints one sentence for the user. */
+  readonly say: (sentence: string) => void;
+}
+
+/** Time for which a machine may be silent before it counts as lost. A busy one is for a moment. */
+export const SLOW_MOMENT_MS = 10_000;
+const POLL_MS = 200;
+const ANSWER_MS = 2_000;
+
+/**
+ * Connects with the credentials in this machine's `dataDir`. Throws `ClusterError` if the folder is
+ * not part of a control plane.
+ */
+export function openControlPlaneAdmin(
+  dataDir: string,
+  { clock }: { readonly clock: Clock },
+): ControlPlaneAdmin {
+  const machine = recordedMachine(dataDir);
+  const network = recordedNetwork(dataDir);
+  if (!machine || !network || !existsSync(join(dataDir, "kubeconfig"))) {
+    throw new ClusterError(
+      `${dataDir} contains no machine of a control plane: expected --data-dir of \`sagong init\` or \`sagong join --control-plane\``,
+    );
+  }
+  const layout = machineLayout(dataDir, { machine, network });
+  const { kubeconfig, storePkiDir } = layout;
+  const { client } = connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
+  const store = connectGroup(storeEndpoints(layout), { storePkiDir, clock });
+  return {
+    name: machine.name,
+    client,
+    store,
+    storePkiDir,
+    close: async () => {
+      await client.close();
+      await store.close();
+    },
+  };
+}
+
+/** Client URLs of the store's members, this machine's first. */
+export function storeEndpoints({
+  dataDir,
+  members,
+}: Pick<ClusterLayout, "dataDir" | "members">): readonly string[] {
+  const own = members.map(({ secureClientUrl }) => secureClientUrl);
+  const others = readServers(join(dataDir, "servers.json")).map(
+    (url) => `https://${new URL(url).hostname}:${CLIENT_PORT}`,
+  );
+  return [...own, ...others];
+}
+
+interface MemberAccess {
+  readonly storePkiDir: string;
+  readonly clock: Clock;
+}
+
+/** The members that do not answer or have no leader. */
+export async function silentMembers(
+  members: readonly Member[],
+  access: MemberAccess,
+): Promise<readonly Member[]> {
+  const statuses = await statusesOf(members, access);
+  return members.filter((_, i) => (statuses[i]?.leader ?? 0n) === 0n);
+}
+
+/** The members that answer, whether they have a leader or not. */
+export async function answeringMembers<T extends Pick<Member, "clientUrls">>(
+  members: readonly T[],
+  access: MemberAccess,
+): Promise<readonly T[]> {
+  const statuses = await statusesOf(members, access);
+  return members.filter((_, i) => statuses[i] !== undefined);
+}
+
+function statusesOf(
+  members: readonly Pick<Member, "clientUrls">[],
+  access: MemberAccess,
+): Promise<readonly (StatusResponse | undefined)[]> {
+  return Promise.all(
+    members.map(async ({ clientUrls }) => {
+      if (clientUrls.length === 0) return undefined;
+      const client = connectGroup(clientUrls, access);
+      try {
+        return await client.status({ timeoutMs: ANSWER_MS });
+      } catch {
+        return undefined; // Any error means that the member is not usable.
+      } finally {
+        await client.close();
+      }
+    }),
+  );
+}
+
+export function isNodeReady(node: Node | undefined): boolean {
+  return (
+    node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ??
+    false
+  );
+}
+
+/**
+ * Polls until `isMet` returns true. Returns false if that takes longer than `ms`. Failed requests
+ * are retried, because they are normal while machines come and go. A `ClusterError` is final and is
+ * thrown at once.
+ */
+export async function waitUntil(
+  isMet: () => Promise<boolean>,
+  ms: number,
+  { clock, signal }: Pick<ControlPlaneAdminDependencies, "clock" | "signal">,
+): Promise<boolean> {
+  const endMs = clock.monotonicMs() + ms;
+  for (;;) {
+    try {
+      if (await isMet()) return true;
+      if (clock.monotonicMs() >= endMs) return false;
+    } catch (error) {
+      if (error instanceof ClusterError || clock.monotonicMs() >= endMs) throw error;
+    }
+    await delay(clock, POLL_MS, signal);
+  }
+}

@@ -1,0 +1,72 @@
+/** Removes a node's pods like `kubectl drain`: by eviction, which respects disruption budgets. */
+import { ifFound, isApiError, keyOf, keyText, NODES, PODS } from "@sagong/api";
+import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ObjectClient } from "@sagong/client";
+import { ClusterError } from "../layout/options.js";
+import {
+  isNodeReady,
+  type ControlPlaneAdminDependencies,
+  waitUntil,
+} from "./control-plane-admin.js";
+
+export interface DrainOptions {
+  /** Name of the node. */
+  readonly name: string;
+  readonly timeoutMs: number;
+}
+
+/** Rejects with `ClusterError` if pods remain. Even then the node stays unschedulable. */
+export async function drainNode(
+  { name, timeoutMs }: DrainOptions,
+  { client, ...around }: ControlPlaneAdminDependencies & { readonly client: ObjectClient },
+): Promise<void> {
+  await client.patch(NODES, { name }, { spec: { unschedulable: true } }, { type: "merge" });
+  let left: readonly Pod[] = [];
+  let isAlive = true;
+  const isEmpty = async (): Promise<boolean> => {
+    // A machine that has just failed counts as ready until the cluster notices its silence.
+    if (isAlive && !isNodeReady(await ifFound(client.get(NODES, { name })))) {
+      isAlive = false;
+      around.say(`${name} does not answer: deleting its pods without waiting for their end`);
+    }
+    const fieldSelector = `spec.nodeName=${name}`;
+    const { items } = await client.list(PODS, { fieldSelector, signal: around.signal });
+    left = items.filter((pod) => !isDaemons(pod) && !hasEnded(pod));
+    await Promise.all(left.map((pod) => (isAlive ? evict(pod, client) : deletePod(pod, client))));
+    return left.length === 0;
+  };
+  if (await waitUntil(isEmpty, timeoutMs, around)) return;
+  const names = left.map((pod) => keyText(keyOf(pod))).join(", ");
+  throw new ClusterError(
+    `Cannot drain ${name}: ${names} did not end within ${timeoutMs / 1_000} s; check \`kubectl get poddisruptionbudgets -A\`, or wait longer with --timeout. The node accepts no new pods until you run: kubectl uncordon ${name}`,
+  );
+}
+
+async function evict(pod: Pod, client: ObjectClient): Promise<void> {
+  if (pod.metadata.deletionTimestamp !== undefined) return;
+  const { name, namespace } = pod.metadata;
+  const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
+  try {
+    await client.createSubresource(PODS, keyOf(pod), "eviction", eviction);
+  } catch (error) {
+    // A disruption budget does not allow the eviction yet. The next round tries again.
+    if (!isApiError(error, "NotFound", "TooManyRequests", "Conflict")) throw error;
+  }
+}
+
+/** Deletes the pod of a lost machine without a grace period, because no agent will confirm its end. */
+export async function deletePod(pod: Pod, client: ObjectClient): Promise<void> {
+  try {
+    await client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+  } catch (error) {
+    if (!isApiError(error, "NotFound")) throw error;
+  }
+}
+
+function isDaemons({ metadata }: Pod): boolean {
+  return metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") ?? false;
+}
+
+function hasEnded({ status }: Pod): boolean {
+  return status?.phase === "Succeeded" || status?.phase === "Failed";
+}

@@ -1,0 +1,36 @@
+/**
+ * Removes the other control plane machines from a cluster that continues on this one alone. They can
+ * join again under their names, and their pods are replaced at once.
+ */
+import { NODES, PODS } from "@sagong/api";
+import type { ObjectClient } from "@sagong/client";
+import type { ControlPlaneAdminDependencies } from "./control-plane-admin.js";
+import { deletePod } from "./drain-node.js";
+import { leftClaims } from "./left-claims.js";
+import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
+import { forgetMachine } from "./remove-machine.js";
+
+/**
+ * Nodes that are no part of the control plane stay in the cluster. Can be repeated if it was
+ * interrupted; pods that are left then are deleted by the garbage collector.
+ */
+export async function forgetMachines(
+  own: string,
+  { client, say }: Pick<ControlPlaneAdminDependencies, "say"> & { readonly client: ObjectClient },
+): Promise<void> {
+  const { items } = await client.list(NODES);
+  const lost = new Set<string>();
+  for (const node of items) {
+    const { name = "", labels } = node.metadata;
+    if (name === own || labels?.[CONTROL_PLANE_LABEL] === undefined) continue;
+    await forgetMachine({ name, node }, { client, say });
+    lost.add(name);
+    say(`${name} is no longer part of the cluster; it can join again with an empty folder`);
+  }
+  const left = await leftClaims(lost, client);
+  if (left !== undefined) say(left);
+  // After all of their nodes, which still count as ready. Otherwise new pods would be placed there.
+  const pods = await client.list(PODS);
+  const orphans = pods.items.filter(({ spec }) => lost.has(spec?.nodeName ?? ""));
+  await Promise.all(orphans.map((pod) => deletePod(pod, client)));
+}

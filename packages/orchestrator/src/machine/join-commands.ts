@@ -1,0 +1,46 @@
+/** The commands with which other machines join the cluster. Each contains its own token, which expires. */
+import { SECRETS } from "@sagong/api";
+import type { Clock } from "@sagong/base";
+import { connectWithKubeconfig } from "@sagong/client";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { ClusterInfo } from "../joining/cluster-info.js";
+import { joinCommand, newBootstrapToken, tokenSecret } from "../joining/new-token.js";
+import type { ClusterLayout } from "../layout/layout.js";
+import { joinServerOf } from "../layout/machine-layout.js";
+import { waitUntil } from "./control-plane-admin.js";
+
+export interface JoinCommands {
+  readonly controlPlane: string;
+  readonly node: string;
+}
+
+const TOKEN_MS = 60_000;
+
+export async function joinCommands(
+  layout: ClusterLayout,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+): Promise<JoinCommands> {
+  const { client, config } = connectWithKubeconfig(layout.kubeconfig, {
+    clock,
+    context: KUBECONFIG_CONTEXT,
+  });
+  const info: ClusterInfo = { server: joinServerOf(layout), ca: config.caData ?? "" };
+  const commandFor = async (isForControlPlane: boolean): Promise<string> => {
+    const kind = { isForControlPlane, description: "made by a start" };
+    let token = newBootstrapToken();
+    const isStored = async (): Promise<boolean> => {
+      token = newBootstrapToken();
+      await client.create(SECRETS, tokenSecret(token, { ...kind, nowMs: clock.wallMs() }));
+      return true;
+    };
+    // A server that has just started may lose connections while the machine is busy.
+    await waitUntil(isStored, TOKEN_MS, { clock, signal });
+    return joinCommand(info, token, kind);
+  };
+  try {
+    const [controlPlane, node] = await Promise.all([commandFor(true), commandFor(false)]);
+    return { controlPlane, node };
+  } finally {
+    await client.close();
+  }
+}

@@ -1,0 +1,208 @@
+/**
+ * Reacts to what the cluster asks of this machine: restart its components, leave the cluster, or
+ * stop after it was removed. Checks every two seconds, through any API server that works.
+ */
+import { CONFIG_MAPS, ifFound, isCertificateRevoked, NODES } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
+import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
+import { ClusterError } from "../layout/options.js";
+import {
+  certificatesOf,
+  CONTROL_PLANE_LABEL,
+  type Note,
+  noteOf,
+  NOTES,
+  notes,
+  REMOVED_MACHINES,
+  REVOKED_CERTIFICATES,
+  wasRemoved,
+} from "./machine-messages.js";
+
+export interface MachineTasksOptions {
+  readonly nodeName: string;
+  /** See `NOTES.machine`. */
+  readonly machineId: string;
+  readonly isControlPlane: boolean;
+  /** The machine's data directory. */
+  readonly dataDir: string;
+  /** Serial numbers of the certificates that the machine currently uses. */
+  readonly certificates: () => readonly string[];
+}
+
+export interface MachineTasksDependencies {
+  readonly client: ObjectClient;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Restarts all components, one after the other. Undefined if the machine cannot restart them. */
+  readonly restart?: (() => Promise<void>) | undefined;
+  /** Rejects these certificates from now on. Undefined if the machine serves no clients. */
+  readonly revoke?: ((serials: readonly string[]) => void) | undefined;
+  /** Stops pods and everything that works on the cluster. */
+  readonly leave: () => Promise<void>;
+}
+
+const LOOK_MS = 2_000;
+/** Interval of the notes that say that a restart is still running. */
+const RESTARTING_MS = 10_000;
+
+/** The cluster has removed this machine, so that no later start can succeed. */
+export class MachineRemovedError extends ClusterError {}
+
+export class MachineTasks {
+  readonly #options: MachineTasksOptions;
+  readonly #dependencies: MachineTasksDependencies;
+  readonly #closing = new AbortController();
+  readonly #done: Promise<void>;
+  /** Rejects with `MachineRemovedError` after the machine was removed from the cluster. */
+  readonly removed: Promise<never>;
+  /** Resolves after the first answer from the cluster. */
+  readonly looked: Promise<void>;
+  #resolveLooked: () => void = () => {};
+  #remove: (error: MachineRemovedError) => void = () => {};
+
+  constructor(options: MachineTasksOptions, dependencies: MachineTasksDependencies) {
+    this.#options = options;
+    this.#dependencies = dependencies;
+    this.removed = new Promise((_, reject) => {
+      this.#remove = reject;
+    });
+    this.removed.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
+    this.looked = new Promise((resolve) => {
+      this.#resolveLooked = resolve;
+    });
+    this.#done = this.#attend();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(new Error("closed"));
+    await this.#done;
+  }
+
+  async #attend(): Promise<void> {
+    const { clock, logger } = this.#dependencies;
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      try {
+        const isRemoved = await this.#look();
+        this.#resolveLooked();
+        if (isRemoved) return;
+      } catch (error) {
+        if (isCertificateRevoked(error)) return this.#endRemoved();
+        logger.debug("cannot reach the cluster", { error: errorText(error) });
+      }
+      await delay(clock, LOOK_MS, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+    }
+  }
+
+  /** Checks once. Returns whether it was the last check. */
+  async #look(): Promise<boolean> {
+    const { client } = this.#dependencies;
+    const { nodeName: name, machineId } = this.#options;
+    const { signal } = this.#closing;
+    await this.#revoke();
+    const node = await ifFound(client.get(NODES, { name }, { signal }));
+    if (!node || noteOf(node, "machine") !== machineId) {
+      const removed = await ifFound(client.get(CONFIG_MAPS, REMOVED_MACHINES, { signal }));
+      if (wasRemoved(removed, machineId)) {
+        this.#endRemoved();
+        return true;
+      }
+      if (node) await this.#introduce();
+      return false;
+    }
+    const known = certificatesOf(node);
+    const added = this.#options.certificates().filter((serial) => !known.includes(serial));
+    if (added.length > 0) await this.#tell(node, { certificates: [...known, ...added].join(",") });
+    await this.#answer(node);
+    return false;
+  }
+
+  async #revoke(): Promise<void> {
+    const { client, revoke } = this.#dependencies;
+    if (!revoke) return;
+    const { signal } = this.#closing;
+    const revoked = await ifFound(client.get(CONFIG_MAPS, REVOKED_CERTIFICATES, { signal }));
+    revoke(Object.keys(revoked?.data ?? {}));
+  }
+
+  #endRemoved(): void {
+    const { nodeName: name, isControlPlane, dataDir } = this.#options;
+    const again = isControlPlane ? "join --control-plane" : "join";
+    this.#remove(
+      new MachineRemovedError(
+        `machine ${name} was removed from the cluster; to join again, delete ${dataDir} and run \`sagong ${again}\` with a new token`,
+      ),
+    );
+    this.#resolveLooked();
+  }
+
+  async #introduce(): Promise<void> {
+    const { nodeName: name, machineId, isControlPlane } = this.#options;
+    const annotations = { [NOTES.machine]: machineId };
+    const labels = isControlPlane ? { [CONTROL_PLANE_LABEL]: "" } : {};
+    const patch = { metadata: { annotations, labels } };
+    await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge" });
+  }
+
+  async #answer(node: Node): Promise<void> {
+    const { restart, leave, logger } = this.#dependencies;
+    const [leaves, restarts] = [noteOf(node, "leave"), noteOf(node, "restart")];
+    if (leaves !== undefined && noteOf(node, "left") !== leaves) {
+      logger.info("leaving the cluster");
+      await leave();
+      await this.#tell(node, { left: leaves });
+    }
+    const isDone = noteOf(node, "restarted") === restarts;
+    if (restarts === undefined || isDone || isAbout(node, restarts)) return;
+    try {
+      if (!restart)
+        throw new Error("it runs in one process (--single): stop it, and start it again");
+      logger.info("restarting all components");
+      await this.#whileTelling(node, { restarts, work: restart });
+      await this.#tell(node, { restarted: restarts });
+    } catch (error) {
+      if (this.#closing.signal.aborted) return;
+      await this.#tell(node, { restartFailed: `${restarts} ${errorText(error)}` });
+    }
+  }
+
+  /** Lets the operator see that a long restart goes on. */
+  async #whileTelling(
+    node: Node,
+    { restarts, work }: { readonly restarts: string; readonly work: () => Promise<void> },
+  ): Promise<void> {
+    const { clock, logger } = this.#dependencies;
+    const done = new AbortController();
+    const { signal } = done;
+    const tell = async (): Promise<void> => {
+      for (let count = 1; !signal.aborted; count++) {
+        await this.#tell(node, { restarting: `${restarts} ${count}` }, signal).catch(
+          (error: unknown) => logger.debug("cannot reach the cluster", { error: errorText(error) }),
+        );
+        await delay(clock, RESTARTING_MS, signal).catch(() => {}); // Aborted when the work is done.
+      }
+    };
+    const telling = tell();
+    try {
+      await work();
+    } finally {
+      done.abort(new Error("done"));
+      await telling;
+    }
+  }
+
+  async #tell(
+    { metadata: { name = "" } }: Node,
+    changed: Readonly<Partial<Record<Note, string>>>,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const options = { type: "merge", signal } as const;
+    await this.#dependencies.client.patch(NODES, { name }, notes(changed), options);
+  }
+}
+
+/** Whether the machine has already reported that this restart failed. */
+function isAbout(node: Node, restart: string): boolean {
+  return noteOf(node, "restartFailed")?.startsWith(`${restart} `) ?? false;
+}

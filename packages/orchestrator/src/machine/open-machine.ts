@@ -1,0 +1,275 @@
+/**
+ * Prepares a folder for this machine's part of a control plane on several machines. The machine is
+ * either the first one or joins an existing control plane. The components are the same as in a
+ * cluster on one machine (run/run-processes.ts).
+ *
+ *   find the control plane ▶ folder ▶ ports ▶ keys ▶ add the store member ▶ record ▶ (run) ▶ promote
+ *
+ * An interrupted join can be continued. Before the record is written, repeat the same command. After
+ * that no token is needed.
+ */
+import { randomUUID } from "node:crypto";
+import type { Clock } from "@sagong/base";
+import { makeStoreCertificates, writeSharedKeys } from "@sagong/client/pki";
+import type { FoundControlPlane } from "../joining/join-control-plane.js";
+import { checkPorts } from "../layout/check-ports.js";
+import { claimDataDir } from "../layout/claim-data-dir.js";
+import { recordedMachine, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
+import { isInUse, leavingProcess } from "../layout/data-dir-lock.js";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
+import { availableAddresses, hasAddress, machineAddress } from "../layout/machine-address.js";
+import { machineLayout, peerUrlOf } from "../layout/machine-layout.js";
+import type { MachineRecord, MachineSettings } from "../layout/machine-record.js";
+import { type NetworkRecord, podNetwork } from "../layout/network.js";
+import { ClusterError } from "../layout/options.js";
+import type { MemberChange } from "../run/running-cluster.js";
+import { storeEndpoints } from "./control-plane-admin.js";
+import {
+  addMember,
+  connectGroup,
+  type GroupDependencies,
+  moveMember,
+  promoteMember,
+} from "./join-store.js";
+
+export interface MachineOptions extends MachineSettings {
+  /** Absolute path. */
+  readonly dataDir: string;
+  /** Name of both the node and the store member. */
+  readonly name: string;
+  /** Address at which the other machines reach this one. */
+  readonly address: string;
+}
+
+export interface FirstMachineOptions extends MachineSettings, Pick<MachineOptions, "dataDir"> {
+  readonly hostname: string;
+  /** Undefined: the name in the folder's record, or the host name. */
+  readonly name: string | undefined;
+  readonly address: string | undefined;
+  /** Whether the machine continues without the others, which are lost. */
+  readonly forceNewCluster?: boolean | undefined;
+}
+
+export interface OpenedMachine {
+  readonly layout: ClusterLayout;
+  /** See `MachineRecord`. */
+  readonly id: string;
+  /** See `ClusterDependencies`. */
+  readonly memberChange: MemberChange | undefined;
+  /** See `MachineRecord`. */
+  readonly isAlone: boolean;
+  /** Releases the folder. */
+  release(): void;
+}
+
+/** Opens the first machine of a control plane, or any machine that already joined. Rejects with `ClusterError`. */
+export async function openMachine(
+  { dataDir, hostname, forceNewCluster = false, ...wanted }: FirstMachineOptions,
+  dependencies: GroupDependencies,
+): Promise<OpenedMachine> {
+  const known = recordedMachine(dataDir);
+  const { name = known?.name ?? hostname } = wanted;
+  const machine = known
+    ? knownMachine(known, { name, address: wanted.address })
+    : firstMachine(name, machineAddress(wanted.address));
+  const release = await claim(dataDir, machine);
+  try {
+    recordMachine(dataDir, { machine: { ...machine, ...settingsOf(wanted) } });
+    if (forceNewCluster) {
+      const { continueAlone } = await import("./continue-alone.js"); // Rarely needed.
+      await continueAlone(dataDir, dependencies);
+    }
+    return opened(dataDir, release, dependencies);
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/**
+ * Joins an existing control plane. Rejects with `ClusterError`. All checks run before anything in
+ * the cluster changes.
+ */
+export async function joinMachine(
+  { dataDir, name, ...wanted }: Omit<MachineOptions, "address">,
+  { address, settings, keys, storeEndpoints }: FoundControlPlane,
+  dependencies: GroupDependencies,
+): Promise<OpenedMachine> {
+  const { clock } = dependencies;
+  const joining: MachineRecord = {
+    ...firstMachine(name, machineAddress(address)),
+    standing: "joining",
+    storeEndpoints,
+    controlPlaneEndpoint: settings.loadBalancer,
+    ...settingsOf(wanted),
+    certSans: [...new Set([...(settings.certSans ?? []), ...(wanted.certSans ?? [])])],
+  };
+  const { podIps = "", serviceIps, loadBalancerIps = podNetwork(0).loadBalancerIps } = settings;
+  const network: NetworkRecord = { kind: "pods", podIps, serviceIps, loadBalancerIps };
+  const release = await claim(dataDir, joining);
+  try {
+    recordMachine(dataDir, { machine: joining, network });
+    const layout = machineLayout(dataDir, { machine: joining, network });
+    await checkPorts(layout);
+    writeSharedKeys(layout.pkiDir, keys);
+    makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
+    const group = connectGroup(storeEndpoints, { storePkiDir: layout.storePkiDir, clock });
+    try {
+      const member = { name, peerUrl: peerUrlOf(address) };
+      const initialCluster = await addMember(group, member, dependencies);
+      recordMachine(dataDir, { machine: { ...joining, standing: "learner", initialCluster } });
+    } finally {
+      await group.close();
+    }
+    return opened(dataDir, release, dependencies);
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
+
+/**
+ * Stores new flags for the API server of a machine that runs. They apply from the next start of the
+ * API server on. Returns false if the machine does not run.
+ */
+export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly string[]): boolean {
+  const machine = recordedMachine(dataDir);
+  if (!machine || !isInUse(dataDir) || leavingProcess(dataDir) !== undefined) return false;
+  recordMachine(dataDir, { machine: { ...machine, apiServerArgs } });
+  return true;
+}
+
+/** The settings that are given. The others keep their values. */
+export function settingsOf({
+  apiServerArgs,
+  certSans,
+  controlPlaneEndpoint,
+  backups,
+}: MachineSettings): MachineSettings {
+  return {
+    ...(apiServerArgs ? { apiServerArgs } : {}),
+    ...(certSans ? { certSans } : {}),
+    ...(controlPlaneEndpoint === undefined ? {} : { controlPlaneEndpoint }),
+    ...(backups ? { backups } : {}),
+  };
+}
+
+export function firstMachine(name: string, address: string): MachineRecord {
+  const initialCluster = `${name}=${peerUrlOf(address)}`;
+  return {
+    name,
+    id: randomUUID(),
+    address,
+    standing: "member",
+    initialCluster,
+    storeEndpoints: [],
+  };
+}
+
+/**
+ * The machine of the folder, with a new address if one is wanted. Throws if it has another name, or if
+ * this machine no longer has its address.
+ */
+function knownMachine(
+  machine: MachineRecord,
+  { name, address }: { readonly name: string; readonly address: string | undefined },
+): MachineRecord {
+  const old = machine.address;
+  if (name !== machine.name) {
+    throw new ClusterError(
+      `Cannot start as ${name}: the folder belongs to machine ${machine.name}, whose name cannot change; omit --node-name, or choose another --data-dir`,
+    );
+  }
+  if (address === undefined || address === old) {
+    if (hasAddress(old)) return machine;
+    const [command, flag] =
+      machine.storeEndpoints.length > 0 ? ["join", "address"] : ["init", "advertise-address"];
+    throw new ClusterError(
+      `Cannot start machine ${name} at ${old}, which is not an address of this machine any more; available: ${availableAddresses()}. To change it, type \`sagong ${command} --${flag} IP\``,
+    );
+  }
+  if (machine.standing !== "member") {
+    throw new ClusterError(
+      `Cannot move machine ${name} from ${old} to ${address} before it has joined; delete its folder, and join again`,
+    );
+  }
+  return {
+    ...machine,
+    address: machineAddress(address),
+    initialCluster: machine.initialCluster.replaceAll(peerUrlOf(old), peerUrlOf(address)),
+    hasMoved: true,
+  };
+}
+
+export function claim(dataDir: string, machine: MachineRecord): Promise<() => void> {
+  return claimDataDir({ dataDir, members: 1, networkKind: "pods", machine });
+}
+
+function opened(
+  dataDir: string,
+  release: () => void,
+  dependencies: GroupDependencies,
+): OpenedMachine {
+  const machine = recordedMachine(dataDir);
+  const network = recordedNetwork(dataDir);
+  if (machine?.standing === "restoring") {
+    throw new ClusterError(
+      `Cannot start in ${dataDir}: a restore was interrupted; repeat the command with --restore-from, or delete the folder`,
+    );
+  }
+  if (!machine || !network || machine.standing === "joining") {
+    throw new ClusterError(
+      `Cannot continue in ${dataDir}: this machine has not joined yet; expected HOST:PORT and --token, which \`sagong token create --control-plane --print-join-command\` prints`,
+    );
+  }
+  const layout = machineLayout(dataDir, { machine, network });
+  const { id, isAlone = false } = machine;
+  const memberChange = memberChangeOf(layout, machine, dependencies);
+  return { layout, id, memberChange, isAlone, release };
+}
+
+function memberChangeOf(
+  layout: ClusterLayout,
+  machine: MachineRecord,
+  dependencies: GroupDependencies,
+): MemberChange | undefined {
+  if (machine.standing === "learner") {
+    const apply = (): Promise<void> => admit(layout, machine, dependencies);
+    return { what: "copying data to this machine's member", apply };
+  }
+  if (machine.hasMoved !== true) return undefined;
+  const apply = (): Promise<void> => move(layout, machine, dependencies);
+  return { what: `announcing the new address ${machine.address}`, apply };
+}
+
+/** The other machines answer first, if there are any: without them, this member has no leader. */
+async function move(
+  layout: ClusterLayout,
+  machine: MachineRecord,
+  dependencies: GroupDependencies,
+): Promise<void> {
+  const { storePkiDir, dataDir } = layout;
+  const endpoints = storeEndpoints(layout).toReversed();
+  const group = connectGroup(endpoints, { ...dependencies, storePkiDir });
+  try {
+    const { name, address } = machine;
+    await moveMember(group, { name, peerUrl: peerUrlOf(address) }, dependencies);
+  } finally {
+    await group.close();
+  }
+  recordMachine(dataDir, { machine: { ...machine, hasMoved: undefined } });
+}
+
+async function admit(
+  { dataDir, storePkiDir }: ClusterLayout,
+  machine: MachineRecord,
+  dependencies: GroupDependencies & { readonly clock: Clock },
+): Promise<void> {
+  const group = connectGroup(machine.storeEndpoints, { ...dependencies, storePkiDir });
+  try {
+    await promoteMember(group, peerUrlOf(machine.address), dependencies);
+  } finally {
+    await group.close();
+  }
+  recordMachine(dataDir, { machine: { ...machine, standing: "member" } });
+}

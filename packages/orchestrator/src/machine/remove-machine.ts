@@ -1,0 +1,168 @@
+/**
+ * Permanently removes a machine from the cluster, whether it is running or lost:
+ *
+ *   check that the store keeps its majority ▶ drain ▶ stop the machine's components ▶
+ *   remove the store member ▶ list it as removed ▶ revoke its certificates ▶ delete the node
+ */
+import { randomUUID } from "node:crypto";
+import { CONFIG_MAPS, ifFound, isApiError, NODES } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
+import { errorText } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
+import { ClusterService, type Member, MemberRemoveRequest } from "@sagong/kv/client";
+import { publishLiveServer } from "../joining/live-server.js";
+import { ClusterError } from "../layout/options.js";
+import {
+  isNodeReady,
+  type ControlPlaneAdmin,
+  type ControlPlaneAdminDependencies,
+  silentMembers,
+  SLOW_MOMENT_MS,
+  waitUntil,
+} from "./control-plane-admin.js";
+import { drainNode } from "./drain-node.js";
+import { leftClaims } from "./left-claims.js";
+import {
+  certificatesOf,
+  noteOf,
+  notes,
+  REMOVED_MACHINES,
+  REVOKED_CERTIFICATES,
+} from "./machine-messages.js";
+
+export interface RemovalOptions {
+  readonly name: string;
+  /** Maximum time for the pods to end. */
+  readonly timeoutMs: number;
+}
+
+const LEAVE_MS = 30_000;
+/**
+ * Timeout for removing the store member. The store accepts it only when the other members are
+ * healthy, which takes five seconds of connection.
+ */
+const STORE_MS = 30_000;
+
+/** Rejects with `ClusterError`. */
+export async function removeMachine(
+  { name, timeoutMs }: RemovalOptions,
+  operator: ControlPlaneAdmin,
+  dependencies: ControlPlaneAdminDependencies,
+): Promise<void> {
+  const { client, store } = operator;
+  const { say } = dependencies;
+  const node = await ifFound(client.get(NODES, { name }));
+  const { members } = await store.memberList();
+  const member = members.find((one) => one.name === name);
+  if (!node && !member) {
+    const { items } = await client.list(NODES);
+    const names = items.map(({ metadata }) => metadata.name).join(", ");
+    throw new ClusterError(`There is no machine ${name}: expected one of ${names}`);
+  }
+  if (member) await checkMajority(member, members, { ...operator, ...dependencies });
+  if (node) {
+    say(`Draining ${name}`);
+    await drainNode({ name, timeoutMs }, { ...dependencies, client });
+    // The machine may have failed in the meantime.
+    await askToLeave(await client.get(NODES, { name }), { ...dependencies, client });
+  }
+  if (member) {
+    say(`Removing ${name} from the store`);
+    await removeMember(member, operator, dependencies);
+  }
+  await forgetMachine({ name, node }, { client, say });
+  const address = node?.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
+  await publishLiveServer(client, { removed: address });
+  const left = await leftClaims(new Set([name]), client);
+  if (left !== undefined) say(left);
+}
+
+/** Lists a machine as removed, revokes its certificates and deletes its node, if it has one. */
+export async function forgetMachine(
+  { name, node }: { readonly name: string; readonly node: Node | undefined },
+  { client, say }: Pick<ControlPlaneAdminDependencies, "say"> & { readonly client: ObjectClient },
+): Promise<void> {
+  const machineId = noteOf(node, "machine");
+  if (machineId !== undefined) await addTo(REMOVED_MACHINES, { [machineId]: name }, client);
+  const revoked = certificatesOf(node).map((serial) => [serial, name]);
+  if (revoked.length > 0) await addTo(REVOKED_CERTIFICATES, Object.fromEntries(revoked), client);
+  else
+    say(
+      `The certificates of ${name} are not known to the cluster, so they remain valid until they expire`,
+    );
+  await ifFound(client.delete(NODES, { name }));
+}
+
+/**
+ * Throws if the store would lose its majority. The store's own check would come too late, after the
+ * pods are gone.
+ */
+async function checkMajority(
+  member: Member,
+  members: readonly Member[],
+  operator: Pick<ControlPlaneAdmin, "storePkiDir"> & ControlPlaneAdminDependencies,
+): Promise<void> {
+  const others = members.filter(({ id, isLearner }) => id !== member.id && !isLearner);
+  if (others.length === 0) {
+    throw new ClusterError(
+      `Cannot remove ${member.name}: it is the last machine of the control plane, and contains all data of the cluster`,
+    );
+  }
+  let silent: readonly Member[] = [];
+  const hasMajority = async (): Promise<boolean> => {
+    silent = await silentMembers(others, operator);
+    return others.length - silent.length > others.length / 2;
+  };
+  if (await waitUntil(hasMajority, SLOW_MOMENT_MS, operator)) return;
+  const names = silent.map(({ name, id }) => name || id.toString(16)).join(", ");
+  throw new ClusterError(
+    `Cannot remove ${member.name}: the store would lose its majority, because of the ${others.length} remaining members ${names} do not answer; start them first, or remove them`,
+  );
+}
+
+/** Asks a running machine to stop its components in order, and waits for that. */
+async function askToLeave(
+  node: Node,
+  { client, say, ...around }: ControlPlaneAdminDependencies & { readonly client: ObjectClient },
+): Promise<void> {
+  const { name = "" } = node.metadata;
+  if (noteOf(node, "machine") === undefined || !isNodeReady(node)) return;
+  const leave = randomUUID();
+  await client.patch(NODES, { name }, notes({ leave }), { type: "merge" });
+  const hasLeft = async (): Promise<boolean> =>
+    noteOf(await ifFound(client.get(NODES, { name })), "left") === leave;
+  if (await waitUntil(hasLeft, LEAVE_MS, around)) return;
+  say(`${name} has not confirmed within ${LEAVE_MS / 1_000} s that it leaves; removing it anyway`);
+}
+
+async function removeMember(
+  { id, name }: Member,
+  { store }: ControlPlaneAdmin,
+  around: ControlPlaneAdminDependencies,
+): Promise<void> {
+  let why = "";
+  const isRemoved = async (): Promise<boolean> => {
+    try {
+      await store.call(ClusterService.methods.memberRemove, MemberRemoveRequest.create({ id }));
+      return true;
+    } catch (error) {
+      why = errorText(error);
+      return why.includes("member not found"); // The member is already removed: an earlier response was lost.
+    }
+  };
+  if (await waitUntil(isRemoved, STORE_MS, around)) return;
+  throw new ClusterError(`Cannot remove ${name} from the store: ${why}`);
+}
+
+async function addTo(
+  map: typeof REMOVED_MACHINES | typeof REVOKED_CERTIFICATES,
+  data: Readonly<Record<string, string>>,
+  client: ObjectClient,
+): Promise<void> {
+  try {
+    await client.patch(CONFIG_MAPS, map, { data }, { type: "merge" });
+  } catch (error) {
+    if (!isApiError(error, "NotFound")) throw error;
+    await client.create(CONFIG_MAPS, { metadata: map, data });
+  }
+}

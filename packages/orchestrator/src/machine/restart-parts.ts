@@ -1,0 +1,66 @@
+/**
+ * Restarts a machine's components with the currently installed program, and checks after each that
+ * it works. Pods and service rules are not interrupted: the node agent and the proxy are killed
+ * instead of stopped, and their successors take over what is there.
+ */
+import { NODES } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
+import type { Clock } from "@sagong/base";
+import type { ObjectClient } from "@sagong/client";
+import { isServerReady, SERVER_NAME } from "@sagong/network/balancer";
+import type { ClusterLayout } from "../layout/layout.js";
+import { ownServerOf } from "../layout/machine-layout.js";
+import { storeReady, until } from "../run/readiness.js";
+import type { Supervisor } from "../run/supervisor.js";
+
+export interface RestartDependencies {
+  readonly restart: Supervisor["restart"];
+  readonly client: Pick<ObjectClient, "get">;
+  /** PEM certificate of the CA that signed the API server's certificate. */
+  readonly ca: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Rejects with `ClusterError` at the first component that does not work. The remaining components
+ * are not restarted.
+ */
+export async function restartParts(
+  layout: ClusterLayout,
+  { restart, client, ca, ...around }: RestartDependencies,
+): Promise<void> {
+  // Without its store, the API server would fail requests. While it is stopped, clients use that of
+  // another machine.
+  await restart("apiserver", "stopped", async () => {
+    for (const { name } of layout.members) await restart(name, "stopped");
+    await storeReady(layout, around);
+  });
+  await until("the API server", around, (signal) =>
+    isServerReady(ownServerOf(layout), {
+      ca,
+      servername: SERVER_NAME,
+      clock: around.clock,
+      signal,
+    }),
+  );
+  // The proxy must still run while DNS and ingress withdraw their endpoints.
+  await Promise.all(
+    ["controller-manager", "scheduler", "dns", "ingress"].map((name) => restart(name, "stopped")),
+  );
+  const startedMs = around.clock.wallMs();
+  await Promise.all(
+    ["proxy", ...layout.nodes.map((node) => node.name)].map((name) => restart(name, "killed")),
+  );
+  for (const { name } of layout.nodes) {
+    await until(`node ${name}`, around, async (signal) =>
+      hasReported(await client.get(NODES, { name }, { signal }), startedMs),
+    );
+  }
+}
+
+/** Whether the node's agent has started since then. The report has whole seconds. */
+function hasReported({ status }: Node, sinceMs: number): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === "Ready");
+  return Date.parse(ready?.lastHeartbeatTime ?? "") >= Math.floor(sinceMs / 1_000) * 1_000;
+}

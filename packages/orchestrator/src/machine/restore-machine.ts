@@ -1,0 +1,66 @@
+/**
+ * Starts a new control plane on this machine from a backup of another one. The old machines may
+ * still run: the new store is another cluster for them.
+ *
+ *   check the backup ▶ folder ▶ ports ▶ keys ▶ store ▶ (run) ▶ remove the old machines
+ *
+ * An interrupted restore can be repeated.
+ */
+import { makeStoreCertificates, writeSharedKeys } from "@sagong/client/pki";
+import { readArchive } from "../backup/backup-archive.js";
+import { checkPorts } from "../layout/check-ports.js";
+import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
+import { storeAddresses } from "../layout/layout.js";
+import { machineAddress } from "../layout/machine-address.js";
+import { machineLayout } from "../layout/machine-layout.js";
+import type { MachineRecord } from "../layout/machine-record.js";
+import { ClusterError } from "../layout/options.js";
+import type { GroupDependencies } from "./join-store.js";
+import {
+  claim,
+  firstMachine,
+  type FirstMachineOptions,
+  type OpenedMachine,
+  openMachine,
+  settingsOf,
+} from "./open-machine.js";
+
+/** Rejects with `ClusterError`. Before the backup is known to be complete, nothing is written. */
+export async function restoreMachine(
+  path: string,
+  { dataDir, hostname, name = hostname, address, ...wanted }: FirstMachineOptions,
+  dependencies: GroupDependencies,
+): Promise<OpenedMachine> {
+  const { record, keys } = await readArchive(path);
+  const { network, machine: old } = record;
+  if (!network || !old) throw new ClusterError(`Cannot restore ${path}: it names no machine`);
+  const known = recordedMachine(dataDir);
+  if (known && known.standing !== "restoring") {
+    throw new ClusterError(
+      `Cannot restore ${path} into ${dataDir}: it contains machine ${known.name} of a control plane, expected an empty folder; move it away, or choose another --data-dir`,
+    );
+  }
+  const machine: MachineRecord = {
+    ...firstMachine(name, machineAddress(address)),
+    ...settingsOf(old),
+    ...settingsOf(wanted),
+    standing: "restoring",
+  };
+  const release = await claim(dataDir, machine);
+  try {
+    recordMachine(dataDir, { machine, network });
+    const layout = machineLayout(dataDir, { machine, network });
+    await checkPorts(layout);
+    writeSharedKeys(layout.pkiDir, keys);
+    makeStoreCertificates(layout.storePkiDir, {
+      clock: dependencies.clock,
+      addresses: storeAddresses(layout),
+    });
+    const { restoreStore } = await import("./restore-store.js"); // Only needed here.
+    await restoreStore(path, layout, dependencies);
+    recordMachine(dataDir, { machine: { ...machine, standing: "member", isAlone: true } });
+  } finally {
+    release();
+  }
+  return openMachine({ dataDir, hostname, name, address }, dependencies);
+}

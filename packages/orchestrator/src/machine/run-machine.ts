@@ -1,0 +1,189 @@
+/**
+ * Runs one machine of a control plane: the same components as in a cluster on one machine. In
+ * addition, a load balancer leads to any API server that works, and `MachineTasks` reacts to requests
+ * from the cluster.
+ */
+import { join } from "node:path";
+import { delay, seededRandom } from "@sagong/base";
+import { randomSeed, streamLogger } from "@sagong/base/real";
+import { connectWithKubeconfig } from "@sagong/client";
+import {
+  certificateSerials,
+  type ClusterPki,
+  KUBECONFIG_CONTEXT,
+  revokeCertificates,
+} from "@sagong/client/pki";
+import { ApiBalancer, followServers, readServers } from "@sagong/network/balancer";
+import { saveBackup } from "../backup/save-backup.js";
+import { startBackups } from "../backup/scheduled-backups.js";
+import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
+import { type ClusterLayout, HOST } from "../layout/layout.js";
+import { ownServerOf } from "../layout/machine-layout.js";
+import { LogFile } from "../run/log-file.js";
+import { runProcesses } from "../run/run-processes.js";
+import type {
+  ClusterDependencies,
+  Companion,
+  RunningCluster,
+  RunningParts,
+} from "../run/running-cluster.js";
+import { waitUntil } from "./control-plane-admin.js";
+import { forgetMachines } from "./forget-machines.js";
+import { MachineTasks } from "./machine-tasks.js";
+import { watchMajority } from "./majority-watch.js";
+import type { OpenedMachine } from "./open-machine.js";
+import { restartParts } from "./restart-parts.js";
+
+/**
+ * Maximum wait for the first answer from the cluster. Long enough to notice that a machine is off;
+ * the others may be off, too.
+ */
+const FIRST_LOOK_MS = 4_000;
+
+/** Runs the components as `runProcesses()` or `runSingle()` does. */
+export async function runMachine(
+  { layout, id, memberChange, isAlone }: OpenedMachine,
+  { isSingle, ...dependencies }: ClusterDependencies & { readonly isSingle: boolean },
+): Promise<RunningCluster> {
+  let lost: Promise<never> | undefined;
+  // Cancels the start if the machine was removed while it was off. It would wait for its store forever.
+  const removal = new AbortController();
+  const run = isSingle ? (await import("../run/run-in-process.js")).runSingle : runProcesses;
+  const cluster = await run(layout, {
+    ...dependencies,
+    signal: AbortSignal.any([dependencies.signal, removal.signal]),
+    memberChange,
+    companion: async (parts, pki) => {
+      const companion = await accompany(layout, { ...dependencies, parts, pki, id });
+      lost = companion.attendance.removed;
+      lost.catch((error: unknown) => removal.abort(error));
+      return companion;
+    },
+  });
+  try {
+    if (isAlone) await removeOthers(layout, dependencies);
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
+  const endBackups = await backUp(layout, dependencies);
+  const close = async (): Promise<void> => {
+    await endBackups();
+    await cluster.close();
+  };
+  return { ...cluster, lost, close };
+}
+
+/** Starts the machine's automatic backups, if it has any. Returns the function that ends them. */
+async function backUp(
+  { dataDir, machine = "", metricsFile }: ClusterLayout,
+  { clock, env, progress }: Pick<ClusterDependencies, "clock" | "env" | "progress">,
+): Promise<() => Promise<void>> {
+  const schedule = recordedMachine(dataDir)?.backups;
+  if (!schedule || metricsFile === undefined) return () => Promise.resolve();
+  // Loaded now, because an upgrade replaces the program's files while this process runs.
+  await import("@sagong/kv/backup");
+  return startBackups(
+    { machine, dir: schedule.dir ?? join(dataDir, "backups"), schedule, metricsFile },
+    {
+      clock,
+      env,
+      say: (sentence) => progress.say(sentence),
+      save: (path, signal) => saveBackup({ dataDir, path }, { clock, signal }),
+    },
+  );
+}
+
+const FORGET_MS = 120_000;
+
+/** Removes the lost machines from a cluster that continues on this one. */
+async function removeOthers(
+  layout: ClusterLayout,
+  { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
+): Promise<void> {
+  const { client } = connectWithKubeconfig(layout.kubeconfig, {
+    clock,
+    context: KUBECONFIG_CONTEXT,
+  });
+  try {
+    const say = (sentence: string): void => progress.say(sentence);
+    const areForgotten = async (): Promise<boolean> => {
+      await forgetMachines(layout.machine ?? "", { client, say });
+      return true;
+    };
+    // A server that has just started may lose connections while the machine is busy.
+    await waitUntil(areForgotten, FORGET_MS, { clock, signal });
+  } finally {
+    await client.close();
+  }
+  const machine = recordedMachine(layout.dataDir);
+  if (machine) recordMachine(layout.dataDir, { machine: { ...machine, isAlone: undefined } });
+}
+
+interface Surroundings extends ClusterDependencies {
+  readonly parts: RunningParts;
+  readonly pki: ClusterPki;
+  readonly id: string;
+}
+
+async function accompany(
+  layout: ClusterLayout,
+  { clock, progress, parts, pki, id }: Surroundings,
+): Promise<Companion & { readonly attendance: MachineTasks }> {
+  const log = new LogFile(join(layout.logDir, "machine.log"), progress);
+  const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });
+  const around = { clock, logger, random: seededRandom(randomSeed()) };
+  const own = ownServerOf(layout);
+  const file = join(layout.dataDir, "servers.json");
+  const others = readServers(file).filter((url) => url !== own);
+  const { client, currentCertificate } = connectWithKubeconfig(layout.kubeconfig, {
+    clock,
+    context: KUBECONFIG_CONTEXT,
+  });
+  const ca = (): string => currentCertificate?.().ca ?? pki.ca;
+  const balancer = await ApiBalancer.listen(
+    { host: HOST, port: layout.apiPort, servers: [own, ...others], ca },
+    around,
+  );
+  const stopFollowing = followServers({ file, preferred: own }, { ...around, balancer, client });
+  const say = (sentence: string): void => progress.say(sentence);
+  const endWatch = watchMajority(layout, { clock, logger, say });
+  const closing = new AbortController();
+  const ready = { clock, signal: closing.signal };
+  const { restart } = parts;
+  const authorities = [layout.pkiDir, layout.storePkiDir];
+  const revoke = (serials: readonly string[]): void => {
+    for (const dir of authorities) revokeCertificates(dir, serials, { clock });
+  };
+  revoke([]); // The store requires that the revocation list exists at its start.
+  const attendance = new MachineTasks(
+    {
+      nodeName: layout.machine ?? "",
+      machineId: id,
+      isControlPlane: true,
+      dataDir: layout.dataDir,
+      certificates: () => certificateSerials(authorities),
+    },
+    {
+      ...around,
+      client,
+      restart: restart && (() => restartParts(layout, { ...ready, restart, client, ca: ca() })),
+      revoke,
+      leave: () => parts.leave(),
+    },
+  );
+  // The machine may have been removed while it was off. Check that before it announces itself to the others.
+  if (others.length > 0) await Promise.race([attendance.looked, delay(clock, FIRST_LOOK_MS)]);
+  return {
+    attendance,
+    close: async () => {
+      closing.abort(new Error("closed"));
+      await endWatch();
+      await attendance.close();
+      await stopFollowing();
+      await client.close();
+      await balancer.close();
+      await log.close();
+    },
+  };
+}

@@ -1,0 +1,65 @@
+/** The web console of a cluster in this process. Loaded when a program asks for it. */
+import { readFileSync } from "node:fs";
+import type { Clock } from "@sagong/base";
+import { ApiCalls, discover } from "@sagong/client/objects";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { loadKubeconfig, RestConnection } from "@sagong/client/rest";
+import { startConsole, type StoreChoice } from "@sagong/console";
+import type { ClusterLayout } from "./layout/layout.js";
+import { storeAdministrator } from "./layout/store-administrator.js";
+
+export interface OpenConsole {
+  /** Returns a new address, which signs in one browser within ten minutes. */
+  newAddress(): string;
+  close(): Promise<void>;
+}
+
+interface Dependencies {
+  readonly clock: Clock;
+  readonly warn: (message: string) => void;
+}
+
+/** `clientUrls` are those of the store. Resolves when the console answers. */
+export async function openConsole(
+  layout: ClusterLayout,
+  clientUrls: readonly string[],
+  { clock, warn }: Dependencies,
+): Promise<OpenConsole> {
+  const config = loadKubeconfig({
+    path: layout.kubeconfig,
+    context: KUBECONFIG_CONTEXT,
+    readFile: (file) => readFileSync(file, "utf8"),
+  });
+  const connection = new RestConnection(config);
+  const closing = new AbortController();
+  const calls = new ApiCalls(connection, { onWarning: warn, signal: closing.signal });
+  try {
+    const resources = await discover(calls);
+    const session = { calls, resources, clock, namespace: "default", isNamespaceGiven: false };
+    const store = storeOf(layout, clientUrls);
+    const console = await startConsole({ clock, session, server: config.server, store, port: 0 });
+    return {
+      newAddress: () => console.newAddress(),
+      close: async () => {
+        closing.abort(new Error("the cluster stops"));
+        await console.close();
+        connection.close();
+      },
+    };
+  } catch (error) {
+    connection.close();
+    throw error;
+  }
+}
+
+/** The store of a temporary cluster has no certificates. It shows only the keys of the test. */
+function storeOf(
+  { isKept, members, storePkiDir }: ClusterLayout,
+  clientUrls: readonly string[],
+): StoreChoice {
+  if (!isKept) return { endpoints: clientUrls };
+  return {
+    endpoints: members.map(({ secureClientUrl }) => secureClientUrl),
+    tls: storeAdministrator(storePkiDir),
+  };
+}

@@ -1,0 +1,163 @@
+/**
+ * A cluster whose folder was moved or copied since its last start. The volumes that its nodes create
+ * for claims are in the folder, and their objects contain absolute paths. After a move these paths lead
+ * nowhere, and after a copy they lead to the original's files, which both clusters would change.
+ *
+ * Before the API server starts, the paths are changed to the folder's present place. The folder of the
+ * last start is known from the environment file. Folders of all versions have this file.
+ */
+import { existsSync, readdirSync, readlinkSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { PersistentVolume } from "@sagong/api/gen/core-v1";
+import type { ObjectCodec } from "@sagong/apiserver/storage";
+import { decodeUtf8, encodeUtf8, errorText, prefixEnd } from "@sagong/base";
+import type { EtcdClient, KeyValue } from "@sagong/kv/client";
+import { readEnvironmentFile } from "../layout/environment-file.js";
+import type { ClusterLayout } from "../layout/layout.js";
+import { ClusterError } from "../layout/options.js";
+import { storeReady } from "./readiness.js";
+import type { ClusterDependencies } from "./running-cluster.js";
+
+export interface FolderMove {
+  /** Folder of the last start. */
+  readonly from: string;
+  readonly to: string;
+  /** The only node whose volumes are in the folder. Undefined: all nodes. */
+  readonly node?: string | undefined;
+}
+
+/** Call it when the store starts, and before the API server does. Does nothing if the folder has not moved. */
+export async function adoptFolder(
+  layout: ClusterLayout,
+  { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
+): Promise<void> {
+  const { dataDir: to, members, storePkiDir, machine: node } = layout;
+  const from = layout.isKept ? formerFolder(to) : undefined;
+  if (from === undefined) return;
+  const { connectGroup } = await import("../machine/join-store.js"); // Folders rarely move.
+  const empty = await progress.step(`Volumes (their folder was ${from})`, async () => {
+    await storeReady(layout, { clock, signal });
+    const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
+    const client = connectGroup(endpoints, { storePkiDir, clock });
+    try {
+      return await moveVolumes(client, { from, to, node });
+    } finally {
+      await client.close();
+    }
+  });
+  if (empty.length === 0) return;
+  progress.say(
+    `These claims begin empty, because ${to} does not contain their files: ${empty.join(", ")}. To keep the data, copy it from ${from}.`,
+  );
+}
+
+/** The folder in which the cluster was started last. Undefined if it is still the same. */
+export function formerFolder(dataDir: string): string | undefined {
+  const kubeconfig = readEnvironmentFile(dataDir)?.["KUBECONFIG"];
+  const former = kubeconfig === undefined ? dataDir : dirname(kubeconfig);
+  const isSame = existsSync(former) && realpathSync(former) === realpathSync(dataDir);
+  return former === dataDir || isSame ? undefined : former;
+}
+
+/**
+ * Changes the paths of volumes to the new folder, in the store and in the folders of pods. Resolves with
+ * the claims whose files are in the former folder only. Rejects with `ClusterError` if a volume could
+ * still lead to an existing cluster's files.
+ */
+export async function moveVolumes(
+  client: EtcdClient,
+  move: FolderMove,
+): Promise<readonly string[]> {
+  const { loadSchema } = await import("@sagong/api/load-schema");
+  const { ObjectCodec, STORE_ROOT } = await import("@sagong/apiserver/storage");
+  const { makeVolumeFolder } = await import("@sagong/node");
+  const codec = new ObjectCodec({ schema: loadSchema() });
+  const prefix = encodeUtf8(`${STORE_ROOT}/persistentvolumes/`);
+  const { kvs } = await client.range({ key: prefix, rangeEnd: prefixEnd(prefix) });
+  const empty: string[] = [];
+  for (const stored of kvs) {
+    const path = decodeUtf8(stored.key).slice(STORE_ROOT.length);
+    const volume = decoded(codec, { path, value: stored.value }, move);
+    const folder = volume && movedPath(volume, move);
+    if (!folder) continue;
+    if (!existsSync(folder)) {
+      await makeVolumeFolder(folder);
+      const { namespace, name } = volume.spec?.claimRef ?? {};
+      empty.push(`${namespace}/${name}`);
+    }
+    const local = { ...volume.spec?.local, path: folder };
+    const moved: PersistentVolume = { ...volume, spec: { ...volume.spec, local } };
+    await replace(client, stored, codec.encode(path, moved));
+  }
+  for (const name of readdirSync(move.to)) relinkPods(join(move.to, name, "pods"), move);
+  return empty;
+}
+
+/** Undefined if the volume cannot be read, and there is no other cluster whose files it could change. */
+function decoded(
+  codec: ObjectCodec,
+  { path, value }: { readonly path: string; readonly value: Uint8Array },
+  { from, to }: FolderMove,
+): PersistentVolume | undefined {
+  try {
+    return codec.decode(path, value) as PersistentVolume; // The key guarantees the kind.
+  } catch (error) {
+    if (!existsSync(from)) return undefined;
+    throw new ClusterError(
+      `Cannot start the cluster in ${to}: it is a copy of ${from}, and its volumes would stay there, because ${path.slice(1)} cannot be read (${errorText(error)}); start a new cluster with a backup instead: --restore-from`,
+    );
+  }
+}
+
+/** The volume's path in the new folder. Undefined if the volume keeps its path. */
+function movedPath(
+  { metadata, spec }: PersistentVolume,
+  { from, to, node }: FolderMove,
+): string | undefined {
+  const { path = "" } = spec?.local ?? {};
+  const [nodeName, parent, name] = path.startsWith(`${from}/`)
+    ? path.slice(from.length + 1).split("/")
+    : [];
+  if (nodeName === undefined || parent !== "volumes" || name !== metadata.name) return undefined;
+  if (node !== undefined && nodeName !== node) return undefined;
+  const moved = join(to, nodeName, parent, name ?? "");
+  return existsSync(moved) || existsSync(path) ? moved : undefined;
+}
+
+/** Other machines of the control plane may change the volume at the same time. */
+async function replace(
+  client: EtcdClient,
+  { key, modRevision }: KeyValue,
+  value: Uint8Array,
+): Promise<void> {
+  const { Compare, CompareResult, CompareTarget, PutRequest } = await import("@sagong/kv/client");
+  const unchanged = Compare.create({
+    key,
+    target: CompareTarget.MOD,
+    result: CompareResult.EQUAL,
+    targetUnion: { kind: "modRevision", value: modRevision },
+  });
+  const put = {
+    request: { kind: "requestPut", value: PutRequest.create({ key, value }) },
+  } as const;
+  const { succeeded } = await client.txn({ compare: [unchanged], success: [put] });
+  if (!succeeded)
+    throw new ClusterError(`${decodeUtf8(key)} was changed by another machine; start again`);
+}
+
+/** A pod that is started again finds the volumes of its claims by links. */
+function relinkPods(podsDir: string, { from, to }: FolderMove): void {
+  if (!existsSync(podsDir)) return;
+  for (const uid of readdirSync(podsDir)) {
+    const volumes = join(podsDir, uid, "volumes");
+    if (!existsSync(volumes)) continue;
+    for (const entry of readdirSync(volumes, { withFileTypes: true })) {
+      if (!entry.isSymbolicLink()) continue;
+      const link = join(volumes, entry.name);
+      const target = readlinkSync(link);
+      if (!target.startsWith(`${from}/`)) continue;
+      rmSync(link);
+      symlinkSync(join(to, target.slice(from.length)), link);
+    }
+  }
+}

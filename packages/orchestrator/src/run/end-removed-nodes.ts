@@ -1,0 +1,35 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { type Clock, seededRandom, silentLogger } from "@sagong/base";
+import { randomSeed } from "@sagong/base/real";
+import type { ClusterLayout } from "../layout/layout.js";
+import { POD_SHUTDOWN_MS } from "../layout/component-commands.js";
+import type { ProgressReporter } from "./progress.js";
+
+/**
+ * Ends the pods of nodes that the folder's previous start had and this start does not have
+ * (`--nodes`). If the previous start was killed, their processes still run, and no agent cares for
+ * them.
+ */
+export async function endRemovedNodes(
+  layout: ClusterLayout,
+  { clock, progress }: { readonly clock: Clock; readonly progress: ProgressReporter },
+): Promise<void> {
+  const kept = new Set(layout.nodes.map(({ name }) => name));
+  const removed = readdirSync(layout.dataDir).filter(
+    (name) =>
+      /^node-\d+$/.test(name) &&
+      !kept.has(name) &&
+      existsSync(join(layout.dataDir, name, "runtime")),
+  );
+  if (removed.length === 0) return;
+  // Loaded on demand, because most starts have no such nodes.
+  const { endOrphanedPods } = await import("@sagong/node");
+  const around = { clock, logger: silentLogger, random: seededRandom(randomSeed()) };
+  for (const name of removed) {
+    const dataDir = join(layout.dataDir, name);
+    const count = await endOrphanedPods({ dataDir, graceMsMax: POD_SHUTDOWN_MS }, around);
+    if (count > 0)
+      progress.say(`Ended ${count} pod${count === 1 ? "" : "s"} of ${name}, which was removed`);
+  }
+}

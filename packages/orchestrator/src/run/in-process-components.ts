@@ -1,0 +1,307 @@
+/**
+ * Starts each component of a cluster in this process, with the options that follow from the layout.
+ * `../layout/component-commands.ts` contains the same settings as flags, for components in processes of
+ * their own.
+ */
+import { join } from "node:path";
+import type { User } from "@sagong/api";
+import { controllerUser } from "@sagong/api/access";
+import { type RunningApiServer, startApiServer } from "@sagong/apiserver";
+import { type Clock, type Logger, MetricsRegistry, type Random } from "@sagong/base";
+import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
+import {
+  type ComponentServer,
+  DelegatedAccess,
+  startComponentServer,
+} from "@sagong/client/controller";
+import { openServiceAccountKey } from "@sagong/client/pki";
+import {
+  NODE_MASK_SIZES,
+  type NodeRangeSettings,
+  startControllerManager,
+} from "@sagong/controllers";
+import { SAGONG_VERSION } from "@sagong/kv";
+import { hostEnvironment, type NodeAgent, startNodeAgent } from "@sagong/node";
+import { defaultStoreFolder, readDockerConfig } from "@sagong/node/images";
+import { CNI_BIN_DIRS, hostSecrets, openNodeRuntime, readNetworkList } from "@sagong/node/runtime";
+import { startScheduler } from "@sagong/scheduler";
+import { loadSchedulerConfiguration } from "@sagong/scheduler/config";
+import {
+  cniConfDir,
+  componentFlags,
+  nodePortAddresses,
+  otherNodes,
+  ownKubeconfig,
+  ownRanges,
+  POD_SHUTDOWN_MS,
+  proxyNode,
+  proxyTable,
+} from "../layout/component-commands.js";
+import { type ClusterLayout, HOST, type NodeLayout } from "../layout/layout.js";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
+import type { ProgressReporter } from "./progress.js";
+import { agentCertificate } from "./renew-cluster-certificates.js";
+import type { ClusterDependencies } from "./running-cluster.js";
+import type { StartedMembers } from "./start-members.js";
+
+export interface Closable {
+  close(): Promise<void>;
+}
+
+interface Surroundings {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/** Common parameters of the components that start after the API server. */
+export interface InProcessCluster extends Surroundings {
+  readonly layout: ClusterLayout;
+  readonly api: RunningApiServer;
+  readonly env: ClusterDependencies["env"];
+  /** Started components, in the order of their start. Every function here adds its own. */
+  readonly parts: Closable[];
+}
+
+interface ApiServerContext extends Surroundings {
+  readonly store: StartedMembers;
+  readonly progress: ProgressReporter;
+  readonly options: ClusterDependencies["apiServer"];
+}
+
+export async function runApiServer(
+  layout: ClusterLayout,
+  { store, progress, options, clock, random, logger }: ApiServerContext,
+): Promise<RunningApiServer> {
+  // Components in other processes join with these kubeconfigs.
+  const say = (sentence: string): void => progress.say(sentence);
+  if (layout.isKept) await writeKubeconfigs(layout, { clock, say });
+  return startApiServer(
+    {
+      ...options,
+      storeChannels: store.memoryChannels(),
+      pkiDir: layout.pkiDir,
+      certSans: layout.certSans,
+      kubeconfig: ownKubeconfig(layout),
+      sharesKeys: layout.machine !== undefined,
+      metricsFile: layout.metricsFile,
+      bindAddress: layout.machine === undefined ? HOST : layout.address,
+      objectHost: HOST,
+      advertiseAddress: layout.podIps === undefined ? undefined : layout.address,
+      securePort: layout.apiPort,
+      extraSecurePort: layout.extraApiPort,
+      objectPort: layout.isKept ? layout.objectPort : undefined,
+      version: SAGONG_VERSION,
+      flags: componentFlags(layout, "apiserver"),
+      transport: layout.transport,
+      runtimeConfig: layout.runtimeConfig,
+      historyMs: layout.historyMs,
+      serviceRanges: { ips: layout.serviceIps },
+    },
+    { clock, random, logger: logger.with({ part: "apiserver" }) },
+  );
+}
+
+export async function runNode(
+  node: NodeLayout,
+  { layout, api, env, parts, ...around }: InProcessCluster,
+): Promise<NodeAgent> {
+  const client = api.inProcessClient(componentUser(`system:node:${node.name}`, "system:nodes"));
+  const logger = around.logger.with({ part: node.name });
+  const runtime = await openNodeRuntime(
+    {
+      ...layout.containerRuntime,
+      imageDir: defaultStoreFolder(env),
+      rootDir: join(node.dataDir, "runtime"),
+      isNew: !layout.isKept,
+      // Pods of a temporary cluster are part of a test, and use its files.
+      secrets: layout.isKept ? hostSecrets(env) : undefined,
+      ...(node.podCidr === undefined
+        ? { network: { confDir: cniConfDir(node), binDirs: CNI_BIN_DIRS } }
+        : { podCidr: node.podCidr }),
+    },
+    { ...around, logger },
+  );
+  const agent = await startNodeAgent(
+    {
+      nodeName: node.name,
+      dataDir: node.dataDir,
+      address: layout.address,
+      port: node.port,
+      tls: { ...(await agentCertificate(api.pki, node.name, layout)), ca: api.pki.ca },
+      ...(node.podCidr === undefined
+        ? { network: { hasRoutes: !readNetworkList(cniConfDir(node)) } }
+        : {
+            podCidr: node.podCidr,
+            apiServer: { host: HOST, port: Number(new URL(api.url).port) },
+          }),
+      clusterDns: layout.podDns === undefined ? undefined : [layout.podDns],
+      agentVersion: SAGONG_VERSION,
+      flags: componentFlags(layout, node.name),
+      shutdownGraceMs: shutdownMs(layout),
+      registries: layout.containerRuntime.registries,
+      hostProcesses: layout.containerRuntime.hostProcesses,
+      readDockerConfig: () => readDockerConfig(env),
+      hostEnv: { ...hostEnvironment(env), ...(layout.isKept ? {} : homeOf(env)) },
+    },
+    { ...around, logger, client, runtime },
+  );
+  parts.push(agent);
+  return agent;
+}
+
+export interface ServedMetrics {
+  readonly registry: MetricsRegistry;
+  readonly server: ComponentServer;
+}
+
+/** Serves a component's metrics. Returns undefined in a temporary cluster, which has no port for them. */
+export async function runMetricsServer(
+  { name, port }: { readonly name: "scheduler" | "controller-manager"; readonly port: number },
+  { layout, api, clock, parts }: InProcessCluster,
+): Promise<ServedMetrics | undefined> {
+  if (!layout.isKept) return undefined;
+  const registry = new MetricsRegistry();
+  registerProcessMetrics(registry, clock);
+  registerBuildInfo(registry);
+  const tls = { ...api.pki.apiServer, ca: api.pki.ca };
+  const access = new DelegatedAccess({ client: api.inProcessClient(), clock });
+  const server = await startComponentServer(
+    {
+      host: layout.metricsHost,
+      port,
+      tls,
+      component: `kube-${name}`,
+      flags: componentFlags(layout, name),
+    },
+    { metrics: registry, access, clock },
+  );
+  parts.push(server);
+  return { registry, server };
+}
+
+export function runScheduler(
+  metrics: MetricsRegistry | undefined,
+  { layout, api, parts, ...around }: InProcessCluster,
+): void {
+  const { schedulerConfig: file } = layout;
+  const settings = file === undefined ? undefined : loadSchedulerConfiguration(file);
+  const client = api.inProcessClient(componentUser("system:kube-scheduler"));
+  const identity = `scheduler-${layout.machine ?? 1}`;
+  parts.push(startScheduler({ identity, settings }, { ...around, client, metrics }));
+}
+
+export function runControllers(
+  metrics: MetricsRegistry | undefined,
+  { layout, api, parts, ...around }: InProcessCluster,
+): void {
+  const manager = componentUser("system:kube-controller-manager");
+  const { proxyMode, loadBalancerIps } = layout;
+  parts.push(
+    startControllerManager(
+      {
+        identity: `controller-manager-${layout.machine ?? 1}`,
+        rootCa: () => api.pki.ca,
+        signing: { authority: () => api.pki.authority },
+        openTokenKey: () => openServiceAccountKey(layout.pkiDir),
+        openNodeClient: async () => {
+          const subject = { commonName: "system:kube-controller-manager", organization: "" };
+          const pair = await api.pki.clientCertificate("controller-manager", subject);
+          return { ...pair, ca: api.pki.ca };
+        },
+        nodeRanges: nodeRanges(layout),
+        loadBalancerPool: proxyMode === "none" ? undefined : loadBalancerIps.split(","),
+      },
+      {
+        ...around,
+        client: api.inProcessClient(manager),
+        clientFor: (name) => api.inProcessClient(controllerUser(name), manager),
+        metrics,
+      },
+    ),
+  );
+}
+
+export async function runDns({ layout, api, parts, ...around }: InProcessCluster): Promise<void> {
+  const { address: host, dnsPort: port, dnsServiceIp: clusterIp, machine: nodeName } = layout;
+  const metricsAt = layout.isKept ? { host, port: layout.dnsMetricsPort } : undefined;
+  const { startDns } = await import("@sagong/network/dns"); // Temporary clusters without services do not need it.
+  const client = api.inProcessClient(componentUser("system:kube-dns"));
+  const logger = around.logger.with({ part: "dns" });
+  const dns = await startDns(
+    { listen: { host, port }, clusterIp, nodeName, metricsAt },
+    { ...around, logger, client },
+  );
+  parts.push(dns);
+  // When the proxy starts, it must already find the DNS service, so that the first DNS query of the
+  // first pod is answered.
+  await dns.published;
+}
+
+export async function runProxy({ layout, api, parts, ...around }: InProcessCluster): Promise<void> {
+  const { startProxy } = await import("@sagong/network/proxy"); // Loaded on demand, see above.
+  const client = api.inProcessClient(componentUser("system:kube-proxy"));
+  const logger = around.logger.with({ part: "proxy" });
+  const proxy = await startProxy(
+    {
+      nodeName: proxyNode(layout),
+      otherNodes: otherNodes(layout),
+      mode: layout.proxyMode === "nftables" ? "nftables" : "userspace",
+      nodePortAddresses: nodePortAddresses(layout).split(","),
+      clusterRanges: layout.podIps?.split(",") ?? [],
+      ownRanges: ownRanges(layout),
+      tableName: proxyTable(layout),
+      cleanupOnExit: true,
+      figures: layout.isKept ? { host: layout.metricsHost, port: layout.proxyPort } : undefined,
+      flags: componentFlags(layout, "proxy"),
+    },
+    { ...around, logger, client },
+  );
+  parts.push(proxy);
+  // nftables may fail for a long time. That must not prevent the cluster from starting.
+  if (layout.proxyMode === "userspace") await proxy.synced;
+}
+
+export async function runIngress({
+  layout,
+  api,
+  parts,
+  ...around
+}: InProcessCluster): Promise<void> {
+  const { address, ingressPorts, machine: nodeName } = layout;
+  const { http: httpPort, https: httpsPort } = ingressPorts;
+  const { startIngress } = await import("@sagong/network/ingress"); // Loaded on demand, see above.
+  const client = api.inProcessClient(componentUser("system:kube-ingress"));
+  const logger = around.logger.with({ part: "ingress" });
+  parts.push(
+    await startIngress(
+      { hosts: [...new Set([HOST, address])], httpPort, httpsPort, nodeName },
+      { ...around, logger, client },
+    ),
+  );
+}
+
+/** Address ranges for the nodes' pods. Undefined if nodes bring their own. */
+function nodeRanges({ podIps, serviceIps }: ClusterLayout): NodeRangeSettings | undefined {
+  if (podIps === undefined) return undefined;
+  const clusterCidrs = podIps.split(",");
+  return { clusterCidrs, maskSizes: NODE_MASK_SIZES, serviceCidrs: serviceIps.split(",") };
+}
+
+/** The user that a component would have with the certificate of its own process. */
+function componentUser(name: string, ...groups: string[]): User {
+  return { name, groups: [...groups, "system:authenticated"] };
+}
+
+function homeOf({ HOME }: ClusterDependencies["env"]): Readonly<Record<string, string>> {
+  return HOME === undefined ? {} : { HOME };
+}
+
+/**
+ * Pods of a temporary cluster end immediately, because their folder is deleted anyway. That also
+ * ends host processes, but containers from images must be ended before.
+ */
+function shutdownMs({ isKept, containerRuntime }: ClusterLayout): number {
+  if (isKept) return POD_SHUTDOWN_MS;
+  return containerRuntime.kind === "process" ? 0 : 1;
+}

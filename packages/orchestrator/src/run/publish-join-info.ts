@@ -1,0 +1,40 @@
+/** Publishes in the cluster what other machines need to join: its address, its CA and its network settings. */
+import type { Clock } from "@sagong/base";
+import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { publishLiveServer } from "../joining/live-server.js";
+import { publishAuthority, publishCluster } from "../joining/publish-cluster.js";
+import { ownKubeconfig } from "../layout/component-commands.js";
+import type { ClusterLayout } from "../layout/layout.js";
+import { joinServerOf } from "../layout/machine-layout.js";
+
+const DNS_DOMAIN = "cluster.local";
+
+export async function publishJoinInfo(
+  layout: ClusterLayout,
+  { client, ca }: { readonly client: ObjectClient; readonly ca: string },
+): Promise<void> {
+  const { podIps, serviceIps, podDns, loadBalancerIps, certSans } = layout;
+  // The first machine has already published this. Its address works for all while it runs there.
+  if (layout.machine !== undefined && layout.hasRun) {
+    await publishAuthority(ca, client);
+    return publishLiveServer(client);
+  }
+  const clusterDns = podDns === undefined ? [] : [podDns];
+  const network = { podIps, serviceIps, clusterDns, dnsDomain: DNS_DOMAIN, loadBalancerIps };
+  await publishCluster({ server: joinServerOf(layout), ca }, { ...network, certSans }, client);
+}
+
+/** Publishes a renewed CA through this machine's API server. */
+export async function publishCa(
+  layout: ClusterLayout,
+  { clock, ca }: { readonly clock: Clock; readonly ca: string },
+): Promise<void> {
+  const context = KUBECONFIG_CONTEXT;
+  const { client } = connectWithKubeconfig(ownKubeconfig(layout), { clock, context });
+  try {
+    await publishAuthority(ca, client);
+  } finally {
+    await client.close();
+  }
+}

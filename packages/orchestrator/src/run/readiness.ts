@@ -1,0 +1,200 @@
+/** Waits until the components of a cluster answer, as seen by a client. */
+import { Resolver } from "node:dns/promises";
+import { once } from "node:events";
+import { get as httpGet } from "node:http";
+import { NODES, SERVICES } from "@sagong/api";
+import type { Node } from "@sagong/api/gen/core-v1";
+import type { RunningApiServer } from "@sagong/apiserver";
+import { type Clock, delay } from "@sagong/base";
+import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { awaitListener } from "../await-listener.js";
+import { hostText, ownKubeconfig } from "../layout/component-commands.js";
+import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
+import { ClusterError } from "../layout/options.js";
+import { startTimeout } from "./start-timeout.js";
+
+export interface ReadinessDependencies {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+}
+
+const POLL_MS = 50;
+const REQUEST_LIMIT_MS = 2_000;
+const MAJORITY_POLL_MS = 500;
+const LEADER_LIMIT_MS = 2_000;
+
+/** Resolves when the first store member answers, with or without a leader. */
+export async function storeAnswers(
+  { members: [first] }: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  await until("the store", dependencies, async () => {
+    if (first) await isHealthy(first);
+    return true;
+  });
+}
+
+/**
+ * Resolves when every store member is healthy, which includes that it has a leader. On a machine of
+ * a control plane, a member that answers may wait for the other machines without a limit:
+ * `watchMajority()` tells the user for which.
+ */
+export async function storeReady(
+  { members, machine }: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  const { clock, signal } = dependencies;
+  const areHealthy = async (): Promise<boolean> => {
+    // One after the other: while the first one is not healthy, the others need not be asked.
+    for (const member of members) if (!(await isHealthy(member))) return false;
+    return true;
+  };
+  let isReady = false;
+  await until("the store", dependencies, async () => {
+    isReady = await areHealthy();
+    return isReady || machine !== undefined;
+  });
+  while (!isReady) {
+    await delay(clock, MAJORITY_POLL_MS, signal);
+    isReady = await areHealthy().catch(() => false); // The supervisor reports a member that ends.
+  }
+}
+
+/**
+ * Resolves when the API server has created the objects that every cluster has. The components'
+ * first writes would fail before that.
+ */
+export async function bootstrapped(
+  api: Pick<RunningApiServer, "bootstrapped">,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  await until("the API server", dependencies, async (signal) => {
+    const aborted = new Promise<never>((_, reject) => {
+      signal.addEventListener("abort", () => reject(signal.reason), { once: true });
+    });
+    await Promise.race([api.bootstrapped, aborted]);
+    return true;
+  });
+}
+
+export async function nodesReady(
+  layout: ClusterLayout,
+  dependencies: ReadinessDependencies & { readonly client: ObjectClient },
+): Promise<void> {
+  const waiting = new Set(layout.nodes.map(({ name }) => name));
+  await until("the nodes", dependencies, async (signal) => {
+    if (waiting.size === 0) return true;
+    const watch = { sendInitialEvents: true, allowWatchBookmarks: true, signal };
+    for await (const { type, object } of dependencies.client.watch(NODES, watch)) {
+      if (type === "BOOKMARK" || !isReady(object)) continue;
+      waiting.delete(object.metadata.name ?? "");
+      if (waiting.size === 0) return true;
+    }
+    return false;
+  });
+}
+
+/** After a crash, a node's status says Ready before its new agent runs. */
+export async function agentsListen(
+  layout: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  for (const { name, port } of layout.nodes) {
+    const address = `${hostText(addressOnMachine(layout))}:${port}`;
+    await until(`the agent of ${name}`, dependencies, () =>
+      awaitListener(address, { ...dependencies, timeoutMs: 0 }),
+    );
+  }
+}
+
+function isReady({ status }: Node): boolean {
+  return (
+    status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ?? false
+  );
+}
+
+/** Resolves when DNS answers for the cluster's domain. */
+export async function dnsReady(
+  layout: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<void> {
+  const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
+  const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
+  resolver.setServers([`${hostText(address)}:${dnsPort}`]);
+  await until("DNS", dependencies, async () => {
+    const versions = await resolver.resolveTxt("dns-version.cluster.local");
+    return versions.length > 0;
+  });
+}
+
+export async function apiServerReady(
+  layout: ClusterLayout,
+  dependencies: ReadinessDependencies,
+): Promise<ObjectClient> {
+  // The user may have changed the current context of the file to another cluster.
+  const { client } = connectWithKubeconfig(ownKubeconfig(layout), {
+    ...dependencies,
+    context: KUBECONFIG_CONTEXT,
+  });
+  await until("the API server", dependencies, async () => {
+    // This service is the last object that every cluster gets. Before it exists, first writes might
+    // not find their namespace.
+    await client.get(SERVICES, { namespace: "default", name: "kubernetes" }, dependencies);
+    return true;
+  });
+  return client;
+}
+
+/** Polls `isReady` until it returns true. `isReady` may take as long as its signal allows. */
+export async function until(
+  what: string,
+  { clock, signal }: ReadinessDependencies,
+  isReady: (signal: AbortSignal) => Promise<boolean>,
+): Promise<void> {
+  const startedMs = clock.monotonicMs();
+  const limit = startTimeout(clock, { signal });
+  let last = "it answers, but is not ready";
+  try {
+    while (!limit.hasPassed()) {
+      signal.throwIfAborted();
+      try {
+        if (await isReady(limit.signal)) return;
+      } catch (error) {
+        if (!limit.hasPassed()) last = error instanceof Error ? error.message : String(error);
+      }
+      await delay(clock, POLL_MS, signal);
+    }
+  } finally {
+    limit.cancel();
+  }
+  const seconds = Math.round((clock.monotonicMs() - startedMs) / 1000);
+  throw new ClusterError(
+    `Cannot start the cluster: ${what} did not get ready within ${seconds} s (${last})`,
+  );
+}
+
+/**
+ * Whether the first store member has a leader, now or in a moment. A member that has just lost the
+ * majority still believes in its leader, and leaves the question open.
+ */
+export async function hasLeader(
+  { members: [first] }: ClusterLayout,
+  clock: Clock,
+): Promise<boolean> {
+  const startedMs = clock.monotonicMs();
+  while (first && clock.monotonicMs() - startedMs < LEADER_LIMIT_MS) {
+    if (await isHealthy(first).catch(() => false)) return true; // No answer: no store.
+    await delay(clock, MAJORITY_POLL_MS);
+  }
+  return false;
+}
+
+/** Rejects if the member does not answer. */
+async function isHealthy({ clientUrl }: MemberLayout): Promise<boolean> {
+  const request = httpGet(`${clientUrl}/health`, { timeout: REQUEST_LIMIT_MS });
+  request.once("timeout", () => request.destroy(new Error("timeout")));
+  const [response] = await once(request, "response");
+  response.resume();
+  return response.statusCode === 200;
+}

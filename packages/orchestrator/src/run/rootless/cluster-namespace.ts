@@ -1,0 +1,93 @@
+/**
+ * The user, network and mount namespace in which all components of a cluster run if its pods have
+ * networks of their own and its user is not root (docs/decisions/0028). The supervisor stays outside.
+ */
+import { mkdirSync } from "node:fs";
+import { errorText } from "@sagong/base";
+import { runTool } from "@sagong/network/nftables";
+import {
+  clusterNamespaceEntrance,
+  entranceOfProcess,
+  hasComponentsLeft,
+} from "@sagong/node/runtime";
+import type { ClusterLayout } from "../../layout/layout.js";
+import { ClusterError } from "../../layout/options.js";
+import { type ReadinessDependencies, until } from "../readiness.js";
+import { NamespaceHolder } from "./namespace-holder.js";
+import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.js";
+import { Uplink } from "./uplink.js";
+
+export type NamespaceDependencies = LocalhostDependencies & ReadinessDependencies;
+
+export interface ClusterNamespace {
+  /** Returns the command prefix of a component. */
+  entrance(part: string): readonly string[];
+  readonly localhost: Pick<SharedLocalhost, "watchObjects" | "endWatches">;
+  /** Rejects if the namespace ends before it is closed. */
+  readonly lost: Promise<never>;
+  close(): Promise<void>;
+}
+
+/** Rejects with `ClusterError` if the namespace cannot be created. */
+export async function openClusterNamespace(
+  layout: ClusterLayout,
+  dependencies: NamespaceDependencies,
+): Promise<ClusterNamespace> {
+  const { dataDir, logDir, address, nodes } = layout;
+  // After a killed supervisor, its components stop by themselves. Their ports are not visible here.
+  await until(
+    "the folder, which components of a killed start use,",
+    dependencies,
+    async () => !hasComponentsLeft(dataDir),
+  );
+  const holder = await NamespaceHolder.start(clusterNamespaceEntrance(dataDir, address)).catch(
+    (error: unknown) => Promise.reject(cannotCreate(error)),
+  );
+  const { pid } = holder;
+  mkdirSync(logDir, { recursive: true });
+  const uplink = new Uplink({ pid, logDir }, dependencies);
+  const localhost = new SharedLocalhost(layout, holder, dependencies);
+  const close = async (): Promise<void> => {
+    await Promise.all([localhost.close(), uplink.close()]);
+    await holder.close();
+  };
+  try {
+    const [program = "", ...words] = entranceOfProcess(pid, { hasMounts: false });
+    await runTool(program, [...words, "/bin/sh", "-ec", networkScript(layout)]);
+    await Promise.all([localhost.open(), uplink.settled()]);
+  } catch (error) {
+    await close();
+    throw cannotCreate(error);
+  }
+  const lost = holder.ended.then((how) => {
+    throw new ClusterError(
+      `The process that keeps the cluster's network has ended (${how}); start the cluster again`,
+    );
+  });
+  lost.catch(() => undefined); // The holder also ends when the namespace is closed.
+  const entrance = (part: string): readonly string[] =>
+    entranceOfProcess(pid, { hasMounts: nodes.some(({ name }) => name === part) });
+  return { entrance, localhost, lost, close };
+}
+
+/**
+ * Gives the namespace the nodes' address, and routes to services for components that call them. The
+ * kernel refuses a connection without a route before the packet filter can redirect it. Idempotent.
+ */
+function networkScript({ address, serviceIps, loadBalancerIps }: ClusterLayout): string {
+  const ranges = [serviceIps, loadBalancerIps].flatMap((all) => all.split(","));
+  return [
+    "ip link set lo up",
+    // A pair of connected interfaces counts as running, which a single one without a device does not.
+    "ip link show node >/dev/null 2>&1 || ip link add node up type veth peer name node-end",
+    "ip link set node-end up",
+    `ip address replace ${address}/32 dev node`,
+    ...ranges.map(
+      (range) => `ip route replace ${range} dev ${range.includes(":") ? "lo" : "node"}`,
+    ),
+  ].join("\n");
+}
+
+function cannotCreate(cause: unknown): ClusterError {
+  return new ClusterError(`Cannot create the cluster's network namespace: ${errorText(cause)}`);
+}

@@ -1,0 +1,55 @@
+import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { describe, expect, it } from "vitest";
+import { type Listener, machineRelays, objectRelays, type WantedRelay } from "./plan-relays.js";
+
+const NODE = "192.0.2.1";
+
+function texts(relays: readonly WantedRelay[]): readonly string[] {
+  return relays.map(({ protocol, from, to }) => `${protocol} ${from.host} ${from.port} ${to.host}`);
+}
+
+describe("objectRelays()", () => {
+  it("leads node ports of TCP and UDP to the node", () => {
+    const ports = [
+      { port: 80, nodePort: 30_080 },
+      { port: 53, nodePort: 30_053, protocol: "UDP" },
+      { port: 9, nodePort: 30_009, protocol: "SCTP" },
+      { port: 443 },
+    ];
+    const service: Service = { metadata: { name: "web" }, spec: { ports } };
+    expect(texts(objectRelays({ services: [service], pods: [] }, NODE))).toEqual([
+      `TCP 127.0.0.1 30080 ${NODE}`,
+      `UDP 127.0.0.1 30053 ${NODE}`,
+    ]);
+  });
+
+  it("leads host ports to their pods until these have ended", () => {
+    const pod = (hostPort: number, hostNetwork: boolean, phase: string): Pod => ({
+      metadata: { name: "web" },
+      spec: {
+        hostNetwork,
+        containers: [{ name: "web", ports: [{ containerPort: 80, hostPort }] }],
+      },
+      status: { phase },
+    });
+    const pods = [pod(81, false, "Running"), pod(80, true, "Pending"), pod(82, false, "Failed")];
+    expect(texts(objectRelays({ services: [], pods }, NODE))).toEqual([
+      `TCP 127.0.0.1 81 ${NODE}`,
+      "TCP 127.0.0.1 80 127.0.0.1",
+    ]);
+  });
+});
+
+it("machineRelays() takes TCP servers and name servers at localhost, except the cluster's own ports", () => {
+  const listeners: readonly Listener[] = [
+    { protocol: "TCP", address: "0.0.0.0", port: 5_000 },
+    { protocol: "TCP", address: "127.0.0.1", port: 6_443 },
+    { protocol: "TCP", address: "10.0.0.7", port: 22 },
+    { protocol: "UDP", address: "127.0.0.53", port: 53 },
+    { protocol: "UDP", address: "0.0.0.0", port: 40_000 },
+  ];
+  expect(texts(machineRelays(listeners, new Set([6_443])))).toEqual([
+    "TCP 127.0.0.1 5000 127.0.0.1",
+    "UDP 127.0.0.53 53 127.0.0.53",
+  ]);
+});

@@ -1,0 +1,96 @@
+/**
+ * Decides which ports lead from the machine's localhost into the cluster's network namespace, and
+ * which lead out of it. Pure.
+ */
+import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { type ClusterLayout, HOST } from "../../layout/layout.js";
+import { portsOf } from "../../layout/ports.js";
+import type { RelayRoute } from "./relay.js";
+
+export interface WantedRelay extends RelayRoute {
+  /** The object that asks for the port, for messages. Undefined: a failure is not reported. */
+  readonly owner?: string | undefined;
+}
+
+/** A socket that waits for clients on the machine. */
+export interface Listener {
+  readonly protocol: RelayRoute["protocol"];
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The ports of the components. The start has checked that they are free. */
+export function componentRelays(layout: ClusterLayout): readonly WantedRelay[] {
+  const { address, dnsPort, dnsMetricsPort, ingressPorts, nodes } = layout;
+  const forPods = new Set([dnsPort, dnsMetricsPort, ...nodes.map(({ port }) => port)]);
+  const needed = portsOf(layout).map(({ port }) => port);
+  const ports = [...needed, dnsMetricsPort, ingressPorts.http, ingressPorts.https];
+  return [
+    ...ports.map((port) => inward("TCP", port, forPods.has(port) ? address : HOST)),
+    inward("UDP", dnsPort, address),
+  ];
+}
+
+/** Node ports of services and host ports of pods. `address` is that of the nodes. */
+export function objectRelays(
+  { services, pods }: { readonly services: readonly Service[]; readonly pods: readonly Pod[] },
+  address: string,
+): readonly WantedRelay[] {
+  const ofServices = services.flatMap(({ metadata, spec }) =>
+    (spec?.ports ?? []).map(({ protocol, nodePort }) => ({
+      protocol,
+      port: nodePort,
+      host: address,
+      owner: `service/${metadata.name}`,
+    })),
+  );
+  const ofPods = pods
+    .filter(({ status }) => status?.phase !== "Succeeded" && status?.phase !== "Failed")
+    .flatMap(({ metadata, spec }) =>
+      [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])]
+        .flatMap(({ ports = [] }) => ports)
+        .map(({ protocol, hostPort, hostIP }) => ({
+          protocol,
+          port: hostPort,
+          host: hostIP === HOST || spec?.hostNetwork ? HOST : address,
+          owner: `pod/${metadata.name}`,
+        })),
+    );
+  return [...ofServices, ...ofPods].flatMap(({ protocol = "TCP", port, host, owner }) =>
+    port && (protocol === "TCP" || protocol === "UDP")
+      ? [{ ...inward(protocol, port, host), owner }]
+      : [],
+  );
+}
+
+const DNS_PORT = 53;
+const IPV6_LOOPBACK = "0:0:0:0:0:0:0:1";
+
+/**
+ * The machine's servers at localhost, which components need: registries, proxies, webhooks and name
+ * servers. `taken` are the ports that lead the other way.
+ */
+export function machineRelays(
+  listeners: readonly Listener[],
+  taken: ReadonlySet<number>,
+): readonly WantedRelay[] {
+  return listeners
+    .filter(({ protocol, port }) => !taken.has(port) && (protocol === "TCP" || port === DNS_PORT))
+    .flatMap(({ protocol, address, port }) =>
+      loopbackHosts(address).map((host) => ({
+        protocol,
+        from: { host, port },
+        to: { host, port },
+      })),
+    );
+}
+
+function loopbackHosts(address: string): readonly string[] {
+  if (address === "0.0.0.0") return [HOST];
+  if (address === "::") return [HOST, IPV6_LOOPBACK];
+  return address.startsWith("127.") || address === IPV6_LOOPBACK ? [address] : [];
+}
+
+function inward(protocol: RelayRoute["protocol"], port: number, host: string): WantedRelay {
+  return { protocol, from: { host: HOST, port }, to: { host, port } };
+}

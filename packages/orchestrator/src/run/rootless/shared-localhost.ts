@@ -1,0 +1,128 @@
+/**
+ * Lets a cluster in a network namespace share localhost with the machine. The cluster's ports, node
+ * ports and host ports answer on the machine, and the machine's servers answer in the namespace. Pods
+ * with networks of their own reach neither localhost.
+ */
+import { join } from "node:path";
+import { PODS, SERVICES } from "@sagong/api";
+import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { type Clock, delay, errorText, silentLogger } from "@sagong/base";
+import { streamLogger } from "@sagong/base/real";
+import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
+import { Informer } from "@sagong/client/informer";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { readSockets } from "@sagong/network/proxy";
+import type { ClusterLayout } from "../../layout/layout.js";
+import { LogFile } from "../log-file.js";
+import { componentRelays, type Listener, machineRelays, objectRelays } from "./plan-relays.js";
+import { RelaySet } from "./relay-set.js";
+import { MACHINE_SOCKETS, type Sockets } from "./sockets.js";
+
+export interface LocalhostDependencies {
+  readonly clock: Clock;
+  readonly say: (sentence: string) => void;
+}
+
+/** Interval of looks at the machine's servers. A new pod also causes one, because it may need a new registry. */
+const LOOK_MS = 5_000;
+/** Minimum time between two updates. */
+const PAUSE_MS = 50;
+
+export class SharedLocalhost {
+  readonly #log: LogFile;
+  readonly #layout: ClusterLayout;
+  readonly #dependencies: LocalhostDependencies;
+  readonly #inward: RelaySet;
+  readonly #outward: RelaySet;
+  readonly #closing = new AbortController();
+  #changed = new AbortController();
+  #following: Promise<void> = Promise.resolve();
+  #objects: { client: ObjectClient; services: Informer<Service>; pods: Informer<Pod> } | undefined;
+
+  constructor(layout: ClusterLayout, cluster: Sockets, dependencies: LocalhostDependencies) {
+    this.#layout = layout;
+    this.#dependencies = dependencies;
+    const log = new LogFile(join(layout.logDir, "relay.log"), dependencies);
+    this.#log = log;
+    const logger = streamLogger({
+      ...dependencies,
+      level: "warn",
+      write: (text) => log.write(text),
+    });
+    const around = { ...dependencies, logger };
+    this.#inward = new RelaySet({ clients: MACHINE_SOCKETS, server: cluster }, around);
+    this.#outward = new RelaySet({ clients: cluster, server: MACHINE_SOCKETS }, around);
+  }
+
+  /** Resolves when the components' ports are open. */
+  async open(): Promise<void> {
+    await this.#update();
+    this.#following = this.#follow();
+  }
+
+  /** Also opens the ports of services and pods from now on. The API server must be ready. */
+  watchObjects(): void {
+    const { clock } = this.#dependencies;
+    const access = { clock, context: KUBECONFIG_CONTEXT };
+    const { client } = connectWithKubeconfig(this.#layout.kubeconfig, access);
+    // The supervisor reports an API server that ends.
+    const around = { client, clock, logger: silentLogger };
+    const services = new Informer({ resource: SERVICES }, around).start();
+    const pods = new Informer({ resource: PODS }, around).start();
+    services.onChange(() => this.#changed.abort());
+    pods.onChange((now, before) => {
+      if (!now || !before) this.#changed.abort();
+    });
+    this.#objects = { client, services, pods };
+  }
+
+  /** Ends the watches, which would delay the end of the API server. */
+  async endWatches(): Promise<void> {
+    await this.#objects?.services.close();
+    await this.#objects?.pods.close();
+    await this.#objects?.client.close();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    this.#changed.abort();
+    await this.#following;
+    await this.#inward.update([]);
+    await this.#outward.update([]);
+    await this.#log.close();
+  }
+
+  async #follow(): Promise<void> {
+    const { clock, say } = this.#dependencies;
+    for (;;) {
+      // An abort only ends the wait.
+      await delay(clock, LOOK_MS, this.#changed.signal).catch(() => undefined);
+      if (this.#closing.signal.aborted) return;
+      this.#changed = new AbortController();
+      await this.#update().catch((error: unknown) =>
+        say(`Cannot forward the cluster's ports: ${errorText(error)}`),
+      );
+      await delay(clock, PAUSE_MS);
+    }
+  }
+
+  async #update(): Promise<void> {
+    const services = this.#objects?.services.list() ?? [];
+    const pods = this.#objects?.pods.list() ?? [];
+    const inward = [
+      ...componentRelays(this.#layout),
+      ...objectRelays({ services, pods }, this.#layout.address),
+    ];
+    // A port that led both ways would lead in a circle, so the outward relays close first.
+    const taken = new Set([...inward.map(({ from }) => from.port), ...this.#inward.ports()]);
+    await this.#outward.update(machineRelays(await readListeners(), taken));
+    await this.#inward.update(inward);
+  }
+}
+
+async function readListeners(): Promise<readonly Listener[]> {
+  const tables = (["TCP", "UDP"] as const).map(async (protocol) =>
+    (await readSockets(protocol)).map(({ address, port }) => ({ protocol, address, port })),
+  );
+  return (await Promise.all(tables)).flat();
+}

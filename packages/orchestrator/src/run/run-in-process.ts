@@ -1,0 +1,147 @@
+/**
+ * Runs a local cluster in this process: the same components with the same flags, ports and folders.
+ * But the API server reaches the store, and the components reach the API server, by function calls.
+ */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { seededRandom } from "@sagong/base";
+import { randomSeed, streamLogger } from "@sagong/base/real";
+import { makeStoreCertificates } from "@sagong/client/pki";
+import type { NodeAgent } from "@sagong/node";
+import type { Channel } from "@sagong/rpc";
+import { publishAuthority } from "../joining/publish-cluster.js";
+import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
+import { recordRun } from "../layout/cluster-record.js";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
+import { adoptFolder } from "./adopt-folder.js";
+import { endRemovedNodes } from "./end-removed-nodes.js";
+import {
+  type Closable,
+  runControllers,
+  runProxy,
+  runScheduler,
+  runIngress,
+  runMetricsServer,
+  runDns,
+  runApiServer,
+  runNode,
+} from "./in-process-components.js";
+import { LogFile } from "./log-file.js";
+import { publishJoinInfo } from "./publish-join-info.js";
+import { bootstrapped, hasLeader, nodesReady, storeReady } from "./readiness.js";
+import { renewClusterCertificates } from "./renew-cluster-certificates.js";
+import type { ClusterDependencies, RunningCluster } from "./running-cluster.js";
+import { startMembers } from "./start-members.js";
+
+/** Number of first-started parts that a leaving machine still needs: log, companion, store and API server. */
+const LEAVING_PARTS = 4;
+
+export interface InProcessRun extends RunningCluster {
+  /** Opens channels to the members, which also reach the guarded keys. The caller closes them. */
+  readonly storeChannels: () => readonly Channel[];
+}
+
+/** Resolves when all components answer. Rejects after it has stopped everything again. */
+export async function runSingle(
+  layout: ClusterLayout,
+  dependencies: ClusterDependencies,
+): Promise<InProcessRun> {
+  const { clock, progress, signal, memberChange } = dependencies;
+  await checkPorts(layout);
+  for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
+  await endRemovedNodes(layout, dependencies);
+  mkdirSync(layout.logDir, { recursive: true });
+  const log = new LogFile(join(layout.logDir, "sagong.log"), progress);
+  const around = {
+    clock,
+    random: seededRandom(randomSeed()),
+    logger: streamLogger({ level: "info", clock, write: (text) => log.write(text) }),
+  };
+  const parts: Closable[] = [log];
+  const say = (sentence: string): void => progress.say(sentence);
+  // Components stop in the reverse order of their start: node agents end their pods while the API
+  // server can still store their status.
+  const close = async (): Promise<void> => {
+    // Without a majority of the machines, nothing can be stored, and each would wait in vain.
+    if (layout.machine !== undefined && !(await hasLeader(layout, clock)))
+      await Promise.all(parts.splice(1).map((part) => part.close()));
+    for (const part of parts.toReversed()) await part.close();
+  };
+  try {
+    if (dependencies.companion) {
+      makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
+      const pki = await writeKubeconfigs(layout, { clock, say });
+      const kept = LEAVING_PARTS;
+      const leave = async (): Promise<void> => {
+        while (parts.length > kept) await parts.pop()?.close();
+      };
+      parts.push(await dependencies.companion({ leave }, pki));
+      signal.throwIfAborted();
+    }
+    const members = layout.members.length;
+    const store = await progress.step(`Store (${members} member${members === 1 ? "" : "s"})`, () =>
+      startMembers(layout, { ...dependencies, ...around }),
+    );
+    parts.push(store);
+    if (memberChange)
+      await progress.step(`Store (${memberChange.what})`, () => memberChange.apply());
+    if (layout.machine !== undefined) await storeReady(layout, { clock, signal });
+    await adoptFolder(layout, { clock, progress, signal });
+    if (layout.isKept) recordRun(layout.dataDir, layout.nodes.length);
+    const api = await progress.step("API server", async () => {
+      const server = await runApiServer(layout, {
+        ...around,
+        store,
+        progress,
+        options: dependencies.apiServer,
+      });
+      parts.push(server);
+      await bootstrapped(server, { clock, signal });
+      return server;
+    });
+    const client = api.inProcessClient();
+    await progress.step("Controllers, scheduler, nodes", async () => {
+      const cluster = { ...around, layout, api, parts, env: dependencies.env };
+      const agents = new Map<string, NodeAgent>();
+      for (const node of layout.nodes) agents.set(node.name, await runNode(node, cluster));
+      const schedulerMetrics = await runMetricsServer(
+        { name: "scheduler", port: layout.schedulerPort },
+        cluster,
+      );
+      const controllerMetrics = await runMetricsServer(
+        { name: "controller-manager", port: layout.controllerManagerPort },
+        cluster,
+      );
+      if (layout.isKept) {
+        const components = [schedulerMetrics, controllerMetrics].flatMap(
+          (one) => one?.server ?? [],
+        );
+        parts.push({
+          close: renewClusterCertificates(
+            layout,
+            { agents, components },
+            { clock, say, publishCa: (ca) => publishAuthority(ca, client) },
+          ),
+        });
+      }
+      runScheduler(schedulerMetrics?.registry, cluster);
+      runControllers(controllerMetrics?.registry, cluster);
+      // Nodes become ready at the same time.
+      if (layout.isKept || layout.podDns !== undefined) await runDns(cluster);
+      if (layout.isKept) await runIngress(cluster);
+      if (layout.proxyMode !== "none") await runProxy(cluster);
+      await nodesReady(layout, { clock, signal, client });
+      if (layout.isKept) await publishJoinInfo(layout, { client, ca: api.pki.ca });
+    });
+    return {
+      clientUrls: store.clientUrls,
+      pids: () => new Map(),
+      storeChannels: () => store.memoryChannels(),
+      close,
+    };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}

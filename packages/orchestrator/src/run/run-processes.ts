@@ -1,0 +1,147 @@
+/** Runs a local cluster whose components are processes. */
+import { availableParallelism } from "node:os";
+import { errorText } from "@sagong/base";
+import { makeStoreCertificates } from "@sagong/client/pki";
+import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
+import { recordedMachine, recordRun } from "../layout/cluster-record.js";
+import { type Part, partsOf, processesOf, stopOrder } from "../layout/component-commands.js";
+import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
+import { writeKubeconfigs } from "../layout/write-kubeconfigs.js";
+import { adoptFolder } from "./adopt-folder.js";
+import { endRemovedNodes } from "./end-removed-nodes.js";
+import { nodeNamespaces } from "./node-namespaces.js";
+import { ownAuthorityOnly } from "./own-authority.js";
+import { publishCa, publishJoinInfo } from "./publish-join-info.js";
+import {
+  agentsListen,
+  apiServerReady,
+  dnsReady,
+  hasLeader,
+  nodesReady,
+  storeAnswers,
+  storeReady,
+} from "./readiness.js";
+import { renewClusterCertificates, NO_HOLDERS } from "./renew-cluster-certificates.js";
+import type { ClusterNamespace, NamespaceDependencies } from "./rootless/cluster-namespace.js";
+import type { ClusterDependencies, Companion, RunningCluster } from "./running-cluster.js";
+import { type StartStep, startOrder } from "./start-order.js";
+import { Supervisor } from "./supervisor.js";
+
+/**
+ * Resolves when all components except DNS answer. Rejects with `ClusterError` after it has stopped
+ * everything again.
+ */
+export async function runProcesses(
+  layout: ClusterLayout,
+  dependencies: ClusterDependencies,
+): Promise<RunningCluster> {
+  const { clock, progress, signal, program, memberChange } = dependencies;
+  await checkPorts(layout);
+  for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
+  await endRemovedNodes(layout, dependencies);
+  makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
+  const pki = await writeKubeconfigs(layout, { clock, say: (sentence) => progress.say(sentence) });
+  const say = (sentence: string): void => progress.say(sentence);
+  const namespace = await openNamespace(layout, { clock, say, signal });
+  const supervisor = new Supervisor({
+    clock,
+    program,
+    report: (message) => progress.say(message),
+    obstacle: dependencies.obstacle,
+    entrance: (part) => namespace?.entrance(part) ?? nodeNamespaces(layout, part),
+    argsOf: (part) => currentArgs(layout, part),
+  });
+  const closing = new AbortController();
+  let companion: Companion | undefined;
+  const endRenewal = renewClusterCertificates(layout, NO_HOLDERS, {
+    clock,
+    say,
+    publishCa: (ca) => publishCa(layout, { clock, ca }),
+  });
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await endRenewal();
+    await namespace?.localhost.endWatches();
+    const order = stopOrder(layout);
+    // Without a majority of the machines, nothing can be stored, and each would wait in vain.
+    const isLost = layout.machine !== undefined && !(await hasLeader(layout, clock));
+    await supervisor.stop(isLost ? [order.flat()] : order);
+    await companion?.close();
+    await namespace?.close();
+  };
+  try {
+    const leave = (): Promise<void> => supervisor.leave(stopOrder(layout));
+    const restart: Supervisor["restart"] = (...request) => supervisor.restart(...request);
+    companion = await dependencies.companion?.({ leave, restart }, pki);
+    signal.throwIfAborted();
+    const members = layout.members.length;
+    const isMember = ({ name }: Part): boolean => layout.members.some((one) => one.name === name);
+    const parts = processesOf(
+      layout,
+      (name) => !namespace && nodeNamespaces(layout, name).length > 0,
+    );
+    const trust = ownAuthorityOnly(dependencies.env["NODE_OPTIONS"]);
+    for (const part of parts.filter(isMember)) supervisor.start({ ...part, ...trust });
+    // A member without a vote does not serve clients: the other components would fail.
+    if (memberChange)
+      await progress.step(`Store (${memberChange.what})`, () => memberChange.apply());
+    const processors = availableParallelism();
+    const order = startOrder(
+      parts.filter((part) => !isMember(part)),
+      { processors: processors - members, hasRun: layout.hasRun },
+    );
+    const start = (step: StartStep): void =>
+      order.get(step)?.forEach((part) => supervisor.start(part));
+    await adoptFolder(layout, { clock, progress, signal });
+    start("begin");
+    await progress.step(`Store (${members} member${members === 1 ? "" : "s"})`, async () => {
+      await storeAnswers(layout, { clock, signal });
+      start("store-answers");
+      await storeReady(layout, { clock, signal });
+    });
+    recordRun(layout.dataDir, layout.nodes.length);
+    const client = await progress.step("API server", () =>
+      apiServerReady(layout, { clock, signal }),
+    );
+    start("api-server-ready");
+    namespace?.localhost.watchObjects();
+    const nodes = layout.nodes.length;
+    await progress.step(`Controllers, scheduler, ${nodes} node${nodes === 1 ? "" : "s"}`, () =>
+      Promise.all([
+        nodesReady(layout, { clock, signal, client }).then(() =>
+          agentsListen(layout, { clock, signal }),
+        ),
+        publishJoinInfo(layout, { client, ca: pki.ca }),
+      ]),
+    );
+    await client.close();
+    start("nodes-ready");
+    // DNS is ready a little later. No other step waits for it.
+    dnsReady(layout, { clock, signal: closing.signal }).catch((error: unknown) => {
+      if (!closing.signal.aborted) progress.say(errorText(error));
+    });
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  const clientUrls = layout.members.map(({ clientUrl }) => clientUrl);
+  return { clientUrls, pids: () => supervisor.pids(), lost: namespace?.lost, close };
+}
+
+/** Undefined if the components run in the machine's network. */
+async function openNamespace(
+  layout: ClusterLayout,
+  dependencies: NamespaceDependencies,
+): Promise<ClusterNamespace | undefined> {
+  if (!layout.isInNamespace) return undefined;
+  const { openClusterNamespace } = await import("./rootless/cluster-namespace.js"); // Only needed without root.
+  return openClusterNamespace(layout, dependencies);
+}
+
+/** The arguments of a component. The flags of a machine's API server may have changed since its start. */
+function currentArgs(layout: ClusterLayout, { name, args }: Part): readonly string[] {
+  const apiServerArgs = recordedMachine(layout.dataDir)?.apiServerArgs;
+  if (name !== "apiserver" || apiServerArgs === undefined) return args;
+  const current = partsOf({ ...layout, apiServerArgs }).find((part) => part.name === name);
+  return current?.args ?? args;
+}

@@ -1,0 +1,55 @@
+/** Types that `runProcesses()` and `runSingle()` share. */
+import type { StartApiServerOptions } from "@sagong/apiserver";
+import type { Clock } from "@sagong/base";
+import type { ClusterPki } from "@sagong/client/pki";
+import type { ProgressReporter } from "./progress.js";
+import type { Supervisor } from "./supervisor.js";
+
+export interface ClusterDependencies {
+  readonly clock: Clock;
+  readonly progress: ProgressReporter;
+  /** Cancels the start. A running cluster is closed instead. */
+  readonly signal: AbortSignal;
+  /** Command for components in processes of their own: node and the path of `sagong`. */
+  readonly program: readonly [string, ...string[]];
+  /** Environment variables for pods, such as PATH. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The reason why a component that ended by itself cannot be restarted now. Default: no reason. */
+  readonly obstacle?: ((part: string) => string | undefined) | undefined;
+  /** The parsed `apiServerArgs` of the layout, for an API server in this process. */
+  readonly apiServer?: Partial<StartApiServerOptions> | undefined;
+  /** Undefined if the store already knows this machine's member as it is. */
+  readonly memberChange?: MemberChange | undefined;
+  /** Runs beside the components: starts before them and closes after them. */
+  readonly companion?: ((parts: RunningParts, pki: ClusterPki) => Promise<Companion>) | undefined;
+}
+
+/** A change of the store's membership that this machine's member needs before it can serve. */
+export interface MemberChange {
+  /** For the progress of the start, such as "copying data to this machine's member". */
+  readonly what: string;
+  apply(): Promise<void>;
+}
+
+/** Operations on the components for a companion. */
+export interface RunningParts {
+  /** Stops all components except the store and the API server, which other machines may still need. */
+  leave(): Promise<void>;
+  /** Restarts one component. Undefined if all components run in one process. */
+  readonly restart?: Supervisor["restart"] | undefined;
+}
+
+export interface Companion {
+  close(): Promise<void>;
+}
+
+export interface RunningCluster {
+  /** Client URLs of the store, with the ports that the system chose. */
+  readonly clientUrls: readonly string[];
+  /** Process ids by component name; empty if everything runs in this process. */
+  pids(): ReadonlyMap<string, number>;
+  /** Rejects if the cluster cannot continue, with a reason for the user. */
+  readonly lost?: Promise<never> | undefined;
+  /** Stops all components in order. */
+  close(): Promise<void>;
+}

@@ -1,0 +1,129 @@
+/**
+ * Starts the store of a cluster in one process: either members with folders that restart after a
+ * failure, or one member in memory.
+ */
+import { STORE_ROOT } from "@sagong/apiserver/storage";
+import { type Clock, errorText, type Logger } from "@sagong/base";
+import { heapLimitBytes, randomSeed } from "@sagong/base/real";
+import { makeStoreCertificates } from "@sagong/client/pki";
+import { loadStoreConfig, memoryMemberDisk, startStore, type StoreConfig } from "@sagong/kv";
+import type { Channel } from "@sagong/rpc";
+import { storeArgs } from "../layout/component-commands.js";
+import { type ClusterLayout, type MemberLayout, storeAddresses } from "../layout/layout.js";
+import { lossOf } from "../layout/lost-members.js";
+import { ClusterError } from "../layout/options.js";
+import { RestartingStore } from "./restarting-store.js";
+import type { ClusterDependencies } from "./running-cluster.js";
+
+export interface StartedMembers {
+  /** Client URLs with the ports that the system chose. */
+  readonly clientUrls: readonly string[];
+  /** In-process channels, one per member. The caller closes them. */
+  memoryChannels(): readonly Channel[];
+  close(): Promise<void>;
+}
+
+export interface MemberDependencies extends Pick<
+  ClusterDependencies,
+  "progress" | "obstacle" | "signal"
+> {
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Rejects after it has stopped everything again. */
+export async function startMembers(
+  layout: ClusterLayout,
+  dependencies: MemberDependencies,
+): Promise<StartedMembers> {
+  return layout.isKept ? startKept(layout, dependencies) : startPassing(layout, dependencies);
+}
+
+async function startKept(
+  layout: ClusterLayout,
+  { clock, logger, progress, signal, ...around }: MemberDependencies,
+): Promise<StartedMembers> {
+  const folder = { dataDir: layout.dataDir, members: layout.members.length };
+  const { obstacle = (part: string) => lossOf(folder, part) } = around;
+  makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
+  const starts = await Promise.allSettled(
+    layout.members.map((member) =>
+      RestartingStore.start({
+        name: member.name,
+        clock,
+        report: (message) => progress.say(message),
+        obstacle,
+        start: () =>
+          startStore(storeConfig(layout, member), {
+            clock,
+            logger: logger.with({ part: member.name }),
+            randomSeed: randomSeed(),
+            heapBytes: heapShareOf(layout),
+            signal,
+          }),
+      }),
+    ),
+  );
+  const stores = starts.flatMap((start) => (start.status === "fulfilled" ? [start.value] : []));
+  const close = async (): Promise<void> => {
+    await Promise.all(stores.map((store) => store.close()));
+  };
+  for (const start of starts) {
+    if (start.status === "fulfilled") continue;
+    await close();
+    throw start.reason;
+  }
+  return {
+    clientUrls: layout.members.map(({ clientUrl }) => clientUrl),
+    memoryChannels: () => stores.map((store) => store.memoryChannel()),
+    close,
+  };
+}
+
+/**
+ * Starts a member in memory. There is no restart after a failure, because its data would be lost.
+ * The member has no certificates and therefore no peer port. Only this process can access the
+ * control plane's keys.
+ */
+async function startPassing(
+  layout: ClusterLayout,
+  { clock, logger, progress }: MemberDependencies,
+): Promise<StartedMembers> {
+  const stores = await Promise.all(
+    layout.members.map((member) =>
+      startStore(
+        { ...storeConfig(layout, member), listenPeerUrls: [], guardedPrefix: `${STORE_ROOT}/` },
+        {
+          clock,
+          logger: logger.with({ part: member.name }),
+          randomSeed: randomSeed(),
+          heapBytes: heapShareOf(layout),
+          disk: memoryMemberDisk(),
+        },
+      ),
+    ),
+  );
+  for (const store of stores) {
+    store.onFatal((error) => progress.say(`The store has stopped: ${errorText(error)}`));
+  }
+  return {
+    clientUrls: stores.flatMap(({ clientUrls }) => clientUrls),
+    memoryChannels: () => stores.map((store) => store.memoryChannel()),
+    close: async () => {
+      await Promise.all(stores.map((store) => store.close()));
+    },
+  };
+}
+
+function storeConfig(layout: ClusterLayout, member: MemberLayout): StoreConfig {
+  const loaded = loadStoreConfig(storeArgs(layout, member), {});
+  if (loaded.kind === "config") return loaded.config;
+  throw new ClusterError(
+    `Cannot start ${member.name}: ${loaded.kind === "error" ? loaded.error : loaded.kind}`,
+  );
+}
+
+/** The members share the heap of this process. The other components together count as one more. */
+function heapShareOf({ members }: ClusterLayout): number {
+  return heapLimitBytes() / (members.length + 1);
+}

@@ -1,0 +1,80 @@
+/**
+ * The timeout for the start of a component. If the machine is idle, the component is stuck and
+ * waiting longer does not help. If the machine is busy, it may only be slow (a small, busy or
+ * emulated computer) or read a long log. Therefore busy time only counts towards a much larger
+ * limit.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { cpus } from "node:os";
+import type { Clock, Timer } from "@sagong/base";
+import { type Deadline, TimeoutError } from "@sagong/client/objects";
+
+export interface StartTimeoutOptions {
+  readonly signal: AbortSignal;
+  /**
+   * Total working time of the machine's processors until `atMs`, counted from any fixed moment.
+   * Default: read from the system.
+   */
+  readonly workedMs?: (atMs: number) => number;
+}
+
+/** Maximum idle time. After that, waiting longer does not help. */
+const IDLE_LIMIT_MS = 60_000;
+/** Maximum total time, because other programs may keep the machine busy forever. */
+const LIMIT_MS = 10 * 60_000;
+const LOOK_MS = 1_000;
+/**
+ * Share of one processor above which the machine counts as busy. A component reads its log with one
+ * processor at most.
+ */
+const WORKING_SHARE = 0.5;
+
+export function startTimeout(
+  clock: Clock,
+  { signal, workedMs = machineWorkedMs }: StartTimeoutOptions,
+): Deadline {
+  const controller = new AbortController();
+  const startedMs = clock.monotonicMs();
+  let last = { atMs: startedMs, workedMs: workedMs(startedMs) };
+  let idleMs = 0;
+  let timer: Timer;
+  const look = (): void => {
+    const atMs = clock.monotonicMs();
+    const now = { atMs, workedMs: workedMs(atMs) };
+    const passedMs = atMs - last.atMs;
+    if (now.workedMs - last.workedMs < passedMs * WORKING_SHARE) idleMs += passedMs;
+    last = now;
+    if (idleMs >= IDLE_LIMIT_MS || atMs - startedMs >= LIMIT_MS) {
+      controller.abort(new TimeoutError());
+    } else timer = clock.schedule(LOOK_MS, look);
+  };
+  timer = clock.schedule(LOOK_MS, look);
+  return {
+    signal: AbortSignal.any([signal, controller.signal]),
+    hasPassed: () => controller.signal.aborted,
+    cancel: () => timer.cancel(),
+  };
+}
+
+/** Everything except idle time. Waiting for a disk does not count as idle. */
+function machineWorkedMs(atMs: number): number {
+  return cpus().reduce((sum, { times }) => sum + atMs - times.idle, throttledMs());
+}
+
+/** Files that contain the throttled time of a container, for version 2 and 1 of control groups. */
+const LIMIT_FILES: readonly string[] = ["/sys/fs/cgroup/cpu.stat", "/sys/fs/cgroup/cpu/cpu.stat"];
+
+/**
+ * Time in which the CPU limit of this container paused its processes. The machine looks idle then,
+ * although the components have work.
+ */
+function throttledMs(): number {
+  const file = LIMIT_FILES.find((path) => existsSync(path));
+  return file === undefined ? 0 : throttledOf(readFileSync(file, "utf8"));
+}
+
+/** Throttled time in milliseconds. Version 1 counts nanoseconds, version 2 microseconds. */
+export function throttledOf(text: string): number {
+  const [, name, count] = /^throttled_(time|usec) (\d+)$/m.exec(text) ?? [];
+  return Number(count ?? 0) / (name === "time" ? 1_000_000 : 1_000);
+}

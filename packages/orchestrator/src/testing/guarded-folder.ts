@@ -1,0 +1,92 @@
+/**
+ * A folder that is deleted when this process ends or calls `remove()`, together with the pod
+ * processes that have their roots in it. A separate shell does this, because a test process may be
+ * killed with a signal that it cannot handle. The shell reads from a pipe whose other end only this
+ * process holds, and which the kernel closes with it.
+ */
+import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { removeMountedFolder } from "@sagong/node";
+
+export interface GuardedFolder {
+  readonly path: string;
+  /** Resolves when the folder and its processes are gone. */
+  remove(): Promise<void>;
+}
+
+/**
+ * Script of the guard. Host processes of pods, and those that they start, have the root folder in
+ * their environment. Containers from images are found by their control groups. On systems without
+ * /proc (macOS), the shell above each container is found by its command line, and its process group
+ * is killed. The script kills twice, because a process may just have been starting.
+ */
+const GUARD = `
+trap '' HUP INT TERM
+read -r _
+groups() {
+  cat "$1"/*/runtime/groups "$1"/*/runtime/oci/groups 2>/dev/null
+}
+processes() {
+  if [ -e /proc/self/environ ]; then
+    grep -lsF "SAGONG_ROOT=$1/" /proc/[0-9]*/environ | sed 's|[^0-9]||g'
+    groups "$1" | while read -r group; do
+      find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null
+    done
+  else
+    ps -axww -o pgid= -o command= | grep -F " sagong-container $1/" | grep -vF "grep -F" |
+      sed 's|^ *\\([0-9]*\\) .*|-\\1|'
+  fi
+}
+for _ in 1 2; do
+  for _ in 1 2 3 4 5 6 7 8 9; do
+    found=$(processes "$1")
+    [ -n "$found" ] || break
+    kill -KILL $found 2>/dev/null
+  done
+  # Control groups of its pods: a folder a line, which nothing is in any more.
+  groups "$1" | while read -r group; do
+    find "$group" -depth -type d -exec rmdir {} \\; 2>/dev/null
+  done
+  # What is mounted in it is memory, or somebody else's.
+  here=$(cd "$1" 2>/dev/null && pwd -P)
+  [ -n "$here" ] || break
+  grep -sF " $here/" /proc/self/mountinfo | cut -d' ' -f5 | sort -r |
+    while read -r place; do umount -l "$place"; done
+  grep -qsF " $here/" /proc/self/mountinfo || rm -rf "$1"
+done
+`;
+
+/**
+ * Creates the folder. `env` must contain the PATH with the shell's tools. Rejects if the shell or
+ * the folder cannot be created.
+ */
+export async function openGuardedFolder(env: {
+  readonly PATH?: string | undefined;
+}): Promise<GuardedFolder> {
+  const path = join(tmpdir(), `sagong-${randomUUID()}`);
+  // Separate session: Ctrl-C in the terminal and the end of our process group do not reach the guard.
+  const guard = spawn("/bin/sh", ["-c", GUARD, "sagong-guard", path], {
+    detached: true,
+    stdio: ["pipe", "ignore", "ignore"],
+    env: { PATH: env.PATH },
+  });
+  await once(guard, "spawn");
+  guard.unref();
+  const gone = once(guard, "exit");
+  // Created after the guard, so that the folder never exists without a process that deletes it. The
+  // mode lets pods of other users reach their own folders.
+  mkdirSync(path, { mode: 0o711 });
+  return {
+    path,
+    remove: async () => {
+      guard.ref();
+      guard.stdin.end();
+      await gone;
+      await removeMountedFolder(path); // The guard may have been killed.
+    },
+  };
+}

@@ -1,2 +1,0 @@
-// Exported here for tests.
-export { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork/memory-cluster";

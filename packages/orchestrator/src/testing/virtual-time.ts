@@ -1,2 +1,0 @@
-// Exported here for tests.
-export { elapse, elapseUntil, settle, whileElapsing } from "@sagong/insight/fork/virtual-time";

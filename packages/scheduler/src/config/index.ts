@@ -1,0 +1,3 @@
+/** Scheduler configuration files. */
+export { loadSchedulerConfiguration } from "./load-configuration.js";
+export type { SchedulerSettings } from "./read-configuration.js";

@@ -1,0 +1,2 @@
+/** Objects for tests. */
+export { nodeOf, type NodeParts, podOf } from "./cluster-objects.js";
