@@ -46,7 +46,7 @@ const deployment = (name: string) => ({
 });
 
 describe("startControllerManager()", () => {
-  it("runs the controllers of one of several, and those of the next when it ends", async () => {
+  it("runs controllers only on the leader, and fails over when the leader closes", async () => {
     const first = start("a");
     await elapse(clock, 1_000);
     const second = start("b");
@@ -61,7 +61,7 @@ describe("startControllerManager()", () => {
     expect(await pods()).toBe(4);
   });
 
-  it("hands over at once, and makes no pod again that the next one has not been shown", async () => {
+  it("hands over immediately, without duplicate pods if the new leader's cache lags", async () => {
     const late = unreliable(cluster.client);
     const first = start("a");
     await elapse(clock, 1_000);
@@ -83,7 +83,7 @@ describe("startControllerManager()", () => {
     await whileElapsing(clock, second.close());
   });
 
-  it("closes also while it waits for its first view of the cluster", async () => {
+  it("can close while it waits for its caches to sync", async () => {
     const never = new Promise<never>(() => {});
     const methods = ["get", "list", "create", "update", "patch", "delete", "resources"] as const;
     const rest = Object.fromEntries(

@@ -62,7 +62,7 @@ const nodes = async (): Promise<readonly string[]> =>
   (await cluster.client.list(ATTACHMENTS)).items.map(({ spec }) => spec.nodeName);
 
 describe("AttachDetachController", () => {
-  it("attaches a volume where its pod is, and nowhere else until nobody has it mounted", async () => {
+  it("attaches a volume to its pod's node, and to no other while it is mounted", async () => {
     await run("one", "n1");
     const [attachment] = (await cluster.client.list(ATTACHMENTS)).items;
     expect(attachment?.spec).toEqual({
@@ -93,7 +93,7 @@ describe("AttachDetachController", () => {
     );
   });
 
-  it("attaches nothing of a driver that does not want it", async () => {
+  it("does not attach volumes of a driver that needs no attachment", async () => {
     const spec = { attachRequired: false };
     await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec });
     await cluster.elapse(100);

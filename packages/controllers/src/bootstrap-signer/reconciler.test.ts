@@ -41,7 +41,7 @@ async function userOf(token: string): Promise<unknown> {
 }
 
 describe("a bootstrap token", () => {
-  it("signs cluster-info while it is there", async () => {
+  it("signs cluster-info while it exists", async () => {
     const data = { kubeconfig: "apiVersion: v1", other: "x" };
     await cluster.client.create(CONFIG_MAPS, { metadata: INFO, data });
     await makeToken();
@@ -59,7 +59,7 @@ describe("a bootstrap token", () => {
     expect((await cluster.client.get(CONFIG_MAPS, INFO)).data).toEqual(data);
   });
 
-  it("says who asks, until it ends and is deleted", async () => {
+  it("authenticates its user until it expires, and is then deleted", async () => {
     const endMs = cluster.clock.wallMs() + 60_000;
     await makeToken({
       expiration: new Date(endMs).toISOString(),
@@ -80,7 +80,7 @@ describe("a bootstrap token", () => {
     { "usage-bootstrap-authentication": "false" },
     { "auth-extra-groups": "system:masters" },
     { expiration: "soon" },
-  ])("with %j lets nobody in", async (data) => {
+  ])("with %j is rejected", async (data) => {
     await makeToken(data);
     expect(await userOf(TOKEN)).toBeUndefined();
   });

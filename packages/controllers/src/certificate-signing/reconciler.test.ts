@@ -54,7 +54,7 @@ const certificateOf = (text = ""): X509Certificate =>
   new X509Certificate(Buffer.from(text, "base64"));
 
 describe("CertificateSigningController", () => {
-  it("signs for a client what is approved, for as long as was asked", async () => {
+  it("signs an approved client certificate for the requested duration", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
     const status = await decided("Approved", { signerName, expirationSeconds: 3_600 });
     const certificate = certificateOf(status?.certificate);
@@ -66,7 +66,7 @@ describe("CertificateSigningController", () => {
     expect(lifeMs).toBe(3_600_000 + 300_000);
   });
 
-  it("signs for a kubelet's server its names and addresses", async () => {
+  it("signs a kubelet serving certificate with its DNS names and addresses", async () => {
     const signerName = "kubernetes.io/kubelet-serving";
     const status = await decided("Approved", {
       signerName,
@@ -107,7 +107,7 @@ describe("CertificateSigningController", () => {
     ],
     ["kubelet-serving", SERVER, NODE_REQUEST, "DNS or IP subjectAltName is required"],
     ["kubelet-serving", SERVER, MAIL_REQUEST, "Email subjectAltNames are not allowed"],
-  ])("says why it does not sign for %s with %j", async (signer, usages, request, message) => {
+  ])("reports why it does not sign for %s with %j", async (signer, usages, request, message) => {
     const signerName = `kubernetes.io/${signer}`;
     const status = await decided("Approved", { signerName, usages, request });
     expect(status?.certificate).toBeUndefined();
@@ -118,7 +118,7 @@ describe("CertificateSigningController", () => {
     });
   });
 
-  it("signs neither what is denied nor what is another signer's", async () => {
+  it("ignores denied requests and requests for other signers", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
     expect((await decided("Denied", { signerName }))?.certificate).toBeUndefined();
     await cluster.client.delete(REQUESTS, KEY);
@@ -132,7 +132,7 @@ describe("CertificateApprovalController", () => {
   const signerName = "kubernetes.io/kube-apiserver-client-kubelet";
   const spec = { request: NODE_REQUEST, signerName, usages: CLIENT };
 
-  it("approves a node's own certificate, and leaves a stranger's to people", async () => {
+  it("approves a node's own request, and leaves other users' requests pending", async () => {
     const ask = async (name: string, groups: readonly string[]) => {
       const client = cluster.clientOf({ name, groups });
       await client.create(REQUESTS, { metadata: { name: name.replaceAll(":", "-") }, spec });
@@ -150,7 +150,7 @@ describe("CertificateApprovalController", () => {
     });
   });
 
-  it("approves a node's server at the address that only this node has", async () => {
+  it("approves a serving certificate only for an address unique to the node", async () => {
     const subject = { commonName: "system:node:node-9", organization: "system:nodes" };
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const node = cluster.clientOf({ name: "system:node:node-9", groups: ["system:nodes"] });
@@ -185,7 +185,7 @@ describe("CertificateApprovalController", () => {
 });
 
 describe("CertificateCleaner", () => {
-  it("keeps a signed request for an hour, one that waits for a day", async () => {
+  it("keeps a signed request for an hour, and a pending one for a day", async () => {
     const signerName = "kubernetes.io/kube-apiserver-client";
     await decided("Approved", { signerName });
     const spec = { request: NODE_REQUEST, signerName, usages: CLIENT };

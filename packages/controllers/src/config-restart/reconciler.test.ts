@@ -8,7 +8,7 @@ import { ConfigRestartController } from "./reconciler.js";
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-it("ConfigRestartController replaces pods when data that they use changes, and only then", async () => {
+it("ConfigRestartController replaces pods only when data that they use changes", async () => {
   cluster = await openControllerCluster({
     controllers: (context) => [new ConfigRestartController(context)],
   });

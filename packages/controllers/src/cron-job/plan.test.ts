@@ -31,7 +31,7 @@ const namesOf = (jobs: readonly Job[]) => jobs.map(({ metadata }) => metadata.na
 const MINUTE = Date.parse("2026-01-01T12:00:00Z") / 60_000;
 
 describe("planCronJob()", () => {
-  it("makes a job that is called by the minute it was due at, and knows when", () => {
+  it("creates a job that is named after its scheduled minute", () => {
     const { due, wakeAtMs } = plan(cronJob({ timeZone: "Europe/Berlin" }));
     expect(due?.job.metadata).toMatchObject({
       name: `sum-${MINUTE}`,
@@ -45,15 +45,15 @@ describe("planCronJob()", () => {
   });
 
   it.each<[string, Partial<CronJobSpec>, CronJobStatus]>([
-    ["it has made one for this time", {}, { lastScheduleTime: "2026-01-01T12:00:00Z" }],
+    ["a job exists for this scheduled time", {}, { lastScheduleTime: "2026-01-01T12:00:00Z" }],
     ["it was never due", { schedule: "0 13 * * *" }, {}],
     ["it is suspended", { suspend: true }, {}],
-    ["it is too late", { startingDeadlineSeconds: 29 }, {}],
-  ])("makes none where %s", (_what, spec, status) => {
+    ["the starting deadline has passed", { startingDeadlineSeconds: 29 }, {}],
+  ])("creates no job when %s", (_what, spec, status) => {
     expect(plan(cronJob(spec, status)).due).toBeUndefined();
   });
 
-  it("makes one for the last of the times that it missed, and warns of more than 100", () => {
+  it("runs only the last missed schedule, and warns if more than 100 were missed", () => {
     const since = (lastScheduleTime: string) => plan(cronJob({}, { lastScheduleTime }));
     const some = since("2026-01-01T10:20:00Z");
     expect([some.due?.job.metadata.name, some.notes]).toEqual([`sum-${MINUTE}`, []]);
@@ -64,7 +64,7 @@ describe("planCronJob()", () => {
     expect(plan(limited).notes).toEqual([]);
   });
 
-  it("does not make up for times of a schedule that it did not have then", () => {
+  it("does not catch up on runs from before the schedule was changed", () => {
     const scheduledSinceMs = Date.parse("2026-01-01T12:00:10Z");
     const changed = planCronJob({ cronJob: cronJob(), jobs: [], scheduledSinceMs, nowMs: NOW });
     expect([changed.due, changed.wakeAtMs]).toEqual([undefined, (MINUTE + 1) * 60_000]);
@@ -74,12 +74,15 @@ describe("planCronJob()", () => {
     ["Allow", true, []],
     ["Forbid", false, []],
     ["Replace", true, ["before"]],
-  ])("%s: what becomes of a job that still runs", (concurrencyPolicy, isMade, replaced) => {
-    const { due, replace } = plan(cronJob({ concurrencyPolicy }), [job("before")]);
-    expect([due !== undefined, namesOf(replace)]).toEqual([isMade, replaced]);
-  });
+  ])(
+    "applies the concurrency policy %s to a running job",
+    (concurrencyPolicy, isMade, replaced) => {
+      const { due, replace } = plan(cronJob({ concurrencyPolicy }), [job("before")]);
+      expect([due !== undefined, namesOf(replace)]).toEqual([isMade, replaced]);
+    },
+  );
 
-  it("keeps as many ended jobs as it is told to, the last ones", () => {
+  it("keeps the newest finished jobs, up to the history limits", () => {
     const jobs = [1, 2, 3, 4].flatMap((hour) => [
       job(`good${hour}`, { end: "Complete", at: `2026-01-01T0${hour}:00:00Z` }),
       job(`bad${hour}`, { end: "Failed", at: `2026-01-01T0${hour}:00:00Z` }),
@@ -90,7 +93,7 @@ describe("planCronJob()", () => {
     expect(status.lastSuccessfulTime).toBe("2026-01-01T04:00:00Z");
   });
 
-  it("tells what runs, and what has become of those that ran", () => {
+  it("reports active jobs, and records events for completed and missing jobs", () => {
     const active = ["ended", "gone", "running"].map((name) => ({ name, uid: name }));
     const jobs = [job("ended", { end: "Complete", at: CREATED }), job("running"), job("forgotten")];
     const { status, notes } = plan(cronJob({ suspend: true }, { active }), jobs);

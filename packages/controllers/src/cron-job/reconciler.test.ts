@@ -37,7 +37,7 @@ const made = async (): Promise<number> =>
   (await cluster.events()).filter((one) => one.startsWith("SuccessfulCreate: Created job")).length;
 
 describe("CronJobController", () => {
-  it("makes a job each minute, and says which run and when it made the last", async () => {
+  it("creates a job each minute, and reports active jobs and the last schedule time", async () => {
     await open();
     await make();
     await cluster.elapse(2.5 * MINUTE_MS);
@@ -48,7 +48,7 @@ describe("CronJobController", () => {
     expect(status?.lastScheduleTime).toBe("2026-01-01T00:02:00Z");
   });
 
-  it("makes no other where it forgets what it has written", async () => {
+  it("creates no duplicate job when its status update fails", async () => {
     let link: UnreliableClient | undefined;
     await open((client) => (link = unreliable(client)));
     await make({ schedule: "1 0 * * *" });
@@ -62,7 +62,7 @@ describe("CronJobController", () => {
     expect((await present()).status?.active).toHaveLength(1);
   });
 
-  it("Replace: ends the job that still runs", async () => {
+  it("Replace: deletes the running job", async () => {
     await open();
     await make({ concurrencyPolicy: "Replace" });
     await cluster.elapse(2.5 * MINUTE_MS);
@@ -71,7 +71,7 @@ describe("CronJobController", () => {
     expect((await present()).status?.active).toHaveLength(1);
   });
 
-  it("begins with the next time when its schedule is changed", async () => {
+  it("waits for the next scheduled time after the schedule changes", async () => {
     await open();
     await make({ schedule: "0 12 * * *" });
     await cluster.elapse(5.5 * MINUTE_MS);

@@ -57,7 +57,7 @@ async function attach(): Promise<void> {
 const statusOf = async () => (await cluster.client.get(ATTACHMENTS, NAME)).status;
 const left = async () => (await cluster.client.list(ATTACHMENTS)).items;
 
-it("gives a node its volume, and takes it back, also where both are gone by then", async () => {
+it("attaches a volume, and detaches it even after node and volume are deleted", async () => {
   const { client } = cluster;
   await attach();
   expect(await statusOf()).toEqual({ attached: true, attachmentMetadata: { device: "/dev/xvdb" } });
@@ -75,7 +75,7 @@ it("gives a node its volume, and takes it back, also where both are gone by then
   expect(await left()).toEqual([]);
 });
 
-it("says why the driver does not, and asks again after some time", async () => {
+it("reports the driver's error, and retries after a delay", async () => {
   failure = "the storage is away";
   await attach();
   expect(await statusOf()).toMatchObject({ attached: false, attachError: { message: failure } });
@@ -92,7 +92,7 @@ it("says why the driver does not, and asks again after some time", async () => {
   expect(await left()).toEqual([]);
 });
 
-it("asks nothing of a driver whose volumes need not be attached", async () => {
+it("does not call a driver whose volumes need no attachment", async () => {
   capabilities = [];
   await attach();
   expect(await statusOf()).toEqual({ attached: true });

@@ -44,19 +44,19 @@ const observed = (parts: Partial<ContentObservation>): ContentObservation => ({
 
 describe("planContent()", () => {
   it.each<[string, Partial<ContentObservation>, object]>([
-    ["begins empty", { claim: claim({}) }, { kind: "empty" }],
+    ["starts empty", { claim: claim({}) }, { kind: "empty" }],
     [
-      "begins with a snapshot",
+      "is restored from a snapshot",
       {},
       { kind: "filled", source: { snapshot: { snapshotId: "h" }, volume: undefined } },
     ],
     [
-      "begins with another claim's volume",
+      "is cloned from another claim's volume",
       { claim: claim({ dataSource: OF_CLAIM }) },
       { kind: "filled", source: { snapshot: undefined, volume: { volumeId: "vh" } } },
     ],
     [
-      "is for another program to fill",
+      "is left to an external populator",
       { claim: claim({ dataSource: { apiGroup: "a.b", kind: "Backup", name: "x" } }) },
       { kind: "other" },
     ],
@@ -97,7 +97,7 @@ describe("planContent()", () => {
       "claim in dataSource not bound or invalid",
       { claim: claim({ dataSource: OF_CLAIM }), sourceVolume: undefined },
     ],
-  ])("a claim waits and says: %s", (why, parts) => {
+  ])("a claim stays pending with the message: %s", (why, parts) => {
     const plan = planContent(observed(parts));
     expect(plan.kind === "wait" ? plan.why : plan.kind).toContain(why);
   });

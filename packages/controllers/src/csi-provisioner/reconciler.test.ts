@@ -89,7 +89,7 @@ async function forget(): Promise<void> {
 const volumes = async () =>
   (await cluster.client.list(VOLUMES)).items.map(({ metadata }) => metadata.name);
 
-it("asks on for a claim that has gone until the driver says how it ended", async () => {
+it("retries provisioning for a deleted claim until the driver gives a final result", async () => {
   failure = StatusCode.deadlineExceeded;
   const first = await claim();
   await forget();
@@ -100,7 +100,7 @@ it("asks on for a claim that has gone until the driver says how it ended", async
   expect(new Set(await volumes())).toEqual(new Set([first, second]));
 });
 
-it("asks no more for a claim that has gone where the driver has refused", async () => {
+it("stops retrying for a deleted claim after a final error from the driver", async () => {
   failure = StatusCode.invalidArgument;
   const first = await claim();
   expect(asked).toContain(first);
@@ -123,7 +123,7 @@ async function bind(name: string, volumeName: string): Promise<void> {
 it.each<[string, Partial<Volume>]>([
   ["created volume capacity 1000 less than requested capacity 1073741824", { capacityBytes: 1000 }],
   ["volume content source missing", { contentSource: undefined }],
-])("removes a volume that is not as requested: %s", async (why, wrong) => {
+])("deletes a volume that does not match the request: %s", async (why, wrong) => {
   await bind("data", await claim());
   answer = wrong;
   const copy = await claim("copy", { dataSource: { kind: "PersistentVolumeClaim", name: "data" } });
@@ -138,7 +138,7 @@ it.each<[string, Partial<Volume>]>([
   expect(await volumes()).toContain(copy);
 });
 
-it("gives a claim back to the scheduler if the driver has no room on the selected node", async () => {
+it("reschedules a claim if the driver has no capacity on the selected node", async () => {
   const { client } = cluster;
   const labels = { metadata: { labels: { zone: "a" } } };
   await client.patch(NODES, { name: "n" }, labels, { type: "merge" });
@@ -161,7 +161,7 @@ it("gives a claim back to the scheduler if the driver has no room on the selecte
   expect(await annotations()).not.toHaveProperty([NODES_WITHOUT_ROOM]);
 });
 
-it("keeps a claim that others are made of until the driver has copied it", async () => {
+it("protects the source claim of a clone until the driver has copied it", async () => {
   await bind("data", await claim());
   failure = StatusCode.deadlineExceeded;
   const copy = await claim("copy", { dataSource: { kind: "PersistentVolumeClaim", name: "data" } });
@@ -183,7 +183,7 @@ it("keeps a claim that others are made of until the driver has copied it", async
   expect((await cluster.client.list(CLAIMS)).items).toEqual([]);
 });
 
-it("keeps a claim while the volume of its copy is not the copy's yet", async () => {
+it("protects the source claim of a clone until the clone is bound", async () => {
   await bind("data", await claim());
   const copy = await claim("copy", { dataSource: { kind: "PersistentVolumeClaim", name: "data" } });
   const patch = { metadata: { finalizers: [CLONE_PROTECTION] } };

@@ -64,7 +64,7 @@ const capacities = async () => [
   (await cluster.client.get(CLAIMS, DATA)).status?.capacity?.["storage"],
 ];
 
-it("has the driver make a volume larger, and tells both how large it is", async () => {
+it("expands a volume through the driver, and updates volume and claim capacity", async () => {
   expect(asked).toEqual([]);
   failure = "the storage is full";
   const spec = { resources: { requests: { storage: "3Gi" } } };

@@ -28,8 +28,8 @@ const GOES = { shouldRun: false, mayStay: false };
 describe("placementOf()", () => {
   it.each([
     ["a plain node", {}, node(), RUNS],
-    ["a taint that keeps new pods away", {}, node([{ key: "a", effect: "NoSchedule" }]), STAYS],
-    ["a taint that evicts", {}, node([{ key: "a", effect: "NoExecute" }]), GOES],
+    ["a NoSchedule taint", {}, node([{ key: "a", effect: "NoSchedule" }]), STAYS],
+    ["a NoExecute taint", {}, node([{ key: "a", effect: "NoExecute" }]), GOES],
     [
       "a taint that the template tolerates",
       { tolerations: [{ key: "a", operator: "Exists" }] },
@@ -43,7 +43,7 @@ describe("placementOf()", () => {
       RUNS,
     ],
     [
-      "a node that nobody reaches",
+      "an unreachable node",
       {},
       node([{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }]),
       RUNS,
@@ -55,21 +55,21 @@ describe("placementOf()", () => {
       STAYS,
     ],
     [
-      "a node without network, on its own",
+      "a node without network, with hostNetwork",
       { hostNetwork: true },
       node([{ key: "node.kubernetes.io/network-unavailable", effect: "NoSchedule" }]),
       RUNS,
     ],
     ["the selected node", { nodeSelector: { disk: "ssd" } }, node([], { disk: "ssd" }), RUNS],
     ["a node that is not selected", { nodeSelector: { disk: "ssd" } }, node(), GOES],
-    ["a node beside the named one", { nodeName: "other" }, node(), GOES],
-  ])("judges %s", (_what, spec, present, expected) => {
+    ["a node other than the named one", { nodeName: "other" }, node(), GOES],
+  ])("decides the placement for %s", (_what, spec, present, expected) => {
     expect(placementOf(daemonSet(spec))(present)).toEqual(expected);
   });
 });
 
 describe("daemonTemplate()", () => {
-  it("labels pods with their revision, and lets them stay on a node in trouble for ever", () => {
+  it("adds the revision label, and tolerates unhealthy nodes indefinitely", () => {
     const own = { key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" };
     const tolerations = [{ ...own, tolerationSeconds: 10 }];
     const template = daemonTemplate(daemonSet({ tolerations }), "abc");
@@ -84,7 +84,7 @@ describe("daemonTemplate()", () => {
 });
 
 describe("pinnedTo()", () => {
-  it("leaves the scheduler one node, and keeps what else the template has of affinity", () => {
+  it("pins the pod to one node, and keeps the template's other affinities", () => {
     const preferredDuringSchedulingIgnoredDuringExecution = [
       { weight: 1, preference: { matchExpressions: [{ key: "a", operator: "Exists" }] } },
     ];

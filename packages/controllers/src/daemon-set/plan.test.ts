@@ -66,10 +66,10 @@ const unavailable = (maxUnavailable: number | string): Setting => ({
 
 describe("planDaemonSet()", () => {
   it.each<[string, readonly string[], Setting, readonly string[], readonly string[]]>([
-    ["makes what nodes lack", ["n2 new"], {}, ["n1", "n3"], []],
-    ["waits for a pod that is ending", ["n1 old going", "n2 new", "n3 new"], {}, [], []],
+    ["creates pods on nodes that have none", ["n2 new"], {}, ["n1", "n3"], []],
+    ["waits for a terminating pod", ["n1 old going", "n2 new", "n3 new"], {}, [], []],
     [
-      "drops all but the oldest of a node",
+      "deletes all pods of a node except the oldest",
       ["n1 new late", "n1 new", "n2 new", "n3 new"],
       {},
       [],
@@ -77,14 +77,14 @@ describe("planDaemonSet()", () => {
     ],
     ["replaces a failed pod", ["n1 new failed", "n2 new", "n3 new"], {}, [], ["n1 new failed"]],
     [
-      "leaves a failed pod while it has to wait",
+      "keeps a failed pod during its backoff",
       ["n1 new failed", "n2 new ready", "n3 new ready"],
       { waits: { n1: 500 } },
       [],
       [],
     ],
     [
-      "replaces what has succeeded at once",
+      "replaces a succeeded pod immediately",
       ["n1 new succeeded", "n2 new", "n3 new"],
       { waits: { n1: 500 } },
       [],
@@ -112,56 +112,56 @@ describe("planDaemonSet()", () => {
       [],
     ],
     [
-      "replaces at once what is not available anyway",
+      "replaces unavailable pods immediately",
       ["n1 old", "n2 old ready", "n3 new"],
       {},
       [],
       ["n1 old"],
     ],
     [
-      "takes no available pod while another node lacks one, also where that pod is as old",
+      "keeps an available old pod while another node's pod is unavailable",
       ["n1 old", "n2 old ready", "n3 new ready"],
       {},
       [],
       ["n1 old"],
     ],
     [
-      "updates as many as maxUnavailable says",
+      "updates up to maxUnavailable pods",
       ["n1 old ready", "n2 old ready", "n3 old ready"],
       unavailable("50%"),
       [],
       ["n1 old ready", "n2 old ready"],
     ],
     [
-      "updates nothing by itself with OnDelete",
+      "does not update pods with OnDelete",
       ["n1 old ready", "n2 old ready", "n3 old ready"],
       { strategy: { type: "OnDelete" } },
       [],
       [],
     ],
     [
-      "makes a new pod beside the old one with maxSurge",
+      "creates a new pod beside the old one with maxSurge",
       ["n1 old ready", "n2 old ready", "n3 old ready"],
       surge(1),
       ["n1"],
       [],
     ],
     [
-      "waits for the new pod beside the old one",
+      "waits for the surge pod",
       ["n1 old ready", "n1 new", "n2 old ready", "n3 old ready"],
       surge(1),
       [],
       [],
     ],
     [
-      "drops the old pod when the new one beside it is ready",
+      "deletes the old pod when the surge pod is ready",
       ["n1 old ready", "n1 new ready", "n2 old ready", "n3 old ready"],
       surge(1),
       [],
       ["n1 old ready"],
     ],
     [
-      "drops an old pod that is not ready for a new one that is not either",
+      "deletes an unready old pod even if the surge pod is not ready",
       ["n1 old", "n1 new", "n2 new ready", "n3 new ready"],
       surge(1),
       [],
@@ -172,7 +172,7 @@ describe("planDaemonSet()", () => {
     expect([planned.create, names(planned.remove)]).toEqual([create, remove]);
   });
 
-  it("drops a pod that waits for a node that is gone", () => {
+  it("deletes a pending pod whose node no longer exists", () => {
     const nodeAffinity = {
       requiredDuringSchedulingIgnoredDuringExecution: {
         nodeSelectorTerms: [
@@ -196,7 +196,7 @@ describe("planDaemonSet()", () => {
     expect(names(planned.remove)).toEqual(["lost"]);
   });
 
-  it("counts by node", () => {
+  it("reports the node counts in the status", () => {
     const pods = ["n1 new ready", "n2 old ready just", "n3 new"];
     const setting = { minReadySeconds: 30, nodes: ["n1", "n2", "n3", "n4"] };
     const { status, wakeAtMs } = plan(pods, setting);

@@ -79,7 +79,7 @@ async function fail(pod: Pod): Promise<void> {
 }
 
 describe("DaemonSetController", () => {
-  it("makes a pod for each node, and for one that comes later", async () => {
+  it("creates a pod on each node, including nodes that join later", async () => {
     await open();
     await make();
     await cluster.elapse(100);
@@ -96,7 +96,7 @@ describe("DaemonSetController", () => {
     expect((await cluster.events()).toSorted()).toEqual(created.toSorted());
   });
 
-  it("rolls out a template, keeps the last one, and numbers it anew when it comes back", async () => {
+  it("rolls out a template, and renumbers the old revision on a rollback", async () => {
     await open();
     await make("i:1");
     await rollOut("i:1");
@@ -116,7 +116,7 @@ describe("DaemonSetController", () => {
     expect((await revisions()).map(({ revision }) => revision)).toEqual([3, 4]);
   });
 
-  it("replaces a pod that fails again and again less and less often", async () => {
+  it("backs off when it replaces a pod that keeps failing", async () => {
     await open(["n1"]);
     await make();
     const seen = new Set<string | undefined>();
@@ -138,7 +138,7 @@ describe("DaemonSetController", () => {
     expect((await cluster.events()).join()).toContain("FailedDaemonPod: Found failed daemon pod");
   });
 
-  it("leaves a pod alone that it adopts and that waits for no node of its own", async () => {
+  it("keeps an adopted pod that is not pinned to any node", async () => {
     await open(["n1"]);
     const labels = { app: "agent" };
     await cluster.client.create(PODS, {
@@ -151,7 +151,7 @@ describe("DaemonSetController", () => {
     expect(await lasting()).toHaveLength(2);
   });
 
-  it("takes another name for a revision where that is another's", async () => {
+  it("picks another revision name after a name collision", async () => {
     await open();
     await make("i:1");
     await cluster.elapse(100);
@@ -170,7 +170,7 @@ describe("DaemonSetController", () => {
     expect(await revisions()).toHaveLength(2);
   });
 
-  it("makes no pod a second time whose making nobody answered, with a late informer", async () => {
+  it("creates no duplicate pod when a response is lost and the informer lags", async () => {
     await open(["n1"]);
     link.hold(PODS);
     link.loseAnswer("create", PODS);
@@ -183,7 +183,7 @@ describe("DaemonSetController", () => {
     expect((await present()).status?.currentNumberScheduled).toBe(1);
   });
 
-  it("tries again where a pod or a revision was refused", async () => {
+  it("retries when the creation of a pod or revision is rejected", async () => {
     await open(["n1"]);
     link.refuse("create", CONTROLLER_REVISIONS, new ApiError("Forbidden", "not now"));
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));

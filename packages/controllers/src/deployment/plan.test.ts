@@ -92,7 +92,7 @@ function standing(condition: DeploymentCondition, updated: number, available = u
 }
 
 describe("planDeployment()", () => {
-  it("makes a first replica set at full size as revision 1", () => {
+  it("creates the first replica set at full size as revision 1", () => {
     const wanted = deployment(1);
     const first = plan(wanted, []);
     expect(first.actions.map(textOf)).toEqual(["create 2"]);
@@ -104,7 +104,7 @@ describe("planDeployment()", () => {
     });
   });
 
-  it("copies annotations to the new replica set, but for those that are the deployment's own", () => {
+  it("copies annotations to the new replica set, except the controller's own", () => {
     const annotations = {
       "kubernetes.io/change-cause": "because",
       "kubectl.kubernetes.io/last-applied-configuration": "{}",
@@ -122,14 +122,14 @@ describe("planDeployment()", () => {
     ]);
   });
 
-  it("counts revisions of 64 bits exactly", () => {
+  it("counts 64-bit revisions exactly", () => {
     const owned = [
       replicaSet(1, { annotations: { [REVISION_ANNOTATION]: "3546343826724305833" } }),
     ];
     expect(String(plan(deployment(2), owned).revision)).toBe("3546343826724305834");
   });
 
-  it("takes the replica set of a former template back by a rollback, as the newest revision", () => {
+  it("reuses the old replica set on a rollback, and gives it the newest revision", () => {
     const owned = [replicaSet(1), replicaSet(2, { size: 2 })];
     const back = plan(deployment(1), owned);
     expect(back.revision).toBe(3);
@@ -143,7 +143,7 @@ describe("planDeployment()", () => {
     ]);
   });
 
-  it("keeps revisionHistoryLimit old replica sets once the rollout is over, the newest ones", () => {
+  it("keeps the newest revisionHistoryLimit old replica sets after a rollout", () => {
     const owned = [1, 2, 3].map((version) => replicaSet(version));
     const limited = deployment(4, { revisionHistoryLimit: 1 });
     expect(plan(limited, [...owned, replicaSet(4, { size: 2 })]).actions.map(textOf)).toEqual([
@@ -155,7 +155,7 @@ describe("planDeployment()", () => {
     ]);
   });
 
-  it("keeps an old replica set whose controller is behind", () => {
+  it("keeps an old replica set whose status is out of date", () => {
     const [late] = [replicaSet(1)];
     if (!late) throw new Error("no replica set");
     const behind = { ...late, metadata: { ...late.metadata, generation: 2 } };
@@ -174,12 +174,12 @@ describe("planDeployment()", () => {
     });
   });
 
-  it("takes minReadySeconds over to the new replica set without making another", () => {
+  it("copies minReadySeconds to the new replica set without creating another", () => {
     const { actions } = plan(deployment(1, { minReadySeconds: 9 }), [replicaSet(1, { size: 2 })]);
     expect(actions).toMatchObject([{ kind: "update", replicas: 2, minReadySeconds: 9 }]);
   });
 
-  it("does nothing but tell for a deployment that is being deleted", () => {
+  it("only updates the status of a deployment that is being deleted", () => {
     const { metadata } = deployment(2);
     const going = { metadata: { ...metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } };
     expect(plan(deployment(2, {}, going), [replicaSet(1, { size: 2 })])).toMatchObject({
@@ -190,7 +190,7 @@ describe("planDeployment()", () => {
 });
 
 describe("planDeployment() status", () => {
-  it("says how many pods are terminating, unless a replica set does not tell", () => {
+  it("reports terminatingReplicas only if every replica set reports it", () => {
     const seen = (one: ReplicaSet, terminatingReplicas?: number): ReplicaSet => ({
       ...one,
       status: { replicas: 0, ...one.status, observedGeneration: 1, terminatingReplicas },
@@ -201,7 +201,7 @@ describe("planDeployment() status", () => {
     expect(plan(deployment(2), silent).status).not.toHaveProperty("terminatingReplicas");
   });
 
-  it("is complete when all replicas are new and available, and says so by name", () => {
+  it("is complete when all replicas are new and available, and names the replica set", () => {
     const done = plan(deployment(2), [replicaSet(1), replicaSet(2, { size: 2 })]);
     expect(done.status).toMatchObject({ replicas: 2, updatedReplicas: 2, availableReplicas: 2 });
     expect(done.status.unavailableReplicas).toBeUndefined();
@@ -215,7 +215,7 @@ describe("planDeployment() status", () => {
 
   const half = [replicaSet(1, { size: 1 }), replicaSet(2, { size: 1 })];
 
-  it("gives up a rollout that makes no progress for progressDeadlineSeconds, and not before", () => {
+  it("times out after progressDeadlineSeconds without progress, and not before", () => {
     const at = (agoMs: number): DeploymentPlan => {
       const status = standing(progressing("ReplicaSetUpdated", agoMs), 1, 2);
       return plan(deployment(2, {}, { status }), half);
@@ -229,7 +229,7 @@ describe("planDeployment() status", () => {
     });
   });
 
-  it("counts the deadline anew from each progress", () => {
+  it("resets the deadline whenever the rollout makes progress", () => {
     const status = standing(progressing("ReplicaSetUpdated", 900_000), 0, 2);
     const moved = conditionOf(plan(deployment(2, {}, { status }), half));
     expect(moved).toMatchObject({
@@ -240,14 +240,14 @@ describe("planDeployment() status", () => {
     });
   });
 
-  it("takes a timed out rollout for progressing again once it moves", () => {
+  it("marks a timed-out rollout as progressing when it makes progress again", () => {
     const status = standing(progressing("ProgressDeadlineExceeded", 5_000, "False"), 0, 2);
     expect(conditionOf(plan(deployment(2, {}, { status }), half))?.reason).toBe(
       "ReplicaSetUpdated",
     );
   });
 
-  it("does not reopen a rollout that was over when one of its pods is unavailable", () => {
+  it("keeps a finished rollout complete when a pod becomes unavailable", () => {
     const over = progressing("NewReplicaSetAvailable", 900_000);
     const one = replicaSet(1, { size: 2 });
     const broken = { ...one, status: { ...one.status, replicas: 2, availableReplicas: 1 } };
@@ -270,12 +270,12 @@ describe("planDeployment() status", () => {
     expect(resumed.wakeAtMs).toBe(NOW + 601_000);
   });
 
-  it("says nothing of progress where there is no deadline", () => {
+  it("has no Progressing condition without a deadline", () => {
     const endless = deployment(2, { progressDeadlineSeconds: 2 ** 31 - 1 });
     expect(conditionOf(plan(endless, half))).toBeUndefined();
   });
 
-  it("passes on that a replica set cannot make its pods, and takes it back", () => {
+  it("copies the ReplicaFailure condition of a replica set, and clears it later", () => {
     const conditions = [
       { type: "ReplicaFailure", status: "True", reason: "FailedCreate", message: "quota" },
     ];

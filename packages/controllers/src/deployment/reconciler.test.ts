@@ -79,7 +79,7 @@ async function start(spec: Partial<NonNullable<Deployment["spec"]>> = {}): Promi
 }
 
 describe("DeploymentController", () => {
-  it("makes a replica set with the template's hash, and comes to be complete", async () => {
+  it("creates a replica set with the template's hash, and completes the rollout", async () => {
     await start();
     expect((await cluster.pods()).map(imageOf)).toEqual(["v1", "v1", "v1"]);
     const [only] = await sets();
@@ -103,7 +103,7 @@ describe("DeploymentController", () => {
     );
   });
 
-  it("rolls a new template out in steps, and back again as a new revision", async () => {
+  it("rolls out a new template in steps, and rolls back as a new revision", async () => {
     await start({ strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } });
     await roll("v2");
     const steps = await rollOut();
@@ -128,7 +128,7 @@ describe("DeploymentController", () => {
     );
   });
 
-  it("Recreate makes no new pod before the last old one has ended", async () => {
+  it("Recreate creates no new pod until the last old one has terminated", async () => {
     await start({ strategy: { type: "Recreate" } });
     await roll("v2");
     await cluster.elapse(5_000);
@@ -148,7 +148,7 @@ describe("DeploymentController", () => {
     expect((await lasting()).map(imageOf)).toEqual(["v2", "v2", "v2"]);
   });
 
-  it("changes nothing of its template while it is paused, but its size", async () => {
+  it("scales while it is paused, but does not roll out a new template", async () => {
     await start();
     await change({ paused: true, template: template("v2"), replicas: 4 });
     await cluster.elapse(1_000);
@@ -159,7 +159,7 @@ describe("DeploymentController", () => {
     expect((await sets()).length).toBe(2);
   });
 
-  it("scales both sides of a rollout that is stuck, and goes on with it", async () => {
+  it("scales the old and new replica sets of a stuck rollout, then continues it", async () => {
     await start({ replicas: 4, strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 1 } } });
     await roll("broken");
     await cluster.elapse(100);
@@ -172,7 +172,7 @@ describe("DeploymentController", () => {
     expect([await count("v1"), await count("broken")]).toEqual([5, 4]);
   });
 
-  it("says so when a rollout makes no progress for too long", async () => {
+  it("reports a rollout that exceeds its progress deadline", async () => {
     await start({ progressDeadlineSeconds: 30 });
     await roll("broken");
     await cluster.elapse(25_000);
@@ -181,7 +181,7 @@ describe("DeploymentController", () => {
     expect(await reasonOf()).toBe("ProgressDeadlineExceeded");
   });
 
-  it("adopts a replica set that it selects, and takes its pods for its own", async () => {
+  it("adopts a matching replica set together with its pods", async () => {
     const labels = { app: "web", "pod-template-hash": "orphan" };
     await cluster.client.create(REPLICA_SETS, {
       metadata: { namespace: "default", name: "orphan", labels },
@@ -199,7 +199,7 @@ describe("DeploymentController", () => {
     expect(await lasting()).toHaveLength(3);
   });
 
-  it("gives its replica set another name where that is taken by another's", async () => {
+  it("picks another replica set name after a name collision", async () => {
     const { name } = nameOf(await defaulted());
     await cluster.client.create(REPLICA_SETS, {
       metadata: { namespace: "default", name },

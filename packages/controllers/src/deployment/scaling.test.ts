@@ -78,7 +78,7 @@ describe("bounds()", () => {
 describe("recreate()", () => {
   const wanted = deployment({ replicas: 2, type: "Recreate" }, 2);
 
-  it("stops all old pods, waits until the last has ended, then makes all new ones", () => {
+  it("stops all old pods, waits until they have terminated, then creates new ones", () => {
     const running = replicaSet(1, { size: 2 });
     const old = (one: ReplicaSet) => ({ fresh: undefined, old: [one] });
     expect(sizes(recreate(wanted, old(running), true))).toEqual({ "rs-1": 0 });
@@ -89,7 +89,7 @@ describe("recreate()", () => {
     expect(sizes(recreate(wanted, old(ending), false))).toEqual({ new: 2 });
   });
 
-  it("waits for a controller that has not seen its replica set's size: its counts are of before", () => {
+  it("waits while the status of a scaled-down replica set is out of date", () => {
     const one = replicaSet(1, { size: 0 });
     const behind = { ...one, metadata: { ...one.metadata, generation: 2 } };
     expect(sizes(recreate(wanted, { fresh: undefined, old: [behind] }, false))).toEqual({});
@@ -100,12 +100,12 @@ describe("scale()", () => {
   const at = (replicas: number): Deployment =>
     deployment({ replicas, maxSurge: 3, maxUnavailable: 2 }, 2);
 
-  it("gives the only active replica set the whole size", () => {
+  it("scales the only active replica set to the full size", () => {
     const old = [replicaSet(1, { size: 4 })];
     expect(sizes(scale(at(7), { fresh: replicaSet(2, { size: 0 }), old }))).toEqual({ "rs-1": 7 });
   });
 
-  it("scales in proportion in the middle of a rollout, as the documentation's example", () => {
+  it("scales proportionally during a rollout, as in the Kubernetes documentation", () => {
     // 10 replicas with maxSurge 3: 8 old and 5 new. Scaled to 15: of the 5 additional pods the
     // larger replica set gets 3.
     const fresh = replicaSet(2, { size: 5, max: 13 });
@@ -113,7 +113,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(15), { fresh, old }))).toEqual({ "rs-1": 11, "rs-2": 7 });
   });
 
-  it("waits for pods that a smaller replica set still has before another one grows", () => {
+  it("waits for a replica set to remove its surplus pods before another grows", () => {
     const fresh = replicaSet(2, { size: 5, max: 13 });
     const shrinking = replicaSet(1, { size: 1, pods: 3 });
     expect(sizes(scale(at(10), { fresh, old: [shrinking] }))).toEqual({});
@@ -123,13 +123,13 @@ describe("scale()", () => {
     expect(sizes(scale(at(1), { fresh, old: [shrinking] }))).toEqual({ "rs-1": 1, "rs-2": 3 });
   });
 
-  it("takes all from all when there shall be none", () => {
+  it("scales all replica sets to zero when replicas is 0", () => {
     const fresh = replicaSet(2, { size: 5, max: 13 });
     const old = [replicaSet(1, { size: 8, max: 13 })];
     expect(sizes(scale(at(0), { fresh, old }))).toEqual({ "rs-1": 0, "rs-2": 0 });
   });
 
-  it("empties old replica sets beside a saturated new one", () => {
+  it("scales old replica sets to zero when the new one is saturated", () => {
     const full = replicaSet(2, { size: 3 });
     const annotations = { [DESIRED_ANNOTATION]: "3" };
     const fresh = { ...full, metadata: { ...full.metadata, annotations } };
@@ -137,7 +137,7 @@ describe("scale()", () => {
     expect(sizes(scale(at(3), { fresh, old }))).toEqual({ "rs-1": 0 });
   });
 
-  it("comes to replicas + maxSurge in all, moves all in one direction, and none below 0", () => {
+  it("totals replicas + maxSurge, scales all sets in one direction, and none below 0", () => {
     const counts = fc.record({ size: fc.integer({ min: 1, max: 40 }), max: fc.option(fc.nat(60)) });
     const property = fc.property(
       fc.array(counts, { minLength: 2, maxLength: 5 }),
@@ -164,7 +164,7 @@ describe("scale()", () => {
 });
 
 describe("wasScaled()", () => {
-  it("goes by the size noted on active replica sets", () => {
+  it("uses the size annotation of active replica sets", () => {
     const noted = (size: number, desired: string): ReplicaSet => {
       const one = replicaSet(1, { size });
       return {
@@ -298,7 +298,7 @@ describe("roll()", () => {
   );
   const steps = fc.array(fc.tuple(step, fc.nat(4)), { maxLength: 60, size: "max" });
 
-  it("RU1 RU2: keeps to maxSurge and maxUnavailable at every moment, and comes to its end", () => {
+  it("RU1 RU2: always respects maxSurge and maxUnavailable, and finishes", () => {
     const property = fc.property(shape, steps, (wanted, chosen) => {
       const rollout = new Rollout(wanted);
       const { maxSurge, maxUnavailable } = bounds(deployment(wanted));
@@ -332,7 +332,7 @@ describe("roll()", () => {
     fc.assert(property, { numRuns: 250 });
   });
 
-  it("takes unhealthy old pods away even where none of the new is available", () => {
+  it("removes unhealthy old pods even if no new pod is available", () => {
     const wanted = deployment({ replicas: 4, maxSurge: 1, maxUnavailable: 1 }, 2);
     const old = [replicaSet(1, { size: 4, available: 2 })];
     const fresh = replicaSet(2, { size: 1, available: 0 });

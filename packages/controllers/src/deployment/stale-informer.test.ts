@@ -56,8 +56,8 @@ async function sizes(): Promise<number[]> {
   return items.map(({ spec }: ReplicaSet) => spec?.replicas ?? 1).toSorted((a, b) => b - a);
 }
 
-describe("DeploymentController with a late informer", () => {
-  it("counts with a replica set that it made itself and was not shown yet", async () => {
+describe("DeploymentController with a lagging informer", () => {
+  it("counts a replica set that it created but the informer has not seen yet", async () => {
     link.hold(REPLICA_SETS);
     await roll("v2");
     expect(await sizes()).toEqual([3, 1]);
@@ -65,7 +65,7 @@ describe("DeploymentController with a late informer", () => {
     expect(await sizes()).toEqual([3, 1, 0]);
   });
 
-  it("counts with a replica set whose making nobody answered", async () => {
+  it("counts a replica set whose create response was lost", async () => {
     link.hold(REPLICA_SETS);
     link.loseAnswer("create", REPLICA_SETS);
     await roll("v2");
@@ -73,7 +73,7 @@ describe("DeploymentController with a late informer", () => {
     expect(await sizes()).toEqual([3, 1, 0]);
   });
 
-  it("goes on when the informer has come to what it wrote", async () => {
+  it("continues when the informer has caught up with its writes", async () => {
     link.hold(REPLICA_SETS);
     link.loseAnswer("create", REPLICA_SETS);
     await roll("v2");

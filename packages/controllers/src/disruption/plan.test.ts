@@ -61,22 +61,22 @@ function plan(
 describe("planBudget()", () => {
   const both = [...pods(4, { owner: "a" }), ...pods(3, { owner: "b" })];
   it.each([
-    ["a number that must stay", { minAvailable: 5 }, both, [7, 5, 7, 2]],
-    ["more than there are", { minAvailable: 9 }, both, [7, 9, 7, 0]],
-    ["a share that must stay, rounded up", { minAvailable: "50%" }, both, [7, 4, 7, 3]],
-    ["a number that may be away", { maxUnavailable: 1 }, both, [7, 6, 7, 1]],
-    ["a share that may be away, rounded up", { maxUnavailable: "30%" }, both, [7, 4, 7, 3]],
-    ["controllers without all their pods", { maxUnavailable: 1 }, both.slice(2), [5, 6, 7, 0]],
-    ["more away than there are", { maxUnavailable: 20 }, both, [7, 0, 7, 7]],
+    ["minAvailable as a number", { minAvailable: 5 }, both, [7, 5, 7, 2]],
+    ["minAvailable above the number of pods", { minAvailable: 9 }, both, [7, 9, 7, 0]],
+    ["minAvailable as a percentage, rounded up", { minAvailable: "50%" }, both, [7, 4, 7, 3]],
+    ["maxUnavailable as a number", { maxUnavailable: 1 }, both, [7, 6, 7, 1]],
+    ["maxUnavailable as a percentage, rounded up", { maxUnavailable: "30%" }, both, [7, 4, 7, 3]],
+    ["controllers with missing pods", { maxUnavailable: 1 }, both.slice(2), [5, 6, 7, 0]],
+    ["maxUnavailable above the number of pods", { maxUnavailable: 20 }, both, [7, 0, 7, 7]],
     ["no pods", { minAvailable: 0 }, [], [0, 0, 0, 0]],
-    ["neither of both", {}, both, [7, 0, 0, 0]],
+    ["neither minAvailable nor maxUnavailable", {}, both, [7, 0, 0, 0]],
     [
-      "pods that are not ready or going",
+      "unready or terminating pods",
       { minAvailable: 1 },
       [pod("x"), pod("y"), pod("z", { ready: false }), pod("g", { going: true })],
       [2, 1, 4, 1],
     ],
-  ] as const)("counts for %s", (_, spec, selected, numbers) => {
+  ] as const)("computes the status for %s", (_, spec, selected, numbers) => {
     const { status } = plan(spec, selected);
     const { currentHealthy, desiredHealthy, expectedPods, disruptionsAllowed } = status;
     expect([currentHealthy, desiredHealthy, expectedPods, disruptionsAllowed]).toEqual(numbers);
@@ -94,7 +94,7 @@ describe("planBudget()", () => {
     });
   });
 
-  it("allows nothing where a pod's controller has no scale, and says so", () => {
+  it("allows no disruption if a pod's controller has no scale, and reports it", () => {
     const { status } = plan({ maxUnavailable: 1 }, [pod("x", { owner: "gone" })]);
     expect(status.disruptionsAllowed).toBe(0);
     expect(status.conditions).toMatchObject([
@@ -106,7 +106,7 @@ describe("planBudget()", () => {
     ]);
   });
 
-  it("names pods without a controller, which a share cannot count", () => {
+  it("lists unmanaged pods, and omits them from expectedPods", () => {
     const { unmanaged, status } = plan({ maxUnavailable: 1 }, [
       pod("x"),
       ...pods(4, { owner: "a" }),
@@ -114,7 +114,7 @@ describe("planBudget()", () => {
     expect([unmanaged, status.expectedPods]).toEqual([["x"], 4]);
   });
 
-  it("counts an evicted pod as away until its deletion is seen, for two minutes at most", () => {
+  it("counts an evicted pod as disrupted until it is deleted, for at most 2 minutes", () => {
     const selected = [pod("new"), pod("late"), pod("going", { going: true }), pod("there")];
     const disrupted = { new: ago(30), late: ago(120), going: ago(10), gone: ago(5) };
     const { status, wakeAtMs } = plan({ minAvailable: 1 }, selected, disrupted);

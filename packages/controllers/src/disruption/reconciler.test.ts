@@ -43,7 +43,7 @@ const status = async (): Promise<PodDisruptionBudgetStatus | undefined> =>
   (await cluster.client.get(POD_DISRUPTION_BUDGETS, KEY)).status;
 
 describe("DisruptionController", () => {
-  it("counts by the scale of the deployment, and follows it", async () => {
+  it("uses the deployment's scale, and follows its changes", async () => {
     await open();
     expect(await status()).toMatchObject({ expectedPods: 4, desiredHealthy: 3, currentHealthy: 4 });
     const spec = { replicas: 6 };
@@ -53,7 +53,7 @@ describe("DisruptionController", () => {
     expect(await status()).toMatchObject({ desiredHealthy: 5, disruptionsAllowed: 0 });
   });
 
-  it("allows the next eviction when the evicted pod has a successor that is ready", async () => {
+  it("allows the next eviction when the evicted pod's replacement is ready", async () => {
     await open();
     const [first, second] = await cluster.pods();
     if (!first || !second) throw new Error("pods are missing");
@@ -69,7 +69,7 @@ describe("DisruptionController", () => {
     await evict(second);
   });
 
-  it("tells of pods that no controller has, where a share cannot count them", async () => {
+  it("reports unmanaged pods when the budget needs a controller's scale", async () => {
     await open();
     const metadata = { ...KEY, name: "bare", labels: SELECTOR.matchLabels };
     const spec = { containers: [{ name: "c", image: "i" }] };
@@ -80,7 +80,7 @@ describe("DisruptionController", () => {
     expect((await status())?.expectedPods).toBe(4);
   });
 
-  it("gives a disruption back when the pod is not deleted within two minutes", async () => {
+  it("restores an allowed disruption if the pod is not deleted within two minutes", async () => {
     await open();
     const [pod] = await cluster.pods();
     const disruptedPods = {

@@ -8,7 +8,7 @@ import { StaleTargetController } from "./stale-disruption-targets.js";
 let cluster: ControllerCluster;
 afterEach(() => cluster.close());
 
-it("a pod that was to be evicted and is still there after two minutes says so no more", async () => {
+it("clears DisruptionTarget from a pod that still exists after two minutes", async () => {
   cluster = await openControllerCluster({
     controllers: (context) => [new StaleTargetController(context)],
   });

@@ -32,7 +32,7 @@ const slices = async (): Promise<readonly EndpointSlice[]> => {
 };
 
 describe("EndpointSliceMirroringController", () => {
-  it("copies what somebody wrote for a service without a selector, and follows it", async () => {
+  it("mirrors the Endpoints of a service without a selector, and follows changes", async () => {
     await cluster.client.create(ENDPOINTS, ENDPOINTS_OF_DB);
     const made = await slices();
     const shown = made.map(({ addressType, endpoints, ports }) => ({
@@ -70,30 +70,30 @@ describe("EndpointSliceMirroringController", () => {
   });
 
   it.each<readonly [string, () => Promise<unknown>]>([
-    ["the Endpoints have gone", () => cluster.client.delete(ENDPOINTS, KEY)],
-    ["the service has gone", () => cluster.client.delete(SERVICES, KEY)],
+    ["the Endpoints are deleted", () => cluster.client.delete(ENDPOINTS, KEY)],
+    ["the service is deleted", () => cluster.client.delete(SERVICES, KEY)],
     [
-      "the service selects pods",
+      "the service gets a selector",
       () => {
         const spec = { selector: { app: "db" } };
         return cluster.client.patch(SERVICES, KEY, { spec }, { type: "merge" });
       },
     ],
     [
-      "they are not to be copied",
+      "mirroring is turned off",
       () => {
         const labels = { "endpointslice.kubernetes.io/skip-mirror": "true" };
         return cluster.client.patch(ENDPOINTS, KEY, { metadata: { labels } }, { type: "merge" });
       },
     ],
-  ])("takes its copies away when %s", async (_, change) => {
+  ])("deletes mirrored slices when %s", async (_, change) => {
     await cluster.client.create(ENDPOINTS, ENDPOINTS_OF_DB);
     expect(await slices()).toHaveLength(2);
     await change();
     expect(await slices()).toEqual([]);
   });
 
-  it("copies a thousand addresses of a subset, and tells of the rest", async () => {
+  it("mirrors at most 1,000 addresses of a subset, and reports the rest", async () => {
     const addresses = Array.from({ length: 1_002 }, (_, i) => ({
       ip: `10.2.${i >> 8}.${i & 255}`,
     }));

@@ -80,7 +80,7 @@ function conditionsOf(of: Service, pods: readonly Pod[]): Record<string, string>
 }
 
 describe("planEndpointSlices()", () => {
-  it("lists the pods that a service selects, with its port as they serve it", () => {
+  it("lists the pods that a service selects, with their target ports", () => {
     const pods = [pod("b", { ip: "10.0.0.2" }), pod("a"), pod("other", { app: "else" })];
     const [slice, ...others] = slicesOf(service(), pods);
     expect(others).toEqual([]);
@@ -109,7 +109,7 @@ describe("planEndpointSlices()", () => {
     });
   });
 
-  it("has slices for each address family of the service, of the pods that have such an address", () => {
+  it("creates slices for each IP family, with the pods that have such an address", () => {
     const pods = [pod("a", { second: "fd00::1" }), pod("b", { ip: "10.0.0.2" })];
     const shown = (ipFamilies: readonly string[]): unknown =>
       slicesOf(service({ ipFamilies }), pods).map(({ addressType, endpoints }) => [
@@ -130,7 +130,7 @@ describe("planEndpointSlices()", () => {
     ]);
   });
 
-  it("says what is ready, serving and terminating, and leaves out what has no address or is over", () => {
+  it("sets ready, serving and terminating, and skips finished pods and pods without an IP", () => {
     const pods = [
       pod("ready"),
       pod("starting", { ready: false }),
@@ -160,13 +160,13 @@ describe("planEndpointSlices()", () => {
     ["PreferClose", { forZones: [{ name: "z1" }] }],
     ["PreferSameZone", { forZones: [{ name: "z1" }] }],
     ["PreferSameNode", { forZones: [{ name: "z1" }], forNodes: [{ name: "node-1" }] }],
-  ])("tells proxies for whom ready endpoints are with trafficDistribution %s", (wish, hints) => {
+  ])("sets hints on ready endpoints for trafficDistribution %s", (wish, hints) => {
     const near = service({ trafficDistribution: wish });
     const [slice] = slicesOf(near, [pod("a"), pod("b", { ready: false })]);
     expect(slice?.endpoints.map((endpoint) => endpoint.hints)).toEqual([hints, undefined]);
   });
 
-  it("does not count a pod whose node is gone: its address may be another pod's by now", () => {
+  it("skips a pod whose node is gone, because its address may have been reused", () => {
     const lost = pod("lost");
     const pods = [pod("a"), { ...lost, spec: { containers: [], nodeName: "gone" } }];
     expect(conditionsOf(service(), pods)).toEqual({ a: "rs" });
@@ -190,7 +190,7 @@ describe("planEndpointSlices()", () => {
     expect(slice?.ports).toMatchObject([{ port: 2, protocol: "UDP" }]);
   });
 
-  it("gives pods whose named ports differ slices of their own", () => {
+  it("uses separate slices for pods whose named ports differ", () => {
     const named = service({ ports: [{ port: 80, targetPort: "serve" }] });
     const slices = slicesOf(named, [
       pod("a", { port: 1 }),
@@ -204,7 +204,7 @@ describe("planEndpointSlices()", () => {
     expect(new Set(slices.map(({ metadata }) => metadata.name)).size).toBe(2);
   });
 
-  it("puts 100 endpoints at most into a slice, and keeps the names of slices", () => {
+  it("puts at most 100 endpoints into a slice, and keeps the names of slices", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const slices = slicesOf(service(), pods);
     expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([100, 100, 50]);
@@ -212,7 +212,7 @@ describe("planEndpointSlices()", () => {
     expect(names(slicesOf(service(), pods.slice(0, 150)))).toEqual(names(slices).slice(0, 2));
   });
 
-  it("leaves pods in their slices: a change of one is a change of one slice", () => {
+  it("updates only one slice when one pod changes", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const present = slicesOf(service(), pods);
     const after = planEndpointSlices(service(), {
@@ -226,7 +226,7 @@ describe("planEndpointSlices()", () => {
     expect(after?.[0]?.endpoints.at(-1)?.targetRef?.name).toBe("a-new-one");
   });
 
-  it("makes slices where there is no room, and drops those that nobody is in", () => {
+  it("creates slices when the others are full, and deletes empty ones", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const present = slicesOf(service(), pods);
     const [first, second, third] = present.map(({ metadata }) => metadata.name);
@@ -248,7 +248,7 @@ describe("planEndpointSlices()", () => {
     expect(new Set(planned([...pods, ...more])?.map(([name]) => name)).size).toBe(4);
   });
 
-  it("changes the ports of a slice where it is, and puts no pod into two", () => {
+  it("updates the ports of a slice in place, and never lists a pod twice", () => {
     const present = slicesOf(service(), [pod("a")]);
     const other = service({ ports: [{ name: "http", port: 80, targetPort: 9090 }] });
     const twice = [...present, { ...present[0], metadata: { name: "twin" } } as EndpointSlice];
@@ -263,7 +263,7 @@ describe("planEndpointSlices()", () => {
     expect(slicesOf(service(), [])).toMatchObject([{ endpoints: [], ports: [{ port: 8080 }] }]);
   });
 
-  it("marks headless services, and names endpoints by host under them", () => {
+  it("labels the slices of headless services, and sets the hostnames of endpoints", () => {
     const [slice] = slicesOf(service({ clusterIP: "None" }), [pod("a", { hostname: "h" })]);
     expect(slice?.metadata.labels?.["service.kubernetes.io/headless"]).toBe("");
     expect(slice?.endpoints[0]?.hostname).toBe("h");
@@ -276,13 +276,13 @@ describe("planEndpointSlices()", () => {
       "that is being deleted",
       { ...service(), metadata: { name: "web", deletionTimestamp: "2026-01-01T00:00:00Z" } },
     ],
-  ])("leaves a service %s alone", (_what, of) => {
+  ])("ignores a service %s", (_what, of) => {
     expect(planEndpointSlices(of, { pods: [pod("a")], nodeOf })).toBeUndefined();
   });
 });
 
 describe("planEndpoints()", () => {
-  it("tells ready addresses from others, and knows nothing of what is terminating", () => {
+  it("separates ready from unready addresses, and omits terminating pods", () => {
     const pods = [
       pod("a", { ip: "10.0.0.1" }),
       pod("b", { ip: "10.0.0.2", ready: false }),
@@ -300,7 +300,7 @@ describe("planEndpoints()", () => {
     expect(planEndpoints(service(), slicesOf(service(), [])).subsets).toBeUndefined();
   });
 
-  it("has a thousand addresses at most, and says that there are more", () => {
+  it("truncates to 1,000 addresses, and marks the Endpoints as over capacity", () => {
     const pods = Array.from({ length: 1_001 }, (_, i) =>
       pod(`web-${i}`, { ip: `10.0.${i >> 8}.${i & 255}` }),
     );

@@ -43,7 +43,7 @@ const names = async (): Promise<(string | undefined)[]> =>
 const endpoints = (): Promise<Endpoints> => cluster.client.get(ENDPOINTS, KEY);
 
 describe("EndpointSliceController", () => {
-  it("follows pods as they come, are relabelled and go", async () => {
+  it("follows pods as they are created, relabelled and deleted", async () => {
     await cluster.client.create(SERVICES, service);
     for (const name of ["a", "b"]) await cluster.client.create(PODS, pod(name));
     await cluster.ready();
@@ -68,7 +68,7 @@ describe("EndpointSliceController", () => {
     expect((await endpoints()).subsets).toBeUndefined();
   });
 
-  it("makes again what somebody deleted, and takes changes back", async () => {
+  it("recreates deleted slices and Endpoints, and reverts manual changes", async () => {
     await cluster.client.create(SERVICES, service);
     await cluster.client.create(PODS, pod("a"));
     await cluster.ready();
@@ -85,7 +85,7 @@ describe("EndpointSliceController", () => {
     expect((await endpoints()).subsets).toHaveLength(1);
   });
 
-  it("takes labels of the service over to its slices", async () => {
+  it("copies the service's labels to its slices", async () => {
     await cluster.client.create(SERVICES, service);
     await cluster.elapse(100);
     const metadata = { labels: { team: "t" } };
@@ -95,7 +95,7 @@ describe("EndpointSliceController", () => {
     expect((await endpoints()).metadata.labels).toMatchObject({ team: "t" });
   });
 
-  it("names the zone of each endpoint's node, also when the node gets its label later", async () => {
+  it("sets the zone of each endpoint, even if the node is labelled later", async () => {
     await cluster.client.create(SERVICES, service);
     await cluster.client.create(PODS, pod("a"));
     await cluster.ready();
@@ -108,7 +108,7 @@ describe("EndpointSliceController", () => {
     expect(await zones()).toEqual(["z1"]);
   });
 
-  it("tells of a slice that the server refuses on the service, and tries again", async () => {
+  it("records an event on the service when a slice is rejected, and retries", async () => {
     const words = "may not be in the loopback range (127.0.0.0/8, ::1/128)";
     server.refuse("create", ENDPOINT_SLICES, new ApiError("Invalid", words));
     await cluster.client.create(SERVICES, service);
@@ -119,7 +119,7 @@ describe("EndpointSliceController", () => {
     ]);
   });
 
-  it("leaves slices of others alone, also under its service's name", async () => {
+  it("ignores slices of other controllers, even for the same service", async () => {
     const labels = {
       "kubernetes.io/service-name": "web",
       "endpointslice.kubernetes.io/managed-by": "me",
@@ -135,7 +135,7 @@ describe("EndpointSliceController", () => {
     expect(await slices()).toHaveLength(2);
   });
 
-  it("drops the Endpoints of a service with it, whoever wrote them, and no others", async () => {
+  it("deletes only the Endpoints of a deleted service, regardless of their creator", async () => {
     await cluster.client.create(SERVICES, service);
     const written = { ...KEY, name: "written" };
     await cluster.client.create(SERVICES, { metadata: written, spec: { ports: [{ port: 80 }] } });

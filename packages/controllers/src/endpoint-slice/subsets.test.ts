@@ -12,7 +12,7 @@ describe("repackSubsets()", () => {
     { name: "https", port: 443 },
   ];
 
-  it("puts together what has the same ports, and ports that the same addresses serve", () => {
+  it("merges subsets that have the same ports or the same addresses", () => {
     const subsets = [
       { addresses: [b], ports: [http] },
       { addresses: [a], ports: [http] },
@@ -21,7 +21,7 @@ describe("repackSubsets()", () => {
     expect(repackSubsets(subsets)).toEqual([{ addresses: [a, b], ports: [http, https] }]);
   });
 
-  it("keeps apart what only some addresses serve, and tells who is ready", () => {
+  it("separates ports that only some addresses serve, and keeps their readiness", () => {
     const subsets = [
       { addresses: [a], notReadyAddresses: [b], ports: [http] },
       { addresses: [a], ports: [https] },
@@ -31,7 +31,7 @@ describe("repackSubsets()", () => {
     expect(repackSubsets([{ ports: [http] }])).toEqual([]);
   });
 
-  it("keeps IPv6 addresses apart that differ only in a zero", () => {
+  it("distinguishes IPv6 addresses that differ only in a zero", () => {
     const subset = { addresses: [{ ip: "fd00::a01b" }, { ip: "fd00::a1b" }], ports: [http] };
     expect(repackSubsets([subset])).toEqual([subset]);
   });
@@ -42,11 +42,11 @@ describe("truncateSubsets()", () => {
     subsets?.map((one) => [one.addresses?.length ?? 0, one.notReadyAddresses?.length ?? 0]);
 
   it.each([
-    ["as many as there is room for", [[600, 400]], undefined],
-    ["too many that are not ready", [[600, 800]], [[600, 400]]],
-    ["too many that are ready", [[1500, 10]], [[1000, 0]]],
+    ["exactly as many addresses as the limit", [[600, 400]], undefined],
+    ["too many unready addresses", [[600, 800]], [[600, 400]]],
+    ["too many ready addresses", [[1500, 10]], [[1000, 0]]],
     [
-      "each subset's share",
+      "several subsets in proportion",
       [
         [900, 0],
         [600, 5],
@@ -56,7 +56,7 @@ describe("truncateSubsets()", () => {
         [400, 0],
       ],
     ],
-  ])("keeps %s", (_, given, kept) => {
+  ])("handles %s", (_, given, kept) => {
     const subsets = given.map(([ready, notReady], i) => ({
       addresses: addresses(ready ?? 0, i),
       notReadyAddresses: addresses(notReady ?? 0, i + 100),

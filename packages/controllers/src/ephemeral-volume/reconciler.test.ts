@@ -25,7 +25,7 @@ const runPod = (name: string) => {
 const claimKey = (pod: string) => ({ namespace: "default", name: `${pod}-scratch` });
 
 describe("EphemeralVolumeController", () => {
-  it("makes a claim that is the pod's, and another where it was deleted", async () => {
+  it("creates a claim owned by the pod, and recreates it after deletion", async () => {
     const pod = await runPod("web");
     await cluster.elapse(100);
     const claim = await cluster.client.get(CLAIMS, claimKey("web"));
@@ -42,7 +42,7 @@ describe("EphemeralVolumeController", () => {
     expect(next.metadata.uid).not.toBe(claim.metadata.uid);
   });
 
-  it("leaves a claim alone that somebody else has made by that name, and says so", async () => {
+  it("reports an existing claim of that name that the pod does not own, and keeps it", async () => {
     await cluster.client.create(CLAIMS, { metadata: claimKey("web"), spec });
     await cluster.elapse(100);
     await runPod("web");

@@ -30,12 +30,12 @@ const goingChild: KubeObject = {
 };
 
 describe("planCollection()", () => {
-  it("keeps what has no owners, and what has all of them", () => {
+  it("keeps objects without owners, and objects whose owners all exist", () => {
     expect(plan(object([])).kind).toBe("keep");
     expect(plan(object(["solid", "solid"])).kind).toBe("keep");
   });
 
-  it("drops references to owners that are gone or going where another stays", () => {
+  it("removes references to deleted or terminating owners if another owner remains", () => {
     const action = plan(object(["dangling", "solid", "waiting"]));
     const owners = action.kind === "set-owners" ? action.owners.map(({ uid }) => uid) : [];
     expect(owners).toEqual(["solid-1"]);
@@ -48,18 +48,18 @@ describe("planCollection()", () => {
     [["dangling"], [ORPHAN], "Orphan"],
     [["dangling"], [FOREGROUND], "Foreground"],
   ])(
-    "deletes what only has owners that are %j, with finalizers %j: %s",
+    "deletes an object whose owners are all %j, with finalizers %j: %s",
     (owners, finalizers, policy) => {
       expect(plan(object(owners, { finalizers }))).toEqual({ kind: "delete", policy });
     },
   );
 
-  it("passes a foreground deletion on to what has dependents itself", () => {
+  it("propagates a foreground deletion to a dependent that has its own dependents", () => {
     expect(plan(object(["waiting"]), [child])).toEqual({ kind: "delete", policy: "Foreground" });
     expect(plan(object(["dangling"]), [child])).toEqual({ kind: "delete", policy: "Background" });
   });
 
-  it("stops blocking its owner where the two own each other", () => {
+  it("unblocks the owner when two objects own each other", () => {
     const action = plan(object(["waiting"]), [goingChild]);
     expect(action).toMatchObject({
       kind: "delete",

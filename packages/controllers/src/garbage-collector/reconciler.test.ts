@@ -77,7 +77,7 @@ const release = (object: ConfigMap) =>
   );
 
 describe("GarbageCollector", () => {
-  it("Background: deletes what is owned after its owner, through all generations", async () => {
+  it("Background: deletes dependents after their owner, recursively", async () => {
     const owner = await make("a");
     const child = await make("b", [owner]);
     await make("c", [child]);
@@ -87,7 +87,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual(["free"]);
   });
 
-  it("keeps what has another owner, without the reference to the one that is gone", async () => {
+  it("keeps an object that has another owner, and removes the dangling reference", async () => {
     const [first, second] = [await make("a"), await make("b")];
     await make("c", [first, second]);
     await remove(first, "Background");
@@ -97,7 +97,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual([]);
   });
 
-  it("Orphan: lets the owned live, without an owner", async () => {
+  it("Orphan: keeps dependents, and removes their owner reference", async () => {
     const owner = await make("a");
     await make("b", [owner]);
     await cluster.elapse(100);
@@ -106,7 +106,7 @@ describe("GarbageCollector", () => {
     expect((await get("b")).metadata.ownerReferences ?? []).toEqual([]);
   });
 
-  it("Foreground: the owner waits for those that block it, and for those that these wait for", async () => {
+  it("Foreground: the owner waits for blocking dependents, recursively", async () => {
     const owner = await make("a");
     const child = await make("b", [owner], { block: true });
     const grandchild = await make("c", [child], { block: true, finalizers: ["example.com/x"] });
@@ -121,7 +121,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual(["d"]); // The dependent does not block its owner.
   });
 
-  it("Foreground: an owner goes on once a dependent blocks it no longer", async () => {
+  it("Foreground: the owner is deleted once a dependent stops blocking it", async () => {
     const owner = await make("a");
     const child = await make("b", [owner], { block: true, finalizers: ["example.com/x"] });
     await cluster.elapse(100);
@@ -132,7 +132,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual(["b"]);
   });
 
-  it("Foreground: two that own each other both go", async () => {
+  it("Foreground: deletes two objects that own each other", async () => {
     const a = await make("a");
     const b = await make("b", [a], { block: true });
     const metadata = { ownerReferences: [refTo(b, { block: true })] };
@@ -142,7 +142,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual([]);
   });
 
-  it("deletes what is made for an owner that is gone already, or is another by now", async () => {
+  it("deletes a new object whose owner was already deleted or replaced", async () => {
     const owner = await make("a");
     await remove(owner, "Background");
     await make("late", [owner]);
@@ -152,7 +152,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual(["a"]);
   });
 
-  it("leaves alone what has an owner of a kind that is not served", async () => {
+  it("keeps an object whose owner's kind is not served", async () => {
     const reference = { apiVersion: "example.com/v1", kind: "Thing", name: "t", uid: "t" };
     await cluster.client.create(CONFIG_MAPS, {
       metadata: { namespace: "default", name: "b", ownerReferences: [reference] },
@@ -161,7 +161,7 @@ describe("GarbageCollector", () => {
     expect(await names()).toEqual(["b"]);
   });
 
-  it("takes an owner in another namespace for one that is not there", async () => {
+  it("treats an owner in another namespace as missing", async () => {
     const owner = await make("a");
     await cluster.client.create(NAMESPACES, { metadata: { name: "other" } });
     await cluster.client.create(CONFIG_MAPS, {
@@ -175,7 +175,7 @@ describe("GarbageCollector", () => {
     ]);
   });
 
-  it("owns across kinds", async () => {
+  it("follows owner references across kinds", async () => {
     const owner = await make("a");
     const metadata = { namespace: "default", name: "s", ownerReferences: [refTo(owner)] };
     await cluster.client.create(SECRETS, { metadata });
@@ -184,7 +184,7 @@ describe("GarbageCollector", () => {
     expect((await cluster.client.list(SECRETS, { namespace: "default" })).items).toEqual([]);
   });
 
-  it("G1: does not delete what found another owner while it was being judged", async () => {
+  it("G1: keeps an object that got another owner while it was being checked", async () => {
     const [first, second] = [await make("a"), await make("b")];
     await make("c", [first]);
     await cluster.elapse(100);

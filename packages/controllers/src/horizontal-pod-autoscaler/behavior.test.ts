@@ -46,18 +46,18 @@ const FREE = "DesiredWithinRange=False";
 
 describe("allowedReplicas() without a behaviour", () => {
   it.each([
-    ["takes what is wanted", { current: 4, wanted: 6 }, [6, READY, FREE]],
+    ["uses the desired count", { current: 4, wanted: 6 }, [6, READY, FREE]],
     ["at most doubles", { current: 6, wanted: 15 }, [12, READY, "ScaleUpLimit=True"]],
-    ["goes to four at once", { current: 2, wanted: 9 }, [4, READY, "ScaleUpLimit=True"]],
-    ["keeps to the maximum", { current: 15, wanted: 25 }, [20, READY, "TooManyReplicas=True"]],
-    ["keeps to the minimum", { current: 4, wanted: 1 }, [2, READY, "TooFewReplicas=True"]],
+    ["scales up to four at once", { current: 2, wanted: 9 }, [4, READY, "ScaleUpLimit=True"]],
+    ["respects the maximum", { current: 15, wanted: 25 }, [20, READY, "TooManyReplicas=True"]],
+    ["respects the minimum", { current: 4, wanted: 1 }, [2, READY, "TooFewReplicas=True"]],
     [
-      "stays while more was wanted in the last five minutes",
+      "does not scale down if more replicas were recommended in the last five minutes",
       { current: 8, wanted: 3, recommended: [[299, 8]] },
       [8, "ScaleDownStabilized=True", FREE],
     ],
     [
-      "shrinks after five minutes",
+      "scales down after five minutes",
       { current: 8, wanted: 3, recommended: [[301, 8]] },
       [3, READY, FREE],
     ],
@@ -70,22 +70,22 @@ describe("allowedReplicas() with a behaviour", () => {
   const both = [pods(2), percent(100)];
   it.each([
     [
-      "takes the widest policy",
+      "uses the policy that allows the largest change",
       { current: 5, wanted: 15, behavior: up(both) },
       [10, READY, "ScaleUpLimit=True"],
     ],
     [
-      "takes the narrowest policy with Min",
+      "uses the policy that allows the smallest change with Min",
       { current: 5, wanted: 15, behavior: up(both, "Min") },
       [7, READY, "ScaleUpLimit=True"],
     ],
     [
-      "does not move with Disabled",
+      "does not scale with Disabled",
       { current: 5, wanted: 15, behavior: up(both, "Disabled") },
       [5, READY, "ScaleUpLimit=True"],
     ],
     [
-      "counts what was added in the policy's period",
+      "counts replicas added within the policy's period",
       {
         current: 5,
         wanted: 15,
@@ -98,22 +98,22 @@ describe("allowedReplicas() with a behaviour", () => {
       [6, READY, "ScaleUpLimit=True"],
     ],
     [
-      "waits until the lowest of its window has grown",
+      "scales up only to the lowest recommendation in the window",
       { current: 5, wanted: 9, recommended: [[59, 6]], behavior: up([pods(9)], "Max", 60) },
       [6, "ScaleUpStabilized=True", FREE],
     ],
     [
-      "takes away no more than policies allow",
+      "removes no more replicas than the policies allow",
       { current: 10, wanted: 2, behavior: down([pods(1), percent(25)]) },
       [7, READY, "ScaleDownLimit=True"],
     ],
     [
-      "takes away least with Min",
+      "removes the fewest replicas with Min",
       { current: 10, wanted: 2, behavior: down([pods(1), percent(25)], "Min") },
       [9, READY, "ScaleDownLimit=True"],
     ],
     [
-      "has a window of five minutes on the way down where none is given",
+      "defaults to a scale-down window of five minutes",
       { current: 8, wanted: 3, recommended: [[299, 7]], behavior: up(both) },
       [7, "ScaleDownStabilized=True", FREE],
     ],

@@ -14,16 +14,16 @@ const RUNNING: IdleWorkload = {
 };
 
 it.each([
-  ["stays while its Services are in use", {}, undefined],
+  ["keeps running while its Services are in use", {}, undefined],
   ["keeps its only pod without metrics", { replicas: 1, maxReplicas: 1 }, 1],
   ["stops after the timeout", { lastUseMs: NOW - 60_000 }, 0],
   ["stops if it was never used", { lastUseMs: undefined }, 0],
   ["gets the whole timeout after its start", { lastUseMs: 0, runningSinceMs: NOW - 1 }, undefined],
-  ["stays if its traffic cannot be observed", { lastUseMs: 0, obstacle: "UDP" }, undefined],
-  ["starts when somebody waits", { replicas: 0, lastUseMs: NOW }, 1],
-  ["stays stopped without use", { replicas: 0, lastUseMs: undefined }, 0],
+  ["keeps running if its traffic cannot be observed", { lastUseMs: 0, obstacle: "UDP" }, undefined],
+  ["starts when a client is waiting", { replicas: 0, lastUseMs: NOW }, 1],
+  ["stays stopped while it is unused", { replicas: 0, lastUseMs: undefined }, 0],
   ["starts if its traffic cannot be observed", { replicas: 0, obstacle: "UDP" }, 1],
-])("planByUse() %s", (_name, change, expected) => {
+])("planByUse(): a workload %s", (_name, change, expected) => {
   expect(planByUse({ ...RUNNING, ...change }, openHistory(2, NOW))?.replicas).toBe(expected);
 });
 
@@ -32,7 +32,7 @@ it("idleAtMs() is the time of the next decision, if there is one", () => {
   expect(idleAtMs({ ...RUNNING, replicas: 0 })).toBeUndefined();
 });
 
-it("stopsWhenIdle() leaves the decision to metrics that have a value without pods", () => {
+it("stopsWhenIdle() defers to metrics that have a value without pods", () => {
   const spec = { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas: 3 };
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "Resource" }] })).toBe(true);
   expect(stopsWhenIdle({ ...spec, minReplicas: 0, metrics: [{ type: "External" }] })).toBe(false);

@@ -74,7 +74,7 @@ it("a workload stops after the idle timeout, and starts when its Service is used
   expect(await replicas()).toBe(1);
 });
 
-it("the mark goes with the autoscaler, and with its minimum of zero", async () => {
+it("the on-demand mark is removed with the autoscaler, or when minReplicas is not 0", async () => {
   await autoscale();
   await cluster.until(async () => (await mark()) === "web");
   await cluster.client.patch(HORIZONTAL_POD_AUTOSCALERS, KEY, { spec: { minReplicas: 1 } }, MERGE);
@@ -85,7 +85,7 @@ it("the mark goes with the autoscaler, and with its minimum of zero", async () =
   await cluster.until(async () => (await mark()) === undefined);
 });
 
-it("a workload with a network policy or unseen traffic keeps a pod", async () => {
+it("a workload with a network policy or unobservable traffic keeps one pod", async () => {
   await cluster.client.create(NETWORK_POLICIES, {
     metadata: KEY,
     spec: { podSelector: { matchLabels: LABELS }, policyTypes: ["Ingress"] },
@@ -107,7 +107,7 @@ it("a workload with a network policy or unseen traffic keeps a pod", async () =>
   await cluster.until(async () => (await replicas()) === 0);
 });
 
-it("an idle timeout that is no duration is refused", async () => {
+it("an invalid idle timeout is rejected", async () => {
   await autoscale();
   const annotations = { [IDLE_TIMEOUT]: "soon" };
   await expect(

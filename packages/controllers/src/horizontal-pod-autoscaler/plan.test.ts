@@ -65,11 +65,11 @@ describe("planByBounds()", () => {
       { replicas, history: openHistory(replicas, NOW) },
     );
 
-  it("leaves a target alone that was scaled to zero", () => {
+  it("ignores a target that was scaled to zero", () => {
     expect(at(0)).toMatchObject({ replicas: 0, findings: [{ reason: "ScalingDisabled" }] });
   });
 
-  it("brings a target back between its bounds, without metrics", () => {
+  it("scales a target back within its bounds, without reading metrics", () => {
     expect(at(1)).toMatchObject({ replicas: 2 });
     expect(at(9)).toMatchObject({ replicas: 5 });
     expect(at(3)).toBeUndefined();
@@ -77,7 +77,7 @@ describe("planByBounds()", () => {
 });
 
 describe("planByMetrics()", () => {
-  it("takes the largest proposal, and shows each metric beside its target", () => {
+  it("uses the largest proposal, and reports each metric beside its target", () => {
     expect(plan([cpu(50), memory("32Mi")])).toMatchObject({
       replicas: 4,
       reason: "cpu resource utilization (percentage of request) above target",
@@ -92,7 +92,7 @@ describe("planByMetrics()", () => {
     });
   });
 
-  it("says which server is missing for a metric of pods", () => {
+  it("reports the missing custom metrics API for a pod metric", () => {
     const why =
       "unable to fetch metrics from custom metrics API: no custom metrics API (custom.metrics.k8s.io) registered";
     const failure = `unable to get metric hits: ${why}`;
@@ -116,7 +116,7 @@ describe("planByMetrics()", () => {
     });
   });
 
-  it("grows by one metric while another fails, and does not shrink", () => {
+  it("scales up but not down while one of the metrics fails", () => {
     expect(plan([PODS, cpu(50)])).toMatchObject({ replicas: 4, metrics: [{ type: "" }, {}] });
     expect(plan([PODS, cpu(200)]).replicas).toBeUndefined();
   });
@@ -145,7 +145,7 @@ describe("planByMetrics()", () => {
     ],
     [external({ type: "Value", value: "2" }), values(1_000, 2_000), 3, { value: "3" }],
     [PODS, values(20_000, 10_000), 6, { averageValue: "15" }],
-  ])("goes by %j", (metric, reading, replicas, current) => {
+  ])("scales by the metric %j", (metric, reading, replicas, current) => {
     const found = proposalOf(metric, observed([metric], [reading]));
     expect(found).toMatchObject({ replicas });
     expect(JSON.stringify(found)).toContain(JSON.stringify(current));

@@ -94,7 +94,7 @@ const reasons = async () =>
   (await status())?.conditions?.map((one) => `${one.type}=${one.status} ${one.reason}`);
 
 describe("HorizontalPodAutoscalerController", () => {
-  it("grows a busy deployment to its maximum, and shrinks it five minutes after the load", async () => {
+  it("scales a busy deployment to its maximum, and down five minutes after the load", async () => {
     await open();
     await cluster.elapse(60_000);
     usedMilli = 200;
@@ -131,7 +131,7 @@ describe("HorizontalPodAutoscalerController", () => {
     );
   });
 
-  it("says why it does not scale, and scales when the reason is gone", async () => {
+  it("reports why it cannot scale, and scales when the cause is fixed", async () => {
     await open();
     await autoscale("web", "later");
     await cluster.until(async () => (await reasons())?.[0] === "AbleToScale=False FailedGetScale");
@@ -148,7 +148,7 @@ describe("HorizontalPodAutoscalerController", () => {
     await cluster.until(async () => (await replicas()) === 2);
   });
 
-  it("does not undo a scale to zero that comes while it looks at metrics", async () => {
+  it("does not undo a scale to zero that happens while it reads metrics", async () => {
     await open();
     await cluster.elapse(60_000);
     usedMilli = 200;
@@ -164,7 +164,7 @@ describe("HorizontalPodAutoscalerController", () => {
     );
   });
 
-  it("moves nothing while two autoscalers have one target", async () => {
+  it("does not scale while two autoscalers have the same target", async () => {
     await open();
     await cluster.elapse(60_000);
     usedMilli = 200;

@@ -61,48 +61,48 @@ const THREE = { a: {}, b: {}, c: {} };
 
 describe("replicasByUsage()", () => {
   it.each([
-    ["grows with the use", THREE, { a: "100m", b: "100m", c: "100m" }, 6],
-    ["shrinks with the use", THREE, { a: "10m", b: "10m", c: "10m" }, 1],
-    ["stays within a tenth above", THREE, { a: "55m", b: "55m", c: "55m" }, 3],
-    ["stays within a tenth below", THREE, { a: "45m", b: "45m", c: "45m" }, 3],
-    ["moves beyond a tenth", THREE, { a: "56m", b: "56m", c: "56m" }, 4],
-    ["counts a pod without metrics as idle on the way up", THREE, { a: "100m", b: "100m" }, 4],
-    ["counts a pod without metrics as busy on the way down", THREE, { a: "10m", b: "10m" }, 3],
-    ["lets a pod without metrics turn nothing round", THREE, { a: "65m" }, 3],
+    ["scales up when usage rises", THREE, { a: "100m", b: "100m", c: "100m" }, 6],
+    ["scales down when usage falls", THREE, { a: "10m", b: "10m", c: "10m" }, 1],
+    ["tolerates 10 % above the target", THREE, { a: "55m", b: "55m", c: "55m" }, 3],
+    ["tolerates 10 % below the target", THREE, { a: "45m", b: "45m", c: "45m" }, 3],
+    ["scales beyond the tolerance of 10 %", THREE, { a: "56m", b: "56m", c: "56m" }, 4],
+    ["counts a pod without metrics as idle when scaling up", THREE, { a: "100m", b: "100m" }, 4],
+    ["counts a pod without metrics as busy when scaling down", THREE, { a: "10m", b: "10m" }, 3],
+    ["does not reverse direction because of a pod without metrics", THREE, { a: "65m" }, 3],
     [
-      "counts a pending pod as idle on the way up",
+      "counts a pending pod as idle when scaling up",
       { a: {}, b: { phase: "Pending" } },
       { a: "200m" },
       4,
     ],
     [
-      "passes over a pending pod on the way down",
+      "ignores a pending pod when scaling down",
       { a: {}, b: { phase: "Pending" } },
       { a: "10m" },
       1,
     ],
-    ["passes over pods that go", { a: {}, b: { going: true } }, { a: "100m", b: "900m" }, 2],
-    ["passes over failed pods", { a: {}, b: { phase: "Failed" } }, { a: "100m" }, 2],
+    ["ignores terminating pods", { a: {}, b: { going: true } }, { a: "100m", b: "900m" }, 2],
+    ["ignores failed pods", { a: {}, b: { phase: "Failed" } }, { a: "100m" }, 2],
     [
-      "does not go by the CPU of a pod that starts",
+      "ignores the CPU usage of a starting pod",
       { a: {}, b: { started: 20, changed: 10 } },
       { a: "50m", b: "900m" },
       2,
     ],
     [
-      "goes by the CPU of a young pod that has been ready for a window",
+      "uses the CPU usage of a new pod that has been ready for one window",
       { a: {}, b: { started: 60, changed: 40 } },
       { a: "100m", b: "100m" },
       4,
     ],
     [
-      "does not go by the CPU of a pod that was never ready",
+      "ignores the CPU usage of a pod that was never ready",
       { a: {}, b: { ready: "False", started: 900, changed: 899 } },
       { a: "50m", b: "900m" },
       2,
     ],
     [
-      "goes by the CPU of a pod that was ready once",
+      "uses the CPU usage of a pod that was ready once",
       { a: {}, b: { ready: "False", started: 900, changed: 30 } },
       { a: "100m", b: "100m" },
       4,
@@ -111,18 +111,18 @@ describe("replicasByUsage()", () => {
     expect(ask(shapes, used)).toMatchObject({ replicas });
   });
 
-  it("tells the use in percent of requests, and on average", () => {
+  it("reports usage as a percentage of requests and as an average", () => {
     const found = ask({ a: {}, b: { requests: { cpu: "300m" } } }, { a: "50m", b: "51m" });
     expect(found).toMatchObject({ utilizationPercent: 25, averageMilli: 50 });
   });
 
-  it("aims at an average amount without looking at requests", () => {
+  it("ignores requests for an average value target", () => {
     const target = { averageMilli: 25 };
     const found = ask({ a: { requests: {} } }, { a: "100m" }, { target });
     expect(found).toEqual({ replicas: 4, averageMilli: 100, utilizationPercent: undefined });
   });
 
-  it("goes by the memory of a pod that starts", () => {
+  it("uses the memory metric of a starting pod", () => {
     const shapes = { a: { ready: "False", started: 5, requests: { memory: "32Mi" } } } as const;
     const found = ask(shapes, { a: "1m" }, { resource: "memory" });
     expect(found).toMatchObject({ replicas: 4, utilizationPercent: 200 });
@@ -138,7 +138,7 @@ describe("replicasByUsage()", () => {
       { container: "d" },
       "container d not present in metrics for pod default/a",
     ],
-  ])("%j with metrics %j fails", (shapes, used, more, failure) => {
+  ])("fails for %j with metrics %j", (shapes, used, more, failure) => {
     expect(ask(shapes, used, more)).toEqual({ failure });
   });
 });

@@ -14,13 +14,13 @@ describe("indexesText()", () => {
 });
 
 describe("parseIndexes()", () => {
-  it("leaves out what a job no longer has", () => {
+  it("omits indexes beyond the job's completions", () => {
     expect(indexesText(parseIndexes("0,3-9,12", 6))).toBe("0,3-5");
   });
 });
 
 describe("union() and countCommon()", () => {
-  it("join what touches, and count what is in both", () => {
+  it("merge adjacent ranges, and count common indexes", () => {
     const [one, other] = [parseIndexes("0-4,8", 20), parseIndexes("3-7,12-13", 20)];
     expect(indexesText(union(one, other))).toBe("0-8,12,13");
     expect(countCommon(one, other)).toBe(2);
@@ -28,7 +28,7 @@ describe("union() and countCommon()", () => {
 });
 
 describe("firstFree()", () => {
-  it("goes around what is taken, and no further than there are completions", () => {
+  it("skips used indexes, and stops at the number of completions", () => {
     const taken = parseIndexes("0,2-3", 6);
     expect(firstFree(taken, { count: 2, completions: 6 })).toEqual([1, 4]);
     expect(firstFree(taken, { count: 9, completions: 6 })).toEqual([1, 4, 5]);

@@ -70,15 +70,15 @@ const INDEXED = { completionMode: "Indexed" } as const;
 
 describe("planJob()", () => {
   it.each<[string, Partial<JobSpec>, Traits[], number, number]>([
-    ["as many as it may at a time", { completions: 5, parallelism: 3 }, [], 3, 0],
-    ["no more than are wanted", { completions: 2, parallelism: 3 }, [{}], 1, 0],
-    ["none for what has succeeded", { completions: 2 }, [{ phase: "Succeeded" }, {}], 0, 0],
-    ["fewer when parallelism sinks", { completions: 5 }, [{}, {}, {}], 0, 2],
-    ["none any more after one success", { parallelism: 3 }, [{ phase: "Succeeded" }, {}], 0, 0],
-    ["none while it is suspended", { suspend: true, completions: 2 }, [{}], 0, 1],
-    ["500 at once at most", { completions: 900, parallelism: 900 }, [], 500, 0],
-    ["none at once for one that was deleted", { completions: 1 }, [{ isGoing: true }], 0, 0],
-  ])("wants %s", (_what, spec, pods, create, remove) => {
+    ["as many pods as parallelism allows", { completions: 5, parallelism: 3 }, [], 3, 0],
+    ["no more pods than completions", { completions: 2, parallelism: 3 }, [{}], 1, 0],
+    ["no pods for succeeded completions", { completions: 2 }, [{ phase: "Succeeded" }, {}], 0, 0],
+    ["fewer pods when parallelism is lowered", { completions: 5 }, [{}, {}, {}], 0, 2],
+    ["no more pods after one success", { parallelism: 3 }, [{ phase: "Succeeded" }, {}], 0, 0],
+    ["no pods while it is suspended", { suspend: true, completions: 2 }, [{}], 0, 1],
+    ["at most 500 new pods at once", { completions: 900, parallelism: 900 }, [], 500, 0],
+    ["no immediate replacement for a deleted pod", { completions: 1 }, [{ isGoing: true }], 0, 0],
+  ])("runs %s", (_what, spec, pods, create, remove) => {
     const wanted = plan(
       job(spec),
       pods.map((traits, i) => pod(`p${i}`, traits)),
@@ -86,27 +86,27 @@ describe("planJob()", () => {
     expect([wanted.create.length, wanted.remove.length]).toEqual([create, remove]);
   });
 
-  it("waits for a pod that is being deleted to fail where it replaces only failed ones", () => {
+  it("waits for a terminating pod to fail if only failed pods are replaced", () => {
     const spec = { completions: 1, podReplacementPolicy: "Failed" };
     const waiting = plan(job(spec), [pod("a", { isGoing: true })]);
     expect(waiting).toMatchObject({ create: [], release: [], wakeAtMs: undefined });
     expect(plan(job(spec), [pod("a", { phase: "Failed", isGoing: true })]).release).toHaveLength(1);
   });
 
-  it("drops second pods of an index, and those of indexes that it no longer has", () => {
+  it("deletes duplicate pods of an index, and pods whose index is out of range", () => {
     const pods = [0, 0, 1, 7].map((index, i) => pod(`p${i}`, { index }));
     const { remove, create } = plan(job({ ...INDEXED, completions: 3, parallelism: 3 }), pods);
     expect(namesOf(remove)).toEqual(["p0", "p3"]);
     expect(create).toEqual([]); // The missing index comes in the next step.
   });
 
-  it("makes the first indexes that are neither done nor under way", () => {
+  it("starts the lowest indexes that are neither completed nor running", () => {
     const spec = { ...INDEXED, completions: 9, parallelism: 4 };
     const { create } = plan(job(spec, { completedIndexes: "0,2-4" }), [pod("a", { index: 5 })]);
     expect(create.map(({ generateName }) => generateName)).toEqual(["sum-1-", "sum-6-", "sum-7-"]);
   });
 
-  it("names what has ended before it lets it go, and counts it when it is gone", () => {
+  it("records finished pods as uncounted, and counts them after removing finalizers", () => {
     const spec = { completions: 3, parallelism: 3 };
     const ended = [pod("a", { phase: "Succeeded" }), pod("b", { phase: "Failed" })];
     const first = plan(job(spec), ended);
@@ -123,7 +123,7 @@ describe("planJob()", () => {
     expect(next.release).toEqual([]);
   });
 
-  it("names 500 pods at a time", () => {
+  it("records at most 500 uncounted pods at a time", () => {
     const pods = Array.from({ length: 700 }, (_, i) => pod(`p${i}`, { phase: "Succeeded" }));
     const spec = { completions: 900, parallelism: 900 };
     const { release, status } = plan(job(spec), pods);
@@ -133,13 +133,13 @@ describe("planJob()", () => {
 
   it.each<[string, Partial<JobSpec>, Traits[], string | undefined]>([
     [
-      "above its backoffLimit",
+      "fails when backoffLimit is exceeded",
       { backoffLimit: 0 },
       [{ phase: "Failed" }],
       "FailureTarget: Job has reached the specified backoff limit",
     ],
     [
-      "when containers were started again too often",
+      "fails when containers restart too often",
       {
         backoffLimit: 2,
         template: { spec: { restartPolicy: "OnFailure", containers: [] } },
@@ -148,20 +148,20 @@ describe("planJob()", () => {
       "FailureTarget: Job has reached the specified backoff limit",
     ],
     [
-      "when its time is over",
+      "fails when its deadline has passed",
       { activeDeadlineSeconds: 3_600 },
       [{}],
       "FailureTarget: Job was active longer than specified deadline",
     ],
-    ["not before", { activeDeadlineSeconds: 3_601 }, [{}], undefined],
+    ["does not fail before its deadline", { activeDeadlineSeconds: 3_601 }, [{}], undefined],
     [
-      "when too many indexes have failed",
+      "fails when too many indexes have failed",
       { ...INDEXED, completions: 9, backoffLimitPerIndex: 1, maxFailedIndexes: 0 },
       [{ index: 3, phase: "Failed", failures: 1 }],
       "FailureTarget: Job has exceeded the specified maximal number of failed indexes",
     ],
     [
-      "by a policy for exit codes",
+      "fails by a policy for exit codes",
       {
         podFailurePolicy: {
           rules: [
@@ -177,7 +177,7 @@ describe("planJob()", () => {
       "FailureTarget: Container c for pod default/p1 failed with exit code 42 matching FailJob rule at index 1",
     ],
     [
-      "by a policy for conditions",
+      "fails by a policy for conditions",
       {
         podFailurePolicy: {
           rules: [{ action: "FailJob", onPodConditions: [{ type: "DisruptionTarget" }] }],
@@ -187,7 +187,7 @@ describe("planJob()", () => {
       "FailureTarget: Pod default/p0 has condition DisruptionTarget matching FailJob rule at index 0",
     ],
     [
-      "successfully by its successPolicy",
+      "succeeds by its successPolicy",
       {
         ...INDEXED,
         completions: 5,
@@ -197,12 +197,12 @@ describe("planJob()", () => {
       "SuccessCriteriaMet: Matched rules at index 0",
     ],
     [
-      "not with an index that the successPolicy does not name",
+      "does not succeed by an index that the successPolicy does not name",
       { ...INDEXED, completions: 5, successPolicy: { rules: [{ succeededIndexes: "0-1" }] } },
       [{ index: 1, phase: "Succeeded" }, { index: 2 }],
       undefined,
     ],
-  ])("ends %s", (_what, spec, pods, expected) => {
+  ])("%s", (_what, spec, pods, expected) => {
     const its = pods.map((traits, i) => pod(`p${i}`, traits));
     expect(decision(job({ completions: 1, ...spec }), its)).toBe(expected);
   });
@@ -219,7 +219,7 @@ describe("planJob()", () => {
     ]);
   });
 
-  it("fails an index at once where its policy says so", () => {
+  it("fails an index immediately when its failure policy says so", () => {
     const rule = { action: "FailIndex", onExitCodes: { operator: "In", values: [42] } };
     const spec = { ...INDEXED, completions: 2, backoffLimitPerIndex: 5 };
     const its = [pod("a", { index: 1, phase: "Failed", exitCode: 42 })];
@@ -227,7 +227,7 @@ describe("planJob()", () => {
     expect(status.failedIndexes).toBe("1");
   });
 
-  it("does not end a job before all of its pods have ended and are counted", () => {
+  it("does not finish a job until all its pods have terminated and are counted", () => {
     const decided = { type: "SuccessCriteriaMet", status: "True", reason: "CompletionsReached" };
     const done = job({ completions: 1 }, { succeeded: 1, conditions: [decided] });
     const typesWith = (pods: readonly Pod[]) =>

@@ -55,7 +55,7 @@ const COMPLETE = ["SuccessCriteriaMet=True CompletionsReached", "Complete=True C
 const EXCEEDED = ["FailureTarget=True BackoffLimitExceeded", "Failed=True BackoffLimitExceeded"];
 
 describe("JobController", () => {
-  it("runs a pod to its end, and tells of each step", async () => {
+  it("runs a pod to completion, and reports each step", async () => {
     await open();
     await make();
     await cluster.elapse(0);
@@ -78,7 +78,7 @@ describe("JobController", () => {
     ]);
   });
 
-  it("tries again after 10 s, 20 s, … and gives up above its backoffLimit", async () => {
+  it("retries after 10 s, 20 s, … and fails when backoffLimit is exceeded", async () => {
     await open();
     await make({ backoffLimit: 2 });
     await cluster.elapse(0);
@@ -101,7 +101,7 @@ describe("JobController", () => {
     );
   });
 
-  it("gives each index a pod of its own, which knows it, and takes each index once", async () => {
+  it("runs one pod per index, passes it the index, and completes each index once", async () => {
     await open();
     await make({ completions: 3, parallelism: 2, completionMode: "Indexed" });
     await cluster.elapse(0);
@@ -125,7 +125,7 @@ describe("JobController", () => {
     expect(await cluster.pods()).toHaveLength(3);
   });
 
-  it("gives an index up after its own failures, and remembers them from pod to pod", async () => {
+  it("counts failures per index across pods, and fails the index at its limit", async () => {
     await open();
     const limits = { backoffLimitPerIndex: 1, maxFailedIndexes: 2 };
     await make({ completions: 2, parallelism: 2, completionMode: "Indexed", ...limits });
@@ -149,7 +149,7 @@ describe("JobController", () => {
     ]);
   });
 
-  it("drops its pods while it is suspended, and begins anew when it is resumed", async () => {
+  it("deletes its pods when suspended, and starts again when resumed", async () => {
     await open();
     await make({ parallelism: 2, completions: 2 });
     await cluster.elapse(0);
@@ -175,7 +175,7 @@ describe("JobController", () => {
     ]);
   });
 
-  it("ends its pods when its deadline has passed, and says so once they have ended", async () => {
+  it("deletes its pods after the deadline, and fails once they have terminated", async () => {
     await open();
     await make({ activeDeadlineSeconds: 30 });
     await cluster.elapse(0);
@@ -194,14 +194,14 @@ describe("JobController", () => {
     expect(done.status).toMatchObject({ failed: 1, terminating: 0 });
   });
 
-  it("leaves a job alone that another controller manages", async () => {
+  it("ignores a job that another controller manages", async () => {
     await open();
     await make({ managedBy: "example.com/queue" });
     await cluster.elapse(1_000);
     expect([await cluster.pods(), (await present()).status]).toEqual([[], {}]);
   });
 
-  it("lets the pods of a deleted job go", async () => {
+  it("removes the finalizers from the pods of a deleted job", async () => {
     await open();
     await make();
     await cluster.elapse(0);
@@ -213,7 +213,7 @@ describe("JobController", () => {
     expect(await cluster.pods()).toEqual([]);
   });
 
-  it("counts what ended while no controller ran", async () => {
+  it("counts pods that finished while no controller was running", async () => {
     await open(undefined, async (client) => {
       const { metadata, spec } = await client.create(JOBS, job({ completions: 1 }));
       const owner = { apiVersion: "batch/v1", kind: "Job", controller: true };
@@ -236,7 +236,7 @@ describe("JobController", () => {
     expect(await cluster.pods()).toHaveLength(1);
   });
 
-  it("gives up quietly in a namespace that is being deleted", async () => {
+  it("stops without an error in a terminating namespace", async () => {
     await open();
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     const key = { namespace: "going", name: "sum" };
@@ -248,11 +248,11 @@ describe("JobController", () => {
     expect((await cluster.events()).filter((one) => one.includes("Failed"))).toEqual([]);
   });
 
-  describe("with a late informer and lost answers", () => {
+  describe("with a lagging informer and lost responses", () => {
     let link: UnreliableClient;
     const openUnreliable = (): Promise<void> => open((client) => (link = unreliable(client)));
 
-    it("makes no pod a second time", async () => {
+    it("creates no duplicate pod", async () => {
       await openUnreliable();
       link.hold(PODS);
       link.loseAnswer("create", PODS);
@@ -265,7 +265,7 @@ describe("JobController", () => {
     });
 
     it.each([JOBS, PODS])(
-      "counts a pod once, and makes no other, while what was written of $resource is not shown",
+      "counts a pod once, and creates no other, while the informer of $resource lags",
       async (late) => {
         await openUnreliable();
         await make({ completions: 1 });
@@ -283,7 +283,7 @@ describe("JobController", () => {
       },
     );
 
-    it("goes on with a pod that has ended before the server was asked what became of it", async () => {
+    it("completes if a pod finishes before its lost create response is resolved", async () => {
       await openUnreliable();
       link.loseAnswer("create", PODS);
       await make();
@@ -298,20 +298,23 @@ describe("JobController", () => {
 
     it.each([
       ["the status is written", "patch", JOBS],
-      ["a finalizer is taken away", "patch", PODS],
-    ] as const)("counts a pod once when nobody answers as %s", async (_what, verb, resource) => {
-      await openUnreliable();
-      await make({ completions: 2 });
-      await cluster.elapse(0);
-      link.loseAnswer(verb, resource);
-      await end("Succeeded");
-      await cluster.elapse(2_000);
-      expect((await present()).status).toMatchObject({ succeeded: 1, active: 1 });
-      link.refuse(verb, resource, new ApiError("Forbidden", "not today"));
-      await end("Succeeded");
-      await cluster.elapse(2_000);
-      const done = await present();
-      expect([done.status?.succeeded, conditionsOf(done)]).toEqual([2, COMPLETE]);
-    });
+      ["a finalizer is removed", "patch", PODS],
+    ] as const)(
+      "counts a pod once if the response is lost when %s",
+      async (_what, verb, resource) => {
+        await openUnreliable();
+        await make({ completions: 2 });
+        await cluster.elapse(0);
+        link.loseAnswer(verb, resource);
+        await end("Succeeded");
+        await cluster.elapse(2_000);
+        expect((await present()).status).toMatchObject({ succeeded: 1, active: 1 });
+        link.refuse(verb, resource, new ApiError("Forbidden", "not today"));
+        await end("Succeeded");
+        await cluster.elapse(2_000);
+        const done = await present();
+        expect([done.status?.succeeded, conditionsOf(done)]).toEqual([2, COMPLETE]);
+      },
+    );
   });
 });

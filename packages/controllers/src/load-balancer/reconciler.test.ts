@@ -37,7 +37,7 @@ async function addressOf(name: string): Promise<string | undefined> {
 }
 
 describe("a service of type LoadBalancer", () => {
-  it("gets an address that no other has, and keeps it", async () => {
+  it("gets a unique address, and keeps it", async () => {
     expect(await create("web")).toBe("127.9.0.2");
     expect(await create("api")).toBe("127.9.0.3");
     expect(await addressOf("old")).toBe("127.9.0.1");
@@ -49,7 +49,7 @@ describe("a service of type LoadBalancer", () => {
     ]);
   });
 
-  it("gets the address that it asks for, once that is free", async () => {
+  it("gets its requested address once that is free", async () => {
     expect(await create("mine", { loadBalancerIP: "127.9.0.5" })).toBe("127.9.0.5");
     expect(await create("late", { loadBalancerIP: "127.9.0.1" })).toBeUndefined();
     expect(await cluster.events()).toContain(
@@ -60,7 +60,7 @@ describe("a service of type LoadBalancer", () => {
     expect(await addressOf("late")).toBe("127.9.0.1");
   });
 
-  it("gives it back with its type", async () => {
+  it("releases its address when its type changes", async () => {
     const spec = { type: "ClusterIP" };
     const key = { name: "old", namespace: "default" };
     await cluster.client.patch(SERVICES, key, { spec }, { type: "merge" });
@@ -73,14 +73,14 @@ describe("a service of type LoadBalancer", () => {
     ]);
   });
 
-  it("is left to whoever its class names", async () => {
+  it("is ignored if its class names another controller", async () => {
     expect(await create("other", { loadBalancerClass: "example.com/metal" })).toBeUndefined();
   });
 });
 
 describe("AddressPool", () => {
   it.each([[[]], [["127.9.0.1"]], [["10.0.0.0/8", "10.0.0.0/8"]], [["10.0.0.1/32"]]])(
-    "refuses %j",
+    "rejects %j",
     (ranges) => {
       expect(() => new AddressPool(ranges)).toThrow("load balancer pool");
     },

@@ -58,7 +58,7 @@ async function conditions(): Promise<Record<string, string>> {
 }
 
 describe("NamespaceController", () => {
-  it("empties a namespace that is being deleted, and lets it go", async () => {
+  it("empties a terminating namespace, and then finalizes it", async () => {
     for (const name of ["a", "b"]) {
       await cluster.client.create(CONFIG_MAPS, { metadata: { ...IN, name } });
       await cluster.client.create(SECRETS, { metadata: { ...IN, name } });
@@ -69,7 +69,7 @@ describe("NamespaceController", () => {
     expect((await cluster.client.list(CONFIG_MAPS, IN)).items).toEqual([]);
   });
 
-  it("lets pods end first, all else after them, and tells what remains (CVE-2024-7598)", async () => {
+  it("deletes pods before all else, and reports what remains (CVE-2024-7598)", async () => {
     const pod = await bound("p");
     await cluster.client.create(SECRETS, { metadata: { ...IN, name: "needed" } });
     await cluster.client.delete(NAMESPACES, { name: "going" });
@@ -84,7 +84,7 @@ describe("NamespaceController", () => {
     expect(await present()).toBeUndefined();
   });
 
-  it("waits for what has finalizers, and names them", async () => {
+  it("waits for objects with finalizers, and lists the finalizers", async () => {
     const held = { metadata: { ...IN, name: "held", finalizers: ["example.com/hold"] } };
     await cluster.client.create(CONFIG_MAPS, held);
     await cluster.client.delete(NAMESPACES, { name: "going" });
@@ -98,7 +98,7 @@ describe("NamespaceController", () => {
     expect(await present()).toBeUndefined();
   });
 
-  it("goes on past a resource that cannot be listed, but does not let the namespace go", async () => {
+  it("skips a resource that cannot be listed, but does not finalize the namespace", async () => {
     failing = "secrets";
     await cluster.client.create(SECRETS, { metadata: { ...IN, name: "s" } });
     await cluster.client.create(CONFIG_MAPS, { metadata: { ...IN, name: "c" } });
@@ -112,7 +112,7 @@ describe("NamespaceController", () => {
     await cluster.until(async () => (await present()) === undefined, 20_000);
   });
 
-  it("keeps a namespace while a server that may have objects in it does not answer", async () => {
+  it("keeps a namespace while an API that may have objects in it is unavailable", async () => {
     undiscovered = { "example.com/v1": "not now" };
     await cluster.client.create(SECRETS, { metadata: { ...IN, name: "s" } });
     await cluster.client.delete(NAMESPACES, { name: "going" });
@@ -126,7 +126,7 @@ describe("NamespaceController", () => {
     await cluster.until(async () => (await present()) === undefined, 20_000);
   });
 
-  it("leaves the finalizers of others in the namespace", async () => {
+  it("keeps the namespace finalizers of other controllers", async () => {
     const finalizers = ["kubernetes", "example.com/mine"];
     const { metadata } = (await present()) ?? { metadata: { name: "going" } };
     const held = { metadata, spec: { finalizers } };
@@ -136,7 +136,7 @@ describe("NamespaceController", () => {
     expect((await present())?.spec?.finalizers).toEqual(["example.com/mine"]);
   });
 
-  it("touches no namespace that is not being deleted", async () => {
+  it("ignores namespaces that are not being deleted", async () => {
     await cluster.client.create(CONFIG_MAPS, { metadata: { ...IN, name: "kept" } });
     await cluster.elapse(60_000);
     expect((await cluster.client.list(CONFIG_MAPS, IN)).items).not.toEqual([]);

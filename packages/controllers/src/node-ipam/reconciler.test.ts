@@ -22,7 +22,7 @@ const cidrs = async (name: string): Promise<readonly string[] | undefined> =>
   (await cluster.client.get(NODES, { name })).spec?.podCIDRs;
 
 describe("NodeIpamController", () => {
-  it("gives a node that comes a range of each family that no other has", async () => {
+  it("gives a new node a unique range of each IP family", async () => {
     await add("new");
     await cluster.elapse(100);
     expect((await cluster.client.get(NODES, { name: "new" })).spec).toMatchObject({
@@ -32,7 +32,7 @@ describe("NodeIpamController", () => {
     expect(await cidrs("old")).toEqual(["10.244.0.0/24"]);
   });
 
-  it("tells of a node without a range, which gets that of one that goes", async () => {
+  it("reports when no range is free, and reuses the range of a deleted node", async () => {
     await add("new");
     await cluster.elapse(100);
     await add("late");

@@ -28,34 +28,34 @@ function admittedAfter(durationMs: number, nodes: readonly NodeHealth[]): number
 }
 
 describe("EvictionRateLimiter", () => {
-  it("evicts nothing while all nodes are silent, however many and for however long", () => {
+  it("evicts nothing while all nodes are unreachable, however many and however long", () => {
     expect(admittedAfter(3_600_000, zoneOf("a", 0, 1))).toBe(0);
     expect(admittedAfter(3_600_000, [...zoneOf("a", 0, 100), ...zoneOf("b", 0, 3)])).toBe(0);
   });
 
-  it("lets one node every 10 s lose its pods while most are ready", () => {
+  it("evicts one node every 10 s while most nodes are ready", () => {
     const nodes = zoneOf("a", 60, 40);
     expect(admittedAfter(5_000, nodes)).toBe(0);
     expect(admittedAfter(10_000, nodes)).toBe(1);
     expect(admittedAfter(100_000, nodes)).toBe(10);
   });
 
-  it("stops where 55 % of a small zone are not ready, and slows down in a large one", () => {
+  it("stops in a small zone with 55 % unready nodes, and slows down in a large one", () => {
     expect(admittedAfter(600_000, zoneOf("a", 9, 11))).toBe(0);
     expect(admittedAfter(60_000, zoneOf("a", 10, 10))).toBe(6);
     expect(admittedAfter(600_000, zoneOf("a", 20, 31))).toBe(6);
   });
 
-  it("takes two silent nodes for two errors, though they are most of the zone", () => {
+  it("evicts from two unreachable nodes even if they are most of the zone", () => {
     expect(admittedAfter(60_000, zoneOf("a", 1, 2))).toBe(2);
     expect(admittedAfter(60_000, zoneOf("a", 1, 3))).toBe(0);
   });
 
-  it("empties a zone that is lost as a whole while another is there", () => {
+  it("evicts from a fully unreachable zone while another zone is healthy", () => {
     expect(admittedAfter(60_000, [...zoneOf("a", 0, 20), ...zoneOf("b", 1, 0)])).toBe(6);
   });
 
-  it("does not judge the first silent node before the others of the same error are missed", () => {
+  it("does not evict the first unreachable node before a wider outage is detected", () => {
     const pace = new EvictionRateLimiter(EVICTION_RATE_DEFAULTS);
     pace.observe(zoneOf("a", 4, 0), 0);
     pace.observe(zoneOf("a", 3, 1), 5_000);
@@ -64,7 +64,7 @@ describe("EvictionRateLimiter", () => {
     expect(zoneOf("a", 0, 4).some(({ uid }) => pace.isAdmitted(uid))).toBe(false);
   });
 
-  it("takes back what was begun when the last node falls silent, and begins anew with the first", () => {
+  it("cancels evictions when all nodes are unreachable, and resumes when one is back", () => {
     const pace = new EvictionRateLimiter(EVICTION_RATE_DEFAULTS);
     const nodes = zoneOf("a", 1, 1);
     const silent = zoneOf("a", 0, 2);
@@ -96,7 +96,7 @@ describe("EvictionRateLimiter", () => {
     expect(admittedAfter(60_000, [{ ...virtual, isExcluded: true }, ...lost])).toBe(0);
   });
 
-  it("keeps up with rates above one node a look", () => {
+  it("supports rates of more than one node per check", () => {
     const pace = new EvictionRateLimiter({ ...EVICTION_RATE_DEFAULTS, ratePerSecond: 2 });
     const nodes = zoneOf("a", 100, 50);
     for (let nowMs = 0; nowMs <= 20_000; nowMs += LOOK_MS) pace.observe(nodes, nowMs);

@@ -7,7 +7,7 @@ const node: Node = { metadata: { name: "n", uid: "u" } };
 const renewedAt = (renewTime: string): Lease => ({ metadata: { name: "n" }, spec: { renewTime } });
 
 describe("NodeHeartbeats", () => {
-  it("counts from when a lease or a status was last seen to change, whatever time it names", () => {
+  it("measures from the last observed lease or status change, not from its timestamp", () => {
     const heartbeats = new NodeHeartbeats(5_000);
     expect(heartbeats.silentMs(node, renewedAt("1999"), 1_000)).toBe(0);
     expect(heartbeats.silentMs(node, renewedAt("1999"), 41_000)).toBe(40_000);
@@ -17,7 +17,7 @@ describe("NodeHeartbeats", () => {
     expect(heartbeats.silentMs(reported, renewedAt("1998"), 50_000)).toBe(0);
   });
 
-  it("does not take our own absence for the nodes' silence", () => {
+  it("does not count a pause of the controller as missed heartbeats", () => {
     const heartbeats = new NodeHeartbeats(5_000);
     const silentMs = (nowMs: number): number => {
       heartbeats.look(nowMs);

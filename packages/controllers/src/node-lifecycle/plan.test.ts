@@ -39,7 +39,7 @@ const textsOf = (taints: readonly Taint[] | undefined): string[] | undefined =>
   taints?.map(({ key, effect }) => `${key}:${effect}`);
 
 describe("planNode()", () => {
-  it("changes nothing about a node that lives", () => {
+  it("does not change a healthy node", () => {
     expect(plan(node({ ready: "True" }), 50_000)).toEqual({
       conditions: undefined,
       taints: undefined,
@@ -47,7 +47,7 @@ describe("planNode()", () => {
     });
   });
 
-  it("does not know how a node is that has been silent for longer than the grace period", () => {
+  it("marks a node Unknown when it sends no heartbeat within the grace period", () => {
     const { conditions, taints, isSilent } = plan(
       node({ ready: "True", memoryPressure: true }),
       50_001,
@@ -67,14 +67,14 @@ describe("planNode()", () => {
     expect(taints?.[1]?.timeAdded).toBe("2026-01-01T01:00:00Z");
   });
 
-  it("gives a node that has never reported its minute", () => {
+  it("waits one minute for a node that has never reported its status", () => {
     expect(plan(node({}), 60_000)).toMatchObject({ conditions: undefined, taints: undefined });
     expect(plan(node({}), 60_001).conditions).toMatchObject([
       { type: "Ready", status: "Unknown", reason: "NodeStatusNeverUpdated" },
     ]);
   });
 
-  it("taints by what conditions say, and keeps the taints of others", () => {
+  it("adds taints for the node's conditions, and keeps other taints", () => {
     const foreign: Taint = { key: "dedicated", value: "x", effect: "NoSchedule" };
     const sick = node({
       ready: "False",
@@ -91,13 +91,13 @@ describe("planNode()", () => {
     ]);
   });
 
-  it("evicts nobody from a node whose turn has not come, and keeps new pods away all the same", () => {
+  it("adds NoSchedule but not NoExecute while the node's eviction is rate-limited", () => {
     const taints: Taint[] = [{ key: UNREACHABLE, effect: "NoExecute", timeAdded: BEFORE }];
     const { taints: after } = plan(node({ ready: "True", taints }), 50_001, false);
     expect(textsOf(after)).toEqual([`${UNREACHABLE}:NoSchedule`]);
   });
 
-  it("takes its taints back when the node is well, and only its own", () => {
+  it("removes only its own taints when the node recovers", () => {
     const taints: Taint[] = [
       { key: "dedicated", effect: "NoExecute" },
       { key: UNREACHABLE, effect: "NoSchedule" },
@@ -106,7 +106,7 @@ describe("planNode()", () => {
     expect(textsOf(plan(node({ ready: "True", taints })).taints)).toEqual(["dedicated:NoExecute"]);
   });
 
-  it("keeps the time of a taint that stays", () => {
+  it("keeps the timestamp of an unchanged taint", () => {
     const taints: Taint[] = [{ key: UNREACHABLE, effect: "NoExecute", timeAdded: BEFORE }];
     const { taints: after } = plan(node({ ready: "Unknown", taints }), 100_000);
     expect(after?.find(({ effect }) => effect === "NoExecute")?.timeAdded).toBe(BEFORE);
@@ -124,22 +124,22 @@ describe("evictionMs()", () => {
     evictionMs(of, taints, () => SEEN);
 
   it.each<[string, Toleration[], number | undefined]>([
-    ["who does not tolerate it", [], SEEN],
-    ["who tolerates another", [{ key: "x", operator: "Exists" }], SEEN],
+    ["without a toleration", [], SEEN],
+    ["that tolerates another taint", [{ key: "x", operator: "Exists" }], SEEN],
     [
-      "who tolerates it for a while",
+      "that tolerates the taint for a while",
       [{ key: UNREACHABLE, operator: "Exists", effect: "NoExecute", tolerationSeconds: 300 }],
       SEEN + 300_000,
     ],
-    ["who tolerates it for ever", [{ key: UNREACHABLE, operator: "Exists" }], undefined],
-    ["who tolerates everything", [{ operator: "Exists" }], undefined],
+    ["that tolerates the taint forever", [{ key: UNREACHABLE, operator: "Exists" }], undefined],
+    ["that tolerates all taints", [{ operator: "Exists" }], undefined],
     [
-      "who tolerates another effect of it",
+      "that tolerates another effect",
       [{ key: UNREACHABLE, operator: "Exists", effect: "NoSchedule" }],
       SEEN,
     ],
     [
-      "whose first toleration of several counts",
+      "with several tolerations, of which the first applies",
       [
         { key: UNREACHABLE, operator: "Exists", tolerationSeconds: 60 },
         { key: UNREACHABLE, operator: "Exists", tolerationSeconds: 30 },
@@ -147,15 +147,15 @@ describe("evictionMs()", () => {
       SEEN + 60_000,
     ],
     [
-      "who tolerates it for less than no time",
+      "with negative tolerationSeconds",
       [{ key: UNREACHABLE, operator: "Exists", tolerationSeconds: -5 }],
       SEEN,
     ],
-  ])("says when a pod goes %s", (_who, tolerations, wanted) => {
+  ])("returns the eviction time of a pod %s", (_who, tolerations, wanted) => {
     expect(at(pod(...tolerations), taint)).toBe(wanted);
   });
 
-  it("takes the earliest of several taints", () => {
+  it("uses the earliest eviction time of several taints", () => {
     const other: Taint = { key: "x", effect: "NoExecute" };
     const tolerant = pod({ key: UNREACHABLE, operator: "Exists", tolerationSeconds: 3_000 });
     const seen = ({ key }: Taint): number => (key === "x" ? SEEN + 1_000 : SEEN);
@@ -168,7 +168,7 @@ describe("evictionMs()", () => {
     expect(at(pod({ key: "x", value: "2", tolerationSeconds: 10 }), valued)).toBe(SEEN);
   });
 
-  it("never evicts for a taint that only keeps new pods away", () => {
+  it("never evicts for a NoSchedule taint", () => {
     expect(at(pod(), { key: "x", effect: "NoSchedule" })).toBeUndefined();
   });
 });

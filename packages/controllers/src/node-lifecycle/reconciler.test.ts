@@ -112,7 +112,7 @@ describe("NodeLifecycleController", () => {
     );
   });
 
-  it("evicts each pod when it tolerates the silence no longer, and says why", async () => {
+  it("evicts each pod when its toleration expires, and reports the reason", async () => {
     const patient = await runPod("patient", "node-1", unreachableFor(300));
     const impatient = await runPod("impatient", "node-1", unreachableFor(5));
     const eternal = await runPod("eternal", "node-1", [{ operator: "Exists" }]);
@@ -147,7 +147,7 @@ describe("NodeLifecycleController", () => {
     expect([await taints("node-1"), await isGoing(pod)]).toEqual([[], false]);
   });
 
-  it("a taint that somebody sets evicts as well, after as long as it is tolerated", async () => {
+  it("a manually added taint also evicts pods when their toleration expires", async () => {
     const pod = await runPod("p", "node-2", [
       { key: "drain", operator: "Exists", effect: "NoExecute", tolerationSeconds: 20 },
     ]);
@@ -159,7 +159,7 @@ describe("NodeLifecycleController", () => {
     expect(await isGoing(pod)).toBe(true);
   });
 
-  it("when all nodes fall silent at once, no pod is evicted, and none when one is back", async () => {
+  it("no pod is evicted when all nodes become unreachable, or when one returns", async () => {
     const pods = [
       await runPod("a", "node-1", unreachableFor(5)),
       await runPod("b", "node-2", unreachableFor(5)),
@@ -183,7 +183,7 @@ describe("NodeLifecycleController", () => {
     expect([await taints("node-1"), await taints("node-2")]).toEqual([[], []]);
   });
 
-  it("a node that stays away when others are back loses its pods after a time of its own", async () => {
+  it("tolerations on an unreachable node start again when other nodes return", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
     await pass(3_600_000);
     await report("node-2");
@@ -193,7 +193,7 @@ describe("NodeLifecycleController", () => {
     expect(await isGoing(pod)).toBe(true);
   });
 
-  it("a controller that was away gives a lost node's pods their time anew", async () => {
+  it("tolerations on an unreachable node start again after the controller restarts", async () => {
     const pod = await runPod("a", "node-1", unreachableFor(300));
     const [first] = running;
     await pass(80_000, "node-2");
@@ -207,7 +207,7 @@ describe("NodeLifecycleController", () => {
     expect(await isGoing(pod)).toBe(true);
   });
 
-  it("tells of nodes that come and go", async () => {
+  it("records events for added and removed nodes", async () => {
     await cluster.client.delete(NODES, { name: "node-1" });
     await pass(5_000, "node-2");
     const events = await cluster.events();
@@ -219,7 +219,7 @@ describe("NodeLifecycleController", () => {
     );
   });
 
-  it("a node that cannot be changed does not keep others from being looked after", async () => {
+  it("a failed update of one node does not block the other nodes", async () => {
     await cluster.client.create(NODES, {
       metadata: { name: "aaa", finalizers: ["example.com/x"] },
     });

@@ -54,12 +54,12 @@ const observed = (parts: Partial<ClaimObservation>): ClaimObservation => ({
 describe("planClaim()", () => {
   it.each<[string, Partial<ClaimObservation>, string]>([
     [
-      "the smallest that is large enough",
+      "the smallest volume that is large enough",
       { volumes: [volume("l", "9Gi"), volume("m", "3Gi"), volume("s", "1Gi")] },
       "m",
     ],
     [
-      "one that has all access modes",
+      "a volume with all its access modes",
       {
         claim: claim({ accessModes: ["ReadWriteMany"] }),
         volumes: [volume("a", "2Gi"), volume("b", "9Gi", { accessModes: ["ReadWriteMany"] })],
@@ -67,7 +67,7 @@ describe("planClaim()", () => {
       "b",
     ],
     [
-      "one of its class",
+      "a volume of its class",
       {
         claim: claim({ storageClassName: "fast" }),
         volumes: [volume("a", "2Gi"), volume("b", "9Gi", { storageClassName: "fast" })],
@@ -75,7 +75,7 @@ describe("planClaim()", () => {
       "b",
     ],
     [
-      "one that its selector takes",
+      "a volume that matches its selector",
       {
         claim: claim({ selector: { matchLabels: { disk: "b" } } }),
         volumes: [volume("a", "2Gi"), volume("b", "9Gi")],
@@ -83,22 +83,22 @@ describe("planClaim()", () => {
       "b",
     ],
     [
-      "the one that it names",
+      "the volume that it names",
       { claim: claim({ volumeName: "b" }), volumes: [volume("a", "2Gi"), volume("b", "9Gi")] },
       "b",
     ],
     [
-      "the one that is reserved for it",
+      "the volume that is reserved for it",
       { volumes: [volume("a", "2Gi"), volume("b", "9Gi", { claimRef: REF })] },
       "b",
     ],
     [
-      "none that another has",
+      "a volume that no other claim has",
       { volumes: [volume("a", "2Gi", { claimRef: { ...REF, uid: "c0" } }), volume("b", "9Gi")] },
       "b",
     ],
     [
-      "one within reach of its first pod",
+      "a volume that its first pod can reach",
       {
         claim: claim(late),
         storageClass: LATE,
@@ -125,7 +125,7 @@ describe("planClaim()", () => {
       { kind: "wait", event: { reason: "WaitForFirstConsumer" } },
     ],
     [
-      "somebody else is to make its volume",
+      "an external provisioner must create its volume",
       {
         claim: claim({ storageClassName: "far" }),
         storageClass: { metadata: {}, provisioner: "example.com/disks" },
@@ -136,7 +136,7 @@ describe("planClaim()", () => {
       },
     ],
     [
-      "its class is not there",
+      "its class does not exist",
       { claim: claim(late) },
       { kind: "wait", event: { reason: "ProvisioningFailed" } },
     ],
@@ -146,7 +146,7 @@ describe("planClaim()", () => {
       { kind: "set-class", name: "standard" },
     ],
     [
-      "it was bound to what is gone",
+      "its bound volume no longer exists",
       { claim: claim({ volumeName: "a" }, { status: { phase: "Bound" } }) },
       { kind: "lost" },
     ],
@@ -154,7 +154,7 @@ describe("planClaim()", () => {
     expect(planClaim(observed(parts))).toMatchObject(expected);
   });
 
-  it("keeps a deleted claim while a pod uses it", () => {
+  it("keeps a terminating claim while a pod uses it", () => {
     const deletionTimestamp = "2026-01-01T00:00:00Z";
     const finalizers = ["kubernetes.io/pvc-protection", "other"];
     const going = claim({}, { metadata: { name: "data", deletionTimestamp, finalizers } });
@@ -168,17 +168,22 @@ describe("planVolume()", () => {
   const held = { claimRef: { ...REF, uid: "c1" } };
   const Delete = { persistentVolumeReclaimPolicy: "Delete" };
   it.each<[string, VolumeSpec, PersistentVolumeClaim | undefined, string]>([
-    ["nobody has it", {}, undefined, "Available"],
-    ["it waits for a claim to come", { claimRef: REF }, undefined, "Available"],
+    ["it has no claim", {}, undefined, "Available"],
+    ["it is reserved for a future claim", { claimRef: REF }, undefined, "Available"],
     ["its claim names it", held, claim({ volumeName: "a" }), "Bound"],
     ["its claim is gone", held, undefined, "Released"],
-    ["its claim has another", held, claim({ volumeName: "b" }), "Released"],
-    ["it is to be deleted and nobody can", { ...held, ...Delete }, undefined, "Failed"],
-  ])("when %s", (_, spec, owner, expected) => {
+    ["its claim is bound to another volume", held, claim({ volumeName: "b" }), "Released"],
+    [
+      "its reclaim policy is Delete and nothing can delete it",
+      { ...held, ...Delete },
+      undefined,
+      "Failed",
+    ],
+  ])("sets the phase when %s", (_, spec, owner, expected) => {
     expect(planVolume(volume("a", "1Gi", spec), owner).status.phase).toBe(expected);
   });
 
-  it("takes a volume back that its claim did not take", () => {
+  it("unbinds a volume whose claim is bound to another volume", () => {
     const given = volume("a", "1Gi", held);
     const annotations = { "pv.kubernetes.io/bound-by-controller": "yes" };
     const plan = planVolume(
@@ -188,7 +193,7 @@ describe("planVolume()", () => {
     expect(plan.isTakenBack).toBe(true);
   });
 
-  it("keeps a deleted volume while a claim has it", () => {
+  it("keeps a terminating volume while it is bound", () => {
     const deletionTimestamp = "2026-01-01T00:00:00Z";
     const finalizers = ["kubernetes.io/pv-protection"];
     const going = {

@@ -39,7 +39,7 @@ const phases = async (): Promise<readonly unknown[]> => {
 };
 
 describe("PersistentVolumeController", () => {
-  it("gives a volume to one of two claims, and the next volume to the other", async () => {
+  it("binds a volume to one of two claims, and the next volume to the other", async () => {
     await Promise.all([claim("a"), claim("b")]);
     await cluster.elapse(100);
     await volume("v1");
@@ -54,7 +54,7 @@ describe("PersistentVolumeController", () => {
     expect(taken.spec?.claimRef).toMatchObject({ name: "a", namespace: "default" });
   });
 
-  it("keeps a deleted claim until its pod is gone, and then releases the volume", async () => {
+  it("keeps a terminating claim until its pod is gone, and then releases the volume", async () => {
     await Promise.all([claim("a"), volume("v")]);
     const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "a" } }];
     const containers = [{ name: "c", image: "i" }];
@@ -70,7 +70,7 @@ describe("PersistentVolumeController", () => {
     expect(await phases()).toEqual([]);
   });
 
-  it("gives claims without a class the default one, also when it comes later", async () => {
+  it("assigns the default class to claims without one, even if it is created later", async () => {
     await claim("a");
     await cluster.elapse(100);
     const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
@@ -81,7 +81,7 @@ describe("PersistentVolumeController", () => {
     expect(spec?.storageClassName).toBe("standard");
   });
 
-  it("lets the claim of a node's folder grow, and tells of others who is to do it", async () => {
+  it("expands local claims, and leaves other claims to an external resizer", async () => {
     const storageClass = { allowVolumeExpansion: true, provisioner: "sagong.dev/local" };
     await cluster.client.create(STORAGE_CLASSES, { metadata: { name: "local" }, ...storageClass });
     const annotations = { "pv.kubernetes.io/provisioned-by": "sagong.dev/local" };
@@ -119,7 +119,7 @@ describe("PersistentVolumeController", () => {
     expect(events.some((one) => one.startsWith("ExternalExpanding: Ignoring the PVC"))).toBe(true);
   });
 
-  it("refuses to let a claim grow whose class does not say that it may", async () => {
+  it("rejects the expansion of a claim if its class does not allow it", async () => {
     await Promise.all([claim("a"), volume("v")]);
     await cluster.elapse(100);
     const spec = { resources: { requests: { storage: "2Gi" } } };

@@ -28,7 +28,7 @@ const names = async (): Promise<(string | undefined)[]> =>
   (await cluster.pods()).map(({ metadata }) => metadata.name);
 
 describe("PodGarbageCollector", () => {
-  it("removes the pods of a node that is no more, once it has not come back", async () => {
+  it("deletes the pods of a deleted node that does not register again", async () => {
     await runPod("orphan", "node-1");
     await runPod("kept", "node-2");
     await cluster.client.delete(NODES, { name: "node-1" });
@@ -38,7 +38,7 @@ describe("PodGarbageCollector", () => {
     expect(await names()).toEqual(["kept"]);
   });
 
-  it("says of a pod whose node is gone that it failed, and for what", async () => {
+  it("marks a pod of a deleted node as failed, with the reason", async () => {
     const held = await runPod("held", "node-1", ["example.com/tracking"]);
     await cluster.client.delete(NODES, { name: "node-1" });
     await cluster.elapse(65_000);
@@ -55,7 +55,7 @@ describe("PodGarbageCollector", () => {
     );
   });
 
-  it("says that a pod failed that was deleted before it had a node, and is held", async () => {
+  it("marks an unscheduled, terminating pod with a finalizer as failed", async () => {
     const held = await cluster.client.create(PODS, {
       metadata: { namespace: "default", name: "held", finalizers: ["example.com/tracking"] },
       spec: { containers: [{ name: "c", image: "i" }] },
@@ -67,7 +67,7 @@ describe("PodGarbageCollector", () => {
     expect((await cluster.client.get(PODS, keyOf(held))).status?.phase).toBe("Failed");
   });
 
-  it("leaves the pods of a node alone that registered again in time", async () => {
+  it("keeps the pods of a node that registers again in time", async () => {
     await runPod("p", "node-1");
     await cluster.client.delete(NODES, { name: "node-1" });
     await cluster.elapse(30_000);

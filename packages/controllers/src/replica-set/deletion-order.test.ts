@@ -56,15 +56,15 @@ describe("inDeletionOrder()", () => {
     ["Unknown before Running", { phase: "Unknown" }, { readyMs: -1, cost: "-5" }],
     ["not ready before ready", { readyMs: -1 }, { cost: "-5", restarts: 9 }],
     ["a lower deletion cost before a higher", { cost: "-1" }, { cost: "3", readyMs: 1_000 }],
-    ["the later ready before the earlier", { readyMs: 1_000 }, { restarts: 9, ageMs: 1_000 }],
+    ["recently ready before long ready", { readyMs: 1_000 }, { restarts: 9, ageMs: 1_000 }],
     ["more restarts before fewer", { restarts: 2 }, { restarts: 1, ageMs: 1_000 }],
-    ["the newer before the older", { ageMs: 1_000 }, {}],
-  ])("puts %s", (_what, first, second) => {
+    ["newer before older", { ageMs: 1_000 }, {}],
+  ])("sorts %s", (_what, first, second) => {
     expect(order([pod("b", second), pod("z", first)])).toEqual(["z", "b"]);
     expect(order([pod("z", first), pod("b", second)])).toEqual(["z", "b"]);
   });
 
-  it("puts pods that are ready but not available yet before those that are, whatever their node", () => {
+  it("sorts ready but unavailable pods before available ones, on any node", () => {
     const available = pod("b", { node: "crowded", cost: "-5" });
     const other = pod("other", { node: "crowded" });
     const fresh = pod("z", { node: "alone", readyMs: 4_000 });
@@ -73,14 +73,14 @@ describe("inDeletionOrder()", () => {
     expect(sorted).toEqual([fresh, available]);
   });
 
-  it("puts pods with more siblings on their node first, those of other replica sets counted", () => {
+  it("prefers pods on nodes with more related pods, including other replica sets", () => {
     const crowded = pod("z", { node: "crowded" });
     const alone = pod("b", { node: "alone", readyMs: 1_000 });
     const other = pod("other", { node: "crowded" });
     expect(order([alone, crowded], [alone, crowded, other])).toEqual(["z", "b"]);
   });
 
-  it("lets chance decide between pods of about the same age", () => {
+  it("orders pods of similar age randomly", () => {
     const older = pod("a", { readyMs: 1.9 * HOUR, ageMs: 1.9 * HOUR });
     const newer = pod("b", { readyMs: 1.8 * HOUR, ageMs: 1.8 * HOUR });
     expect(order([newer, older])).toEqual(["a", "b"]); // Sorted by UID, which is random.

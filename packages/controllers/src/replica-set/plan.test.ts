@@ -40,18 +40,18 @@ const plan = (set: ReplicaSet, pods: readonly Pod[]) =>
   planReplicaSet({ replicaSet: set, pods, related: () => pods, terminating: 0, nowMs: NOW });
 
 describe("planReplicaSet()", () => {
-  it("makes what is missing, not counting pods that end or have ended", () => {
+  it("creates missing pods, and does not count terminating or finished ones", () => {
     const pods = [pod("a"), pod("b", { going: true }), pod("c", { phase: "Failed" })];
     expect(plan(replicaSet(3), pods)).toMatchObject({ create: 2, remove: [] });
   });
 
-  it("drops the surplus in deletion order", () => {
+  it("deletes surplus pods in deletion order", () => {
     const pods = [pod("a", { readyForMs: 1 }), pod("b"), pod("c", { readyForMs: 2 })];
     const { create, remove } = plan(replicaSet(2), pods);
     expect([create, remove.map(({ metadata }) => metadata.name)]).toEqual([0, ["b"]]);
   });
 
-  it("makes and drops 500 at once at most", () => {
+  it("creates or deletes at most 500 pods at once", () => {
     expect(plan(replicaSet(2_000), []).create).toBe(500);
     const pods = Array.from({ length: 700 }, (_, i) => pod(`p${i}`));
     expect(plan(replicaSet(0), pods).remove).toHaveLength(500);
@@ -62,7 +62,7 @@ describe("planReplicaSet()", () => {
     expect(plan(going, [])).toMatchObject({ create: 0, remove: [] });
   });
 
-  it("counts ready pods as available after minReadySeconds, and wakes for the next", () => {
+  it("counts pods as available after minReadySeconds, and requeues for the next one", () => {
     const pods = [
       pod("a", { readyForMs: 40_000 }),
       pod("b", { readyForMs: 10_000 }),
@@ -82,7 +82,7 @@ describe("planReplicaSet()", () => {
 });
 
 describe("withFailure()", () => {
-  it("tells a failure once, keeps its first words, and takes it back", () => {
+  it("sets ReplicaFailure once, keeps its first message, and clears it on success", () => {
     const set = replicaSet(1);
     const failure = { reason: "FailedCreate", message: "quota" } as const;
     const told = withFailure({ replicaSet: set, nowMs: NOW }, { replicas: 0 }, failure);

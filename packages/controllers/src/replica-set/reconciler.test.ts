@@ -85,7 +85,7 @@ function instead(client: ObjectClient, own: Partial<ObjectClient>): ObjectClient
 }
 
 describe("ReplicaSetController", () => {
-  it("makes pods with an owner and an event each, and tells how many there are and are ready", async () => {
+  it("creates pods with an owner and an event, and reports total and ready replicas", async () => {
     await open();
     await make(3);
     await cluster.elapse(100);
@@ -121,7 +121,7 @@ describe("ReplicaSetController", () => {
     expect(active).toHaveLength(2);
   });
 
-  it("drops pods that are not ready first", async () => {
+  it("deletes unready pods first", async () => {
     await open();
     await make(4);
     await cluster.elapse(100);
@@ -133,7 +133,7 @@ describe("ReplicaSetController", () => {
     expect(names(await lasting())).toEqual(names(ready));
   });
 
-  it("says how many of its pods are still ending", async () => {
+  it("reports the number of terminating pods", async () => {
     await open();
     await make(3);
     await cluster.until(async () => (await lasting()).length === 3);
@@ -146,7 +146,7 @@ describe("ReplicaSetController", () => {
     await cluster.until(async () => (await terminating()) === 0);
   });
 
-  it("tells of many pods that change at once in few writes", async () => {
+  it("batches status updates when many pods change at once", async () => {
     const counts: (number | undefined)[] = [];
     await open((client) => {
       const patch: ObjectClient["patch"] = async (...request) => {
@@ -166,7 +166,7 @@ describe("ReplicaSetController", () => {
     expect(counts.length).toBeLessThanOrEqual(2);
   });
 
-  it("adopts orphans that it selects, and makes only the rest", async () => {
+  it("adopts matching orphans, and creates only the missing pods", async () => {
     await open(undefined, async (client) => {
       await client.create(PODS, orphan("mine"));
       await client.create(PODS, orphan("other", { app: "else" }));
@@ -179,7 +179,7 @@ describe("ReplicaSetController", () => {
     expect([byName.get("mine"), byName.get("other")]).toEqual([["web"], []]);
   });
 
-  it("adopts an orphan that comes later, and drops what is too many then", async () => {
+  it("adopts an orphan that appears later, and deletes the surplus", async () => {
     await open();
     await make(1);
     await cluster.elapse(100);
@@ -189,7 +189,7 @@ describe("ReplicaSetController", () => {
     expect((await present()).status?.replicas).toBe(1);
   });
 
-  it("releases a pod that it selects no more, and makes another", async () => {
+  it("releases a pod that no longer matches, and creates a replacement", async () => {
     await open();
     await make(1);
     await cluster.elapse(100);
@@ -204,7 +204,7 @@ describe("ReplicaSetController", () => {
     expect(released && ownersOf(released)).toEqual([]);
   });
 
-  it("does not adopt what it selects while it is being deleted", async () => {
+  it("does not adopt pods while it is being deleted", async () => {
     await open();
     await cluster.client.create(REPLICA_SETS, {
       ...replicaSet(0),
@@ -216,7 +216,7 @@ describe("ReplicaSetController", () => {
     expect((await cluster.pods()).map(ownersOf)).toEqual([[]]);
   });
 
-  it("starts slowly: one refused pod, not hundreds, and tells why it has none", async () => {
+  it("slow start: stops after one rejected pod, and reports the failure", async () => {
     let asked = 0;
     let refusing = true;
     await open((client) =>
@@ -241,7 +241,7 @@ describe("ReplicaSetController", () => {
     expect(await cluster.events()).toContain("FailedCreate: Error creating: exceeded quota");
   });
 
-  it("makes nothing more while what it made is not shown by its informer", async () => {
+  it("creates no more pods until the informer has seen those it created", async () => {
     let asked = 0;
     await open((client) =>
       creating(client, async (pod) => {
@@ -260,7 +260,7 @@ describe("ReplicaSetController", () => {
     expect(asked).toBe(8);
   });
 
-  it("does not wait for a pod that was shown and gone before its creation was answered", async () => {
+  it("does not wait for a pod that was deleted before its create response arrived", async () => {
     let made = 0;
     await open((client) =>
       creating(client, async (_pod, go) => {
@@ -276,7 +276,7 @@ describe("ReplicaSetController", () => {
     expect(await cluster.pods()).toHaveLength(1);
   });
 
-  it("gives up quietly in a namespace that is being deleted", async () => {
+  it("stops without an error in a terminating namespace", async () => {
     await open();
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.client.create(REPLICA_SETS, {
@@ -290,11 +290,11 @@ describe("ReplicaSetController", () => {
     expect(await cluster.events()).toEqual([]);
   });
 
-  describe("whose answers are lost, with a late informer", () => {
+  describe("with lost responses and a lagging informer", () => {
     let link: UnreliableClient;
     const openUnreliable = (): Promise<void> => open((client) => (link = unreliable(client)));
 
-    it("makes no pod a second time, and goes on when the first is shown", async () => {
+    it("creates no duplicate pod, and continues when the informer catches up", async () => {
       await openUnreliable();
       link.hold(PODS);
       link.loseAnswer("create", PODS);
@@ -306,7 +306,7 @@ describe("ReplicaSetController", () => {
       expect(await lasting()).toHaveLength(2);
     });
 
-    it("takes no second pod for one that it has deleted without an answer", async () => {
+    it("does not delete a second pod when a delete response is lost", async () => {
       await openUnreliable();
       await make(3);
       await cluster.elapse(100);
@@ -320,7 +320,7 @@ describe("ReplicaSetController", () => {
       expect((await present()).status?.replicas).toBe(2);
     });
 
-    it("makes the pod after a second where it was not made", async () => {
+    it("retries after one second if the pod was not created", async () => {
       let tries = 0;
       await open((client) =>
         creating(client, async (_pod, go) => {

@@ -9,7 +9,7 @@ afterEach(() => cluster.close());
 const KEY = { namespace: "default", name: "web" };
 const spec = { containers: [{ name: "c", image: "i" }] };
 
-it("a replication controller keeps its pods, adopts what it selects, and tells how many there are", async () => {
+it("a replication controller maintains, adopts and counts its pods", async () => {
   cluster = await openControllerCluster({
     controllers: (context, events) => [new ReplicationManager(context, events)],
   });

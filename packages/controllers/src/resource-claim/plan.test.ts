@@ -26,14 +26,9 @@ describe("lackingClaims()", () => {
   const written = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "web-gpu-x" }] };
   it.each([
     ["a new pod needs a claim", pod(), [], ["gpu", undefined]],
-    ["a claim that was made is found again", pod(), [named], ["gpu", "web-gpu-x"]],
+    ["an existing claim is reused", pod(), [named], ["gpu", "web-gpu-x"]],
     ["a pod that has its claim needs none", pod({ status: written }), [named], undefined],
-    [
-      "a claim that somebody has deleted is made again",
-      pod({ status: written }),
-      [],
-      ["gpu", undefined],
-    ],
+    ["a deleted claim is recreated", pod({ status: written }), [], ["gpu", undefined]],
   ])("%s", (_, given, owned, expected) => {
     const [first] = lackingClaims(given, owned);
     expect(first && [first.entry.name, first.made?.metadata.name]).toEqual(expected);
@@ -41,7 +36,7 @@ describe("lackingClaims()", () => {
 });
 
 describe("claimFromTemplate()", () => {
-  it("names it after the pod and the entry, and the pod as its owner", () => {
+  it("names the claim after the pod and the entry, and makes the pod its owner", () => {
     expect(made.metadata).toMatchObject({
       generateName: "web-gpu-",
       labels: { a: "1" },
@@ -50,7 +45,7 @@ describe("claimFromTemplate()", () => {
     });
   });
 
-  it("shows a part of both names when they are long", () => {
+  it("truncates both names when they are long", () => {
     const long = pod({ metadata: { name: "p".repeat(90), uid: "u1" } });
     const { generateName } = claimFromTemplate(long, { name: "c".repeat(10) }, template).metadata;
     expect(generateName).toBe(`${"p".repeat(50)}-${"c".repeat(5)}`);
@@ -66,22 +61,22 @@ describe("planClaim()", () => {
   };
   const ended = pod({ status: { phase: "Succeeded" } });
 
-  it("takes out the one user that is gone, and keeps the devices for the other", () => {
+  it("removes a deleted consumer, and keeps the devices for the remaining one", () => {
     const plan = planClaim(used, { isUsing: ({ uid }) => uid === "u2", owner: pod() });
     expect(plan).toEqual({ status: { allocation: {}, reservedFor: [users[1]] }, isDeleted: false });
   });
 
-  it("gives the devices back with the last user, and deletes what was made for a pod that has ended", () => {
+  it("deallocates after the last consumer, and deletes a finished pod's claim", () => {
     const plan = planClaim(used, { isUsing: () => false, owner: ended });
     expect(plan).toEqual({ status: {}, finalizers: [], isDeleted: true });
   });
 
-  it("leaves the finalizer of a claim alone that is being allocated", () => {
+  it("keeps the finalizer of a claim that is being allocated", () => {
     const plan = planClaim({ ...used, status: {} }, { isUsing: () => true, owner: pod() });
     expect(plan).toEqual({ isDeleted: false });
   });
 
-  it("keeps devices that nobody has used yet, until the claim is deleted", () => {
+  it("keeps devices that were never used until the claim is deleted", () => {
     const unused = { ...used, status: { allocation: {} } };
     expect(planClaim(unused, { isUsing: () => true, owner: pod() })).toEqual({ isDeleted: false });
     const metadata = { ...used.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" };

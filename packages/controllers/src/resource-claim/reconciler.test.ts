@@ -43,7 +43,7 @@ async function allocate(claim: ResourceClaim, users: readonly Pod[]): Promise<vo
 }
 
 describe("ResourceClaimController", () => {
-  it("makes a pod's claim once there is its template, and deletes it when the pod has ended", async () => {
+  it("creates a pod's claim once its template exists, and deletes it after the pod", async () => {
     const pod = await makePod("web", { resourceClaimTemplateName: "one-gpu" }, "n");
     await cluster.elapse(100);
     const missing = 'resourceclaimtemplate.resource.k8s.io "one-gpu" not found';
@@ -65,7 +65,7 @@ describe("ResourceClaimController", () => {
     expect(await claims()).toEqual([]);
   });
 
-  it("gives a shared claim's devices back when its last pod is gone", async () => {
+  it("deallocates a shared claim when its last pod is gone", async () => {
     const claim = await cluster.client.create(CLAIMS, { metadata: keyOf("shared"), spec: SPEC });
     const pods = [
       await makePod("a", { resourceClaimName: "shared" }, "n"),
@@ -83,7 +83,7 @@ describe("ResourceClaimController", () => {
     expect(free?.metadata.finalizers ?? []).toEqual([]);
   });
 
-  it("reserves for a pod that was given its node by hand", async () => {
+  it("reserves a claim for a pod that bypassed the scheduler", async () => {
     const claim = await cluster.client.create(CLAIMS, { metadata: keyOf("shared"), spec: SPEC });
     await allocate(claim, []);
     await makePod("a", { resourceClaimName: "shared" }, "n");

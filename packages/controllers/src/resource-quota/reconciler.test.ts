@@ -27,7 +27,7 @@ function run(name: string, cpu = "500m"): Promise<Pod> {
 }
 
 describe("ResourceQuotaController", () => {
-  it("says what is there when the quota comes, and takes over other limits", async () => {
+  it("reports the usage of a new quota, and follows changes of its limits", async () => {
     await open({ hard: { "count/configmaps": "5", "count/deployments.apps": "3" } });
     expect(await used()).toEqual({ "count/configmaps": "0", "count/deployments.apps": "0" });
     const metadata = { namespace: "default", name: "a" };
@@ -42,7 +42,7 @@ describe("ResourceQuotaController", () => {
     });
   });
 
-  it("makes room as soon as a pod has gone, or has ended", async () => {
+  it("releases quota as soon as a pod is deleted or finished", async () => {
     await open({ hard: { pods: "2", "requests.cpu": "1" } });
     await run("a");
     await run("b");

@@ -20,7 +20,7 @@ afterEach(() => cluster.close());
 const data = async () => (await cluster.client.get(CONFIG_MAPS, KEY)).data;
 
 describe("RootCaPublisher", () => {
-  it("gives each namespace the certificate, also those that come", async () => {
+  it("publishes the certificate in existing and new namespaces", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "later" } });
     await cluster.elapse(100);
     const { items } = await cluster.client.list(CONFIG_MAPS);
@@ -31,7 +31,7 @@ describe("RootCaPublisher", () => {
     expect(items[0]?.metadata.annotations?.["kubernetes.io/description"]).toContain("CA bundle");
   });
 
-  it("makes it again when it is deleted or changed, and lets its labels be", async () => {
+  it("restores a deleted or changed config map, and keeps its labels", async () => {
     await cluster.client.delete(CONFIG_MAPS, KEY);
     await cluster.elapse(100);
     expect(await data()).toEqual({ "ca.crt": ROOT_CA });
@@ -48,7 +48,7 @@ describe("RootCaPublisher", () => {
     expect(await data()).toEqual({ "ca.crt": rootCa });
   });
 
-  it("makes none in a namespace that is going", async () => {
+  it("skips terminating namespaces", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.elapse(100);
     await cluster.client.delete(NAMESPACES, { name: "going" });

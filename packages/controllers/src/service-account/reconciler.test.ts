@@ -20,7 +20,7 @@ async function namespaces(): Promise<string[]> {
 }
 
 describe("ServiceAccountController", () => {
-  it("makes the account default in namespaces that are there and in those that come", async () => {
+  it("creates the default account in existing and new namespaces", async () => {
     await cluster.elapse(100);
     expect(await namespaces()).toEqual(["default"]);
     await cluster.client.create(NAMESPACES, { metadata: { name: "later" } });
@@ -28,7 +28,7 @@ describe("ServiceAccountController", () => {
     expect(await namespaces()).toEqual(["default", "later"]);
   });
 
-  it("makes it again when it is deleted, but not in a namespace that is going", async () => {
+  it("recreates the account after deletion, except in a terminating namespace", async () => {
     await cluster.elapse(100);
     const key = { namespace: "default", name: "default" };
     await cluster.client.delete(SERVICE_ACCOUNTS, key);

@@ -11,7 +11,7 @@ afterEach(() => cluster.close());
 const spec = { containers: [{ name: "c", image: "i" }] };
 const inDefault = (name: string) => ({ namespace: "default", name });
 
-it("StartOrderController opens the gate of a pod when all that it waits for has started", async () => {
+it("StartOrderController removes a pod's gate when all its dependencies have started", async () => {
   cluster = await openControllerCluster({
     controllers: (context) => [new StartOrderController(context)],
   });

@@ -21,13 +21,13 @@ describe("ordinalOf()", () => {
     ["db-x", undefined],
     ["db-a-1", undefined],
     ["other-1", undefined],
-  ])("reads %s", (name, expected) => {
+  ])("parses %s", (name, expected) => {
     expect(ordinalOf(SET, { metadata: { name } })).toBe(expected);
   });
 });
 
 describe("podOf()", () => {
-  it("gives the pod its name, its host name, its labels and its own claims", () => {
+  it("sets the pod's name, hostname, labels and claims", () => {
     const template = {
       metadata: { labels: { app: "db" } },
       spec: { containers: [], volumes: [{ name: "data", emptyDir: {} }, { name: "tmp" }] },

@@ -58,44 +58,64 @@ const OLD = ["0 old ready", "1 old ready", "2 old ready"];
 
 describe("planStatefulSet()", () => {
   it.each<[string, readonly string[], Partial<StatefulSetSpec>, readonly string[]]>([
-    ["makes the first pod first", [], {}, ["+0 new"]],
-    ["makes the next one when the first is ready", ["0 new ready"], {}, ["+1 new"]],
-    ["waits for the first one", ["0 new"], {}, []],
+    ["creates the lowest ordinal first", [], {}, ["+0 new"]],
+    ["creates the next pod when the first is ready", ["0 new ready"], {}, ["+1 new"]],
+    ["waits for the first pod", ["0 new"], {}, []],
     ["waits for minReadySeconds", ["0 new ready just"], { minReadySeconds: 30 }, []],
     ["fills a gap first", ["1 new ready", "2 new ready"], {}, ["+0 new"]],
-    ["makes all at once in parallel", ["1 new"], PARALLEL, ["+0 new", "+2 new"]],
+    ["creates all pods at once with Parallel", ["1 new"], PARALLEL, ["+0 new", "+2 new"]],
     ["counts from ordinals.start", ["5 new ready"], { ordinals: { start: 5 } }, ["+6 new"]],
-    ["drops a failed pod", ["0 new failed"], {}, ["-0"]],
+    ["deletes a failed pod", ["0 new failed"], {}, ["-0"]],
     ["waits until a failed pod is gone", ["0 new failed going"], {}, []],
-    ["drops the highest first", [...NEW, "3 new ready", "4 new ready"], {}, ["-4"]],
-    ["waits until that is gone", [...NEW, "3 new ready", "4 new ready going"], {}, []],
-    ["drops none while one that stays is not ready", ["0 new", "1 new ready"], { replicas: 1 }, []],
-    ["drops one that is not ready", [...NEW, "3 new"], {}, ["-3"]],
+    ["deletes the highest ordinal first", [...NEW, "3 new ready", "4 new ready"], {}, ["-4"]],
+    ["waits until the deleted pod is gone", [...NEW, "3 new ready", "4 new ready going"], {}, []],
     [
-      "drops all at once in parallel",
+      "does not scale down while a remaining pod is not ready",
+      ["0 new", "1 new ready"],
+      { replicas: 1 },
+      [],
+    ],
+    ["deletes a surplus pod that is not ready", [...NEW, "3 new"], {}, ["-3"]],
+    [
+      "deletes all surplus pods at once with Parallel",
       ["0 new", "1 new", "2 new ready"],
       { ...PARALLEL, replicas: 1 },
       ["-2", "-1"],
     ],
-    ["updates the highest first", OLD, {}, ["-2"]],
-    ["goes on when that is ready", [...OLD.slice(0, 2), "2 new ready"], {}, ["-1"]],
-    ["waits when that is not ready", [...OLD.slice(0, 2), "2 new"], {}, []],
-    ["does not free a pod that an update broke", [...OLD.slice(0, 2), "2 bad"], {}, []],
-    ["makes it anew when somebody deletes it", OLD.slice(0, 2), {}, ["+2 new"]],
+    ["updates the highest ordinal first", OLD, {}, ["-2"]],
+    ["continues when the updated pod is ready", [...OLD.slice(0, 2), "2 new ready"], {}, ["-1"]],
+    ["waits while the updated pod is not ready", [...OLD.slice(0, 2), "2 new"], {}, []],
+    ["does not replace a pod that an update broke", [...OLD.slice(0, 2), "2 bad"], {}, []],
+    ["recreates a broken pod after it is deleted", OLD.slice(0, 2), {}, ["+2 new"]],
     ["updates down to the partition", OLD, rolling({ partition: 2 }), ["-2"]],
-    ["leaves what is below it", [...OLD.slice(0, 2), "2 new ready"], rolling({ partition: 2 }), []],
-    ["makes it was", ["0 old ready"], rolling({ partition: 2 }), ["+1 old"]],
-    ["updates nothing by itself with OnDelete", OLD, { updateStrategy: { type: "OnDelete" } }, []],
-    ["updates several with maxUnavailable", OLD, rolling({ maxUnavailable: 2 }), ["-2", "-1"]],
     [
-      "counts what is not ready with maxUnavailable",
+      "does not update pods below the partition",
+      [...OLD.slice(0, 2), "2 new ready"],
+      rolling({ partition: 2 }),
+      [],
+    ],
+    [
+      "recreates a pod below the partition with the old revision",
+      ["0 old ready"],
+      rolling({ partition: 2 }),
+      ["+1 old"],
+    ],
+    ["does not update pods with OnDelete", OLD, { updateStrategy: { type: "OnDelete" } }, []],
+    ["updates several pods with maxUnavailable", OLD, rolling({ maxUnavailable: 2 }), ["-2", "-1"]],
+    [
+      "counts unready pods against maxUnavailable",
       ["0 old ready", "1 old ready", "2 new"],
       { ...PARALLEL, ...rolling({ maxUnavailable: 2 }) },
       ["-1"],
     ],
-    ["takes at least one where a share is less", OLD, rolling({ maxUnavailable: "10%" }), ["-2"]],
     [
-      "makes no more than 500 at once",
+      "updates at least one pod if maxUnavailable rounds to zero",
+      OLD,
+      rolling({ maxUnavailable: "10%" }),
+      ["-2"],
+    ],
+    [
+      "creates at most 500 pods at once",
       [],
       { ...PARALLEL, replicas: 2_000_000_000 },
       firstFiveHundred(),
@@ -104,7 +124,7 @@ describe("planStatefulSet()", () => {
     expect(changes(plan(pods, spec))).toEqual(expected);
   });
 
-  it("counts while an update is going on", () => {
+  it("reports replica counts during an update", () => {
     const { status, wakeAtMs } = plan(["0 old ready", "1 new ready just", "2 new going"], {
       minReadySeconds: 30,
     });
@@ -122,7 +142,7 @@ describe("planStatefulSet()", () => {
     expect(wakeAtMs).toBe(NOW + 25_000);
   });
 
-  it("makes the new revision the current one when all pods have it and are ready", () => {
+  it("sets currentRevision when all pods are updated and ready", () => {
     expect(plan(NEW).status).toMatchObject({ currentRevision: "new", currentReplicas: 3 });
   });
 });

@@ -75,7 +75,7 @@ async function become(expected: readonly string[]): Promise<void> {
 }
 
 describe("StatefulSetController", () => {
-  it("makes one pod after the other, updates them, and goes back", async () => {
+  it("creates pods in order, updates them, and rolls back", async () => {
     await open();
     await make();
     await cluster.elapse(1_000);
@@ -96,7 +96,7 @@ describe("StatefulSetController", () => {
     expect((await present()).status?.updateRevision).toBe(first?.metadata.name);
   });
 
-  it("stops at a template that never gets ready, until somebody deletes its pod", async () => {
+  it("blocks on a template that never becomes ready, until its pod is deleted", async () => {
     await open();
     await make();
     await become(["db-0 i:1", "db-1 i:1"]);
@@ -114,7 +114,7 @@ describe("StatefulSetController", () => {
     expect(await shown()).toEqual(["db-0 i:1", "db-1 i:1"]);
   });
 
-  it("makes each pod its claim, which outlives it", async () => {
+  it("creates a claim for each pod, and keeps it when the pod is deleted", async () => {
     await open();
     await make(CLAIMS);
     await become(["db-0 i:1", "db-1 i:1"]);
@@ -127,7 +127,7 @@ describe("StatefulSetController", () => {
     expect((await claims()).flatMap(({ metadata }) => metadata.ownerReferences ?? [])).toEqual([]);
   });
 
-  it("gives claims to whom they go with, and makes no pod on one that is about to go", async () => {
+  it("sets claim owners by retention policy, and waits for a terminating claim", async () => {
     await open();
     const policy = { whenDeleted: "Delete", whenScaled: "Delete" };
     await make({ ...CLAIMS, persistentVolumeClaimRetentionPolicy: policy });
@@ -152,7 +152,7 @@ describe("StatefulSetController", () => {
     expect(await owners()).toEqual(["StatefulSet", "StatefulSet"]);
   });
 
-  it("makes nothing for a set that is being deleted", async () => {
+  it("creates nothing for a set that is being deleted", async () => {
     await open();
     await make();
     await become(["db-0 i:1", "db-1 i:1"]);
@@ -168,7 +168,7 @@ describe("StatefulSetController", () => {
     expect(left.items).toEqual([]);
   });
 
-  it("takes its pods back from a set that was deleted without them", async () => {
+  it("adopts the orphaned pods of a deleted set", async () => {
     await open();
     await make();
     await become(["db-0 i:1", "db-1 i:1"]);
@@ -190,7 +190,7 @@ describe("StatefulSetController", () => {
     expect(after.map(({ metadata }) => metadata.ownerReferences?.[0]?.uid)).toEqual([uid, uid]);
   });
 
-  it("takes no second pod away for an update while its informer is late", async () => {
+  it("does not delete a second pod for an update while the informer lags", async () => {
     await open();
     await make({ replicas: 3, podManagementPolicy: "Parallel" });
     await become(["db-0 i:1", "db-1 i:1", "db-2 i:1"]);
@@ -204,7 +204,7 @@ describe("StatefulSetController", () => {
     await become(["db-0 i:2", "db-1 i:2", "db-2 i:2"]);
   });
 
-  it("tries again where a pod or a claim was refused, and tells of it", async () => {
+  it("reports a rejected pod or claim, and retries", async () => {
     await open();
     link.refuse("create", PERSISTENT_VOLUME_CLAIMS, new ApiError("Forbidden", "no storage"));
     link.refuse("create", PODS, new ApiError("Forbidden", "exceeded quota"));

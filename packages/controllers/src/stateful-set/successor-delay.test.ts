@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SuccessorDelay } from "./successor-delay.js";
 
-it("SuccessorDelay lets half a second pass between two pods with the same name", () => {
+it("SuccessorDelay waits half a second between two pods with the same name", () => {
   const delay = new SuccessorDelay();
   const waitMs = (nowMs: number, present: readonly number[], wanted: readonly number[]) =>
     delay.waitMs("default/db", { present, wanted, nowMs });

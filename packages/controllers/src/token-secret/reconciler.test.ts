@@ -33,7 +33,7 @@ const textOf = (secret: Secret | undefined, key: string): string =>
   Buffer.from(secret?.data?.[key] ?? "", "base64").toString("utf8");
 
 describe("TokenSecretController", () => {
-  it("fills a secret with a token that says who its account is, until one of them goes", async () => {
+  it("populates a secret with a token that is valid until secret or account is deleted", async () => {
     await cluster.client.create(SERVICE_ACCOUNTS, { metadata: ACCOUNT });
     const secret = await filled();
     expect([textOf(secret, "ca.crt"), textOf(secret, "namespace")]).toEqual([
@@ -65,7 +65,7 @@ describe("TokenSecretController", () => {
     expect(await ifFound(client.get(SECRETS, KEY))).toBeUndefined();
   });
 
-  it("fills a secret whose token is refused once it is marked as invalid", async () => {
+  it("issues a token that is rejected once its secret is marked invalid", async () => {
     await cluster.client.create(SERVICE_ACCOUNTS, { metadata: ACCOUNT });
     const token = textOf(await filled(), "token");
     const { client, clock } = cluster;
@@ -76,7 +76,7 @@ describe("TokenSecretController", () => {
     await expect(tokens.userOf(token, [])).rejects.toThrow("has been marked invalid");
   });
 
-  it("deletes a secret for an account that is not there", async () => {
+  it("deletes a secret whose account does not exist", async () => {
     expect(await filled()).toBeUndefined();
   });
 });

@@ -37,7 +37,7 @@ async function lasting(): Promise<(string | undefined)[]> {
 }
 
 describe("TtlAfterFinishedController", () => {
-  it("deletes a job so long after its end, and keeps those without a limit", async () => {
+  it("deletes a finished job after its TTL, and keeps jobs without a TTL", async () => {
     await open();
     await makeEnded("kept");
     await makeEnded("soon", 10);
@@ -50,7 +50,7 @@ describe("TtlAfterFinishedController", () => {
     expect(await lasting()).toEqual(["kept"]);
   });
 
-  it("heeds a limit that is changed or set after the end", async () => {
+  it("honours a TTL that is set or changed after the job has finished", async () => {
     await open();
     const { metadata } = await makeEnded("job", 10);
     await cluster.elapse(5_000);

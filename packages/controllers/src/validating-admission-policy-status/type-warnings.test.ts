@@ -12,7 +12,7 @@ const policy = (...expressions: readonly string[]) => ({
   },
 });
 
-it("a field that the kind does not have is told with its place", () => {
+it("warns of an unknown field, with its position", () => {
   const fine = "object.spec.template.spec.containers.all(c, c.image != '')";
   expect(typeWarnings(policy(fine, "object.spec.replica > 1"), loadSchema())).toEqual([
     {
@@ -24,7 +24,7 @@ it("a field that the kind does not have is told with its place", () => {
   ]);
 });
 
-it("another type than the field's is told", () => {
+it("warns of a type mismatch", () => {
   const [found] = typeWarnings(policy("object.spec.replicas > '1'"), loadSchema());
   expect(found?.warning).toContain("found no matching overload for '_>_'");
 });

@@ -85,7 +85,7 @@ async function release(): Promise<void> {
 }
 
 describe("VolumeSnapshotController", () => {
-  it("gives a snapshot a content of the default class, and says what the driver says", async () => {
+  it("creates a content with the default class, and reports the driver's status", async () => {
     await addClass();
     await take({ persistentVolumeClaimName: "data" });
     const { metadata, spec } = await snapshot();
@@ -136,7 +136,7 @@ describe("VolumeSnapshotController", () => {
     ]);
   });
 
-  it("says what is missing, and goes on when it is there", async () => {
+  it("reports a missing dependency, and continues when it exists", async () => {
     await take({ persistentVolumeClaimName: "data" });
     expect((await snapshot()).status?.error?.message).toBe(
       "Failed to set default snapshot class with error cannot find default snapshot class",
@@ -149,7 +149,7 @@ describe("VolumeSnapshotController", () => {
     expect(await contents()).toHaveLength(1);
   });
 
-  it("keeps a deleted snapshot until its content is gone, and while a claim is being made of it", async () => {
+  it("keeps a terminating snapshot until its content is gone and no claim restores it", async () => {
     await addClass();
     await take({ persistentVolumeClaimName: "data" });
     await report({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
@@ -175,7 +175,7 @@ describe("VolumeSnapshotController", () => {
     );
   });
 
-  it("leaves the content where it is to be retained", async () => {
+  it("keeps the content if its deletion policy is Retain", async () => {
     await addClass("Retain");
     await take({ persistentVolumeClaimName: "data" });
     await report({ readyToUse: true, creationTime: NANOS, snapshotHandle: "s" });
