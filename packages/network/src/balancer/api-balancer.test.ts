@@ -41,7 +41,7 @@ async function serve(name: string): Promise<{ readonly url: string; isReady: boo
   return self;
 }
 
-it("ApiBalancer leads to another server when one does not work any more, and ends what waits for it", async () => {
+it("ApiBalancer fails over when a server stops working, and closes its connections", async () => {
   const [own, other] = [await serve("own"), await serve("other")];
   balancer = await ApiBalancer.listen(
     { host: "127.0.0.1", port: 0, servers: [own.url, other.url], ca: () => pki.ca },

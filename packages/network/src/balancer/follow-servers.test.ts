@@ -13,7 +13,7 @@ const URLS = ["https://10.0.0.1:6443", "https://10.0.0.2:6443"];
 const dir = mkdtempSync(`${tmpdir()}/sagong-servers-`);
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("followServers() keeps the address at which the node joined as the last one", async () => {
+it("followServers() keeps the node's join address as the last fallback", async () => {
   const file = `${dir}/servers.json`;
   const setServers = vi.fn<(urls: readonly string[]) => void>();
   const joined = "https://api.example.com:6443";

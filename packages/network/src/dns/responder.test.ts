@@ -20,7 +20,7 @@ const QUERY = encode({
   questions: [{ type: "A", name: "web.default.svc.cluster.local" }],
 });
 
-it("Responder answers whatever bytes come with a message that can be read, or not at all", async () => {
+it("Responder answers arbitrary bytes with a valid message or not at all", async () => {
   const responder = new Responder({ ...parts, isReady: () => true });
   const check = async (message: Buffer): Promise<void> => {
     const answer = await responder.answer(message, "udp");
@@ -39,7 +39,7 @@ it("Responder answers whatever bytes come with a message that can be read, or no
   await fc.assert(fc.asyncProperty(fc.oneof(damaged, anything), check), { numRuns: 500 });
 });
 
-it("Responder says that it cannot yet, not that a name is not there, before it knows the cluster", async () => {
+it("Responder returns SERVFAIL, not NXDOMAIN, until it has synced", async () => {
   const responder = new Responder({ ...parts, isReady: () => false });
   const answer = await responder.answer(QUERY, "udp");
   expect(answer && decode(answer).flags).toBe(256 | 2);

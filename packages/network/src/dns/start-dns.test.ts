@@ -151,7 +151,7 @@ describe("startDns()", () => {
       expect(metrics).toContain(`coredns_${sample}\n`);
   });
 
-  it("answers what programs ask of services, as these come and go", async () => {
+  it("resolves services as they are created and deleted", async () => {
     const dns = await serve();
     const resolver = resolverOf(dns);
     const name = "web.default.svc.cluster.local";
@@ -175,7 +175,7 @@ describe("startDns()", () => {
     await expect.poll(() => resolver.resolve4(name).catch(({ code }) => code)).toBe("ENOTFOUND");
   });
 
-  it("gives what fits into a datagram and the rest over TCP", async () => {
+  it("truncates large UDP responses, and returns them in full over TCP", async () => {
     await createHeadless(100);
     const dns = await serve();
     const questions = [{ type: "A", name: "db.default.svc.cluster.local" }] as const;
@@ -194,7 +194,7 @@ describe("startDns()", () => {
     expect(await resolverOf(dns).resolve4(questions[0].name)).toHaveLength(100);
   });
 
-  it("gives the pods of a headless service with their ports, and their addresses beside", async () => {
+  it("returns SRV records for a headless service, with additional address records", async () => {
     await createHeadless(2);
     const questions = [{ type: "SRV", name: "db.default.svc.cluster.local" }] as const;
     const { answers, additionals } = await ask(await serve(), { questions: [...questions] });
@@ -210,7 +210,7 @@ describe("startDns()", () => {
     ]);
   });
 
-  it("answers several questions of one TCP connection in turn", async () => {
+  it("answers several queries on one TCP connection in order", async () => {
     await createHeadless(2);
     const { address } = await serve();
     const socket = connect(address);
@@ -231,7 +231,7 @@ describe("startDns()", () => {
     ]);
   });
 
-  it("refuses what it cannot answer, each in the way that clients know", async () => {
+  it("returns the standard error code for each query that it cannot answer", async () => {
     const dns = await serve();
     const question = { type: "A", name: "cluster.local" } as const;
     const codeOf = async (message: Packet | Buffer): Promise<number> =>
@@ -247,7 +247,7 @@ describe("startDns()", () => {
     expect(none).toMatchObject({ rcode: 3, authorities: [{ type: "SOA", name: "cluster.local" }] });
   });
 
-  it("asks another server for all other names, once as long as the answer holds", async () => {
+  it("forwards other names upstream, and caches the answer for its TTL", async () => {
     const upstream = await serveElsewhere(({ questions }) => ({
       answers: [{ type: "A", name: questions?.[0]?.name ?? "", ttl: 300, data: "192.0.2.1" }],
     }));
@@ -257,7 +257,7 @@ describe("startDns()", () => {
     expect(upstream.asked).toEqual(["api.example.com"]);
   });
 
-  it("follows the name of an external service out of the cluster", async () => {
+  it("resolves the target of an ExternalName service upstream", async () => {
     await cluster.client.create(SERVICES, {
       metadata: { namespace, name: "api" },
       spec: { type: "ExternalName", externalName: "api.example.com" },
@@ -276,7 +276,7 @@ describe("startDns()", () => {
     });
   });
 
-  it("gives up on external names that lead in a circle", async () => {
+  it("stops at a loop of external names", async () => {
     for (const [name, other] of [
       ["a", "b"],
       ["b", "a"],
@@ -290,14 +290,14 @@ describe("startDns()", () => {
     expect(await ask(await serve(), { questions })).toMatchObject({ rcode: 2, answers: [] });
   });
 
-  it("does not ask others for the names of loopback addresses", async () => {
+  it("does not forward reverse lookups of loopback addresses", async () => {
     const upstream = await serveElsewhere(() => ({}));
     const resolver = resolverOf(await serve({ upstream: [upstream] }));
     await expect(resolver.reverse("127.64.0.9")).rejects.toMatchObject({ code: "ENOTFOUND" });
     expect(upstream.asked).toEqual([]);
   });
 
-  it("asks the next server where one is silent for two seconds", async () => {
+  it("tries the next upstream server after a timeout of two seconds", async () => {
     const silent = createSocket("udp4");
     silent.on("message", () => clock.advance(2_000));
     silent.bind(0, "127.0.0.1");
@@ -313,7 +313,7 @@ describe("startDns()", () => {
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
   });
 
-  it("goes on if the machine has no route to a server", async () => {
+  it("continues if the machine has no route to an upstream server", async () => {
     // The kernel refuses to connect a socket to a broadcast address, as it does without a network.
     const unreachable = { host: "127.255.255.255", port: 53 };
     const upstream = await serveElsewhere(({ questions }) => ({
@@ -326,14 +326,14 @@ describe("startDns()", () => {
     expect(await resolver.resolve4("api.example.com")).toEqual(["192.0.2.1"]);
   });
 
-  it("says that it failed where no other server has an answer", async () => {
+  it("returns SERVFAIL if no upstream server answers", async () => {
     const upstream = await serveElsewhere(() => ({ flags: 5 }));
     const dns = await serve({ upstream: [upstream] });
     const { rcode } = await ask(dns, { questions: [{ type: "A", name: "api.example.com" }] });
     expect(rcode).toBe(2);
   });
 
-  it("keeps the service that pods ask, and says there where it listens", async () => {
+  it("maintains the cluster's DNS service, and publishes its listen address there", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });
     const { address, published } = await serve({ clusterIp: "10.96.0.10" });
     const labels = { [SERVICE_LABEL]: "kube-dns" };
@@ -347,7 +347,7 @@ describe("startDns()", () => {
     expect((await cluster.client.get(SERVICES, key)).spec?.clusterIP).toBe("10.96.0.10");
   });
 
-  it("says which address is taken", async () => {
+  it("reports an address that is already in use", async () => {
     const { address } = await serve();
     await expect(serve({ listen: address })).rejects.toThrow(
       `Cannot answer DNS at 127.0.0.1:${address.port}: listen EADDRINUSE`,

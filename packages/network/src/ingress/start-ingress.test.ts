@@ -18,7 +18,7 @@ const naming = (name: string) =>
   });
 
 describe("startIngress()", () => {
-  it("leads a host to its service, and says who asks", async () => {
+  it("routes a host to its service, and adds forwarding headers", async () => {
     const port = await cluster.listen(naming("a"));
     await cluster.serve("web", [port]);
     expect((await cluster.get("http://web.localhost/")).status).toBe(404);
@@ -40,7 +40,7 @@ describe("startIngress()", () => {
     expect((await cluster.get("http://other.localhost/")).status).toBe(404);
   });
 
-  it("makes a default class and a service, and says where an ingress is reached", async () => {
+  it("creates a default class and a service, and publishes the ingress address", async () => {
     await cluster.route("web", ruleTo("web"));
     const { client } = cluster;
     await cluster.until("http://any/", ({ status }) => status === 503);
@@ -54,7 +54,7 @@ describe("startIngress()", () => {
       .toBe(1);
   });
 
-  it("leads what comes to a gateway, and tells its objects what came of them", async () => {
+  it("routes a gateway's requests, and updates the status of gateway and routes", async () => {
     await cluster.serve("web", [await cluster.listen(naming("a"))]);
     const { client } = cluster;
     const metadata = { namespace: "default", name: "edge" };

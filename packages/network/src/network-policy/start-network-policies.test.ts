@@ -62,7 +62,7 @@ describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
     );
   const held = (): Promise<string> => nftables.run(`list map inet ${TABLE} held-ingress4`);
 
-  it("holds pods to policies, as both come and go", async () => {
+  it("enforces policies as pods and policies are created and deleted", async () => {
     await createPolicy("deny");
     await createPod("early");
     await placePod("early", "10.0.0.1");
@@ -76,7 +76,7 @@ describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
     await vi.waitFor(async () => expect(await held()).not.toContain("10.0.0."));
   });
 
-  it("admit() resolves when a pod is held that has no address in its status yet", async () => {
+  it("admit() isolates a pod that has no address in its status yet", async () => {
     const running = await start();
     await createPolicy("deny");
     const pod = await createPod("new");
@@ -96,7 +96,7 @@ describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
     expect(await held()).toContain("10.0.0.3");
   });
 
-  it("makes the table anew when somebody has taken it away", async () => {
+  it("recreates the table after it was deleted", async () => {
     await createPolicy("deny");
     const running = await start();
     await running.synced;
@@ -116,7 +116,7 @@ describe.skipIf(!canMakeNetworks())("startNetworkPolicies()", () => {
     expect(await held()).toContain("10.0.0.6");
   });
 
-  it("rejects, and says what is missing, without nft", async () => {
+  it("fails with a clear error if nft is missing", async () => {
     const missing = new Nftables({ command: ["/nowhere/nft"] });
     await expect(start({ nftables: missing })).rejects.toThrow("expected the package nftables");
   });

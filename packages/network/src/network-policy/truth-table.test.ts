@@ -300,7 +300,7 @@ describe.skipIf(!canMakeNetworks())(
     }, TIMEOUT_MS);
     afterAll(() => network.close());
 
-    describe("as a table says", () => {
+    describe("match the truth table", () => {
       const seen = new Map<string, boolean>();
       beforeAll(async () => {
         const policies = CASES.flatMap((one, i) =>
@@ -344,7 +344,7 @@ describe.skipIf(!canMakeNetworks())(
       });
     });
 
-    it("an open connection goes on when a policy comes that would refuse it", async () => {
+    it("keep an open connection when a new policy would deny it", async () => {
       const probe = { from: "x/b", to: "x/a", family: "IPv4", protocol: "TCP", port: 80 } as const;
       const ownPort = 19_000;
       network.say(probe, ownPort, "before");
@@ -357,7 +357,7 @@ describe.skipIf(!canMakeNetworks())(
       await setPolicies({});
     });
 
-    it("decides as the evaluator does, in clusters of all kinds", async () => {
+    it("agree with the evaluator in random clusters", async () => {
       const places = ["outside", ...CASES.flatMap((_, i) => PODS.map((key) => ofCase(i, key)))];
       const placeAt = new Map(
         places.flatMap((place) =>
@@ -401,7 +401,7 @@ describe.skipIf(!canMakeNetworks())(
       await setPolicies({});
     });
 
-    it("leaves nothing in the kernel of what is gone", async () => {
+    it("leave no rules behind for deleted objects", async () => {
       for (const i of CASES.keys()) for (const key of PODS) plan.setPod(ofCase(i, key), undefined);
       await carryOut();
       await network.nftables.run(

@@ -18,14 +18,14 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     await network.close();
   });
 
-  it("run() carries out texts in their order, and gives what is listed", async () => {
+  it("run() executes scripts in order, and returns their output", async () => {
     const made = nftables.run("add table inet first\nadd chain inet first one");
     const listed = nftables.run("list table inet first");
     await made;
     expect(await listed).toContain("chain one");
   });
 
-  it("run() changes nothing, and names the line, when one line is refused", async () => {
+  it("run() changes nothing if one line is rejected, and reports that line", async () => {
     const text = "add table inet second\nadd rule inet second nothing accept";
     await expect(nftables.run(text)).rejects.toMatchObject({
       fault: "refused",
@@ -36,7 +36,7 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     await nftables.run("add table inet third");
   });
 
-  it("change() carries out small and large texts in their order, beside run()", async () => {
+  it("change() executes small and large scripts in order, alongside run()", async () => {
     const addresses = Array.from({ length: 10_000 }, (_, i) => `10.0.${i >> 8}.${i & 255}`);
     const changes = [
       nftables.change(
@@ -54,7 +54,7 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     expect(listed.match(/accept/g)).toHaveLength(1);
   });
 
-  it("change() tells each fault to whom it belongs, and goes on", async () => {
+  it("change() rejects only the call that failed, and continues", async () => {
     await nftables.run("add table inet sixth");
     const good = (name: string): Promise<void> => nftables.change(`add chain inet sixth ${name}`);
     const results = await Promise.allSettled([
@@ -93,7 +93,7 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
       ],
     });
 
-  it("change() says that a change is in doubt when its process ends, and starts another", async () => {
+  it("change() reports an unknown outcome when its process exits, and restarts it", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const endsOnce = `if mkdir ${dir}/ended; then read none; read word; echo "Error: \n$word" >&2; read change; exit; fi`;
     const changed = withSession(endsOnce);
@@ -110,7 +110,7 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     }
   });
 
-  it("prepare() starts the process that the next change finds", async () => {
+  it("prepare() starts the process for the next change", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const nftables = withSession(`touch ${dir}/started`);
     try {
@@ -125,12 +125,12 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     }
   });
 
-  it("change() does without `nft -i` where there is none", async () => {
+  it("change() works if `nft -i` is not available", async () => {
     await withSession("exit 1").change("add table inet eighth");
     expect(await nftables.run("list tables")).toContain("eighth");
   });
 
-  it("run() says what is missing without root", async () => {
+  it("run() reports missing privileges without root", async () => {
     const asNobody = ["setpriv", "--reuid=65534", "--clear-groups", "--inh-caps=-all", "nft"];
     const forbidden = new Nftables({ command: [...network.entrance, ...asNobody] });
     await expect(forbidden.run("add table inet fourth")).rejects.toMatchObject({
@@ -139,7 +139,7 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     });
   });
 
-  it("nftName() and nftComment() give what nft takes, of any text", async () => {
+  it("nftName() and nftComment() turn any text into valid nft syntax", async () => {
     const name = nftName("pod", `default/1"; é\n${"x".repeat(300)}`);
     const comment = nftComment(`a "quoted" \\ wörd\n${"x".repeat(300)}`);
     await nftables.run(
@@ -159,7 +159,7 @@ describe("Nftables without nft", () => {
     });
   });
 
-  it("nftName() differs where keys do, though it is cut", () => {
+  it("nftName() keeps long keys distinct when it truncates them", () => {
     const long = "x".repeat(300);
     expect(nftName("pod", `${long}1`)).not.toBe(nftName("pod", `${long}2`));
   });

@@ -82,7 +82,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     await expect.poll(endpoints).not.toContain("10.1.0.1 . 8080");
   });
 
-  it("carries out many changes in few transactions", async () => {
+  it("batches many changes into few transactions", async () => {
     await start();
     const count = 200;
     await Promise.all(
@@ -94,7 +94,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     expect(Number(changes)).toBeLessThan(count / 2);
   });
 
-  it("says whether it is well, in which mode it works, and its figures", async () => {
+  it("serves its health, proxy mode and metrics", async () => {
     const { healthPort, figuresPort } = await start();
     expect(await get(healthPort, "/livez")).toMatch(/^200 .*"healthy":true/);
     // Load balancers must not use a node that does not exist in the API.
@@ -109,7 +109,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     );
   });
 
-  it("measures from what has changed a service's endpoints to the rules that follow it", async () => {
+  it("measures the latency from an endpoint change to the updated rules", async () => {
     const name = "kubeproxy_network_programming_duration_seconds_count";
     await createService("old", "10.1.0.1");
     await start();
@@ -125,7 +125,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     await expect.poll(() => metrics.render()).toContain(`${name} 1\n`);
   });
 
-  it("tells load balancers of endpoints on this machine, on the service's own port", async () => {
+  it("serves the health check node port with the local endpoints", async () => {
     const host = "127.83.12.1"; // An address of this test alone, so that the port is free.
     const spec = {
       type: "LoadBalancer",
@@ -146,7 +146,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     await expect.poll(() => get(31_234, "/", host).catch(() => "closed")).toBe("closed");
   });
 
-  it("tells a service's people what it cannot have", async () => {
+  it("records an event on a service that it cannot serve", async () => {
     const spec = { externalIPs: ["192.0.2.1"] };
     await createService("first", "10.1.0.1", spec);
     await start();
@@ -162,7 +162,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
       ]);
   });
 
-  it("tells it again before the event expires", async () => {
+  it("repeats the event before it expires", async () => {
     const real = realClock();
     const isReminder = (delayMs: number): boolean => delayMs >= 600_000 && delayMs < 3_600_000;
     const clock: Clock = {
@@ -178,7 +178,7 @@ describe.skipIf(!canMakeNetworks())("startProxy()", () => {
     await expect.poll(count).toBeGreaterThan(1);
   });
 
-  it("takes the best way there is, or the one that is asked for", async () => {
+  it("uses the requested proxy mode, or the best available one", async () => {
     expect((await start({ mode: "userspace" })).mode).toBe("userspace");
     const entrance = ["/nowhere/enter"];
     expect((await start({ entrance })).mode).toBe("userspace");

@@ -16,7 +16,7 @@ const answer = (ttl: number): Buffer =>
 const lifetimes = (message: Buffer | undefined): unknown =>
   message && (decode(message) as Packet).answers?.map((one) => "ttl" in one && one.ttl);
 
-it("AnswerCache gives an answer with what is left of its lifetime, and 30 s at most", () => {
+it("AnswerCache returns an answer with its remaining TTL, at most 30 s", () => {
   const clock = new VirtualClock();
   const cache = new AnswerCache({ clock });
   cache.put("short", answer(10));
@@ -33,7 +33,7 @@ it("AnswerCache gives an answer with what is left of its lifetime, and 30 s at m
   expect(cache.get("long")).toBeUndefined();
 });
 
-it("AnswerCache forgets the oldest when it is full", () => {
+it("AnswerCache evicts the oldest entry when it is full", () => {
   const cache = new AnswerCache({ clock: new VirtualClock() });
   for (let i = 0; i <= 4_096; i++) cache.put(`${i}`, answer(10));
   expect([cache.get("0"), cache.get("1") !== undefined]).toEqual([undefined, true]);

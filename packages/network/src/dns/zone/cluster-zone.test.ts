@@ -76,7 +76,7 @@ const records = (name: string): readonly string[] | undefined =>
   });
 
 describe("ClusterZone", () => {
-  it("gives a service's own addresses, of both families", () => {
+  it("returns a service's cluster IPs of both families", () => {
     const addresses = records("web.shop.svc.cluster.local")?.filter(isAddress);
     expect(addresses).toEqual(["A 10.96.0.10", "AAAA fd00::a"]);
     expect(zone.recordsOf("web.shop.svc.cluster.local")?.[0]).toEqual({
@@ -87,7 +87,7 @@ describe("ClusterZone", () => {
     });
   });
 
-  it("gives the ready pods of a headless service, together and by name", () => {
+  it("returns the ready pods of a headless service, together and by hostname", () => {
     const addresses = (name: string) =>
       records(`${name}.shop.svc.cluster.local`)?.filter(isAddress);
     expect(addresses("db")).toEqual(["A 127.64.0.1", "A 127.64.0.2"]);
@@ -96,7 +96,7 @@ describe("ClusterZone", () => {
     expect(records("db-2.db.shop.svc.cluster.local")).toBeUndefined();
   });
 
-  it("gives named ports, each with the name of what listens there", () => {
+  it("returns SRV records for named ports", () => {
     expect(records("_http._tcp.web.shop.svc.cluster.local")).toEqual([
       "SRV 0 100 80 web.shop.svc.cluster.local",
     ]);
@@ -107,7 +107,7 @@ describe("ClusterZone", () => {
     expect(records("_http._udp.web.shop.svc.cluster.local")).toBeUndefined();
   });
 
-  it("gives all ports of a service or endpoint where port and protocol are not named", () => {
+  it("returns all ports of a service or endpoint if the query names no port", () => {
     const ports = (name: string) =>
       records(`${name}.shop.svc.cluster.local`)?.filter((record) => !isAddress(record));
     expect(ports("web")).toEqual([
@@ -122,7 +122,7 @@ describe("ClusterZone", () => {
     expect(ports("outside")).toEqual(["CNAME api.example.com"]);
   });
 
-  it("gives the names of addresses: of services, and of pods behind headless ones", () => {
+  it("returns PTR records for services, and for pods of headless services", () => {
     expect(records("10.0.96.10.in-addr.arpa")).toEqual(["PTR web.shop.svc.cluster.local"]);
     expect(records(reverseName("fd00::a") ?? "")).toEqual(["PTR web.shop.svc.cluster.local"]);
     expect(records("1.0.64.127.in-addr.arpa")).toEqual(["PTR db-0.db.shop.svc.cluster.local"]);
@@ -130,18 +130,18 @@ describe("ClusterZone", () => {
     expect(records("3.0.64.127.in-addr.arpa")).toBeUndefined();
   });
 
-  it("gives another name for an external one", () => {
+  it("returns a CNAME for an ExternalName service", () => {
     expect(records("outside.shop.svc.cluster.local")).toEqual(["CNAME api.example.com"]);
   });
 
-  it("gives the address that a pod's name spells, where there is such a pod", () => {
+  it("resolves a pod's dashed IP name only if such a pod exists", () => {
     expect(records("127-64-0-1.shop.pod.cluster.local")).toEqual(["A 127.64.0.1"]);
     expect(records("fd00--1.shop.pod.cluster.local")).toEqual(["AAAA fd00::1"]);
     expect(records("127-64-0-7.shop.pod.cluster.local")).toBeUndefined();
     expect(records("web.shop.pod.cluster.local")).toBeUndefined();
   });
 
-  it("tells names that have others below them from names that are not there", () => {
+  it("distinguishes empty non-terminal names from names that do not exist", () => {
     const isThere = (name: string): boolean => records(`${name}.cluster.local`) !== undefined;
     const parents = ["svc", "pod", "shop.svc", "shop.pod", "_tcp.web.shop.svc"];
     expect(parents.filter(isThere)).toEqual(parents);
@@ -158,14 +158,14 @@ describe("ClusterZone", () => {
     expect(records("example.com")).toBeUndefined();
   });
 
-  it("knows which names are nobody else's", () => {
+  it("knows the zones for which it is authoritative", () => {
     expect(zone.zoneOf("x.cluster.local")).toBe("cluster.local");
     expect(zone.zoneOf("xcluster.local")).toBeUndefined();
     expect(zone.zoneOf("7.0.64.127.in-addr.arpa")).toBe("127.in-addr.arpa");
     expect(zone.zoneOf("7.0.96.10.in-addr.arpa")).toBeUndefined();
   });
 
-  it("says its own version and authority", () => {
+  it("serves its dns-version and SOA records", () => {
     expect(records("dns-version.cluster.local")).toEqual(['TXT ["1.1.0"]']);
     expect(zone.recordsOf("cluster.local")).toEqual([zone.authority("cluster.local")]);
   });

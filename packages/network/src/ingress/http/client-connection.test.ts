@@ -57,20 +57,24 @@ it.each([
   ["the same length twice", `${POST}Content-Length: 3\r\nContent-Length: 3\r\n\r\nabc`, 400],
   ["a list of lengths", `${POST}Content-Length: 3, 3\r\n\r\nabc`, 400],
   ["a signed length", `${POST}Content-Length: +3\r\n\r\nabc`, 400],
-  ["chunks twice", `${POST}${"Transfer-Encoding: chunked\r\n".repeat(2)}\r\n0\r\n\r\n`, 400],
+  [
+    "chunked encoding twice",
+    `${POST}${"Transfer-Encoding: chunked\r\n".repeat(2)}\r\n0\r\n\r\n`,
+    400,
+  ],
   ["an encoding with odd spaces", `${POST}Transfer-Encoding: \xa0chunked\r\n\r\n0\r\n\r\n`, 501],
   ["chunks in HTTP/1.0", `POST / HTTP/1.0\r\n${HOST}Transfer-Encoding: chunked\r\n\r\n`, 400],
-  ["a line feed alone", `GET / HTTP/1.1\nHost: a\n\n`, 400],
-  ["a line feed alone in the middle", `GET / HTTP/1.1\r\nA: b\nHost: a\r\n\r\n`, 400],
-  ["a carriage return alone", `GET / HTTP/1.1\r\nA: b\rC: d\r\n${HOST}\r\n`, 400],
+  ["a bare line feed", `GET / HTTP/1.1\nHost: a\n\n`, 400],
+  ["a bare line feed in the middle", `GET / HTTP/1.1\r\nA: b\nHost: a\r\n\r\n`, 400],
+  ["a bare carriage return", `GET / HTTP/1.1\r\nA: b\rC: d\r\n${HOST}\r\n`, 400],
   ["a space before a colon", `${POST}Content-Length : 3\r\n\r\nabc`, 400],
   ["a folded line", `${POST}A: b\r\n c\r\n\r\n`, 400],
   ["a zero byte", `${POST}A: \0\r\n\r\n`, 400],
   ["two hosts", `GET / HTTP/1.1\r\n${HOST}${HOST}\r\n`, 400],
   ["a space in its path", `GET /a b HTTP/1.1\r\n${HOST}\r\n`, 400],
-  ["another version", `GET / HTTP/2.0\r\n${HOST}\r\n`, 400],
-  ["too long a head", `GET / HTTP/1.1\r\nA: ${"b".repeat(40_000)}`, 431],
-])("a request with %s is refused, and nothing after it is read", async (_name, text, status) => {
+  ["an unsupported version", `GET / HTTP/2.0\r\n${HOST}\r\n`, 400],
+  ["an oversized header", `GET / HTTP/1.1\r\nA: ${"b".repeat(40_000)}`, 431],
+])("a request with %s is rejected, and nothing after it is read", async (_name, text, status) => {
   for (const size of [text.length + GET.length, 1_000, ...(text.length < 1_000 ? [1] : [])]) {
     const { client, requests } = await open();
     const all = text + GET;
@@ -82,11 +86,11 @@ it.each([
 });
 
 it.each([
-  ["a size that is no number", "x\r\n"],
-  ["a line feed alone", "1\na\r\n0\r\n\r\n"],
-  ["more than its size", "1\r\nab\r\n0\r\n\r\n"],
+  ["a non-numeric size", "x\r\n"],
+  ["a bare line feed", "1\na\r\n0\r\n\r\n"],
+  ["more data than its size", "1\r\nab\r\n0\r\n\r\n"],
   ["an invalid trailer field", "0\r\nA : b\r\n\r\n"],
-])("a chunk with %s ends the request and its connection", async (_name, chunk) => {
+])("a chunk with %s aborts the request and closes the connection", async (_name, chunk) => {
   const { client, requests } = await open();
   client.send(`${POST}Transfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n`);
   client.send(chunk + GET);
@@ -96,7 +100,7 @@ it.each([
   await expect(bodyOf(requests[0] as Exchange)).rejects.toThrow(/message|header field/);
 });
 
-it("pipelined requests are answered one after the other, in their order", async () => {
+it("pipelined requests are answered in order", async () => {
   const { client, requests } = await open();
   client.send(`\r\n${GET}${GET.replace("/a", "/b")}`);
   expect(requests.map(({ target }) => target)).toEqual(["/a"]);
@@ -108,7 +112,7 @@ it("pipelined requests are answered one after the other, in their order", async 
   expect(responsesIn(client.received, []).map(({ body }) => body)).toEqual(["1", "2"]);
 });
 
-it("responses without a body have none, whatever comes with them", async () => {
+it("HEAD, 204 and 304 responses are sent without a body", async () => {
   const { client } = await open((exchange) => {
     const status = Number(exchange.target.slice(1));
     exchange.respond(answer(Buffer.from("hello"), { status, length: 5 }));
@@ -127,7 +131,7 @@ it("responses without a body have none, whatever comes with them", async () => {
   ]);
 });
 
-it("a client of HTTP/1.0 gets no chunks, but the end of the connection", async () => {
+it("an HTTP/1.0 client gets a close-delimited body instead of chunks", async () => {
   const { client } = await open((exchange) =>
     exchange.respond(answer(Readable.from([Buffer.from("a")]))),
   );
@@ -137,7 +141,7 @@ it("a client of HTTP/1.0 gets no chunks, but the end of the connection", async (
   expect(client.writableEnded).toBe(true);
 });
 
-it("a client that waits for 100 gets it when its body is wanted, and else no wrong hope", async () => {
+it("100 Continue is sent only when the handler reads the body", async () => {
   const head = `${POST}Content-Length: 3\r\nExpect: 100-continue\r\n\r\n`;
   const wanted = await open(async (exchange) =>
     exchange.respond(answer(Buffer.from(await bodyOf(exchange)))),
@@ -154,7 +158,7 @@ it("a client that waits for 100 gets it when its body is wanted, and else no wro
   expect(refused.client.received).toMatch(/^HTTP\/1.1 404 [^]*connection: close/);
 });
 
-it("trailers come through in both directions", async () => {
+it("trailers are forwarded in both directions", async () => {
   const { client, requests } = await open(async (exchange) => {
     const body = Readable.from([Buffer.from(await bodyOf(exchange))]);
     exchange.respond(answer(body, { trailers: exchange.trailers }));
@@ -166,7 +170,7 @@ it("trailers come through in both directions", async () => {
   expect(responsesIn(client.received, [])).toMatchObject([{ body: "a", trailers: "X-Sum: 1\r\n" }]);
 });
 
-it("a response that is shorter or longer than its length breaks the connection", async () => {
+it("a response that does not match its Content-Length closes the connection", async () => {
   for (const length of [2, 4]) {
     const { client, requests } = await open();
     client.send(GET);
@@ -179,7 +183,7 @@ it("a response that is shorter or longer than its length breaks the connection",
   }
 });
 
-it("a client that reads slowly gets the whole response, and no faster than it reads", async () => {
+it("a slow client gets the whole response, with backpressure", async () => {
   const { client, requests } = await open();
   client.send(GET);
   let taken = 0;
@@ -195,7 +199,7 @@ it("a client that reads slowly gets the whole response, and no faster than it re
   await expect.poll(() => responsesIn(client.received, [])[0]?.body.length).toBe(100 * part.length);
 });
 
-it("a client that leaves ends its request; one that only stops to send gets its answer", async () => {
+it("a disconnect aborts the request, but a half-closed client gets its response", async () => {
   const left = await open();
   left.client.send(`${POST}Content-Length: 9\r\n\r\nabc`);
   const ended: boolean[] = [];
@@ -216,7 +220,7 @@ it("a client that leaves ends its request; one that only stops to send gets its 
   expect(client.writableEnded).toBe(true);
 });
 
-it("silent clients are cut: after half a head, between requests, and when they have left", async () => {
+it("clients time out after a partial header, between requests, and after a half-close", async () => {
   const half = await open();
   half.client.send("GET / HTTP/1.1\r\n");
   for (let i = 0; i < 40; i++) {
@@ -265,7 +269,7 @@ function randomRequest(random: Random, target: string): Sent {
   return { method, body, text };
 }
 
-it("requests are the same wherever their bytes are cut (300 seeds)", async () => {
+it("requests parse the same however their bytes are split (300 seeds)", async () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = seededRandom(seed);
     const { client } = await open(async (exchange) => {

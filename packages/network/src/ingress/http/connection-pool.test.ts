@@ -78,13 +78,13 @@ it.each([
   ["a length", "HTTP/1.1 200 OK\r\nX-A:  b \r\nContent-Length: 5\r\n\r\nhello", 200, "hello"],
   ["chunks", `${CHUNKED}2;x=y\r\nhe\r\n3\r\nllo\r\n0\r\nX-Last: 1\r\n\r\n`, 200, "hello"],
   [
-    "another answer before it",
+    "an interim response before it",
     "HTTP/1.1 103 Hints\r\nLink: x\r\n\r\nHTTP/1.1 204 \r\n\r\n",
     204,
     "",
   ],
 ])(
-  "an answer with %s is read whole or byte by byte, on one connection",
+  "a response with %s is parsed whole or byte by byte, on one connection",
   async (_, text, status, body) => {
     for (const pieces of [[text], text.split("")]) {
       const { ask, opened } = await open(pieces);
@@ -95,7 +95,7 @@ it.each([
   },
 );
 
-it("trailers and fields come as they were written", async () => {
+it("trailers and header fields arrive unchanged", async () => {
   const head = "HTTP/1.1 200 OK\r\nX-A:  b\r\nTransfer-Encoding: chunked\r\n\r\n";
   const { ask } = await open([`${head}0\r\nX-Last: 1\r\nX-Last: 2\r\n\r\n`]);
   expect(await ask()).toMatchObject({
@@ -104,18 +104,18 @@ it("trailers and fields come as they were written", async () => {
   });
 });
 
-it("an answer without a length ends with its connection", async () => {
+it("a response without a length ends when its connection closes", async () => {
   const { ask, opened } = await open(["HTTP/1.1 200 OK\r\n\r\nhel", "lo"], { ends: true });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["hello", "hello", 2]);
 });
 
-it("a repeated request gets a new connection", async () => {
+it("a retried request gets a new connection", async () => {
   const answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
   const { ask, opened } = await open([answer], { isRepeated: true });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["ok", "ok", 2]);
 });
 
-it("what follows an answer unasked is no answer to the next request", async () => {
+it("extra bytes after a response are not used as the next response", async () => {
   const answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
   const { ask, opened } = await open([`${answer}HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nbad`]);
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["ok", "ok", 2]);
@@ -123,24 +123,27 @@ it("what follows an answer unasked is no answer to the next request", async () =
 
 it.each([
   [
-    "a length beside chunks",
+    "both a length and chunks",
     "HTTP/1.1 200 OK\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n",
   ],
   ["two lengths", "HTTP/1.1 200 OK\r\nContent-Length: 3\r\nContent-Length: 4\r\n\r\n"],
-  ["an encoding that would be lost", "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip, chunked\r\n\r\n"],
+  [
+    "an unsupported transfer encoding",
+    "HTTP/1.1 200 OK\r\nTransfer-Encoding: gzip, chunked\r\n\r\n",
+  ],
   ["a folded line", "HTTP/1.1 200 OK\r\nA: b\r\n c: d\r\n\r\n"],
   ["a space before a colon", "HTTP/1.1 200 OK\r\nContent-Length : 0\r\n\r\n"],
-  ["a protocol that nobody wanted", "HTTP/1.1 101 Switching\r\n\r\n"],
-  ["too long a head", `HTTP/1.1 200 OK\r\nA: ${"b".repeat(70_000)}`],
-  ["a chunk longer than it says", `${CHUNKED}2\r\nhello\r\n0\r\n\r\n`],
+  ["an unrequested protocol upgrade", "HTTP/1.1 101 Switching\r\n\r\n"],
+  ["an oversized header", `HTTP/1.1 200 OK\r\nA: ${"b".repeat(70_000)}`],
+  ["a chunk longer than its size", `${CHUNKED}2\r\nhello\r\n0\r\n\r\n`],
   ["a chunk without a size", `${CHUNKED}-1\r\n\r\n0\r\n\r\n`],
-  ["less than its length", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello"],
-])("an answer with %s is an error", async (_name, text) => {
+  ["a truncated body", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nhello"],
+])("a response with %s is an error", async (_name, text) => {
   const { ask } = await open([text], { ends: true });
   await expect(ask()).rejects.toThrow(/answer|response|closed|protocol/);
 });
 
-it("an answer to HEAD has no body, whatever length it names", async () => {
+it("a response to HEAD has no body, regardless of Content-Length", async () => {
   const head = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n";
   const { ask, opened } = await open([head], { method: "HEAD" });
   expect([(await ask()).text, (await ask()).text, opened()]).toEqual(["", "", 1]);
@@ -176,7 +179,7 @@ async function openRecorder(pieces: (received: string) => string) {
 
 const OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
 
-it("a request that cannot be repeated gets a new connection, which others use afterwards", async () => {
+it("a request that cannot be retried gets a new connection, which is then pooled", async () => {
   const { ask, received } = await openRecorder((text) =>
     text.endsWith("0\r\nA: b\r\n\r\n") || text.endsWith("abc") || /GET .*\r\n\r\n$/s.test(text)
       ? OK
@@ -194,14 +197,14 @@ it("a request that cannot be repeated gets a new connection, which others use af
   expect(received[1]).toBe("POST / HTTP/1.1\r\nhost: x\r\ncontent-length: 3\r\n\r\nabc");
 });
 
-it("a connection whose server answers before the end of a request is not used again", async () => {
+it("a connection is not reused if the server responds before the request ends", async () => {
   const { ask, received } = await openRecorder((text) => (text.includes("\r\n\r\n") ? OK : ""));
   await ask({ body: new PassThrough(), length: 9 });
   await ask({ method: "GET" });
   expect(received).toHaveLength(2);
 });
 
-it("a request does not get a connection that was closed because it was idle", async () => {
+it("a request does not get an idle connection that was closed", async () => {
   const { ask, opened } = await open(["HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"]);
   await ask();
   clock.advance(5_000);

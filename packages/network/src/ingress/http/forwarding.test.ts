@@ -59,7 +59,7 @@ describe("an ingress", () => {
     return (await socket.setEncoding("latin1").toArray()).join("");
   }
 
-  it("an endpoint that refuses is passed over, for requests with bodies too", async () => {
+  it("skips an endpoint that refuses connections, even for requests with a body", async () => {
     await open([await closedPort(), await cluster.listen(saying("here"))]);
     for (const method of ["GET", "POST", "GET", "POST"]) {
       const body = method === "POST" ? "a=1" : "";
@@ -70,7 +70,7 @@ describe("an ingress", () => {
     }
   });
 
-  it("a request is sent again when a kept connection was closed under it", async () => {
+  it("retries a request when its keep-alive connection was closed", async () => {
     let requests = 0;
     const server = createServer((request, response) => {
       // The second request on a connection finds it closed.
@@ -83,7 +83,7 @@ describe("an ingress", () => {
     expect(requests).toBeGreaterThan(2);
   });
 
-  it("no request fails while pods close kept connections, and one of them ends", async () => {
+  it("fails no request while pods close keep-alive connections and one terminates", async () => {
     let answers = 0;
     const pods = Array.from({ length: 3 }, () =>
       createServer((request, response) => {
@@ -111,7 +111,7 @@ describe("an ingress", () => {
     expect(faults).toEqual([]);
   });
 
-  it("a changed route leads to its new service", async () => {
+  it("sends requests to the new service after a route changes", async () => {
     await open([await cluster.listen(saying("old"))]);
     await cluster.serve("other", [await cluster.listen(saying("new"))]);
     expect((await cluster.get(URL_OF_WEB)).text).toBe("old");
@@ -123,7 +123,7 @@ describe("an ingress", () => {
     await cluster.until(URL_OF_WEB, ({ text }) => text === "new");
   });
 
-  it("endpoints that end are asked only where no other is left", async () => {
+  it("uses terminating endpoints only if no other endpoint is left", async () => {
     const ending = { ready: false, serving: true, terminating: true };
     const old = { port: await cluster.listen(saying("old")), conditions: ending };
     await open([old]);
@@ -134,7 +134,7 @@ describe("an ingress", () => {
     expect(answer.text).toBe("new");
   });
 
-  it("a service without pods is 503, and one that speaks no HTTP 502", async () => {
+  it("returns 503 for a service without pods, and 502 if it does not speak HTTP", async () => {
     await open([]);
     expect((await cluster.get(URL_OF_WEB)).status).toBe(503);
     const noise = await cluster.listen(createTcpServer((socket) => void socket.end("noise\n")));
@@ -144,7 +144,7 @@ describe("an ingress", () => {
     expect(status).toBe(502);
   });
 
-  it("an answer without a server says what is missing, and no inner address", async () => {
+  it("says what is missing in error responses, and hides internal addresses", async () => {
     const port = await closedPort();
     const silent = createTcpServer((socket) => void socket.once("data", () => socket.destroy()));
     await cluster.serve("refusing", [port]);
@@ -163,7 +163,7 @@ describe("an ingress", () => {
     }
   });
 
-  it("a client that ends its side when it has asked gets its answer", async () => {
+  it("responds to a client that half-closes after its request", async () => {
     const server = createServer((_request, response) => {
       response.write("first ");
       setImmediate(() => response.end("last"));
@@ -179,7 +179,7 @@ describe("an ingress", () => {
     expect(answer).toMatch(/^HTTP\/1.1 200 [^]*first [^]*last/);
   });
 
-  it("a WebSocket goes through, and ends with either side", async () => {
+  it("proxies a WebSocket until either side closes it", async () => {
     const server = saying("here");
     const sockets = new WebSocketServer({ server });
     sockets.on("connection", (socket, { url }) => {
@@ -198,7 +198,7 @@ describe("an ingress", () => {
     await once(client, "close");
   });
 
-  it("HTTP/2 goes through to servers that speak it, with trailers, as gRPC wants them", async () => {
+  it("proxies HTTP/2 with trailers to HTTP/2 backends, as gRPC requires", async () => {
     const server = createHttp2Server();
     server.on("stream", (stream, headers) => {
       stream.respond(
@@ -234,7 +234,7 @@ describe("an ingress", () => {
     session.close();
   });
 
-  it("a service that speaks TLS is asked by it, and an external name where it leads", async () => {
+  it("proxies to TLS backends and to ExternalName services", async () => {
     const server = createTlsServer(selfSignedPair({ clock: new VirtualClock(Date.now()) }));
     server.on("request", async (request: IncomingMessage, response: ServerResponse) => {
       const { servername } = request.socket as TLSSocket;
@@ -257,7 +257,7 @@ describe("an ingress", () => {
     expect(text).toBe("outside");
   });
 
-  it("an answer streams as it is written, and its server hears that the client has left", async () => {
+  it("streams a response, and tells the backend when the client disconnects", async () => {
     const seen = new EventEmitter();
     const left = once(seen, "left");
     const server = createServer((_request, response) => {
@@ -285,7 +285,7 @@ describe("an ingress", () => {
     await left;
   });
 
-  it("HTTPS shows the secret's certificate by name, and a new one without ending connections", async () => {
+  it("selects the certificate by SNI, and reloads it without closing connections", async () => {
     const clock = new VirtualClock(Date.now());
     const [first, second] = [selfSignedPair({ clock }), selfSignedPair({ clock })];
     const data = ({ cert, key }: typeof first) => ({
@@ -333,7 +333,7 @@ describe("an ingress", () => {
 
   it.each([
     [
-      "a length beside a transfer encoding",
+      "both a length and a transfer encoding",
       "POST / HTTP/1.1\r\nHost: web.localhost\r\nContent-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
       400,
     ],
@@ -348,12 +348,12 @@ describe("an ingress", () => {
       400,
     ],
     [
-      "an encoding that would be lost",
+      "an unsupported transfer encoding",
       "POST / HTTP/1.1\r\nHost: web.localhost\r\nTransfer-Encoding: gzip, chunked\r\nConnection: close\r\n\r\n0\r\n\r\n",
       501,
     ],
     ["a space before a colon", "GET / HTTP/1.1\r\nHost : web.localhost\r\n\r\n", 400],
-    ["a host that is markup", "GET / HTTP/1.1\r\nHost: <b>x</b>\r\nConnection: close\r\n\r\n", 400],
+    ["HTML in its host", "GET / HTTP/1.1\r\nHost: <b>x</b>\r\nConnection: close\r\n\r\n", 400],
   ])("a request with %s is refused", async (_name, text, status) => {
     let asked = 0;
     await open([
@@ -366,7 +366,7 @@ describe("an ingress", () => {
     expect(asked).toBe(before);
   });
 
-  it("what belongs to one connection, and what clients claim to be, stays behind", async () => {
+  it("strips hop-by-hop headers and spoofed forwarding headers", async () => {
     const server = createServer(
       (request, response) => void response.end(JSON.stringify(request.headers)),
     );
@@ -386,7 +386,7 @@ describe("an ingress", () => {
     expect(text).not.toContain("192.0.2.1");
   });
 
-  it("a request with a body that wants another protocol is a request as any other", async () => {
+  it("treats an Upgrade request with a body as an ordinary request", async () => {
     const server = createServer(async (request, response) => {
       const body = (await request.setEncoding("utf8").toArray()).join("");
       response.end(`${body} ${request.headers.upgrade}`);

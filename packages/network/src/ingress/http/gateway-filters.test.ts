@@ -35,7 +35,7 @@ const isRouted = ({ status }: TestAnswer) => status !== 404 && status !== 503;
 
 const header = (name: string, value: string) => ({ set: [{ name, value }] });
 
-it("a backend has filters of its own, and another service gets a copy with its body", async () => {
+it("applies per-backend filters, and mirrors a request with its body", async () => {
   const echo = createServer(async (request, response) => {
     const body = (await request.setEncoding("utf8").toArray()).join("");
     const { host, "x-rule": rule, "x-backend": backend } = request.headers;
@@ -85,7 +85,7 @@ it("a backend has filters of its own, and another service gets a copy with its b
   await expect.poll(() => copies).toContain("POST a=1");
 });
 
-it("a request that takes longer than its route gives it is 504, whichever limit it is", async () => {
+it("returns 504 when either timeout of a route is exceeded", async () => {
   const silent = createServer(() => {});
   await cluster.serve("web", [await cluster.listen(silent)]);
   const backendRefs = [{ name: "web", port: 80 }];

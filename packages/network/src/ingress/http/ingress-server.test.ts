@@ -43,7 +43,7 @@ async function ask(): Promise<string | undefined> {
 }
 
 describe("IngressServer", () => {
-  it("moveConnections() ends connections with their next response", async () => {
+  it("moveConnections() closes connections after their next response", async () => {
     expect(await ask()).toBe("keep-alive");
     server.moveConnections(1);
     expect(await ask()).toBe("close");

@@ -40,7 +40,7 @@ describe("protected routes", () => {
     return (await cluster.get(`http://${at}/`, { path, localAddress, headers })).status;
   };
 
-  it("close a path in all its spellings, and no other", async () => {
+  it("block every spelling of a path, and no other path", async () => {
     for (const path of [
       "/admin",
       "/admin/a",
@@ -87,7 +87,7 @@ describe("protected routes", () => {
       .toEqual(["guard-0 IngressClosed", "guard-1 IngressClosed", "guard-5 AnnotationsIgnored"]);
   });
 
-  it("refuse the requests of a gateway's rule with another controller's filter", async () => {
+  it("reject requests for a gateway rule with another controller's filter", async () => {
     const metadata = { namespace, name: "edge" };
     const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
     await cluster.client.create(GATEWAYS, {
@@ -107,7 +107,7 @@ describe("protected routes", () => {
     expect(text).toContain("a filter that the gateway cannot apply");
   });
 
-  it("lead to no ExternalName service once its namespace enforces Pod Security", async () => {
+  it("block an ExternalName service once its namespace enforces Pod Security", async () => {
     await cluster.client.create(SERVICES, {
       metadata: { namespace, name: "local" },
       spec: { type: "ExternalName", externalName: "localhost" },

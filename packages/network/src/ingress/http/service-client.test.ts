@@ -49,14 +49,14 @@ function askAfterRefusal() {
   return { clock, cancellation, results, answer, attempts: () => attempts };
 }
 
-it("ServiceClient.ask() tries the only endpoint again after a pause", () => {
+it("ServiceClient.ask() retries the only endpoint after a delay", () => {
   const { clock, results, answer } = askAfterRefusal();
   expect(results).toEqual([]);
   clock.advance(100);
   expect(results).toEqual([answer]);
 });
 
-it("ServiceClient.ask() sends nothing when the client leaves during the pause", () => {
+it("ServiceClient.ask() sends nothing if the client disconnects during the delay", () => {
   const { clock, cancellation, results, attempts } = askAfterRefusal();
   cancellation.cancel();
   clock.advance(100);

@@ -11,7 +11,7 @@ it.each([";a", " ; a = b;c", ';a="b;\\"c"'])("accepts the chunk extension %s", (
 });
 
 it.each([';a="b', ';a="b\\"', ";", ";a b", ";a="])(
-  "refuses the chunk extension %s",
+  "rejects the chunk extension %s",
   (extension) => {
     expect(() => readChunks(extension)).toThrow("invalid extension");
   },
@@ -26,7 +26,7 @@ it.each([
   expect(isConnectionKept(value, isHttp10)).toBe(isKept);
 });
 
-it("accepts a head at the limit whose end arrives in two parts", () => {
+it("accepts a header at the size limit whose end arrives in two parts", () => {
   const reader = new HeadReader(4);
   expect(reader.read(Buffer.from("head\r\n\r"))).toBeUndefined();
   expect(reader.read(Buffer.from("\n"))).toBe("head\r\n");

@@ -16,7 +16,7 @@ it.each<[string, Entry, Partial<RedirectAction>, string]>([
   ["web.test:8", "http", { scheme: "https" }, "https://web.test/x?y"],
   ["web.test:8", "http", {}, "http://web.test:8/x?y"],
   ["web.test:443", "http", {}, "http://web.test:443/x?y"],
-])("%s by %s with %o is sent to %s", (authority, entry, action, expected) => {
+])("redirects %s over %s with %o to %s", (authority, entry, action, expected) => {
   const request = {
     entry,
     authority,

@@ -37,7 +37,7 @@ function faultsOf(objects: Partial<GatewayObjects>) {
 }
 
 describe("planGateways()", () => {
-  it("leads hosts that listener and route have in common", () => {
+  it("routes the hostnames that match both listener and route", () => {
     const spec = { hostnames: ["*.example.com", "other.org"], rules: [toWeb] };
     const listeners = [{ ...listener, hostname: "a.b.example.com" }];
     const { routes, listeners: planned } = plan({
@@ -50,7 +50,7 @@ describe("planGateways()", () => {
     expect(planned.get("a/edge")).toMatchObject([{ name: "http", attachedRoutes: 1 }]);
   });
 
-  it("asks for header, query and method before it takes a plainer match", () => {
+  it("prefers header, query and method matches to less specific ones", () => {
     const match = (name: string, more: object) => ({
       matches: [{ path: { type: "PathPrefix", value: "/" }, ...more }],
       filters: [{ type: "RequestRedirect", requestRedirect: { hostname: name } }],
@@ -82,28 +82,28 @@ describe("planGateways()", () => {
   });
 
   it.each([
-    ["a namespace that is not let in", {}, "b", "NotAllowedByListeners"],
+    ["a namespace that is not allowed", {}, "b", "NotAllowedByListeners"],
     ["a host that no listener has", { hostnames: ["x.org"] }, "a", "NoMatchingListenerHostname"],
     [
-      "a listener that is not there",
+      "an unknown listener",
       { parentRefs: [{ name: "edge", sectionName: "tls" }] },
       "a",
       "NoMatchingParent",
     ],
     [
-      "a timeout that is no duration",
+      "an invalid timeout",
       { rules: [{ timeouts: { request: "1 second" } }] },
       "a",
       "UnsupportedValue",
     ],
     [
-      "a pattern that is none",
+      "an invalid regular expression",
       { rules: [{ matches: [{ path: { type: "RegularExpression", value: "/(" } }] }] },
       "a",
       "UnsupportedValue",
     ],
     [
-      "a filter of another controller's",
+      "another controller's filter",
       {
         rules: [
           {
@@ -117,7 +117,7 @@ describe("planGateways()", () => {
       "UnsupportedValue",
     ],
     [
-      "a header that would end its line",
+      "a line break in a header",
       {
         rules: [
           {
@@ -134,7 +134,7 @@ describe("planGateways()", () => {
       "UnsupportedValue",
     ],
     [
-      "a rewrite beside a redirect",
+      "both a rewrite and a redirect",
       {
         rules: [
           {
@@ -148,14 +148,14 @@ describe("planGateways()", () => {
       "a",
       "IncompatibleFilters",
     ],
-  ])("says of %s why it is not attached", (_name, spec, namespace, reason) => {
+  ])("reports why a route with %s is not attached", (_name, spec, namespace, reason) => {
     const listeners = [{ ...listener, hostname: "*.example.com" }];
     const objects = { gateways: [gateway({ listeners })], routes: [route(spec, namespace)] };
     expect(faultsOf(objects)[0]).toBe(reason);
     expect(plan(objects).routes.filter(({ action }) => action.type !== "refuse")).toEqual([]);
   });
 
-  it("lets a route refer to another namespace's service only if that grants it", () => {
+  it("allows a backend in another namespace only with a ReferenceGrant", () => {
     const rules = [{ backendRefs: [{ name: "web", namespace: "b", port: 80 }] }];
     const grant = {
       metadata: { namespace: "b", name: "routes" },
@@ -180,7 +180,7 @@ describe("planGateways()", () => {
     ["InvalidKind", { type: "ExternalName", externalName: "x.org" }],
     ["UnsupportedProtocol", { ports: [{ port: 80, appProtocol: "redis" }] }],
     [undefined, { ports: [{ port: 80, appProtocol: "https" }] }],
-  ])("says %s of a backend's service with %o", (reason, spec) => {
+  ])("reports the reason %s for a backend service with %o", (reason, spec) => {
     const serviceOf = () => ({ metadata: { name: "web" }, spec });
     expect(faultsOf({ routes: [route({ rules: [toWeb] })], serviceOf })).toEqual([
       undefined,
@@ -188,7 +188,7 @@ describe("planGateways()", () => {
     ]);
   });
 
-  it("takes requests whose path, header and query a pattern takes as a whole", () => {
+  it("matches regular expressions against the whole path, header or query value", () => {
     const type = "RegularExpression";
     const matches = [
       {
@@ -215,7 +215,7 @@ describe("planGateways()", () => {
     ]).toEqual([true, false, false, false, false, false]);
   });
 
-  it("opens HTTP at 80 and, with a certificate, HTTPS at 443, and says so of other listeners", () => {
+  it("accepts HTTP on 80 and HTTPS with a certificate on 443, and reports other listeners", () => {
     const tls = (name: string) => ({ certificateRefs: [{ name }] });
     const listeners = [
       listener,

@@ -65,7 +65,7 @@ describe("RouteTable", () => {
     ["/admin Prefix", "/public/../admin/x", true],
     ["/admin Prefix", "/%61dmin", true],
     ["/public Prefix", "/public/%2e%2E/admin", false],
-  ])("%s takes %s: %s", (rule, path, isTaken) => {
+  ])("%s matches %s: %s", (rule, path, isTaken) => {
     const table = new RouteTable(routesOf("web", rules(rule)));
     expect(table.find(request(`any${path}`)) !== undefined).toBe(isTaken);
   });
@@ -78,7 +78,7 @@ describe("RouteTable", () => {
     ["other.example.com/a", "*.example.com/ Prefix"],
     ["two.labels.example.com/a", "/ Prefix"],
     ["example.com/a", "/ Prefix"],
-  ])("%s goes to the most exact rule", (url, expected) => {
+  ])("routes %s to the most specific rule", (url, expected) => {
     const spec = rules(
       "/ Prefix",
       "*.example.com/ Prefix",
@@ -89,7 +89,7 @@ describe("RouteTable", () => {
     expect(serviceOf(new RouteTable(routesOf("web", spec)).find(request(url)))).toBe(expected);
   });
 
-  it("prefers the older of two ingresses that say the same", () => {
+  it("prefers the older of two conflicting ingresses", () => {
     const older = routesOf(
       "b",
       { rules: [{ http: { paths: [{ path: "/", pathType: "Prefix", backend: to("old") }] } }] },
@@ -99,7 +99,7 @@ describe("RouteTable", () => {
     expect(serviceOf(new RouteTable([...newer, ...older]).find(request("x/")))).toBe("old");
   });
 
-  it("asks default backends last, whatever object they are of", () => {
+  it("tries default backends last, regardless of their ingress", () => {
     const table = new RouteTable([
       ...routesOf("a", { defaultBackend: to("rest") }, "2020-01-01T00:00:00Z"),
       ...routesOf("b", rules("/ Prefix", "web/a Exact")),

@@ -3,7 +3,7 @@ import { ON_DEMAND } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { serviceEndpoints } from "./service-endpoints.js";
 
-it("serviceEndpoints() are the ready pods, or the address of an on-demand service", () => {
+it("serviceEndpoints() returns the ready pods, or the address of an on-demand service", () => {
   const slice: EndpointSlice = {
     metadata: {},
     addressType: "IPv4",

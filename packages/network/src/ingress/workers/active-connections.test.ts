@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ActiveConnections } from "./active-connections.js";
 
-it("ActiveConnections selects a share of the connections that have requests, each at most once", () => {
+it("ActiveConnections selects a fraction of the active connections, each at most once", () => {
   const active = new ActiveConnections();
   const connections = Array.from({ length: 8 }, () => ({ interval: 0 }));
   const selected = () => connections.filter((one) => active.see(one)).length;

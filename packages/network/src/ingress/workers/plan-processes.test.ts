@@ -39,21 +39,21 @@ describe("planProcesses()", () => {
     expect(firstChange([load(1, 2)])).toEqual([2, 1]);
   });
 
-  it("begins again after a quiet second", () => {
+  it("resets the busy time after an idle second", () => {
     const around = { elapsedMs: 1_000, processesMax: 2 };
     const { history } = planProcesses(NO_HISTORY, [load(1)], around);
     expect(history.busyMs).toBe(1_000);
     expect(planProcesses(history, [load(0.1)], around)).toEqual({ change: 0, history: NO_HISTORY });
   });
 
-  it("removes a process after three minutes in which the others have little to do", () => {
+  it("removes a process after three minutes of low load", () => {
     expect(firstChange([load(0.1), load(0.1)])).toEqual([180, -1]);
     expect(firstChange([load(0.2), load(0.2)])).toEqual([]);
     expect(firstChange([load(0.2), load(0.2), load(0.1)])).toEqual([180, -1]);
     expect(firstChange([load(0)])).toEqual([]);
   });
 
-  it("removes a process although there are short peaks", () => {
+  it("removes a process despite short load peaks", () => {
     const around = { elapsedMs: 1_000, processesMax: 2 };
     const quiet = planProcesses({ busyMs: 0, quietMs: 60_000 }, [load(0), load(0)], around);
     expect(quiet.history.quietMs).toBe(61_000);
@@ -63,12 +63,12 @@ describe("planProcesses()", () => {
 });
 
 describe("sharesToMove()", () => {
-  it("takes connections from a busy process until all are equally busy", () => {
+  it("moves connections from a busy process until the load is balanced", () => {
     expect(sharesToMove([load(1), load(0)])).toEqual([0.5, 0]);
     expect(sharesToMove([load(1), load(1), load(0.25)])).toEqual([0.25, 0.25, 0]);
   });
 
-  it("divides the active connections equally between processes without free time", () => {
+  it("divides the active connections equally between saturated processes", () => {
     expect(sharesToMove([load(1, 30), load(0.97, 10)])).toEqual([1 / 3, 0]);
     expect(sharesToMove([load(1, 17), load(1, 15)])).toEqual([0, 0]);
     expect(sharesToMove([load(1, 0), load(1, 0)])).toEqual([0, 0]);

@@ -23,7 +23,7 @@ function tell(plan: TrafficPlan, now: World, before?: World): void {
 }
 
 describe("evaluatePolicies()", () => {
-  it("says what the words of the specification say, after any change", () => {
+  it("agrees with the specification after any change", () => {
     fc.assert(
       fc.property(world, world, (before, now) => {
         const plan = new TrafficPlan();
@@ -41,7 +41,7 @@ describe("evaluatePolicies()", () => {
     );
   });
 
-  it("names the pod, its direction and the policies that let nothing of the kind through", () => {
+  it("reports the pod, direction and policies that deny a connection", () => {
     const plan = new TrafficPlan();
     plan.setNamespace("x", namespaceObject("x"));
     plan.setPod("x/a", podObject("x/a", { addresses: ["10.0.0.1"] }));
@@ -59,7 +59,7 @@ describe("evaluatePolicies()", () => {
 });
 
 describe("TrafficPlan", () => {
-  it("takeChange() gives what turns the state before into the one that is", () => {
+  it("takeChange() returns the difference from the previous state", () => {
     fc.assert(
       fc.property(world, world, (before, now) => {
         const [plan, fresh] = [new TrafficPlan(), new TrafficPlan()];
@@ -89,7 +89,7 @@ describe("TrafficPlan", () => {
     );
   });
 
-  it("gives an address to the youngest pod that has it, and back when that is gone", () => {
+  it("assigns a shared address to the newest pod, and to the older one after that", () => {
     const plan = new TrafficPlan();
     const [old, young] = ["2026-01-01T00:00:00Z", "2026-01-02T00:00:00Z"].map(
       (creationTimestamp, i) => {
@@ -106,7 +106,7 @@ describe("TrafficPlan", () => {
     expect(plan.standingOf("10.0.0.1")).toBeUndefined();
   });
 
-  it("holds the pods of its own node only, and none on a machine's network", () => {
+  it("isolates only pods of its own node, and no hostNetwork pods", () => {
     const plan = new TrafficPlan({ node: "here" });
     plan.setPolicy("x/deny", policyObject("x/deny", {}));
     const place = (key: string, address: string, spec: object): void => {

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { serveAnswers } from "./http-responses.js";
 
 describe("serveAnswers()", () => {
-  it("refuses requests of websites", async () => {
+  it("rejects requests from websites", async () => {
     const answer = { type: "text/plain", body: "ok" };
     const server = await serveAnswers({ host: "127.0.0.1", port: 0 }, () => answer);
     onTestFinished(() => server.close());

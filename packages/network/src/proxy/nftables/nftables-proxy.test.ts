@@ -54,7 +54,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
   });
   afterEach(() => network.close());
 
-  it("apply() keeps clients of a former proxy with their endpoints", async () => {
+  it("apply() keeps the session affinity of a previous proxy", async () => {
     const before = await open();
     await before.apply(changeTo(sticky));
     await before.close();
@@ -69,7 +69,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     expect(await list()).not.toContain("clients_");
   });
 
-  it("restore() makes anew what somebody has deleted", async () => {
+  it("restore() recreates deleted rules", async () => {
     const proxy = await open();
     await proxy.restore();
     expect(await list()).toBe("");
@@ -85,7 +85,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     ]);
   });
 
-  it("apply() waits for no process that begins: a busy machine lets it wait for seconds", async () => {
+  it("apply() does not wait for a process that is slow to start", async () => {
     const folder = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const gate = `${folder}/closed`;
     const wait = `while [ -e ${gate} ]; do sleep 0.02; done; exec "$@"`;
@@ -111,7 +111,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     }
   });
 
-  it("apply() forgets flows of a change that the kernel took only with the next one", async () => {
+  it("apply() clears stale flows when a failed change is applied with the next one", async () => {
     const folder = mkdtempSync(`${tmpdir()}/sagong-nftables-`);
     const fault = `${folder}/fault`;
     const fail = `if [ "$1" = nft ] && [ -e ${fault} ]; then exit 1; fi; exec "$@"`;
@@ -139,7 +139,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     }
   });
 
-  it("close() leaves the rules, or takes them with it where that was asked for", async () => {
+  it("close() keeps the rules, unless it was asked to remove them", async () => {
     const other = await open({ tableName: "other" });
     await other.apply(changeTo(sticky));
     const proxy = await open({ cleanupOnExit: true });
@@ -151,7 +151,7 @@ describe.skipIf(!canMakeNetworks())("NftablesProxy alone", () => {
     expect(await list()).not.toContain("sagong-test");
   });
 
-  it("apply() tells of endpoints that a loopback address does not reach", async () => {
+  it("apply() reports endpoints that a loopback address cannot reach", async () => {
     const rule = exampleRule("web", endpoints, { clusterIp: "127.96.0.10" });
     const proxy = await open();
     const [fault = ""] = (await proxy.apply(changeTo(rule))).values();

@@ -55,9 +55,9 @@ async function keysIn(network: NetworkNamespace, table: string): Promise<readonl
   );
 }
 
-describe.skipIf(!canMakeNetworks())("the kernel takes every change", () => {
+describe.skipIf(!canMakeNetworks())("random changes in the kernel", () => {
   it.concurrent.each(HISTORIES)(
-    "and holds in the end what a new table would: %i",
+    "are all accepted, and give the same rules as a new table: %i",
     async (seed) => {
       const random = seededRandom(seed);
       const below = (limit: number): number => randomBelow(random, limit);

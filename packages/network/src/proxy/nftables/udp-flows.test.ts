@@ -10,7 +10,7 @@ const endpoint = (address: string): { address: string; port: number; isLocal: bo
 const flow = (to: string, port: number, by: string): string =>
   `udp      17 29 src=10.1.0.9 dst=${to} sport=4000 dport=${port} src=${by} dst=10.1.0.9 sport=5353 dport=4000 [ASSURED] mark=0 use=1`;
 
-it("staleFlows() finds those whose endpoint the service does not have", () => {
+it("staleFlows() finds flows to endpoints that the service no longer has", () => {
   const dns = { protocol: "UDP", port: 53, nodePort: 30_053 } as const;
   const before = exampleRule("dns", [endpoint("10.1.0.1"), endpoint("10.1.0.2")], dns);
   const now = exampleRule("dns", [endpoint("10.1.0.2")], dns);

@@ -16,7 +16,7 @@ describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => 
   );
 
   it(
-    "holds connections of the node, of pods and from outside until a pod is ready",
+    "holds connections from node, pods and outside until a pod is ready",
     async () => {
       const network = await ServiceNetwork.open("pods with addresses of their own");
       const proxy = open(network.node);
@@ -50,7 +50,7 @@ describe.skipIf(!canMakeNetworks())("an on-demand service in the kernel", () => 
   );
 });
 
-it("mayEnter() lets other machines in only where the service itself does", () => {
+it("mayEnter() allows other machines only if the service is exposed to them", () => {
   const node = { addresses: [NODE.IPv4], podRanges: POD_RANGES };
   const may = (client: string, rule = {}): boolean =>
     mayEnter(exampleRule("web", [], rule), { client, node });

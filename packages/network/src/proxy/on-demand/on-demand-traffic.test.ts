@@ -13,7 +13,7 @@ function socketOf(): Socket & { bytesRead: number } {
   }) as unknown as Socket & { bytesRead: number };
 }
 
-it("OnDemandTraffic: a service is in use while data flows, and not by open connections", () => {
+it("OnDemandTraffic: data flow marks a service as in use, but idle connections do not", () => {
   const traffic = new OnDemandTraffic(new VirtualClock());
   const client = socketOf();
   traffic.enter("default/web", client).end();
@@ -26,7 +26,7 @@ it("OnDemandTraffic: a service is in use while data flows, and not by open conne
   expect([...traffic.takeUsed()]).toEqual(["default/web"]);
 });
 
-it("OnDemandTraffic: a connection waits for two minutes, and too many of one namespace are refused", async () => {
+it("OnDemandTraffic: connections wait at most two minutes, with a limit per namespace", async () => {
   const clock = new VirtualClock();
   const traffic = new OnDemandTraffic(clock);
   const waiting: boolean[] = [];

@@ -2,7 +2,7 @@ import { ON_DEMAND } from "@sagong/api/types";
 import { expect, it } from "vitest";
 import { onDemandEndpoint } from "./on-demand-endpoint.js";
 
-it("onDemandEndpoint() is the service's own address, if its workload may have no pods", () => {
+it("onDemandEndpoint() returns the service's address if its workload can scale to zero", () => {
   const spec = { clusterIP: "10.96.0.10" };
   const annotations = { [ON_DEMAND]: "web" };
   expect(onDemandEndpoint({ metadata: { annotations }, spec }, 80)).toEqual({

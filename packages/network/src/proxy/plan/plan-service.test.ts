@@ -65,39 +65,44 @@ const LOCAL = { type: "NodePort", externalTrafficPolicy: "Local" };
 
 describe("planService()", () => {
   it.each([
-    ["ready endpoints alone", {}, "a b- c!", "a a a"],
-    ["those that still answer where none is ready", {}, "b- c!", "c c c"],
+    ["only ready endpoints", {}, "a b- c!", "a a a"],
+    ["serving endpoints if none is ready", {}, "b- c!", "c c c"],
     ["none", {}, "b-", "   (none anywhere)"],
-    ["those of all nodes of this machine as local", LOCAL, "a@n1 b@n0 c@n2", "abc ab abc"],
-    ["this node's for the cluster IP", { internalTrafficPolicy: "Local" }, "a@n1 b@n2", "a ab ab"],
-    ["this node's for others", LOCAL, "a@n1 b@n2", "ab a ab"],
-    ["this node's last ones before others' ready ones", LOCAL, "a!@n1 b@n2", "b a b"],
-    ["none for others where this node has none", LOCAL, "b@n2", "b  b"],
+    ["endpoints of all nodes on this machine as local", LOCAL, "a@n1 b@n0 c@n2", "abc ab abc"],
     [
-      "all of them where nothing but the cluster IP reaches them",
+      "local endpoints for the cluster IP",
+      { internalTrafficPolicy: "Local" },
+      "a@n1 b@n2",
+      "a ab ab",
+    ],
+    ["local endpoints for external traffic", LOCAL, "a@n1 b@n2", "ab a ab"],
+    ["terminating local endpoints before ready remote ones", LOCAL, "a!@n1 b@n2", "b a b"],
+    ["no endpoints for external traffic if none is local", LOCAL, "b@n2", "b  b"],
+    [
+      "all endpoints if only the cluster IP reaches them",
       { externalTrafficPolicy: "Local" },
       "a@n1 b@n2",
       "ab ab ab",
     ],
-  ])("takes %s", (_, spec, endpoints, expected) => {
+  ])("selects %s", (_, spec, endpoints, expected) => {
     expect(chosen(spec, slice(endpoints))).toBe(expected);
   });
 
   it.each([
-    ["those meant for this zone", { a: zone("z1"), b: zone("z2") }, "a"],
-    ["all where one has no hint", { a: zone("z1") }, "ab"],
-    ["all where none is meant for this zone", { a: zone("z2"), b: zone("z3") }, "ab"],
-    ["those meant for this node", { a: node("n1"), b: node("n2") }, "a"],
+    ["endpoints for this zone", { a: zone("z1"), b: zone("z2") }, "a"],
+    ["all endpoints if one has no hint", { a: zone("z1") }, "ab"],
+    ["all endpoints if none is for this zone", { a: zone("z2"), b: zone("z3") }, "ab"],
+    ["endpoints for this node", { a: node("n1"), b: node("n2") }, "a"],
     [
-      "those for this zone where none is meant for this node",
+      "endpoints for this zone if none is for this node",
       { a: { ...node("n2"), ...zone("z2") }, b: { ...node("n3"), ...zone("z1") } },
       "b",
     ],
-  ])("follows hints to %s", (_, hints, expected) => {
+  ])("follows topology hints to %s", (_, hints, expected) => {
     expect(chosen({}, hinted("a b", hints))).toBe(`${expected} ${expected} ${expected}`);
   });
 
-  it("has no rules for services without an address of ours", () => {
+  it("creates no rules for services without a cluster IP that we manage", () => {
     const plan = (one: Service): number => planService(one, [slice("a")], NODE).rules.length;
     expect(plan(service())).toBe(1);
     expect(planService(service(), [], NODE).rules[0]?.isOnlyFamily).toBe(true);
@@ -108,7 +113,7 @@ describe("planService()", () => {
     expect(plan(service({}, { metadata: { name: "web", labels } }))).toBe(0);
   });
 
-  it("takes a port's endpoints from slices by its name and protocol, each once", () => {
+  it("matches endpoints by port name and protocol, without duplicates", () => {
     const ports = [
       { name: "http", port: 80, protocol: "TCP" },
       { name: "dns", port: 53, protocol: "UDP" },
@@ -130,7 +135,7 @@ describe("planService()", () => {
     ]);
   });
 
-  it("makes a rule for each family, of its own addresses", () => {
+  it("creates one rule per IP family, with that family's addresses", () => {
     const one = service(
       {
         type: "LoadBalancer",

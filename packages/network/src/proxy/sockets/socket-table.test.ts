@@ -8,7 +8,7 @@ const row6 = (address: string, inode: number): string =>
   row(`${address}:1F90`, "0A", inode).replace("00000000:0000", `${"0".repeat(32)}:0000`);
 
 describe("parseSocketTable()", () => {
-  it("finds who waits, and at which address", () => {
+  it("finds listening sockets and their addresses", () => {
     const text = HEAD + row("0900407F:1F90", "0A", 1) + row("00000000:0050", "01", 2);
     expect(parseSocketTable(text, "TCP")).toEqual([
       { address: "127.64.0.9", port: 8080, inode: "1" },
@@ -18,7 +18,7 @@ describe("parseSocketTable()", () => {
     ]);
   });
 
-  it("reads IPv6 addresses, and IPv4 ones within them as such", () => {
+  it("parses IPv6 addresses, and IPv4-mapped addresses as IPv4", () => {
     const text =
       row6("0".repeat(32), 1) +
       row6("0000000000000000FFFF00000900407F", 2) +
@@ -31,7 +31,7 @@ describe("parseSocketTable()", () => {
   });
 });
 
-it("parseConnections() finds both ends of connections, and no waiting sockets", () => {
+it("parseConnections() finds both ends of connections, and no listening sockets", () => {
   const open = row("0900407F:1F90", "06", 1).replace("00000000:0000", "0100007F:C350");
   const text = HEAD + open + row("00000000:0050", "0A", 2);
   expect(parseConnections(text)).toEqual(["127.64.0.9 8080", "127.0.0.1 50000"]);
@@ -43,7 +43,7 @@ describe("answering()", () => {
   const found = (address: string | undefined, port: number): string[] =>
     answering(sockets, { address, port }).map((socket) => socket.address);
 
-  it("prefers who listens at the very address to who listens everywhere", () => {
+  it("prefers a listener on the exact address to a wildcard listener", () => {
     expect(found("127.64.0.1", 80)).toEqual(["127.64.0.1"]);
     expect(found("127.64.0.2", 80)).toEqual(["0.0.0.0"]);
     expect(found("127.64.0.2", 82)).toEqual(["::"]);

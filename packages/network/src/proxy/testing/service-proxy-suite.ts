@@ -75,7 +75,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
     const ask = async (target: Target, by = client): Promise<string> =>
       serversOf(await by.ask(target, MANY));
 
-    it.sequential("spreads connections to a cluster IP over the endpoints, from the node and from pods", async () => {
+    it.sequential("balances a cluster IP over its endpoints, from the node and from pods", async () => {
       const proxy = await start();
       await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"))));
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("a b");
@@ -83,7 +83,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(CLUSTER_IP.IPv4), pods[0].peer)).toBe("a b");
     });
 
-    it.sequential("follows changes, and leaves connections to endpoints that stay alone", async () => {
+    it.sequential("follows changes, and keeps connections to the remaining endpoints", async () => {
       const proxy = await start();
       await proxy.apply(changeTo(exampleRule("web", endpointsOf("a"))));
       expect(await client.hold("one", at(CLUSTER_IP.IPv4))).toMatchObject({ server: "a" });
@@ -97,7 +97,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(CLUSTER_IP.IPv4))).toBe("b");
     });
 
-    it.sequential("refuses at once where there is no endpoint, and gives no answer where others have some", async () => {
+    it.sequential("rejects connections without endpoints, and drops them if only other nodes have some", async () => {
       const proxy = await start();
       const web = exampleRule("web", []);
       await proxy.apply(changeTo(web));
@@ -107,7 +107,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(serversOf(await client.askInVain(at(CLUSTER_IP.IPv4)))).toBe("NO_ANSWER");
     });
 
-    it.sequential("sends datagrams on, and those of a known client too when its endpoint has gone", async () => {
+    it.sequential("forwards UDP, and moves a known client when its endpoint is removed", async () => {
       const proxy = await start();
       const dns = { protocol: "UDP", port: 53 } as const;
       await proxy.apply(changeTo(exampleRule("dns", endpointsOf("a"), dns)));
@@ -118,7 +118,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(target, pods[0].peer)).toBe("b");
     });
 
-    it.sequential("keeps a client with its endpoint where the service asks for it, also over changes", async () => {
+    it.sequential("keeps session affinity across changes", async () => {
       const proxy = await start();
       const sticky = { affinitySeconds: 100 };
       await proxy.apply(changeTo(exampleRule("web", endpointsOf("ab"), sticky)));
@@ -150,7 +150,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       }
     });
 
-    it.sequential("answers for node ports at localhost, whichever address a program takes for it", async () => {
+    it.sequential("serves node ports on every address that localhost resolves to", async () => {
       const proxy = await start();
       const nodePort = 30_080;
       const web = exampleRule("web", endpointsOf("ab"), { nodePort });
@@ -167,7 +167,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at("127.0.0.1", nodePort))).toBe("ECONNREFUSED");
     });
 
-    it.sequential("tells of a rule that cannot be had, and gives it its place when that is free", async () => {
+    it.sequential("reports an address conflict, and applies the rule once it is resolved", async () => {
       const proxy = await start();
       const externalIps = [haveOwn ? "198.51.100.1" : "127.64.64.1"];
       const [target = ""] = externalIps;
@@ -184,7 +184,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(target))).toBe("b");
     });
 
-    it.sequential("begins with what there is: what a former proxy left goes", async () => {
+    it.sequential("removes stale rules of a previous proxy at startup", async () => {
       const before = await start();
       const web = exampleRule("web", endpointsOf("a"));
       const old = exampleRule("old", endpointsOf("a"), { clusterIp: "10.96.0.12" });
@@ -199,7 +199,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await client.talk("three")).toMatchObject({ server: "a" });
     });
 
-    itWithOwn("does the same with IPv6", async () => {
+    itWithOwn("works with IPv6", async () => {
       const proxy = await start();
       const v6: Partial<ServiceRule> = { family: "IPv6", clusterIp: CLUSTER_IP.IPv6 };
       const outside = { nodePort: 30_080, externalIps: ["fd00:51::1"] };
@@ -216,7 +216,7 @@ export function serviceProxySuite(name: string, { open, lacks = [] }: ServicePro
       expect(await ask(at(CLUSTER_IP.IPv6))).toMatch(/^[ab]$/);
     });
 
-    it.runIf(haveOwn)("opens a load balancer's address to its source ranges alone", async () => {
+    it.runIf(haveOwn)("restricts a load balancer's address to its source ranges", async () => {
       const proxy = await start();
       const loadBalancerIps = ["198.51.100.1"];
       const web = exampleRule("web", endpointsOf("ab"), { loadBalancerIps });

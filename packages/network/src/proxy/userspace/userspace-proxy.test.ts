@@ -100,7 +100,7 @@ async function ask(port: number, { host = HOST, text = "" } = {}): Promise<strin
 }
 
 describe("a service over TCP", () => {
-  it("leads to its endpoints, at its address and at its node port", async () => {
+  it("forwards to its endpoints from its address and its node port", async () => {
     const rule = await ruleOf([await endpoint("a"), await endpoint("b")], {
       nodePort: NODE_PORT,
     });
@@ -111,7 +111,7 @@ describe("a service over TCP", () => {
     expect([...answers].toSorted()).toEqual(["a", "b"]);
   });
 
-  it("passes by endpoints that refuse, and is refused itself where there is none", async () => {
+  it("skips endpoints that refuse connections, and refuses clients if there is none", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
     const rule = await ruleOf([gone, await endpoint("b")]);
     await apply(rule);
@@ -136,7 +136,7 @@ describe("a service over TCP", () => {
     expect(await waiting).toEqual(["a", "a"]);
   });
 
-  it("lets a client end its half first, and carries much in both directions", async () => {
+  it("supports half-close, and transfers large data in both directions", async () => {
     const echo = await endpoint("", (socket) => void socket.pipe(socket));
     const rule = await ruleOf([echo]);
     await apply(rule);
@@ -144,7 +144,7 @@ describe("a service over TCP", () => {
     expect((await ask(rule.port, { text })) === text).toBe(true);
   });
 
-  it("reads no faster than the other side does", async () => {
+  it("applies backpressure", async () => {
     let taken = 0;
     const slow = await endpoint("", (socket) => {
       clean.push(() => void socket.destroy());
@@ -161,7 +161,7 @@ describe("a service over TCP", () => {
     expect(taken).toBeLessThan(100);
   });
 
-  it("keeps its connections when endpoints come and go", async () => {
+  it("keeps its connections when endpoints are added and removed", async () => {
     const [first, second] = [
       await endpoint("", (socket) => void socket.pipe(socket)),
       await endpoint("b"),
@@ -180,7 +180,7 @@ describe("a service over TCP", () => {
     socket.destroy();
   });
 
-  it("keeps a client at its endpoint as long as the service says", async () => {
+  it("keeps session affinity until its timeout", async () => {
     const endpoints = await Promise.all(["a", "b", "c", "d"].map((name) => endpoint(name)));
     const rule = await ruleOf(endpoints, { affinitySeconds: 60 });
     await apply(rule);
@@ -195,7 +195,7 @@ describe("a service over TCP", () => {
     for (let i = 0; i < 10; i++) expect(await ask(rule.port)).toBe(second);
   });
 
-  it("is open at a load balancer's address to those whom it admits", async () => {
+  it("accepts only allowed sources at a load balancer's address", async () => {
     const rule = await ruleOf([await endpoint("a")], { loadBalancerIps: [BALANCER] });
     await apply({ ...rule, sourceRanges: ["127.0.0.1/32"] });
     expect(await ask(rule.port, { host: BALANCER })).toBe("a");
@@ -205,8 +205,8 @@ describe("a service over TCP", () => {
   });
 });
 
-describe("a service whose port is its pods' own", () => {
-  it("leaves it to a server that listens at all addresses, also while that one starts", async () => {
+describe("a service with the same port as its pods", () => {
+  it("leaves the port to a server on all addresses, even while that server starts", async () => {
     const server = createServer((socket) => socket.end("pod"));
     const port = await freePort();
     const rule = await ruleOf([{ address: "127.0.0.1", port, isLocal: true }], { port });
@@ -219,7 +219,7 @@ describe("a service whose port is its pods' own", () => {
     expect(await ask(port)).toBe("pod");
   });
 
-  it("gives the port back to a server that starts again, and now listens at all addresses", async () => {
+  it("releases the port to a server that restarts and now listens on all addresses", async () => {
     const pod = createServer().listen({ host: HOST, port: 0 });
     await once(pod, "listening");
     const port = portOf(pod);
@@ -237,7 +237,7 @@ describe("a service whose port is its pods' own", () => {
     expect(await ask(port, { host: BALANCER })).toBe("pod");
   });
 
-  it("frees it for the first pod of an on-demand service that needs it, and holds the client", async () => {
+  it("frees the port for an on-demand service's first pod, and holds the client", async () => {
     const port = await freePort();
     const serve = async (): Promise<Server> => {
       const server = createServer((socket) => socket.end("pod"));
@@ -263,15 +263,15 @@ describe("a service whose port is its pods' own", () => {
     expect(await waiting).toBe("pod");
   });
 
-  it("answers there once a server listens at its own address", async () => {
+  it("serves the port once the pod listens on its own address", async () => {
     const pod = await endpoint("pod");
     await apply(await ruleOf([pod], { port: pod.port, clusterIp: BALANCER }));
     expect(await ask(pod.port, { host: BALANCER })).toBe("pod");
   });
 });
 
-describe("a port that cannot be had", () => {
-  it("is told in a sentence, keeps nobody else waiting, and is tried again", async () => {
+describe("a port that is in use", () => {
+  it("is reported, does not block other ports, and is retried", async () => {
     const holder = createServer().listen({ host: HOST, port: 0 });
     await once(holder, "listening");
     const taken = await ruleOf([await endpoint("a")], { port: portOf(holder) });
@@ -305,7 +305,7 @@ describe("a port that cannot be had", () => {
 });
 
 describe("a service over UDP", () => {
-  it("answers from its own address, each client by one endpoint, and passes by those that refuse", async () => {
+  it("replies from its own address, pins each client, and skips refusing endpoints", async () => {
     const gone = { address: HOST, port: await freePort(), isLocal: true };
     const endpoints = [gone, await echo("a"), await echo("b")];
     const rule = await ruleOf(endpoints, { protocol: "UDP" });
@@ -323,7 +323,7 @@ describe("a service over UDP", () => {
     expect([...seen].toSorted()).toEqual(["a:x", "b:x"]);
   });
 
-  it("leaves an endpoint that is gone", async () => {
+  it("stops using a removed endpoint", async () => {
     const [a, b] = [await echo("a"), await echo("b")];
     const rule = await ruleOf([a], { protocol: "UDP" });
     await apply(rule);

@@ -13,7 +13,7 @@ const scriptOf = (state: TableState, ...rules: readonly ServiceRule[]): readonly
     .split("\n");
 
 describe("TableState", () => {
-  it("change() writes what differs alone", () => {
+  it("change() writes only the differences", () => {
     const state = new TableState(OPTIONS);
     state.change(changeTo(exampleRule("web", endpoints(1, 2, 3))));
     expect(state.change(changeTo(exampleRule("web", endpoints(1, 2, 3)))).script).toBe("");
@@ -26,7 +26,7 @@ describe("TableState", () => {
     ]);
   });
 
-  it("change() lets pods of every node reach themselves: several nodes may share the machine", () => {
+  it("change() adds hairpin rules for pods of all nodes, which may share the machine", () => {
     const [elsewhere] = endpoints(1).map((one) => ({ ...one, isLocal: false }));
     if (!elsewhere) throw new Error("there is one");
     const script = scriptOf(new TableState(OPTIONS), exampleRule("web", [elsewhere]));
@@ -34,7 +34,7 @@ describe("TableState", () => {
     expect(script).toContain(`add element ip t hairpins { ${address} . ${address} }`);
   });
 
-  it("change() leaves chains as long as something leads to them", () => {
+  it("change() keeps chains while they are referenced", () => {
     const state = new TableState(OPTIONS);
     const [one, two] = ["10.96.0.1", "10.96.0.2"].map((clusterIp) =>
       exampleRule(clusterIp, endpoints(1), { clusterIp }),
@@ -56,7 +56,7 @@ describe("TableState", () => {
     ["an external IP", { externalIps: ['"'] }],
     ["a source range", { loadBalancerIps: ["192.0.2.1"], sourceRanges: ["0.0.0.0/0 }"] }],
     ["a port", { port: 1.5 }],
-  ])("change() refuses %s that is none", (_, fault) => {
+  ])("change() rejects %s that is invalid", (_, fault) => {
     const rule = exampleRule("web", endpoints(1), fault);
     expect(() => new TableState(OPTIONS).change(changeTo(rule))).toThrow(/^Cannot write a rule/);
   });
