@@ -31,7 +31,7 @@ describe("the node agent", () => {
     });
   });
 
-  it("runs a pod: command, args, folder and environment; tells status, logs and events", async () => {
+  it("runs a pod with its command and env, and reports status, logs and events", async () => {
     const key = { namespace: "default", name: "settings" };
     await cluster.client.create(CONFIG_MAPS, { metadata: key, data: { color: "blue" } });
     const data = { token: Buffer.from("s3cret").toString("base64") };
@@ -88,7 +88,7 @@ describe("the node agent", () => {
     });
   });
 
-  it("serves the log: all, its tail, by stream, and to its end where it is followed", async () => {
+  it("serves the log in full, as a tail, by stream, and with follow", async () => {
     const script = "echo one; echo two >&2; sleep 2; echo three";
     await cluster.run("talker", [sh("main", script)], { restartPolicy: "Never" });
     await cluster.until("talker", (pod) => expect(pod.status?.phase).toBe("Running"));
@@ -110,7 +110,7 @@ describe("the node agent", () => {
     ["fails", "exit 3", "Failed", { exitCode: 3, reason: "Error" }],
     ["dies", "kill -9 $$$$", "Failed", { exitCode: 137, reason: "Error" }],
   ])(
-    "tells how a container %s, and starts it no more under Never",
+    "reports a container that %s, and does not restart it under Never",
     async (name, script, phase, end) => {
       await cluster.run(name, [sh("main", script)], { restartPolicy: "Never" });
       const pod = await cluster.until(name, (now) => expect(now.status?.phase).toBe(phase));
@@ -119,7 +119,7 @@ describe("the node agent", () => {
     },
   );
 
-  it("starts a failed container again at once, then backs off, and keeps the last log", async () => {
+  it("restarts a failed container immediately, then backs off, and keeps the last log", async () => {
     const script = "echo $SAGONG_ROOT; exit 1"; // The path contains the number of the attempt.
     await cluster.run("crasher", [sh("main", script)], { restartPolicy: "OnFailure" });
     const pod = await cluster.until("crasher", (now) => {
@@ -136,13 +136,13 @@ describe("the node agent", () => {
     expect(await cluster.log("crasher", "main", "?previous=true")).toContain(`/${id}/`);
   });
 
-  it("OnFailure leaves a container alone that has succeeded", async () => {
+  it("does not restart a succeeded container under OnFailure", async () => {
     await cluster.run("once", [sh("main", "exit 0")], { restartPolicy: "OnFailure" });
     const pod = await cluster.until("once", (now) => expect(now.status?.phase).toBe("Succeeded"));
     expect(statusOf(pod, "main").restartCount).toBe(0);
   });
 
-  it("runs init containers one after the other, and the others only then", async () => {
+  it("runs init containers in order, before the main containers", async () => {
     const mount = [{ name: "shared", mountPath: "/shared" }];
     const note = (name: string): Container =>
       sh(name, `sleep 0.05; echo ${name} >> shared/order`, { volumeMounts: mount });
@@ -171,7 +171,7 @@ describe("the node agent", () => {
     });
   });
 
-  it("gives a pod up whose init container fails under Never", async () => {
+  it("fails a pod whose init container fails under Never", async () => {
     const initContainers = [sh("init", "exit 9")];
     await cluster.run("doomed", [sh("main", FOREVER)], { restartPolicy: "Never", initContainers });
     const pod = await cluster.until("doomed", (now) => expect(now.status?.phase).toBe("Failed"));
@@ -179,7 +179,7 @@ describe("the node agent", () => {
     expect(statusOf(pod, "main").state?.waiting).toBeDefined();
   });
 
-  it("keeps sidecars up beside the others, and ends them when these are done", async () => {
+  it("runs sidecars beside the main containers, and stops them afterwards", async () => {
     const sidecar = sh("side", FOREVER, { restartPolicy: "Always" });
     await cluster.run("escorted", [sh("main", "exit 0")], {
       restartPolicy: "Never",
@@ -192,7 +192,7 @@ describe("the node agent", () => {
     expect(statusOf(pod, "side").restartCount).toBe(0);
   });
 
-  it("tells what to do about a container without a command, and about one that is not there", async () => {
+  it("says how to fix a container whose command is unset or not found", async () => {
     await cluster.run("bare", [{ name: "main" }, { name: "lost", command: ["/no/such/program"] }]);
     const pod = await cluster.until("bare", (now) => {
       expect(statusOf(now, "main").state?.waiting?.reason).toBe("CommandRequired");
@@ -204,7 +204,7 @@ describe("the node agent", () => {
     expect(pod.status?.phase).toBe("Pending");
   });
 
-  it("fails a pod under Never whose program is not there, with the exit code of containerd", async () => {
+  it("fails a pod under Never whose program is missing, with containerd's exit code", async () => {
     const main = { name: "main", command: ["no-such-program"] };
     await cluster.run("absent", [main], { restartPolicy: "Never" });
     const pod = await cluster.until("absent", (now) => expect(now.status?.phase).toBe("Failed"));
@@ -231,7 +231,7 @@ describe("the node agent", () => {
     }
   });
 
-  it("never reports a container as ready that ends at once, also after its restart", async () => {
+  it("never marks a container ready if it exits at once, even after a restart", async () => {
     const { metadata } = await cluster.run("brief", [{ name: "main", command: ["false"] }]);
     const { resourceVersion = "" } = metadata;
     const fieldSelector = "metadata.name=brief";
@@ -245,7 +245,7 @@ describe("the node agent", () => {
     expect(seen).not.toContain(true);
   });
 
-  it("waits with a container whose environment cannot be made, and says why", async () => {
+  it("keeps a container waiting if its environment cannot be resolved, and says why", async () => {
     const env = [
       { name: "A", valueFrom: { configMapKeyRef: { name: "absent", key: "k", optional: true } } },
       { name: "B", valueFrom: { configMapKeyRef: { name: "absent", key: "k" } } },
@@ -260,7 +260,7 @@ describe("the node agent", () => {
     expect(pod.status?.phase).toBe("Pending");
   });
 
-  it("ends a pod that is active for longer than it may be", async () => {
+  it("stops a pod that exceeds activeDeadlineSeconds", async () => {
     await cluster.run("short", [sh("main", FOREVER)]);
     await cluster.until("short", (now) => expect(now.status?.phase).toBe("Running"));
     const key = { namespace: "default", name: "short" };

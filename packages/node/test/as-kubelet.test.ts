@@ -28,7 +28,7 @@ async function output(name: string, container: Container, spec: object = {}): Pr
 }
 
 describe("the node agent, as a kubelet", () => {
-  it("a pod with nodeName that does not fit there fails, and says what is lacking", async () => {
+  it("a pod with nodeName that does not fit fails, and names the missing resource", async () => {
     const resources = { requests: { cpu: "100000" } };
     await cluster.run("huge", [sh("main", FOREVER, { resources })]);
     const pod = await cluster.until("huge", (now) => expect(now.status?.phase).toBe("Failed"));
@@ -87,7 +87,7 @@ describe("the node agent, as a kubelet", () => {
     expect(await output("unlinked", without, { enableServiceLinks })).toBe("0");
   });
 
-  it("a container's own restart policy and rules come before the pod's", async () => {
+  it("a container's restart policy and rules override the pod's", async () => {
     const rule = { action: "Restart", exitCodes: { operator: "In", values: [42] } };
     await cluster.run(
       "own-policy",
@@ -106,7 +106,7 @@ describe("the node agent, as a kubelet", () => {
     expect(pod.status?.phase).toBe("Running");
   });
 
-  it("an ended container says why: what it wrote to its message file, or the end of its log", async () => {
+  it("a termination message comes from the message file or the end of the log", async () => {
     const toFile = 'echo "no database" > $SAGONG_ROOT/dev/termination-log; exit 3';
     await output("told", sh("main", toFile));
     const told = await cluster.get("told");
@@ -124,7 +124,7 @@ describe("the node agent, as a kubelet", () => {
     expect(await output("named", sh("main", "echo $HOSTNAME"), { hostname: "db-0" })).toBe("db-0");
   });
 
-  it("a failed pod is not ready because it failed, not because it completed", async () => {
+  it("a failed pod is unready with the reason PodFailed, not PodCompleted", async () => {
     await output("failed", sh("main", "exit 1"));
     const { status } = await cluster.get("failed");
     for (const type of ["Ready", "ContainersReady"]) {
@@ -133,7 +133,7 @@ describe("the node agent, as a kubelet", () => {
     }
   });
 
-  it("a status tells resources, mounts, user, and the generation that it speaks of", async () => {
+  it("the status reports resources, mounts, user and observedGeneration", async () => {
     const resources = { requests: { cpu: "1m" }, limits: { cpu: "1", memory: "1Gi" } };
     const volumeMounts = [{ name: "data", mountPath: "/data", readOnly: true }];
     const main = sh("main", FOREVER, { resources, volumeMounts });
@@ -154,7 +154,7 @@ describe("the node agent, as a kubelet", () => {
     expect(new Set(generations)).toEqual(new Set([pod.metadata.generation]));
   });
 
-  it("events of a container name it, in today's words", async () => {
+  it("container events name the container, with the current kubelet's messages", async () => {
     const inits = [sh("init", "true", { image: "none" })];
     await output("eventful", sh("main", "true"), { initContainers: inits });
     const { items } = await cluster.client.list(EVENTS, { namespace: "default" });

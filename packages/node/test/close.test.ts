@@ -10,7 +10,7 @@ import { expect, it, vi } from "vitest";
 vi.setConfig({ testTimeout: PROCESS_TEST_TIMEOUT_MS, hookTimeout: PROCESS_TEST_TIMEOUT_MS });
 
 it.skipIf(process.platform !== "linux")(
-  "containers that end with their agent are not started again, however slow the machine is",
+  "containers that stop with their agent are not restarted, even on a slow machine",
   async () => {
     let look: Promise<void> | undefined;
     const held = vi.fn<() => void>();

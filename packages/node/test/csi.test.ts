@@ -92,7 +92,7 @@ async function run(pod: string, script: string, volume: object): Promise<void> {
 const ended = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
-it("tells the cluster of a driver that registers, and the driver where it is refused", async () => {
+it("publishes a registered driver to the cluster, and tells a rejected driver why", async () => {
   await eventually(() => expect(driver.status()?.pluginRegistered).toBe(true));
   const { spec } = await cluster.client.get(CSI_NODES, NODE);
   expect(spec.drivers).toEqual([
@@ -111,7 +111,7 @@ it("tells the cluster of a driver that registers, and the driver where it is ref
   await old.stop();
 });
 
-it("a pod has its volume once it is attached, and it is taken back when the pod has ended", async () => {
+it("mounts a volume once it is attached, and unmounts it when the pod has finished", async () => {
   const data = { password: Buffer.from("s3cret").toString("base64") };
   await cluster.client.create(SECRETS, { metadata: { namespace: "default", name: "disks" }, data });
   await claimOf("vol-1");
@@ -142,7 +142,7 @@ it("a pod has its volume once it is attached, and it is taken back when the pod 
   expect(existsSync(join(driver.folderOf("vol-1"), "file"))).toBe(true);
 });
 
-it("lets the file system of a disk grow that has been made larger", async () => {
+it("resizes the file system of an expanded disk", async () => {
   await claimOf("vol-2");
   const spec = { capacity: { storage: "2Gi" } };
   await cluster.client.patch(VOLUMES, { name: "vol-2" }, { spec }, { type: "merge" });
@@ -160,7 +160,7 @@ it("lets the file system of a disk grow that has been made larger", async () => 
   await eventually(() => expect(driver.calls.at(-1)).toBe("unstage vol-2"));
 });
 
-it("a volume that begins with its pod is neither attached nor staged, and knows whose it is", async () => {
+it("publishes an ephemeral volume with pod info, without attaching or staging it", async () => {
   const spec = { podInfoOnMount: true, volumeLifecycleModes: ["Ephemeral"] };
   await cluster.client.create(CSI_DRIVERS, { metadata: { name: DRIVER }, spec });
   driver.calls.length = 0;
@@ -182,7 +182,7 @@ it("a volume that begins with its pod is neither attached nor staged, and knows 
   );
 });
 
-it("a disk of mode Block is where the container wants it", async () => {
+it("maps a Block volume to the container's device path", async () => {
   await claimOf("raw", "Block");
   await attachHere("raw");
   mkdirSync(driver.folderOf("raw"), { recursive: true });
@@ -200,7 +200,7 @@ it("a disk of mode Block is where the container wants it", async () => {
   expect([capability?.block, capability?.mount]).toEqual([{}, undefined]);
 });
 
-it("takes back after a restart what an older agent has mounted", async () => {
+it("unmounts volumes of a previous agent after a restart", async () => {
   driver.calls.length = 0;
   await run("long", "sleep 1000", { csi: { driver: DRIVER } });
   await cluster.until("long", ({ status }) => expect(status?.phase).toBe("Running"));

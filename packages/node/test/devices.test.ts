@@ -58,7 +58,7 @@ async function runWithClaim(name: string, command: readonly string[]): Promise<P
 }
 
 describe("devices of a node", () => {
-  it("a driver prepares a claim before its pod starts, tells it of its device, and takes it back", async () => {
+  it("a driver prepares a claim before its pod starts, and unprepares it afterwards", async () => {
     const driver = await startDriver();
     await registered(driver);
     driver.error = "the device is hot";
@@ -76,7 +76,7 @@ describe("devices of a node", () => {
     await driver.stop();
   });
 
-  it("a pod waits for its driver, and ends though its agent was another when it began", async () => {
+  it("a pod waits for its driver, and is unprepared even after an agent restart", async () => {
     await runWithClaim("long", ["sleep", "1000"]);
     await eventually(async () =>
       expect(await cluster.events("long")).toContain(
@@ -94,7 +94,7 @@ describe("devices of a node", () => {
     await driver.stop();
   });
 
-  it("a driver of another version is told why it is not taken", async () => {
+  it("a driver with an unsupported version is rejected with the reason", async () => {
     const driver = await startDriver(["v1alpha3"]);
     await eventually(() =>
       expect(driver.status()).toEqual({
@@ -105,7 +105,7 @@ describe("devices of a node", () => {
     await driver.stop();
   });
 
-  it("a device plug-in brings a resource to the node, and each container gets devices of its own", async () => {
+  it("a device plug-in adds a node resource, and each container gets its own devices", async () => {
     const resource = "example.com/gpu";
     const node = async () => (await cluster.client.get(NODES, { name: "node-1" })).status;
     const { dataDir } = cluster;

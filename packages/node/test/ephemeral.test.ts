@@ -31,7 +31,7 @@ const found = ({ status }: Pod, name: string): ContainerStatus | undefined =>
   status?.ephemeralContainerStatuses?.find((one) => one.name === name);
 
 describe("ephemeral containers", () => {
-  it("start in a running pod, end once, and leave their log and the others as they were", async () => {
+  it("run once in a running pod, keep their log, and do not affect other containers", async () => {
     await cluster.run("web", [main]);
     const before = await cluster.until("web", (pod) =>
       expect(conditionOf(pod, "Ready")).toBe("True"),
@@ -57,7 +57,7 @@ describe("ephemeral containers", () => {
     await cluster.gone("web");
   });
 
-  it("start while an init container does not come to its end", async () => {
+  it("start while an init container is still running", async () => {
     const init = { name: "init", image: "none", command: ["sleep", "1000"] };
     await cluster.run("stuck", [main], { initContainers: [init] });
     await cluster.until("stuck", (pod) =>
@@ -69,7 +69,7 @@ describe("ephemeral containers", () => {
     );
   });
 
-  it("keep no pod from its end", async () => {
+  it("do not block a pod's termination", async () => {
     const brief = { name: "main", command: ["sh", "-c", "until [ -e go ]; do sleep 0.05; done"] };
     await cluster.run("brief", [brief], { restartPolicy: "Never" });
     await cluster.until("brief", (pod) => expect(conditionOf(pod, "Ready")).toBe("True"));

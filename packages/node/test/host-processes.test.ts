@@ -78,7 +78,7 @@ it("a node with hostProcesses: never stops host processes and starts none", asyn
 const canTry = process.getuid?.() === 0 && existsSync("/usr/bin/setpriv");
 
 it.skipIf(!canTry)(
-  `no_new_privs is set on request, and for other users than root${canTry ? "" : " (skipped: needs root and setpriv)"}`,
+  `no_new_privs is set on request, and for non-root users${canTry ? "" : " (skipped: needs root and setpriv)"}`,
   async () => {
     const cases = [
       [{}, 0],

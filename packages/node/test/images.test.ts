@@ -13,7 +13,7 @@ const lacks = missingForImages(process.env);
 const why = lacks === undefined ? "" : ` (skipped: ${lacks})`;
 
 it.skipIf(lacks !== undefined)(
-  `an image that a pod has pulled with its secret is not another namespace's, also after a restart${why}`,
+  `an image pulled with a secret is denied to other namespaces, even after a restart${why}`,
   async () => {
     const imageDir = mkdtempSync(join(tmpdir(), "sagong-agent-images-"));
     onTestFinished(() => rmSync(imageDir, { recursive: true, force: true }));

@@ -30,7 +30,7 @@ async function output(name: string, script: string, spec: object = {}): Promise<
 const NAMES = "cat /proc/sys/kernel/hostname /etc/resolv.conf; grep -v '^#' /etc/hosts";
 
 describe.skipIf(!canOwnFiles() && !inCi)("a pod's names (skipped: needs Linux and root)", () => {
-  it("has a host name of its own, asks the cluster's DNS, and finds itself", async () => {
+  it("has its own hostname, uses the cluster's DNS, and resolves itself", async () => {
     const lines = await output("db-0", `${NAMES}; echo $POD_IP`, {
       subdomain: "db",
       hostAliases: [{ ip: "192.0.2.9", hostnames: ["old-db"] }],
@@ -47,13 +47,13 @@ describe.skipIf(!canOwnFiles() && !inCi)("a pod's names (skipped: needs Linux an
     expect(lines).toContain("192.0.2.9\told-db");
   });
 
-  it("leaves the machine's names alone, and to pods on its network", async () => {
+  it("does not change the machine's names, which hostNetwork pods use", async () => {
     const [name, ...lines] = await output("on-host", NAMES, { hostNetwork: true });
     expect(name).toBe(hostname());
     expect(lines.join()).not.toContain("cluster.local");
   });
 
-  it("has them for commands beside its program too, as another user", async () => {
+  it("also apply to exec commands and to other users", async () => {
     const spec = { securityContext: { runAsUser: 1000 }, restartPolicy: "Always" };
     const command = ["sh", "-c", FOREVER];
     const probe = {

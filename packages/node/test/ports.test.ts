@@ -56,7 +56,7 @@ const told = (name: string, reason: string): Promise<string> =>
   });
 
 describe.skipIf(process.platform !== "linux")("pods that share the machine's network", () => {
-  it("a server on all addresses makes no other pod ready, and both pods are told what to write", async () => {
+  it("a server on all addresses makes no other pod ready, and both pods get a hint", async () => {
     const port = await freePort();
     await cluster.run("greedy", [server(port, '"0.0.0.0"', readiness(port))]);
     await cluster.until("greedy", ready);
@@ -80,7 +80,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     await cluster.until("declared", ready);
   });
 
-  it("servers on $POD_IP have the same port side by side", async () => {
+  it("servers on $POD_IP can use the same port", async () => {
     const port = await freePort();
     for (const name of ["left", "right"]) {
       await cluster.run(name, [server(port, "process.env.POD_IP", readiness(port))]);
@@ -92,7 +92,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     }
   });
 
-  it("a pod that ends because its port is taken is told by whom, and what to write", async () => {
+  it("a pod that exits because its port is taken gets a hint that names the holder", async () => {
     const port = await freePort();
     await cluster.run("first", [server(port, "process.env.POD_IP", readiness(port))]);
     await cluster.until("first", ready);
@@ -102,7 +102,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     );
   });
 
-  it("a service sends nobody to a pod at whose port another answers, though the pod names none", async () => {
+  it("a pod is unready if another pod answers on its service's undeclared target port", async () => {
     const port = await freePort();
     await cluster.run("everywhere", [server(port, '"0.0.0.0"')]);
     await told("everywhere", "PortOnAllAddresses");
@@ -132,7 +132,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     await cluster.gone("daemon");
   });
 
-  it("a server of the machine itself is no pod's", async () => {
+  it("a host server is not attributed to any pod", async () => {
     const port = await freePort();
     const machine = createServer().listen(port, "0.0.0.0");
     await once(machine, "listening");

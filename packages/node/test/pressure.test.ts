@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-it("a node that runs out of memory ends one pod, says why, and takes no others that ask for none", async () => {
+it("a node under memory pressure evicts one pod, and rejects BestEffort pods", async () => {
   const main = { name: "main", command: ["sleep", "1000"] };
   const isReady = (pod: Parameters<typeof conditionOf>[0]): void =>
     expect(conditionOf(pod, "Ready")).toBe("True");
@@ -46,7 +46,7 @@ it("a node that runs out of memory ends one pod, says why, and takes no others t
   await cluster.until("modest", isReady);
 });
 
-it("a pod that fills an emptyDir beyond its sizeLimit ends, and its node is short of nothing", async () => {
+it("a pod that exceeds an emptyDir's sizeLimit is evicted without node pressure", async () => {
   const volumes = [{ name: "cache", emptyDir: { sizeLimit: "1Mi" } }];
   const volumeMounts = [{ name: "cache", mountPath: "/cache" }];
   const script = "head -c 2097152 /dev/zero > cache/x; sleep 1000";

@@ -53,7 +53,7 @@ const pending = ({ status }: Pod): PodCondition | undefined =>
   status?.conditions?.find(({ type }) => type === "PodResizePending");
 
 describe("a resize", () => {
-  it("gives a running pod more without a restart, and tells of it", async () => {
+  it("raises a running pod's resources without a restart, and reports it", async () => {
     const before = await run("grows", sized("10m"));
     await resize("grows", "20m");
     const pod = await cluster.until("grows", (now) =>
@@ -73,7 +73,7 @@ describe("a resize", () => {
     );
   });
 
-  it("changes the resources of a whole pod, whose containers go on", async () => {
+  it("changes pod-level resources without restarting containers", async () => {
     const amounts = (cpu: string, memory: string) => ({
       requests: { cpu, memory },
       limits: { cpu, memory },
@@ -97,7 +97,7 @@ describe("a resize", () => {
     }
   });
 
-  it("starts a container anew where its policy says so", async () => {
+  it("restarts a container if its resize policy says so", async () => {
     const resizePolicy = [{ resourceName: "cpu", restartPolicy: "RestartContainer" }];
     await run("restarts", sized("10m", { resizePolicy }));
     await resize("restarts", "30m");
@@ -119,7 +119,7 @@ describe("a resize", () => {
     );
   });
 
-  it("waits while others have what it needs, also for another agent, and is refused what no node has", async () => {
+  it("is deferred until resources are free, across restarts, or rejected as infeasible", async () => {
     await run("small", sized("10m"));
     const others = ALL_MILLI - 300;
     await run("large", sized(`${others}m`));

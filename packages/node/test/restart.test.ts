@@ -41,7 +41,7 @@ const firstWord = (pod: Pod): Promise<string> =>
   });
 
 describe("the node agent's shutdown", () => {
-  it("ends what runs, and what is being started just then", async () => {
+  it("stops running containers and those that are still starting", async () => {
     const own = await openAgentCluster({ podCidr: "127.103.0.0/16", shutdownGraceMs: 1_000 });
     const names = Array.from({ length: 8 }, (_, i) => `pod-${i}`);
     await Promise.all(names.map((name) => own.run(name, [sh("main", FOREVER)])));
@@ -56,7 +56,7 @@ describe("the node agent's shutdown", () => {
 });
 
 describe("the node agent's start after a shutdown", () => {
-  it("starts what has ended with it at once, however often", async () => {
+  it("restarts the stopped containers without backoff, every time", async () => {
     const own = await openAgentCluster({ podCidr: "127.103.0.0/16", shutdownGraceMs: 1_000 });
     const isBack = (restartCount: number) => (pod: Pod) =>
       expect(statusOf(pod, "main")).toMatchObject({ restartCount, ready: true });
@@ -75,7 +75,7 @@ describe("the node agent's start after a shutdown", () => {
 });
 
 describe("the node agent's deletions", () => {
-  it("runs preStop, then sends SIGTERM, and lets the object go when all has ended", async () => {
+  it("runs preStop, sends SIGTERM, and deletes the pod when it has stopped", async () => {
     const note = `${cluster.dataDir}/noted`;
     await cluster.run("polite", [
       sh(
@@ -95,7 +95,7 @@ describe("the node agent's deletions", () => {
     expect(() => readFileSync(cluster.logFile(pod, "main"))).toThrow("ENOENT");
   });
 
-  it("sends SIGKILL to what does not end within the grace period, with all of its group", async () => {
+  it("sends SIGKILL to the process group after the grace period", async () => {
     const script = "trap '' TERM; sleep 1000 & echo $!; while :; do sleep 0.02; done";
     await cluster.run("stubborn", [sh("main", script)]);
     const pod = await cluster.until("stubborn", running);
@@ -107,7 +107,7 @@ describe("the node agent's deletions", () => {
     await eventually(() => expect(identifyProcess(child)).toBeUndefined());
   });
 
-  it("ends a pod at once where its object is gone without waiting", async () => {
+  it("stops a force-deleted pod immediately", async () => {
     await cluster.run("forced", [sh("main", FOREVER)], { terminationGracePeriodSeconds: 0 });
     await cluster.until("forced", running);
     const before = processesIn(cluster.dataDir).length;
@@ -115,7 +115,7 @@ describe("the node agent's deletions", () => {
     await eventually(() => expect(processesIn(cluster.dataDir)).toHaveLength(before - 1));
   });
 
-  it("lets a pod go that never ran", async () => {
+  it("deletes a pod that never ran", async () => {
     await cluster.run("unborn", [{ name: "main" }]);
     await cluster.until("unborn", (pod) => expect(pod.status?.podIP).toBeDefined());
     await cluster.remove("unborn");
@@ -124,7 +124,7 @@ describe("the node agent's deletions", () => {
 });
 
 describe("endOrphanedPods()", () => {
-  it("ends what runs of a node that is not started again, and leaves its data for when it is", async () => {
+  it("stops the pods of a node that is not restarted, and keeps its data", async () => {
     const note = `${cluster.dataDir}/left`;
     const script = `echo start >> data/log; trap 'echo term > ${note}; exit' TERM; echo ready; while :; do sleep 0.02; done`;
     const main = sh("main", script, { volumeMounts: [{ name: "data", mountPath: "/data" }] });
@@ -146,7 +146,7 @@ describe("endOrphanedPods()", () => {
 });
 
 describe("the node agent's restarts", () => {
-  it("leave processes as they are: none lost, none doubled, none started again", async () => {
+  it("do not lose, duplicate or restart processes", async () => {
     await cluster.run("steady", [sh("one", `echo $$$$; ${FOREVER}`), sh("two", FOREVER)]);
     const before = await cluster.until("steady", running);
     const processes = processesIn(cluster.dataDir);
@@ -163,7 +163,7 @@ describe("the node agent's restarts", () => {
     expect(linesOf(cluster.logFile(after, "one"))).toHaveLength(1);
   });
 
-  it("learn how containers ended meanwhile, and go on by the restart policy", async () => {
+  it("detect containers that exited meanwhile, and apply the restart policy", async () => {
     const waiting = (code: number): string =>
       `echo run; while [ ! -e ${cluster.dataDir}/go ]; do sleep 0.02; done; exit ${code}`;
     await cluster.run("ended", [sh("main", waiting(4))], { restartPolicy: "Never" });
@@ -183,7 +183,7 @@ describe("the node agent's restarts", () => {
     expect(statusOf(again, "main").lastState?.terminated?.exitCode).toBe(5);
   });
 
-  it("do not repeat the restart of all containers that a rule has asked for", async () => {
+  it("do not repeat a restart of all containers that a rule triggered", async () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-restart-all-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const [first, other] = [join(folder, "first"), join(folder, "other")];
@@ -213,7 +213,7 @@ describe("the node agent's restarts", () => {
     areAgain(await cluster.get("together"));
   });
 
-  it("end pods that were deleted meanwhile, with their folders", async () => {
+  it("stop pods that were deleted meanwhile, and remove their folders", async () => {
     await cluster.run("dropped", [sh("main", FOREVER)]);
     const pod = await cluster.until("dropped", running);
     const before = processesIn(cluster.dataDir).length;
@@ -224,7 +224,7 @@ describe("the node agent's restarts", () => {
     );
   });
 
-  it("end pods that were deleted meanwhile with their grace: preStop, then SIGTERM", async () => {
+  it("stop pods that were deleted meanwhile gracefully: preStop, then SIGTERM", async () => {
     const note = `${cluster.dataDir}/graceful`;
     const main = sh(
       "main",
@@ -239,7 +239,7 @@ describe("the node agent's restarts", () => {
     await eventually(() => expect(readFileSync(note, "utf8")).toBe("stop\nterm\n"));
   });
 
-  it("leave ready what was ready, while its probes have not run again", async () => {
+  it("keep ready pods ready until their probes run again", async () => {
     const readinessProbe = { exec: { command: ["true"] }, initialDelaySeconds: 1 };
     await cluster.run("probed", [sh("main", FOREVER, { readinessProbe })]);
     const before = await cluster.until("probed", running);
@@ -249,7 +249,7 @@ describe("the node agent's restarts", () => {
     expect((await cluster.get("probed")).status?.conditions).toEqual(before.status?.conditions);
   });
 
-  it("finish deletions that were under way, and do not wait for them to end", async () => {
+  it("resume deletions that were in progress, without blocking on them", async () => {
     const script = "trap 'sleep 0.3; exit 0' TERM; echo ready; while :; do sleep 0.02; done";
     await cluster.run("slow", [sh("main", script)]);
     await firstWord(await cluster.until("slow", running));
@@ -261,7 +261,7 @@ describe("the node agent's restarts", () => {
     await cluster.gone("slow");
   });
 
-  it("tell of the image only once in a pod's life", async () => {
+  it("report the image only once per pod", async () => {
     const told = (await cluster.events("steady")).filter((text) =>
       text.startsWith("ImageNotUnpacked"),
     );

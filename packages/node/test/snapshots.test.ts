@@ -94,7 +94,7 @@ const bound = (name: string) =>
 
 const OF_SNAPSHOT = { apiGroup: VOLUME_SNAPSHOTS.group, kind: "VolumeSnapshot", name: "snap" };
 
-it("a claim of a snapshot waits until it is ready, and begins with its data", async () => {
+it("a claim from a snapshot waits until it is ready, and gets its data", async () => {
   await claim("data");
   await run("writer", "data", "echo first > data/file");
   driver.isQuick = false;
@@ -122,14 +122,14 @@ it("a claim of a snapshot waits until it is ready, and begins with its data", as
   });
 });
 
-it("a claim of another claim begins with what that has", async () => {
+it("a cloned claim gets the source claim's data", async () => {
   await claim("clone", { kind: "PersistentVolumeClaim", name: "data" });
   await bound("clone");
   await run("cloned", "clone", "cat data/file");
   expect(await cluster.log("cloned", "main")).toBe("second\n");
 });
 
-it("a claim that asks for more has it once a pod mounts it again", async () => {
+it("an expanded claim gets its new size when a pod mounts it again", async () => {
   const key = { namespace: "default", name: "clone" };
   const spec = { resources: { requests: { storage: "2Gi" } } };
   const { spec: before } = await cluster.client.patch(CLAIMS, key, { spec }, { type: "merge" });
@@ -145,7 +145,7 @@ it("a claim that asks for more has it once a pod mounts it again", async () => {
   expect([status?.capacity, status?.conditions]).toEqual([{ storage: "2Gi" }, undefined]);
 });
 
-it("says why the driver takes no snapshot", async () => {
+it("reports the driver's error when a snapshot fails", async () => {
   driver.error = "the storage is full";
   const name = "late";
   await cluster.client.create(VOLUME_SNAPSHOTS, {
@@ -161,7 +161,7 @@ it("says why the driver takes no snapshot", async () => {
   driver.error = "";
 });
 
-it("data goes with its snapshots and claims", async () => {
+it("data is deleted together with its snapshots and claims", async () => {
   const { client } = cluster;
   const attached = driver.calls.filter((call) => call.startsWith("attach "));
   expect(attached.length).toBeGreaterThan(0);

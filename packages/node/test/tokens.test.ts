@@ -37,8 +37,8 @@ async function output(
 const claimsOf = (token = ""): unknown =>
   JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString("utf8"));
 
-describe("the token of a pod's account", () => {
-  it("lies in the pod beside the authority and the namespace, and is bound to the pod", async () => {
+describe("a pod's service account token", () => {
+  it("is mounted beside the CA and the namespace, and is bound to the pod", async () => {
     const script = `cd ${FOLDER}; cat namespace; echo; cat token; echo; head -1 ca.crt`;
     const [namespace, token, authority] = await output("reads", script);
     expect([namespace, authority]).toEqual(["default", "-----BEGIN CERTIFICATE-----"]);
@@ -49,7 +49,7 @@ describe("the token of a pod's account", () => {
     });
   });
 
-  it("is what clients find by $KUBECONFIG, and not the account of who started the node", async () => {
+  it("is used through $KUBECONFIG, instead of the credentials of the node's user", async () => {
     const script = "cat $KUBECONFIG; cat $(sed -n 's/.*tokenFile: //p' $KUBECONFIG); echo";
     const lines = await output("client", script);
     expect(claimsOf(lines.pop())).toMatchObject({ sub: "system:serviceaccount:default:default" });
@@ -62,13 +62,13 @@ describe("the token of a pod's account", () => {
     expect(none).toMatchObject({ clusters: [], users: [], contexts: [] });
   });
 
-  it("lies where in-cluster clients look for it", async ({ skip }) => {
+  it("is at the path that in-cluster clients use", async ({ skip }) => {
     if (!canOwnFiles()) skip("it takes the right to mount");
     const [token] = await output("in-cluster", `cat ${ACCOUNT_FOLDER}/token; echo`);
     expect(claimsOf(token)).toMatchObject({ sub: "system:serviceaccount:default:default" });
   });
 
-  it("is projected for another audience where a volume asks for one", async () => {
+  it("is projected for another audience if a volume requests one", async () => {
     const serviceAccountToken = { path: "vault/token", audience: "vault", expirationSeconds: 600 };
     const [token, mode] = await output(
       "vault",

@@ -81,7 +81,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     expect(user?.linux).toMatchObject({ uid: USER, gid: GROUP });
   });
 
-  it("with fsGroup reads what only the group may, and shares what it writes with it", async () => {
+  it("with fsGroup reads group-only files, and shares new files with the group", async () => {
     const script = `cat closed/token; echo; stat -L -c '%a %g' closed/token data
       umask 002; echo x > data/new; stat -c '%g' data/new; id -G | tr ' ' '\\n' | grep -c ${FS_GROUP}`;
     const securityContext = { runAsUser: USER, fsGroup: FS_GROUP };
@@ -94,7 +94,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     ]);
   });
 
-  it("has its secrets for itself: other users of the machine do not come to them", async () => {
+  it("has secrets that other users of the machine cannot read", async () => {
     const script = FOREVER;
     const main: Container = { name: "main", command: ["sh", "-c", script], volumeMounts: MOUNTS };
     const spec = { securityContext: { runAsUser: USER }, volumes: VOLUMES };
@@ -107,7 +107,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     await expect(promisify(execFile)("setpriv", as)).rejects.toThrow("Permission denied");
   });
 
-  it("reads its volumes from its working folder also where a folder above all is closed, and is told", async () => {
+  it("reads volumes by relative path if a parent folder is inaccessible, and gets an event", async () => {
     const closed = await openAgentCluster({ podCidr: "127.108.0.0/16", isInClosedFolder: true });
     await closed.client.create(CONFIG_MAPS, { metadata: key, data: { color: "blue" } });
     const script = "cat conf/color; cat $SAGONG_ROOT/conf/color 2> /dev/null || echo ' refused'";
@@ -126,7 +126,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
     await closed.close();
   });
 
-  it("a probe's command runs as the container does, in its groups", async () => {
+  it("runs a probe's command with the container's user and groups", async () => {
     const probe = { exec: { command: ["sh", "-c", "cat closed/token && id -u | grep 4711"] } };
     const main: Container = {
       name: "main",

@@ -89,7 +89,7 @@ describe("volumes of a pod on the process runtime", () => {
     expect(await inProject.log("script", "main")).toBe("function\n");
   });
 
-  it("a mounted folder may be where a container works", async () => {
+  it("can be a container's working folder", async () => {
     const volumes = [
       { name: "conf", configMap: { name: "settings", items: [{ key: "other", path: "a/b" }] } },
     ];
@@ -98,7 +98,7 @@ describe("volumes of a pod on the process runtime", () => {
     expect(await output("worker", main, { volumes })).toBe("x");
   });
 
-  it("emptyDir is there for anybody, empty at first, and gone with the pod", async () => {
+  it("emptyDir is writable by all users, starts empty, and is deleted with the pod", async () => {
     const volumes = [{ name: "data", emptyDir: {} }];
     const volumeMounts = [{ name: "data", mountPath: "/data", subPath: "deep/er" }];
     const script = "ls -A data; stat -L -c %a data/../..; readlink data";
@@ -124,7 +124,7 @@ describe("volumes of a pod on the process runtime", () => {
     await eventually(() => expect([existsSync(path), isMounted(path)]).toEqual([false, false]));
   });
 
-  it("an image's files are there to be read, as long as the pod is", async () => {
+  it("an image volume is readable for the pod's lifetime", async () => {
     const folder = join(cluster.dataDir, "page");
     mkdirSync(folder);
     writeFileSync(join(folder, "index.html"), "hello");
@@ -155,7 +155,7 @@ describe("volumes of a pod on the process runtime", () => {
     expect(await output("projected", main, { volumes })).toBe("conf\nname\ntoken\nprojected");
   });
 
-  it("waits for a config map that is not there yet, and says so", async () => {
+  it("waits for a missing config map, and reports it", async () => {
     const volumes = [{ name: "conf", configMap: { name: "late" } }];
     const volumeMounts = [{ name: "conf", mountPath: "/conf" }];
     await cluster.run("early", [sh("main", "cat conf/k", { volumeMounts })], {
@@ -177,7 +177,7 @@ describe("volumes of a pod on the process runtime", () => {
     );
   });
 
-  it("updates each volume although another fails; a subPath changes only with its container", async () => {
+  it("updates each volume even if another fails, and a subPath only on a restart", async () => {
     const keys = ["partial", "colors"].map((name) => ({ namespace: "default", name }));
     // Created in the line above.
     const [partial, colors] = keys as [(typeof keys)[0], (typeof keys)[0]];
@@ -220,7 +220,7 @@ describe("volumes of a pod on the process runtime", () => {
     await cluster.remove("colored", 0);
   });
 
-  it("refuses kinds of volumes that it does not have, by name", async () => {
+  it("rejects unsupported volume types, and names them", async () => {
     const volumes = [{ name: "remote", flocker: { datasetName: "s" } }];
     await cluster.run("remote", [sh("main", "true")], { volumes });
     await cluster.until("remote", (pod) => {
@@ -228,7 +228,7 @@ describe("volumes of a pod on the process runtime", () => {
     });
   });
 
-  it("never touches what lies on the host where one mount is inside another", async () => {
+  it("never modifies host files when one mount is nested in another", async () => {
     const host = mkdtempSync(join(cluster.dataDir, "host-"));
     mkdirSync(join(host, "conf"));
     writeFileSync(join(host, "conf", "precious"), "kept");

@@ -12,8 +12,8 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(8);
 
-describe("folders on the way to a pod's", () => {
-  it("closedFolder() names the outermost that other users may not pass", () => {
+describe("parent folders of a pod's folder", () => {
+  it("closedFolder() returns the outermost folder that other users cannot enter", () => {
     makeOpenFolder(join(dir, "a/b"));
     chmodSync(join(dir, "a"), 0o700);
     expect(closedFolder(join(dir, "a/b"))).toBe(dir);

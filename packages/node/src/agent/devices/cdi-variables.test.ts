@@ -25,7 +25,7 @@ describe("cdiVariables()", () => {
   });
   afterEach(() => rmSync(root, { recursive: true }));
 
-  it("has the variables of the devices and of their specifications, the later folder first", () => {
+  it("returns the variables of devices and their specs; the later folder wins", () => {
     expect(cdiVariables(["a.com/gpu=x", "a.com/gpu=b"], folders)).toEqual({
       ALL: "1",
       X: "new",
@@ -35,7 +35,7 @@ describe("cdiVariables()", () => {
     expect(cdiVariables([], folders)).toEqual({});
   });
 
-  it("names devices that nothing describes, and a file that cannot be read", () => {
+  it("reports unknown devices and unreadable files", () => {
     expect(() => cdiVariables(["a.com/gpu=z"], folders)).toThrow(
       "CDI device injection failed: unresolvable CDI devices a.com/gpu=z",
     );

@@ -12,7 +12,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-it("a pod waits until its claim is there, has devices, and is reserved for it", async () => {
+it("a pod waits until its claim exists, is allocated, and is reserved for it", async () => {
   const { client } = cluster;
   const pod: Pod = await client.create(PODS, {
     metadata: { namespace: "default", name: "p" },

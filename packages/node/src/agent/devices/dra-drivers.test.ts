@@ -48,7 +48,7 @@ describe("DraDrivers", () => {
   const slices = async (): Promise<readonly string[]> =>
     (await cluster.client.list(RESOURCE_SLICES)).items.map(({ metadata }) => metadata.name ?? "");
 
-  it("removes the slices of a driver that has gone from this node, unless it is back soon", async () => {
+  it("deletes the slices of an unregistered driver, unless it returns soon", async () => {
     for (const name of ["a", "b"]) await cluster.client.create(NODES, { metadata: { name } });
     await createSlice("back-a", "back.example.com", "a");
     await createSlice("gone-a", "gone.example.com", "a");
@@ -64,7 +64,7 @@ describe("DraDrivers", () => {
     await vi.waitFor(async () => expect(await slices()).toEqual(["back-a", "gone-b"]));
   });
 
-  it("removes what a driver has left that went while no agent ran", async () => {
+  it("deletes the slices of a driver that was removed while the agent was down", async () => {
     await cluster.client.create(NODES, { metadata: { name: "a" } });
     await createSlice("left", "gone.example.com", "a");
     drivers.start();

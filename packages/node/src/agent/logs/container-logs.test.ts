@@ -6,17 +6,14 @@ import type { ContainerRuntime } from "../runtime/runtime.js";
 it.each([
   [{ terminated: { exitCode: 0 } }, "has ended, and its logs no longer exist"],
   [{ waiting: { reason: "ContainerCreating" } }, "is waiting to start: ContainerCreating"],
-])(
-  "findContainerLog() says why there is no log of a container with the state %j",
-  async (state, why) => {
-    const runtime = { listPodSandboxes: async () => [], listContainers: async () => [] };
-    const place = { name: "migrate", namespace: "default" };
-    const pod = { metadata: place, status: { containerStatuses: [{ name: "main", state }] } };
-    const found = await findContainerLog(
-      { namespace: "default", pod: "migrate", container: "main", previous: false },
-      // Only the two lists are read.
-      { runtime: runtime as unknown as ContainerRuntime, pods: () => [pod as unknown as Pod] },
-    );
-    expect(found).toEqual({ error: `container "main" in pod "migrate" ${why}` });
-  },
-);
+])("findContainerLog() explains why a container in state %j has no log", async (state, why) => {
+  const runtime = { listPodSandboxes: async () => [], listContainers: async () => [] };
+  const place = { name: "migrate", namespace: "default" };
+  const pod = { metadata: place, status: { containerStatuses: [{ name: "main", state }] } };
+  const found = await findContainerLog(
+    { namespace: "default", pod: "migrate", container: "main", previous: false },
+    // Only the two lists are read.
+    { runtime: runtime as unknown as ContainerRuntime, pods: () => [pod as unknown as Pod] },
+  );
+  expect(found).toEqual({ error: `container "main" in pod "migrate" ${why}` });
+});

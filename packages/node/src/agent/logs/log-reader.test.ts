@@ -72,17 +72,17 @@ describe("readLog()", () => {
     ["tailLines=1&sinceSeconds=1", ""],
     ["timestamps=true&stream=Stdout&tailLines=2", "2026-01-01T00:00:03.000000000Z partial\n"],
     ["timestamps=true&stream=Stderr", "2026-01-01T00:00:02.000000000Z err\n"],
-  ])("selects by %j", async (text, wanted) => {
+  ])("filters by %j", async (text, wanted) => {
     expect(await all(text)).toBe(wanted);
   });
 
-  it("reads rotated files first, the oldest before the others", async () => {
+  it("reads rotated files first, starting with the oldest", async () => {
     writeFileSync(`${path}.2`, record(0, "oldest"));
     writeFileSync(`${path}.1`, record(0, "older"));
     expect(await all()).toBe("oldest\nolder\none\nerr\npartial\n");
   });
 
-  it("follows what is written later, through a rotation, to the end of the container", async () => {
+  it("follows new output across a rotation, until the container exits", async () => {
     running = true;
     const log: Buffer[] = [];
     const reading = (async () => {
@@ -102,7 +102,7 @@ describe("readLog()", () => {
     expect(log.join("")).toMatch(/^(partial|tial)\nfour\nfive\nsix\n$/);
   });
 
-  it("misses nothing of a log that is rotated faster than it is read, and repeats nothing", async () => {
+  it("neither loses nor repeats lines when rotation is faster than the reader", async () => {
     running = true;
     writeFileSync(path, "");
     const log: Buffer[] = [];
@@ -130,7 +130,7 @@ describe("readLog()", () => {
     expect(Buffer.concat(log).toString()).toBe(expected);
   });
 
-  it("counts lines back from the end, across files and blocks", async () => {
+  it("tails lines across files and blocks", async () => {
     const lines = Array.from({ length: 5_000 }, (_none, n) => `${n} ${"x".repeat(n % 100)}`);
     const written = lines.map((line) => record(1, line));
     writeFileSync(`${path}.1`, written.slice(0, 4_000).join(""));
@@ -140,14 +140,14 @@ describe("readLog()", () => {
     }
   });
 
-  it("gives bytes as they were written, and no more than asked for", async () => {
+  it("returns the bytes unchanged, up to the byte limit", async () => {
     writeFileSync(path, Buffer.from(record(1, "\xff\xfe漢"), "latin1"));
     const bytes = Buffer.from("\xff\xfe漢\n", "latin1").toString("latin1");
     expect(await all()).toBe(bytes);
     expect(await all("limitBytes=1")).toBe(bytes.slice(0, 1));
   });
 
-  it("ends where its reader goes, and is empty where there is no file", async () => {
+  it("stops when the reader disconnects, and is empty if the file is missing", async () => {
     running = true;
     const reading = all("follow=true");
     abort.abort(new Error("gone"));

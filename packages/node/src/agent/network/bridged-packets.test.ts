@@ -6,7 +6,7 @@ import { loadBridgeFilterWithoutRoot, showBridgedPackets } from "./bridged-packe
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-it("packets between pods of one node are shown to nftables, over both families", async () => {
+it("bridged IPv4 and IPv6 packets between pods pass through nftables", async () => {
   const paths = ["iptables", "ip6tables"].map((name) => `${folder}/bridge-nf-call-${name}`);
   mkdirSync(folder, { recursive: true });
   for (const path of paths) writeFileSync(path, "0\n");
@@ -14,7 +14,7 @@ it("packets between pods of one node are shown to nftables, over both families",
   expect(paths.map((path) => readFileSync(path, "utf8"))).toEqual(["1", "1"]);
 });
 
-it("a machine that has no such setting is named", async () => {
+it("a missing bridge netfilter setting is reported", async () => {
   mkdirSync(folder, { recursive: true });
   await expect(showBridgedPackets(folder)).rejects.toThrow(`${folder}/bridge-nf-call-iptables`);
 });
@@ -22,7 +22,7 @@ it("a machine that has no such setting is named", async () => {
 const refuse = (program: string): Promise<never> =>
   Promise.reject(new Error(`${program}: Operation not permitted`));
 
-it("a user who may not run modprobe gets the module by a rule that needs it", async () => {
+it("a user who cannot run modprobe loads the module through a rule that needs it", async () => {
   const path = `${folder}/bridge-nf-call-iptables`;
   await showBridgedPackets(folder, async (program, args) => {
     if (!args.includes("physdev")) return refuse(program);
@@ -32,13 +32,13 @@ it("a user who may not run modprobe gets the module by a rule that needs it", as
   expect(readFileSync(path, "utf8")).toBe("1");
 });
 
-it("a module that cannot be loaded is named, with the command for root", async () => {
+it("a module that cannot be loaded is reported, with the command for root", async () => {
   await expect(showBridgedPackets(folder, refuse)).rejects.toThrow(
     /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
   );
 });
 
-it("a start without root learns whether it can load the module from a user namespace", async () => {
+it("a rootless start checks whether it can load the module from a user namespace", async () => {
   expect(await loadBridgeFilterWithoutRoot(refuse, folder)).toBe(false);
   const load = async (program: string, args: readonly string[]): Promise<void> => {
     if (!args.includes("--map-root-user") || !args.includes("physdev")) return refuse(program);

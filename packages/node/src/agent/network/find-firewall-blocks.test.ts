@@ -41,7 +41,7 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
       "INPUT",
     ],
     ["ip6tables -A FORWARD -s fd00::/8 -j DROP", "The ip6tables chain FORWARD"],
-  ])("names the cause after `%s`, until its fix has run", async (script, cause) => {
+  ])("reports the cause after `%s`, until its fix has run", async (script, cause) => {
     const blocks = await blocksAfter(script);
     expect(blocks).toMatchObject([
       { cause: expect.stringContaining(cause), isOpenedByNode: false },
@@ -60,11 +60,11 @@ describe.skipIf(!canMakeNetworks())("findFirewallBlocks()", () => {
     expect(await blocksAfter(script)).toEqual([]);
   });
 
-  it("leaves the policy of iptables to the node", async () => {
+  it("marks a DROP policy of iptables as one that the node opens itself", async () => {
     expect(await blocksAfter("iptables -P FORWARD DROP")).toMatchObject([{ isOpenedByNode: true }]);
   });
 
-  it("gives the command of firewalld for its table", async () => {
+  it("suggests the firewalld command for a firewalld table", async () => {
     const [block] = await blocksAfter(nft("forward", "reject").replace("mine", "firewalld"));
     expect(block?.fix).toContain("--zone=trusted --add-source=10.244.1.0/24");
   });

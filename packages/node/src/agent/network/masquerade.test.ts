@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { masqueradeRules } from "./masquerade.js";
 
 describe("masqueradeRules()", () => {
-  it("hides a pod's address from all but those who know pods, family by family", () => {
+  it("masquerades pod traffic that leaves the cluster, per IP family", () => {
     const own = ["10.244.0.0/24", "fd00:244::/64"];
     const inside = [...own, "10.244.1.0/24", "10.0.0.2"];
     expect(masqueradeRules({ table: "t", own, inside })).toBe(`table inet t

@@ -13,7 +13,7 @@ const plan = (nodes: readonly Node[], reach: Readonly<Record<string, Reach>>) =>
   planRoutes("own", nodes, new Map(Object.entries(reach)));
 
 describe("planRoutes()", () => {
-  it("leads straight to a node of the same subnet, by its address of the same family", () => {
+  it("routes directly to a node in the same subnet, by its address of the same family", () => {
     const { routes, inside } = plan([own, other], { "10.0.0.2": "link", "fd00::2": "link" });
     expect(routes).toEqual([
       { cidr: "10.244.1.0/24", node: "10.0.0.2", isTunnelled: false },
@@ -22,7 +22,7 @@ describe("planRoutes()", () => {
     expect(inside).toContain("10.0.0.2");
   });
 
-  it("goes through a tunnel where a node has no address of a family, or a router is between", () => {
+  it("uses a tunnel if a node is behind a router or lacks an address of the family", () => {
     const one = plan([own, other], { "10.0.0.2": "link" });
     expect(one.routes.map(({ isTunnelled }) => isTunnelled)).toEqual([false, true]);
     const { routes, inside } = plan([own, other], { "10.0.0.2": "gateway" });
@@ -36,13 +36,13 @@ describe("planRoutes()", () => {
     ]);
   });
 
-  it("takes the tunnel to a node that can only come back through it", () => {
+  it("uses the tunnel if the return path needs it", () => {
     const single = node("own", ["10.244.0.0/24", "fd00:244::/64"], "10.0.0.1");
     const { routes } = plan([single, other], { "10.0.0.2": "link", "fd00::2": "link" });
     expect(routes.map(({ isTunnelled }) => isTunnelled)).toEqual([false, true]);
   });
 
-  it("needs no route to nodes of this machine, nor to those that nobody reaches", () => {
+  it("adds no routes to nodes on this machine or to unreachable nodes", () => {
     const sibling = node("sibling", ["10.244.2.0/24"], "10.0.0.1");
     expect(plan([own, sibling, other], { "10.0.0.1": "self" }).routes).toEqual([]);
   });

@@ -26,12 +26,12 @@ describe.skipIf(!canMakeNetworks())("removeHostPortTables()", () => {
     return network.run("nft", "list", "tables");
   };
 
-  it("takes away what no pod and nobody else uses", async () => {
+  it("removes unused tables", async () => {
     expect(await remainsOf()).toBe("");
     await removeHostPortTables(network.entrance);
   });
 
-  it("leaves a table in which a pod has a port, or somebody else has rules", async () => {
+  it("keeps a table that has a pod's port or rules of another program", async () => {
     const port = [
       "add chain ip nat CNI-DN-1",
       "add rule ip nat CNI-DN-1 jump CNI-HOSTPORT-SETMARK",

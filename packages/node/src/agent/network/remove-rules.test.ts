@@ -2,7 +2,7 @@ import { createLogger } from "@sagong/base";
 import { expect, it } from "vitest";
 import { removeRules } from "./remove-rules.js";
 
-it("removeRules() lets the rest close on a machine that refuses nftables, and says so", async () => {
+it("removeRules() logs a warning instead of failing if nftables is not permitted", async () => {
   const told: string[] = [];
   const logger = createLogger("warn", ({ message }) => told.push(message));
   const refuses = ["sh", "-c", "echo Operation not permitted >&2; exit 1"];

@@ -81,7 +81,7 @@ const lease = (): Promise<Lease> =>
   cluster.client.get(LEASES, { namespace: LEASE_NAMESPACE, name: "n" });
 
 describe("Heartbeat", () => {
-  it("registers the node, with what it is and has, and its lease", async () => {
+  it("registers the node with its info and capacity, and creates its lease", async () => {
     expect(await node()).toMatchObject({
       metadata: { labels: { "kubernetes.io/hostname": "n", zone: "z" } },
       spec: { podCIDR: "127.64.0.0/16" },
@@ -119,7 +119,7 @@ describe("Heartbeat", () => {
     expect((await ready())?.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
 
-  it("gives what others advertise in its capacity, as long as they do", async () => {
+  it("reports extended resources as allocatable while they are advertised", async () => {
     const advertise = (count: string | null): Promise<Node> => {
       const patch = { status: { capacity: { "example.com/gpu": count } } };
       const options = { type: "merge", subresource: "status" } as const;
@@ -134,7 +134,7 @@ describe("Heartbeat", () => {
     expect(await given()).toBeUndefined();
   });
 
-  it("says at once that it lives where the cluster took it for dead", async () => {
+  it("updates the status immediately if the node was marked as unreachable", async () => {
     const conditions = [{ type: "Ready", status: "Unknown", reason: "NodeStatusUnknown" }];
     await cluster.client.patch(
       NODES,
@@ -146,7 +146,7 @@ describe("Heartbeat", () => {
     expect(await ready()).toMatchObject({ status: "True", reason: "KubeletReady" });
   });
 
-  it("a node that somebody deletes stays deleted until its agent starts again", async () => {
+  it("does not register a deleted node again until the agent restarts", async () => {
     await cluster.client.delete(NODES, { name: "n" });
     await elapse(clock, 60_000);
     await expect(node()).rejects.toMatchObject({ reason: "NotFound" });
@@ -157,7 +157,7 @@ describe("Heartbeat", () => {
     expect((await ready())?.status).toBe("True");
   });
 
-  it("says what the machine is short of as soon as that changes, and an event tells it", async () => {
+  it("reports a change of node pressure immediately, and records an event", async () => {
     const condition = async (type: string) =>
       (await node()).status?.conditions?.find((one) => one.type === type);
     for (const type of ["MemoryPressure", "DiskPressure", "PIDPressure"]) {
@@ -173,7 +173,7 @@ describe("Heartbeat", () => {
     expect(events).toEqual(["NodeHasDiskPressure"]);
   });
 
-  it("tries every second while the server is down", async () => {
+  it("retries every second while the server is down", async () => {
     isDown = true;
     await elapse(clock, 60_000);
     const before = (await lease()).spec?.renewTime;

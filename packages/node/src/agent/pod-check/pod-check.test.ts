@@ -40,7 +40,7 @@ describe("PodCheck with a runtime that starts no container", () => {
   });
   afterEach(() => rmSync(dataDir, { recursive: true }));
 
-  it("runs once for two callers, removes its pod, and repeats itself until it is closed", async () => {
+  it("runs once for two callers, removes its pod, and repeats until it is closed", async () => {
     const check = open();
     await Promise.all([check.result({ isFresh: true }), check.result({ isFresh: true })]);
     expect([check.failure, sandboxes]).toEqual(["A container does not start: no runc", []]);
@@ -71,7 +71,7 @@ describe("PodCheck with a runtime that starts no container", () => {
     expect(sandboxes.map(({ id }) => id)).toEqual(["web"]);
   });
 
-  it("is skipped if other plug-ins connect the pods", async () => {
+  it("is skipped if third-party plug-ins provide the pod network", async () => {
     const { steps } = await open(false).result({ isFresh: true });
     expect(steps).toMatchObject([{ outcome: "skipped" }]);
   });

@@ -26,14 +26,14 @@ const asks = (requests: Record<string, string>): Partial<Container> => ({
 });
 
 describe("admitPod()", () => {
-  it("takes a pod that fits; taints that only keep pods from being placed do not matter", () => {
+  it("admits a pod that fits, and ignores NoSchedule taints", () => {
     const all = asks({ cpu: "1", memory: "1Gi", "ephemeral-storage": "1Gi" });
     expect(admitPod(pod("a", all), { node: NODE, pods: [pod("b", asks({ cpu: "1" }))] })).toBe(
       undefined,
     );
   });
 
-  it("leaves devices that the node does not count to who does", () => {
+  it("ignores extended resources that the node does not advertise", () => {
     const asked = pod("a", asks({ "example.com/gpu": "1" }));
     expect(admitPod(asked, { node: NODE, pods: [] })).toBeUndefined();
   });
@@ -52,30 +52,30 @@ describe("admitPod()", () => {
       "Node didn't have enough resource: memory, requested: 2147483648, used: 0, capacity: 1073741824",
     ],
     [
-      "a label",
+      "a missing label",
       pod("a", {}, { nodeSelector: { disk: "hdd" } }),
       "NodeAffinity",
       "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector",
     ],
     [
-      "a port",
+      "a port conflict",
       pod("a", { ports: [{ containerPort: 1, hostPort: 80 }] }),
       "NodePorts",
       "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
     ],
     [
-      "a right",
+      "a forbidden sysctl",
       pod("a", {}, { securityContext: { sysctls: [{ name: "fs.mount-max", value: "9" }] } }),
       "SysctlForbidden",
       'forbidden sysctl: "fs.mount-max" not allowlisted',
     ],
     [
-      "a toleration",
+      "a missing toleration",
       pod("a", {}, { tolerations: [] }),
       "TaintToleration",
       "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate",
     ],
-  ])("refuses a pod for want of %s", (_what, asked, reason, message) => {
+  ])("rejects a pod because of %s", (_what, asked, reason, message) => {
     const ports = [{ containerPort: 1, hostPort: 80 }];
     const other = pod("b", { ...asks({ cpu: "1" }), ports });
     expect(admitPod(asked, { node: NODE, pods: [other], appliesSysctls: true })).toEqual({
@@ -84,7 +84,7 @@ describe("admitPod()", () => {
     });
   });
 
-  it("refuses one pod more than the node takes", () => {
+  it("rejects a pod above the node's pod limit", () => {
     const pods = [pod("b"), pod("c")];
     expect(admitPod(pod("a"), { node: NODE, pods })?.reason).toBe("OutOfpods");
   });

@@ -38,10 +38,10 @@ describe("chooseRuntimeHandler()", () => {
       },
     ],
     [
-      "the same from the working folder",
+      "a program in a volume, by relative path",
       { image: "node", command: ["app/run"], volumeMounts: [{ name: "app", mountPath: "/app/" }] },
     ],
-  ])("takes processes in place of missing images for %s", (_, container) => {
+  ])("falls back to processes if the image is missing, for %s", (_, container) => {
     expect(choose(IMAGES_IF_THERE, [container])).toEqual({
       handler: undefined,
       fallback: "process",
@@ -67,7 +67,7 @@ describe("chooseRuntimeHandler()", () => {
     expect(choose(IMAGES, [{ image: "host:1" }])).toEqual({ handler: "process" });
   });
 
-  it("uses images for commands that are missing, where processes come first", () => {
+  it("uses images if a command is missing, even when processes are preferred", () => {
     expect(choose(PROCESSES, [{ image: "nginx", command: ["sh"] }])).toEqual({});
     expect(choose(PROCESSES, [{ image: "busybox", args: ["echo", "hello"] }])).toEqual({});
     expect(choose(PROCESSES, [{ image: "nginx", args: ["--port=80"] }]).handler).toBe("oci");
@@ -77,7 +77,7 @@ describe("chooseRuntimeHandler()", () => {
     expect(choose(PROCESSES, [{ image: "host" }])).toEqual({});
   });
 
-  it("does as the pod's class says", () => {
+  it("follows the pod's runtime class", () => {
     expect(choose(IMAGES_IF_THERE, [{ image: "nginx", command: ["echo"] }], "process")).toEqual({
       handler: "process",
     });

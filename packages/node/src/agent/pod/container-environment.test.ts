@@ -31,7 +31,7 @@ const from = (valueFrom: EnvVarSource, container: Partial<Container> = {}): stri
   environment({ ...container, env: [{ name: "X", valueFrom }] })["X"];
 
 describe("containerEnvironment()", () => {
-  it("takes what is given last: base, then envFrom in order, then env", () => {
+  it("lets later sources win: base, then envFrom in order, then env", () => {
     const envFrom = [{ configMapRef: { name: "cm" } }, { prefix: "S_", secretRef: { name: "s" } }];
     expect(environment({ envFrom, env: [{ name: "one", value: "mine" }] })).toEqual({
       PATH: "/bin",
@@ -41,14 +41,14 @@ describe("containerEnvironment()", () => {
     });
   });
 
-  it("refuses a value with a NUL byte, without quoting it", () => {
+  it("rejects a value with a NUL byte, without quoting it", () => {
     const secrets = new Map([["s", { metadata: {}, data: { KEY: base64("sesame\0") } }]]);
     expect(() => environment({ envFrom: [{ secretRef: { name: "s" } }] }, { secrets })).toThrow(
       /^environment variable KEY contains a NUL byte, expected text$/,
     );
   });
 
-  it("expands references to what stands before, and to nothing that comes after", () => {
+  it("expands references only to earlier variables", () => {
     const env = [
       { name: "A", value: "$(PATH)/$(B)" },
       { name: "B", value: "$(A) $$(A)" },
@@ -65,7 +65,7 @@ describe("containerEnvironment()", () => {
     ["spec.nodeName", "n"],
     ["status.podIP", "127.64.0.1"],
     ["status.hostIP", "127.0.0.1"],
-  ])("gives the field %s", (fieldPath, value) => {
+  ])("resolves the field %s", (fieldPath, value) => {
     expect(from({ fieldRef: { fieldPath } })).toBe(value);
   });
 
@@ -75,7 +75,7 @@ describe("containerEnvironment()", () => {
     ["requests.memory", undefined, "67108864"],
     ["requests.memory", "1Mi", "64"],
     ["limits.example.com/gpu", undefined, "3"],
-  ])("gives the resource %s by %s, rounded up", (resource, divisor, value) => {
+  ])("resolves the resource %s with the divisor %s, rounded up", (resource, divisor, value) => {
     const resources = {
       limits: { cpu: "1500m", "example.com/gpu": "3" },
       requests: { memory: "64Mi" },
@@ -84,14 +84,14 @@ describe("containerEnvironment()", () => {
     expect(from({ resourceFieldRef }, { resources })).toBe(value);
   });
 
-  it("a limit that is not set is the node's, so that GOMAXPROCS and GOMEMLIMIT are there", () => {
+  it("defaults an unset limit to the node's, for GOMAXPROCS and GOMEMLIMIT", () => {
     expect(from({ resourceFieldRef: { resource: "limits.cpu" } })).toBe("4");
     const divisor = "1Mi";
     expect(from({ resourceFieldRef: { resource: "limits.memory", divisor } })).toBe("1024");
     expect(from({ resourceFieldRef: { resource: "requests.cpu" } })).toBe("0");
   });
 
-  it("leaves out what is optional and not there", () => {
+  it("omits optional sources that are missing", () => {
     expect(from({ configMapKeyRef: { name: "no", key: "k", optional: true } })).toBeUndefined();
     expect(from({ secretKeyRef: { name: "s", key: "no", optional: true } })).toBeUndefined();
     expect(environment({ envFrom: [{ secretRef: { name: "no", optional: true } }] })).toEqual({
@@ -104,7 +104,7 @@ describe("containerEnvironment()", () => {
     [{ secretKeyRef: { name: "s", key: "no" } }, "couldn't find key no in Secret ns/s"],
     [{ fieldRef: { fieldPath: "spec.no" } }, "unsupported fieldPath: spec.no"],
     [{}, "unsupported valueFrom"],
-  ])("refuses %j", (source, message) => {
+  ])("rejects %j", (source, message) => {
     expect(() => from(source)).toThrow(message);
   });
 });

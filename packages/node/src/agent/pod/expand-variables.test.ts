@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { expandVariables } from "./expand-variables.js";
 
-it("expandVariables() replaces what it knows, keeps what it does not, and unescapes $$", () => {
+it("expandVariables() replaces known variables, keeps unknown ones, and unescapes $$", () => {
   const variables = new Map([
     ["A", "1"],
     ["B_C", "$(A)"],

@@ -85,7 +85,7 @@ const phaseOf = (...input: Parameters<typeof observe>): string | undefined =>
   podStatus(observe(...input), { hostIp: "127.0.0.1", scheme: "process" }).phase;
 
 describe("planPod()", () => {
-  it("goes by sandbox, volumes, containers", () => {
+  it("prepares the sandbox, then volumes, then containers", () => {
     expect(plan(pod(), [], { sandbox: undefined })).toEqual(["run-sandbox"]);
     expect(plan(pod(), [], { volumes: "pending" })).toEqual(["prepare-volumes"]);
     expect(plan(pod(), [])).toEqual(["start a 0", "start b 0"]);
@@ -99,18 +99,18 @@ describe("planPod()", () => {
     ["OnFailure", 0, []],
     ["OnFailure", 1, ["start a 1"]],
     ["Never", 1, []],
-  ])("under %s, after exit code %i, does %j", (restartPolicy, code, wanted) => {
+  ])("with the policy %s and exit code %i, plans %j", (restartPolicy, code, wanted) => {
     expect(plan(pod({ restartPolicy }), [exited("a", code), state("b")])).toEqual(wanted);
   });
 
-  it("waits out the backoff from the end on, and wakes for its end", () => {
+  it("counts the backoff from the container's exit, and wakes when it expires", () => {
     const crashed = exited("a", 1, { annotations: { [BACKOFF_ANNOTATION]: "10000" } });
     const waiting = planPod(observe(pod(), [crashed, state("b")]));
     expect(waiting).toEqual({ actions: [], wakeAtMs: NOW + 9_000 });
     expect(plan(pod(), [crashed, state("b")], { nowMs: NOW + 9_000 })).toEqual(["start a 1"]);
   });
 
-  it("does not count a container as started whose process never came to be", () => {
+  it("does not count a container as started if its process never ran", () => {
     const left = { phase: "created", startedAtMs: undefined } as const;
     const lost = { startedAtMs: undefined, exitCode: 137, reason: "ContainerStatusUnknown" };
     const never = pod({ restartPolicy: "Never" });
@@ -124,7 +124,7 @@ describe("planPod()", () => {
     ]);
   });
 
-  it("restarts a program that could not be started by restart policy and back-off", () => {
+  it("applies restart policy and backoff to a program that failed to start", () => {
     const refused = exited("a", 128, { reason: "StartError", startedAtMs: undefined });
     expect(plan(pod(), [refused, state("b")])).toEqual(["start a 1"]);
     const never = pod({ restartPolicy: "Never" });
@@ -153,7 +153,7 @@ describe("planPod()", () => {
     ]);
   });
 
-  it("tries a start that failed before there was a container again only after a while", () => {
+  it("delays the retry of a start that failed before the container was created", () => {
     const failure = { reason: "RunContainerError", message: "no", atMs: NOW - 1_000, count: 2 };
     const startFailures = new Map([["a", failure]]);
     const waiting = planPod(observe(pod(), [state("b")], { startFailures }));
@@ -163,7 +163,7 @@ describe("planPod()", () => {
     ]);
   });
 
-  it("restarts what its probes find unhealthy", () => {
+  it("restarts containers that fail their probes", () => {
     const unhealthy = { started: true, ready: false, unhealthy: "failed liveness probe" };
     const probes = new Map([["a-0", unhealthy]]);
     expect(plan(pod(), [state("a"), state("b")], { probes })).toEqual(["stop a-0 in 30s"]);
@@ -173,7 +173,7 @@ describe("planPod()", () => {
   const inits: Container[] = [{ name: "i1" }, side, { name: "i2" }];
   const up = new Map([["side-0", { started: true, ready: true, unhealthy: undefined }]]);
 
-  it("runs init containers one by one, and past a sidecar once that has started", () => {
+  it("runs init containers in order, and continues once a sidecar has started", () => {
     const of = pod({ inits });
     expect(plan(of, [])).toEqual(["start i1 0"]);
     expect(plan(of, [exited("i1", 1)])).toEqual(["start i1 1"]);
@@ -184,12 +184,12 @@ describe("planPod()", () => {
     expect(plan(of, done, { probes: up })).toEqual(["start a 0", "start b 0"]);
   });
 
-  it("does not go back to init containers once the others have run", () => {
+  it("does not rerun init containers after the main containers have run", () => {
     const of = pod({ inits: [{ name: "i1" }] });
     expect(plan(of, [exited("i1", 1), state("a"), state("b")])).toEqual([]);
   });
 
-  it("ends all containers and begins again with the init containers if a rule says so", () => {
+  it("stops all containers and reruns the init containers if a restart rule says so", () => {
     const restartPolicyRules = [
       { action: "RestartAllContainers", exitCodes: { operator: "In", values: [88] } },
     ];
@@ -220,7 +220,7 @@ describe("planPod()", () => {
     ]);
   });
 
-  it("ends main containers together, then sidecars, then the pod", () => {
+  it("stops main containers together, then sidecars, then the sandbox", () => {
     const of = pod({ inits, going: true, grace: 7 });
     const all = [exited("i1", 0), state("side"), state("a"), state("b")];
     expect(plan(of, all)).toEqual(["stop a-0 in 7s", "stop b-0 in 7s"]);
@@ -233,7 +233,7 @@ describe("planPod()", () => {
   });
 
   it.each(["sandbox", "volumes", "devices"])(
-    "waits with what is left of a pod while something happens to its %s",
+    "delays a pod's cleanup while an operation on its %s is in progress",
     (name) => {
       const busy = new Set([name]);
       expect(plan(pod({ going: true }), [], { busy })).toEqual([]);
@@ -243,14 +243,14 @@ describe("planPod()", () => {
     },
   );
 
-  it("ends sidecars of a pod that is done, and keeps the pod until it is deleted", () => {
+  it("stops the sidecars of a finished pod, and keeps the pod until it is deleted", () => {
     const of = pod({ inits: [side], restartPolicy: "Never" });
     const done = [exited("a", 0), exited("b", 0)];
     expect(plan(of, [state("side"), ...done])).toEqual(["stop side-0 in 30s"]);
     expect(plan(of, [exited("side", 0), ...done])).toEqual([]);
   });
 
-  it("ends an evicted pod, and keeps it until it is deleted", () => {
+  it("stops an evicted pod, and keeps it until it is deleted", () => {
     const eviction = { reason: "DeadlineExceeded", message: "too long" };
     expect(plan(pod(), [state("a"), state("b")], { eviction })).toEqual([
       "stop a-0 in 30s",

@@ -7,10 +7,10 @@ describe("podHostname()", () => {
   it.each<[string, object, string]>([
     ["the pod's name", {}, "p"],
     ["spec.hostname", { hostname: "h" }, "h"],
-    ["the machine's, whose network it shares", { hostname: "h", hostNetwork: true }, "machine"],
-    ["spec.hostnameOverride before all", { hostname: "h", hostnameOverride: "o" }, "o"],
+    ["the machine's name with hostNetwork", { hostname: "h", hostNetwork: true }, "machine"],
+    ["spec.hostnameOverride if that is set", { hostname: "h", hostnameOverride: "o" }, "o"],
     [
-      "the full name where that is asked for",
+      "the FQDN if that is requested",
       { hostname: "h", subdomain: "s", setHostnameAsFQDN: true },
       "h.s.ns.svc.cluster.local",
     ],
@@ -19,7 +19,7 @@ describe("podHostname()", () => {
     expect(podHostname(pod, machine)).toBe(expected);
   });
 
-  it("cuts a long name where a host's may end", () => {
+  it("truncates a long name to a valid hostname", () => {
     const name = `${"x".repeat(62)}-y`;
     expect(podHostname({ metadata: { name } }, machine)).toBe("x".repeat(62));
   });

@@ -18,7 +18,7 @@ describe("podStatus()", () => {
     spec: { containers: [{ name: "main", image: "none" }] },
   };
 
-  it("keeps the times of what has not changed, though the pod's own status lags behind", () => {
+  it("keeps unchanged timestamps even if the pod's stored status lags", () => {
     const first = podStatus(observe(pod, 10 * SECOND_MS, undefined), CONTEXT);
     // The pod's status does not contain the first report yet, and the clock is one second further.
     const second = podStatus(observe(pod, 11 * SECOND_MS, first), CONTEXT);
@@ -28,7 +28,7 @@ describe("podStatus()", () => {
     expect(podStatus(observe(lagging, 12 * SECOND_MS, second), CONTEXT)).toEqual(first);
   });
 
-  it("goes by the pod's own status where this agent has reported nothing yet", () => {
+  it("uses the pod's stored status until this agent has reported one", () => {
     const former = podStatus(observe(pod, 10 * SECOND_MS, undefined), CONTEXT);
     const after = podStatus(
       observe({ ...pod, status: former }, 60 * SECOND_MS, undefined),
@@ -37,7 +37,7 @@ describe("podStatus()", () => {
     expect(after).toEqual(former);
   });
 
-  it("tells of a pod that the node refused why, and not what its containers wait for", () => {
+  it("reports why the node rejected a pod, instead of its containers' waiting state", () => {
     const eviction = { reason: "OutOfcpu", message: "too large" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), sandbox: undefined };
     const refused = podStatus({ ...observation, eviction }, CONTEXT);
@@ -63,7 +63,7 @@ describe("podStatus()", () => {
     expect(planPod(observation).actions).toEqual([]);
   });
 
-  it("names every init container that has not succeeded, also one that runs", () => {
+  it("lists every incomplete init container, including a running one", () => {
     const containers = [{ name: "main", image: "none" }];
     const initContainers = ["init1", "init2"].map((name) => ({ name, image: "none" }));
     const initialized = { ...pod, spec: { containers, initContainers } };
@@ -81,7 +81,7 @@ describe("podStatus()", () => {
     expect(conditionWith("exited", 0)).toBe("containers with incomplete status: [init2]");
   });
 
-  it("ends containers that have not begun when their pod is over, but for one that is just starting", () => {
+  it("terminates unstarted containers of a finished pod, except one that is starting", () => {
     const eviction = { reason: "DeadlineExceeded", message: "too long" };
     const observation = { ...observe(pod, 10 * SECOND_MS, undefined), eviction };
     const stateOf = (busy: readonly string[]): unknown =>
@@ -90,7 +90,7 @@ describe("podStatus()", () => {
     expect(stateOf(["main"])).toEqual({ waiting: { reason: "ContainerCreating" } });
   });
 
-  it("tells which mounts are read-only with all that lies below them", () => {
+  it("reports which mounts are recursively read-only", () => {
     const mount = { name: "v", readOnly: true };
     const volumeMounts = [
       { name: "v", mountPath: "/rw" },
@@ -110,7 +110,7 @@ describe("podStatus()", () => {
     expect(told(false)).toEqual([undefined, "Disabled", "Disabled"]);
   });
 
-  it("dates a condition anew when its status changes", () => {
+  it("updates a condition's transition time when its status changes", () => {
     const before = podStatus(
       { ...observe(pod, 10 * SECOND_MS, undefined), sandbox: undefined },
       CONTEXT,

@@ -29,7 +29,7 @@ function ended(ranMs: number, backoffMs: number): ContainerState {
 }
 
 describe("the restart backoff", () => {
-  it("is none for the first restart, then 10 s doubled up to 5 min", () => {
+  it("is zero for the first restart, then doubles from 10 s up to 5 min", () => {
     const delays: number[] = [];
     let backoffMs = nextBackoffMs(undefined);
     for (let restart = 0; restart < 9; restart++) {
@@ -41,13 +41,13 @@ describe("the restart backoff", () => {
     expect(seconds).toEqual([0, 10, 20, 40, 80, 160, 300, 300, 300]);
   });
 
-  it("begins anew after ten minutes of running", () => {
+  it("resets after ten minutes of running", () => {
     expect(restartDelayMs(ended(599_999, 300_000))).toBe(300_000);
     expect(restartDelayMs(ended(600_000, 300_000))).toBe(0);
     expect(nextBackoffMs(ended(600_000, 300_000))).toBe(10_000);
   });
 
-  it("knows when the container began to crash, also after a restart of the agent", () => {
+  it("remembers when the crash loop began, even after an agent restart", () => {
     const first = ended(1_000, 0);
     expect(crashingSinceMs(first)).toBe(1_000);
     const later = { ...ended(9_000, 10_000), startedAtMs: 8_000 };

@@ -13,10 +13,10 @@ const restart = (operator: string, ...values: number[]) => ({
 
 describe("restartsAfter()", () => {
   it.each<[string, Partial<Container>, string, readonly number[]]>([
-    ["follows the pod", {}, "OnFailure", [1, 2]],
+    ["follows the pod's policy", {}, "OnFailure", [1, 2]],
     ["follows its own policy first", { restartPolicy: "Never" }, "Always", []],
     [
-      "may be a main container that restarts always",
+      "can be a main container that always restarts",
       { restartPolicy: "Always" },
       "Never",
       [0, 1, 2],
@@ -28,7 +28,7 @@ describe("restartsAfter()", () => {
       [2],
     ],
     [
-      "knows rules for all codes but some",
+      "supports rules that exclude exit codes",
       { restartPolicy: "Never", restartPolicyRules: [restart("NotIn", 0, 2)] },
       "Never",
       [1],

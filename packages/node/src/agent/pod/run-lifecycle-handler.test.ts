@@ -22,13 +22,13 @@ const run = (handler: LifecycleHandler, commands: (readonly string[])[] = []) =>
     signal: new AbortController().signal,
   });
 
-it("a hook's command is run as it is: only probes expand references", async () => {
+it("a hook's command runs without variable expansion, unlike a probe's", async () => {
   const commands: (readonly string[])[] = [];
   await run({ exec: { command: ["echo", "$(A)"] } }, commands);
   expect(commands).toEqual([["echo", "$(A)"]]);
 });
 
-it("httpGet: sends its headers, takes any answer, and asks without TLS where there is none", async () => {
+it("httpGet: sends its headers, accepts any response, and falls back to plain HTTP", async () => {
   const asked: unknown[] = [];
   const server = createServer(({ url, headers }, response) => {
     asked.push([url, headers["x-a"], headers["user-agent"], headers.authorization]);

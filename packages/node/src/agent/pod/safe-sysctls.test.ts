@@ -10,7 +10,7 @@ const told = (names: readonly string[], spec: Partial<NonNullable<Pod["spec"]>> 
   });
 };
 
-it("forbiddenSysctl() lets pods set what is theirs alone", () => {
+it("forbiddenSysctl() allows only sysctls that are isolated per pod", () => {
   expect(
     told(["net.ipv4.tcp_rmem", "net/ipv4/tcp_wmem", "kernel.shm_rmid_forced"]),
   ).toBeUndefined();

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SandboxBackoff } from "./sandbox-backoff.js";
 
 describe("SandboxBackoff", () => {
-  it("waits longer after each failure, up to a minute, and not at all after a success", () => {
+  it("grows after each failure, up to a minute, and resets after a success", () => {
     const tries = new SandboxBackoff();
     const pauses = Array.from({ length: 7 }, () => {
       tries.fail(1_000);

@@ -12,11 +12,11 @@ function place(ofPod: PodContext, own: OwnContext): [Pod, Container] {
 }
 
 describe("containerUser()", () => {
-  it("asks for nobody where the spec does not", () => {
+  it("returns no user if the spec names none", () => {
     expect(containerUser(...place(undefined, { privileged: true }))).toBeUndefined();
   });
 
-  it("prefers the container's own fields to the pod's, each by itself", () => {
+  it("prefers each container field to the pod's field", () => {
     const ofPod = { runAsUser: 1, runAsGroup: 2 };
     expect(containerUser(...place(ofPod, { runAsUser: 7 }))).toEqual({
       uid: 7,
@@ -30,19 +30,19 @@ describe("containerUser()", () => {
     });
   });
 
-  it("puts all of the pod's containers into its groups", () => {
+  it("adds the pod's groups to all its containers", () => {
     const ofPod = { fsGroup: 3, supplementalGroups: [4] };
     expect(containerUser(...place(ofPod, undefined))).toMatchObject({ groups: [4, 3] });
   });
 
-  it("refuses root where the spec forbids it", () => {
+  it("rejects root if the spec forbids it", () => {
     expect(() => containerUser(...place({ runAsNonRoot: true }, { runAsUser: 0 }))).toThrow(
       'container\'s runAsUser breaks non-root policy (pod: "p_ns(u)", container: c)',
     );
   });
 });
 
-it("containerSecurity() leaves nobody unconfined whose profile has no name (CVE-2023-2431)", () => {
+it("containerSecurity() rejects a profile without a name (CVE-2023-2431)", () => {
   const seccompProfile = { type: "Localhost", localhostProfile: "" };
   for (const [pod, container] of [
     place({ seccompProfile }, undefined),
@@ -54,7 +54,7 @@ it("containerSecurity() leaves nobody unconfined whose profile has no name (CVE-
 });
 
 describe("ignoredSecurity()", () => {
-  it("names what is asked for and not applied, and nothing else", () => {
+  it("lists only the settings that are requested but not applied", () => {
     const [pod] = place(
       { runAsUser: 1, fsGroup: 2, supplementalGroups: [] },
       { privileged: false, allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },

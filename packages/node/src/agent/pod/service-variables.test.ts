@@ -25,7 +25,7 @@ const SERVICES = [
 ];
 
 describe("serviceVariables()", () => {
-  it("tells each service with an address as the kubelet and Docker's links do", () => {
+  it("sets the kubelet's Docker link variables for each service with a cluster IP", () => {
     const variables = serviceVariables(pod(true), { services: SERVICES, apiServer: undefined });
     expect(variables).toMatchObject({
       MY_DNS_SERVICE_HOST: "10.96.0.10",
@@ -41,7 +41,7 @@ describe("serviceVariables()", () => {
     expect(Object.keys(variables).filter((name) => /^(HEADLESS|FAR)/.test(name))).toEqual([]);
   });
 
-  it("leads to the API server itself, also where the pod wants no links", () => {
+  it("sets the API server's variables even if service links are disabled", () => {
     const apiServer = { host: "127.0.0.1", port: 6443 };
     expect(serviceVariables(pod(false), { services: SERVICES, apiServer })).toEqual({
       KUBERNETES_SERVICE_HOST: "127.0.0.1",

@@ -83,19 +83,19 @@ async function start(
 }
 
 describe("startPodSandbox() of a pod with hostUsers: false", () => {
-  it("gives it users of its own", async () => {
+  it("gives the pod its own user namespace", async () => {
     const { made, events } = await start({ hasUserNamespaces: true, hasOwnNames: true });
     expect(made).toMatchObject([{ userNamespace: { length: 65_536 } }]);
     expect(events).toEqual([]);
   });
 
-  it("refuses where its images would run as the machine's users", async () => {
+  it("fails if its images would run in the host's user namespace", async () => {
     await expect(start({})).rejects.toThrow(
       "can't set `spec.hostUsers: false`, runtime does not support user namespaces",
     );
   });
 
-  it("says so where it runs as processes of the machine", async () => {
+  it("warns if the pod runs as host processes", async () => {
     const { made, events } = await start({ unpacksImages: false });
     expect(made[0]?.userNamespace).toBeUndefined();
     expect(events).toContainEqual({
@@ -106,7 +106,7 @@ describe("startPodSandbox() of a pod with hostUsers: false", () => {
   });
 });
 
-describe("startPodSandbox() where images come first", () => {
+describe("startPodSandbox() when images are preferred", () => {
   const processes: RuntimeHandler = {
     features: { unpacksImages: false, scheme: "process", securityFields: [] },
   };
@@ -130,7 +130,7 @@ describe("startPodSandbox() where images come first", () => {
     fallbackHandler: "process",
   });
 
-  it("runs the machine's command if the image is not available, and says so", async () => {
+  it("runs the machine's command if the image is not available, and reports it", async () => {
     const { made, events } = await start({ hasOwnNames: true }, more());
     expect(made[0]?.runtimeHandler).toBe("process");
     expect(events).toEqual([
@@ -142,7 +142,7 @@ describe("startPodSandbox() where images come first", () => {
     ]);
   });
 
-  it("waits for the image if host processes are forbidden, and says so", async () => {
+  it("waits for the image if host processes are forbidden, and reports it", async () => {
     const verdict = { kind: "forbidden", message: "No" } as const;
     const { made, events } = await start({ hasOwnNames: true }, { ...more(), verdict });
     expect(made[0]?.runtimeHandler).toBeUndefined();
@@ -166,7 +166,7 @@ describe("startPodSandbox() where images come first", () => {
     expect((await start({ unpacksImages: false }, node)).made[0]?.runtimeHandler).toBeUndefined();
   });
 
-  it("waits for an image that its registry refuses", async () => {
+  it("waits for the image if its registry denies the pull", async () => {
     const { made, events } = await start({ hasOwnNames: true }, more([], true));
     expect(made[0]?.runtimeHandler).toBeUndefined();
     expect(events).toEqual([]);
@@ -181,7 +181,7 @@ describe("startPodSandbox() where images come first", () => {
     expect((await start({ hasOwnNames: true }, mixed)).made[0]?.runtimeHandler).toBe("process");
   });
 
-  it("uses an image that is on the machine, also if it must be pulled again", async () => {
+  it("uses a local image, even if it must be pulled again", async () => {
     const { made } = await start({ hasOwnNames: true }, more(["node:1"]));
     expect(made[0]?.runtimeHandler).toBeUndefined();
     const [container] = pod.spec?.containers ?? [];
@@ -190,7 +190,7 @@ describe("startPodSandbox() where images come first", () => {
     expect((await start({ hasOwnNames: true }, always)).made[0]?.runtimeHandler).toBeUndefined();
   });
 
-  it("keeps the runtime of a pod that needs its sandbox again", async () => {
+  it("keeps a pod's runtime when its sandbox is recreated", async () => {
     const { made } = await start(
       { hasOwnNames: true },
       { ...more(["node:1"]), handlerBefore: "process" },

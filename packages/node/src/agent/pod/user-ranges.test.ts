@@ -10,7 +10,7 @@ const sandbox = (uid: string, userNamespace: IdRange): PodSandbox => ({
 });
 
 describe("UserRanges", () => {
-  it("gives pods at a time ranges that do not meet, which systems keep for containers", async () => {
+  it("gives concurrent pods disjoint ranges from the IDs reserved for containers", async () => {
     const sandboxes: PodSandbox[] = [];
     const ranges = new UserRanges({ listPodSandboxes: async () => [...sandboxes] });
     const uids = Array.from({ length: 200 }, (_, at) => `pod-${at}`);
@@ -25,13 +25,13 @@ describe("UserRanges", () => {
     expect(first.every((id) => id % 65_536 === 0)).toBe(true);
   });
 
-  it("leaves a pod its range when its sandbox is made again, also after a restart", async () => {
+  it("keeps a pod's range when its sandbox is recreated, even after a restart", async () => {
     const range = { hostId: 131_072, length: 65_536 };
     const ranges = new UserRanges({ listPodSandboxes: async () => [sandbox("a", range)] });
     expect(await ranges.during("a", async (given) => given)).toEqual(range);
   });
 
-  it("gives a range back when the sandbox was not made", async () => {
+  it("releases a range if the sandbox creation fails", async () => {
     const ranges = new UserRanges({ listPodSandboxes: async () => [] });
     const failing = ranges.during("a", async ({ hostId }) => {
       throw new Error(String(hostId));

@@ -48,7 +48,7 @@ describe("HostProcessGate", () => {
     expect(await gate.judge(pod("a"))).toMatchObject({ kind });
   });
 
-  it("allows without an answer only a pod whose last answer was yes", async () => {
+  it("without a response, allows only pods that were allowed last time", async () => {
     const { server, gate } = open();
     const kinds = async (refusal: string, uid: string) => {
       server.refusal = refusal;
@@ -63,7 +63,7 @@ describe("HostProcessGate", () => {
   });
 });
 
-it("stopForbiddenProcesses() asks once per namespace, and stops pods after it got its label", async () => {
+it("stopForbiddenProcesses() checks once per namespace, and stops pods once it is labelled", async () => {
   const { clock, server, gate } = open();
   const closing = new AbortController();
   const stopped: (string | undefined)[] = [];

@@ -13,7 +13,7 @@ const judge = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
     ? undefined
     : { reason: "NodeAffinity", message: "other labels" };
 
-it("reads the node again before it refuses a pod because of labels", async () => {
+it("rereads the node before it rejects a pod because of labels", async () => {
   const decisions: string[] = [];
   const admission = new PodAdmission({
     judge,

@@ -52,7 +52,7 @@ async function set(status: PodStatus): Promise<void> {
 }
 
 describe("StatusManager", () => {
-  it("set() writes what differs, once", async () => {
+  it("set() writes a changed status once", async () => {
     await set(ready("True"));
     expect((await present()).status).toMatchObject(ready("True"));
     await set(ready("True"));
@@ -60,7 +60,7 @@ describe("StatusManager", () => {
     expect(writes).toBe(1);
   });
 
-  it("set() leaves the conditions of others", async () => {
+  it("set() keeps conditions of other components", async () => {
     const foreign = { type: "Mine", status: "True" };
     await cluster.client.patch(
       PODS,
@@ -73,7 +73,7 @@ describe("StatusManager", () => {
     expect(types).toEqual(["Ready", "Mine"]);
   });
 
-  it("set() leaves which claims were made for the pod", async () => {
+  it("set() keeps the pod's resourceClaimStatuses", async () => {
     const resourceClaimStatuses = [{ name: "gpu", resourceClaimName: "p-gpu-x" }];
     const options = { type: "merge", subresource: "status" } as const;
     await cluster.client.patch(PODS, keyOf(pod), { status: { resourceClaimStatuses } }, options);
@@ -81,7 +81,7 @@ describe("StatusManager", () => {
     expect((await present()).status).toMatchObject({ phase: "Running", resourceClaimStatuses });
   });
 
-  it("set() writes again what somebody else has changed", async () => {
+  it("set() restores a status that another client has changed", async () => {
     await set(ready("True"));
     await cluster.client.patch(
       PODS,
@@ -93,14 +93,14 @@ describe("StatusManager", () => {
     expect((await present()).status).toMatchObject(ready("True"));
   });
 
-  it("set() comes to the latest of many, and skips those between", async () => {
+  it("set() writes the latest of many updates, and skips those in between", async () => {
     for (let i = 0; i < 10; i++) manager.set(pod, { ...ready("True"), message: `${i}` });
     await settle();
     expect((await present()).status?.message).toBe("9");
     expect(writes).toBeLessThanOrEqual(2);
   });
 
-  it("retries until it is through, with longer waits", async () => {
+  it("retries with backoff until the write succeeds", async () => {
     refusals = Array.from({ length: 4 }, () => new ApiError("ServiceUnavailable", "not now"));
     await set(ready("True"));
     await elapse(clock, 200 + 400 + 800 + 1_599);
@@ -109,7 +109,7 @@ describe("StatusManager", () => {
     expect((await present()).status).toMatchObject(ready("True"));
   });
 
-  it("reads anew where the pod changed between, and gives up what is refused until it differs", async () => {
+  it("rereads the pod after a conflict, and retries a rejected status only if it changes", async () => {
     refusals = [new ApiError("Conflict", "changed")];
     await set(ready("True"));
     expect(writes).toBe(1);
@@ -121,7 +121,7 @@ describe("StatusManager", () => {
     expect((await present()).status?.message).toBe("good");
   });
 
-  it("has nobody to tell of a pod that is gone, or is another by now", async () => {
+  it("writes nothing for a pod that was deleted or replaced", async () => {
     await cluster.client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
     manager.set(pod, ready("True"));
     await elapse(clock, 60_000);
@@ -133,7 +133,7 @@ describe("StatusManager", () => {
     expect(writes).toBe(0);
   });
 
-  it("flush() waits for what is being written, and close() cuts it short", async () => {
+  it("flush() waits for pending writes, and close() aborts them", async () => {
     refusals = Array.from({ length: 100 }, () => new ApiError("ServiceUnavailable", "not now"));
     await set(ready("True"));
     let flushed = false;
@@ -165,7 +165,7 @@ describe("StatusManager", () => {
     await flushing;
   });
 
-  it("gives up a pod that kube-apiserver no longer relates to the node", async () => {
+  it("drops a pod that kube-apiserver no longer associates with the node", async () => {
     const why = "no relationship found between node 'n' and this object";
     refusals = Array.from({ length: 100 }, () => new ApiError("Forbidden", why));
     await set(ready("True"));

@@ -24,7 +24,7 @@ const limited = (name: string, storage: string) => ({
 describe("excessOf()", () => {
   const cache = podOf({ volumes: [{ name: "cache", emptyDir: { sizeLimit: "10Mi" } }] });
 
-  it("tells of an emptyDir over its sizeLimit", () => {
+  it("reports an emptyDir over its sizeLimit", () => {
     expect(excessOf(cache, disk({ cache: 10 }))).toBeUndefined();
     expect(excessOf(cache, disk({ cache: 11 }))).toEqual({
       limit: "emptydirfs.limit",
@@ -32,7 +32,7 @@ describe("excessOf()", () => {
     });
   });
 
-  it("counts volumes and logs against the limits of all containers, but none in memory", () => {
+  it("counts disk volumes and logs, not memory volumes, against the summed limits", () => {
     const emptyDir = { medium: "Memory" };
     const volumes = [
       { name: "scratch", emptyDir: {} },
@@ -46,7 +46,7 @@ describe("excessOf()", () => {
     });
   });
 
-  it("tells of one container over its own limit", () => {
+  it("reports a container over its own limit", () => {
     const pod = podOf({ containers: [limited("a", "5Mi"), limited("b", "50Mi")] });
     expect(excessOf(pod, disk({}, { a: 6, b: 1 }))).toEqual({
       limit: "ephemeralcontainerfs.limit",
@@ -56,7 +56,7 @@ describe("excessOf()", () => {
 });
 
 describe("isLimited()", () => {
-  it("is true where a limit is set", () => {
+  it("is true if a limit is set", () => {
     expect(isLimited(podOf({ volumes: [{ name: "scratch", emptyDir: {} }] }))).toBe(false);
     expect(isLimited(podOf({ containers: [limited("a", "5Mi")] }))).toBe(true);
     const volumes = [{ name: "cache", emptyDir: { sizeLimit: "1Mi" } }];

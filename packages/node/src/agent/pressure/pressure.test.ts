@@ -17,7 +17,7 @@ const memory = (available: number): Signals => ({
 });
 
 describe("thresholds", () => {
-  it("are read as the kubelet's flags are", () => {
+  it("are parsed like the kubelet's flags", () => {
     const [first, second] = parseThresholds("memory.available<1Gi, imagefs.available<15%");
     expect(first).toEqual({
       signal: "memory.available",
@@ -35,11 +35,11 @@ describe("thresholds", () => {
     ["memory.available<much", "expected a positive quantity or percentage"],
     ["memory.available", "unsupported eviction signal"],
     ["nodefs.available<0%", "expected a positive quantity or percentage"],
-  ])("%s is refused", (text, why) => {
+  ])("reject %s", (text, why) => {
     expect(() => parseThresholds(text)).toThrow(why);
   });
 
-  it("ask of a machine that was full before no more than it had", () => {
+  it("default to lower values on a machine that is already full", () => {
     const [usual] = defaultThresholds(memory(4_000));
     const [full] = defaultThresholds(memory(60));
     expect([usual?.least, full?.least]).toEqual([100 * MIB, 30 * MIB]);
@@ -60,7 +60,7 @@ describe("judgePressure()", () => {
       transitionMs: 300_000,
     });
 
-  it("lets pods go at once, or when a soft threshold was passed for long enough", () => {
+  it("evicts immediately at a hard threshold, and after a grace period at a soft one", () => {
     expect(judge(undefined, 1_000, 0)).toMatchObject({ starved: undefined });
     const soft = judge(undefined, 400, 0);
     expect(soft).toMatchObject({ pressure: { memory: true, disk: false }, starved: undefined });
@@ -69,7 +69,7 @@ describe("judgePressure()", () => {
     expect(judge(undefined, 99, 0).starved).toBe(thresholds[0]);
   });
 
-  it("keeps a condition for a while after the machine has room again", () => {
+  it("keeps a pressure condition for a while after the machine recovers", () => {
     const short = judge(undefined, 50, 0);
     const after = judge(short, 1_000, 299_000);
     expect(after).toMatchObject({ pressure: { memory: true }, starved: undefined });
@@ -78,7 +78,7 @@ describe("judgePressure()", () => {
 });
 
 describe("parseMinimumReclaim()", () => {
-  it("makes room beyond a threshold that was passed, and asks nothing of others", () => {
+  it("reclaims the extra amount only after a threshold was crossed", () => {
     const thresholds = parseThresholds("memory.available<100Mi");
     const reclaim = parseMinimumReclaim("memory.available=500Mi");
     const judge = (before: PressureFinding | undefined, available: number) =>
@@ -99,7 +99,7 @@ describe("parseMinimumReclaim()", () => {
     ["memory.available=-1Mi", "expected a quantity or percentage"],
     ["memory.available", "expected a quantity or percentage"],
     ["disk=1Gi", "unsupported eviction signal"],
-  ])("refuses %s", (text, why) => {
+  ])("rejects %s", (text, why) => {
     expect(() => parseMinimumReclaim(text)).toThrow(why);
   });
 });
@@ -113,7 +113,7 @@ describe("chooseVictim()", () => {
   const nameOf = (pods: readonly PodUse[]): string | undefined =>
     chooseVictim("memory.available", pods)?.pod.metadata.name;
 
-  it("takes who uses more than it asked for, then who matters least, then who uses most", () => {
+  it("ranks by usage above request, then priority, then usage", () => {
     const modest = use("modest", 500, "1Gi", -5);
     expect(nameOf([modest, use("greedy", 50, "10Mi", 9)])).toBe("greedy");
     expect(nameOf([use("high", 500, "0", 9), use("low", 5, "0", 1)])).toBe("low");
@@ -121,7 +121,7 @@ describe("chooseVictim()", () => {
     expect(nameOf([use("system", 900, "0", 2e9)])).toBeUndefined();
   });
 
-  it("tells it in the kubelet's words", () => {
+  it("uses the kubelet's eviction message", () => {
     const [threshold] = parseThresholds("memory.available<100Mi");
     const signals = memory(50);
     expect(threshold && evictionMessage(use("p", 64, "16Mi"), { threshold, signals })).toBe(

@@ -18,7 +18,7 @@ const pod = (uid: string, runtimeHandler?: string): PodSandboxConfig => ({
 });
 
 describe("chooseRuntime()", { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
-  it("gives a pod to the runtime of its handler, and finds it there after a restart", async () => {
+  it("assigns a pod to its handler's runtime, and finds it there after a restart", async () => {
     const dir = mkdtempSync(join(tmpdir(), "sagong-choice-"));
     const parts = { clock: realClock(), random: seededRandom(randomSeed()), logger: silentLogger };
     const open = async (): Promise<[ContainerRuntime, ContainerRuntime, ContainerRuntime]> => {

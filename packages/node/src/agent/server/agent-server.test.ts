@@ -88,7 +88,7 @@ async function ask(organization: string | undefined, path: string, headers = {})
 }
 
 describe("AgentServer", () => {
-  it("serves no user of the cluster whom the API server might refuse", async () => {
+  it("forbids cluster users who are not authorized", async () => {
     const forbidden = (verb: string, part: string): string =>
       `403 Forbidden (user=jane, verb=${verb}, resource=nodes, subresource(s)=[${part}])`;
     expect(await ask("developers", "/pods")).toBe(forbidden("get", "pods proxy"));
@@ -102,7 +102,7 @@ describe("AgentServer", () => {
     expect(await ask("system:masters", "/flagz")).toMatch(/^200 \nkubelet flagz\n/);
   });
 
-  it("serves what the API server allows a user of the node", async () => {
+  it("serves the requests that the API server authorizes for a user", async () => {
     expect(await ask("scrapers", "/metrics")).toBe("200 kubelet_running_pods 0\n");
     expect(await ask("scrapers", "/metrics/cadvisor")).toBe("200 machine_cpu_cores 2\n");
     expect(await ask("scrapers", "/metrics/probes")).toBe("200 prober_probe_total 1\n");

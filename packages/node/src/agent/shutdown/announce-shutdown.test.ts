@@ -67,7 +67,7 @@ describe("announceShutdown()", () => {
     ).then(step("containers"));
   }
 
-  it("reports the node, then the pods, and waits until their endpoints are gone", async () => {
+  it("updates the node, then the pods, and waits until their endpoints are removed", async () => {
     await createNode(cluster, "10.0.0.2");
     const announced = announce();
     await elapse(clock, LIMIT_MS / 2);
@@ -86,7 +86,7 @@ describe("announceShutdown()", () => {
     await announced;
   });
 
-  it("gives up when the API server fails, and after the limit when it hangs", async () => {
+  it("gives up if the API server fails, and times out if it hangs", async () => {
     await announce(() => Promise.reject(new ApiError("ServiceUnavailable", "down")));
     expect(steps).toEqual(["containers"]);
     const announced = announce(() => new Promise(() => {}));
@@ -99,7 +99,7 @@ describe("announceShutdown()", () => {
 });
 
 it.skipIf(process.platform !== "linux")(
-  "an agent ends its containers when no service uses them, and is ready again after its start",
+  "an agent drains services before it stops containers, and is ready after a restart",
   async () => {
     const cluster = await openAgentCluster({ podCidr: "127.113.0.0/16", shutdownGraceMs: 60_000 });
     const readyNode = async () => {

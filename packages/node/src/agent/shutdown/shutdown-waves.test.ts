@@ -7,7 +7,7 @@ const pod = (priority: number, terminationGracePeriodSeconds: number): Pod => ({
   spec: { priority, terminationGracePeriodSeconds, containers: [] },
 });
 
-it("shutdownWaves() ends critical pods last, each with no more time than it asks for", () => {
+it("shutdownWaves() stops critical pods last, each within its own grace period", () => {
   const grace = { graceMs: 8_000, criticalMs: 2_000 };
   const web = { containerId: "web", pod: pod(0, 30) };
   const quick = { containerId: "quick", pod: pod(1_000, 1) };

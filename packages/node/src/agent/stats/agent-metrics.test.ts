@@ -8,7 +8,7 @@ import { AgentMetrics } from "./agent-metrics.js";
 
 const DAY_MS = 86_400_000;
 
-it("AgentMetrics counts restarts of containers, and the time until the certificate ends", async () => {
+it("AgentMetrics reports container restarts, and the time until the certificate expires", async () => {
   const folder = mkdtempSync(`${tmpdir()}/sagong-agent-metrics-`);
   const pki = await openPki(folder, { clock: realClock() });
   const { cert } = await pki.nodeCertificate("node-1", ["127.0.0.1"]);

@@ -30,7 +30,7 @@ function line(name: string, labels: Readonly<Record<string, string>>, value: num
   return `container_${name}{${pairs.map(([key, text]) => `${key}="${text}"`).join(",")}} ${value}`;
 }
 
-it("cadvisorMetrics() has the labels by which dashboards select", () => {
+it("cadvisorMetrics() has the labels that dashboards use", () => {
   const lines = metricsOf({
     residentBytes: 4_000,
     throttling: { periods: 9, throttledPeriods: 3, throttledSeconds: 0.5 },
@@ -58,7 +58,7 @@ it("cadvisorMetrics() has the labels by which dashboards select", () => {
   expect(expected.filter((one) => !lines.includes(one))).toEqual([]);
 });
 
-it("cadvisorMetrics() leaves out what is not measured", () => {
+it("cadvisorMetrics() omits values that are not measured", () => {
   const text = metricsOf({}).join("\n");
   expect(text).not.toMatch(/memory_rss|memory_cache|cfs|fs_usage.*main/);
   expect(text).not.toMatch(/container_network.*pod="web"/);

@@ -25,13 +25,13 @@ beforeAll(() => {
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 describe("claimUsage()", () => {
-  it("is that of the disk where no driver tells more", async () => {
+  it("falls back to the disk's usage if no driver reports any", async () => {
     const usage = await claimUsage(link, undefined);
     expect(usage?.capacityBytes).toBeGreaterThan(0);
     expect(await claimUsage(join(dir, "absent"), undefined)).toBeUndefined();
   });
 
-  it("is what the driver says, and stands in the node's metrics", async () => {
+  it("uses the driver's figures, and exports them as node metrics", async () => {
     const clock = realClock();
     const cluster = await openMemoryCluster({ clock });
     const { client } = cluster;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { networkStats } from "./network-stats.js";
 
-it("networkStats() reads what each interface has carried, but for the loopback one", () => {
+it("networkStats() reads the traffic of each interface except loopback", () => {
   const text = `Inter-|   Receive                                                |  Transmit
  face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed
     lo: 46354 146 0 0 0 0 0 0 46354 146 0 0 0 0 0 0

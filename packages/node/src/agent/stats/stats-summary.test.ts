@@ -5,7 +5,7 @@ import { statsSummary } from "./stats-summary.js";
 const counts = { rxBytes: 10, rxErrors: 0, txBytes: 20, txErrors: 1 };
 const more = { rxPackets: 2, rxDropped: 1, txPackets: 3, txDropped: 0 };
 
-it("statsSummary() has the network of a pod that has its own", () => {
+it("statsSummary() includes network statistics for a pod with its own network", () => {
   const used = { startedAtMs: 0, atMs: 1_000, cores: 0, cpuSeconds: 1, memoryBytes: 1 };
   const own = { ...used, interfaces: [{ name: "eth0", ...counts, ...more }] };
   const ids = ["own", "shared"];

@@ -8,7 +8,7 @@ import { ImageVolumes } from "./image-volumes.js";
 import { ImageAccess } from "../pod/images/image-access.js";
 import { startGuardedRegistry } from "../runtime/cri/testing/guarded-registry.js";
 
-it("gives an image as a volume to pods whose secrets its registry has taken, also after a restart", async () => {
+it("mounts an image volume for pods with accepted pull secrets, also after a restart", async () => {
   const clock = realClock();
   const dir = mkdtempSync(join(tmpdir(), "sagong-image-volumes-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));

@@ -46,7 +46,7 @@ async function start(claimName: string, pod: string, script: string): Promise<vo
 const ended = (pod: string) =>
   cluster.until(pod, ({ status }) => expect(status?.phase).toBe("Succeeded"));
 
-it("a claim's data outlive pod and agent, and go when its volume is released", async () => {
+it("a claim's data outlives pod and agent, and is deleted with its volume", async () => {
   await runOn("data", "first", "echo kept > data/file");
   await ended("first");
   await cluster.remove("first", 0);
@@ -68,7 +68,7 @@ it("a claim's data outlive pod and agent, and go when its volume is released", a
   await eventually(() => expect(existsSync(path)).toBe(false));
 });
 
-it("several pods that start with a new claim get one volume, and hear of no failure", async () => {
+it("pods that start together with a new claim share one volume, without errors", async () => {
   await runOn("shared", "one", "echo 1 >> data/file");
   await Promise.all(["two", "three"].map((pod) => start("shared", pod, "echo 1 >> data/file")));
   for (const pod of ["one", "two", "three"]) {
@@ -101,7 +101,7 @@ it("creates the volume for which kube-scheduler waits before it binds the pod", 
   expect(await claims()).not.toContain("elsewhere");
 });
 
-it("removes nothing but what it has made, whatever a volume says of itself", async () => {
+it("deletes only folders that it created, whatever path a volume names", async () => {
   const others = join(cluster.dataDir, "volumes", "precious");
   mkdirSync(others, { recursive: true });
   const onNode = { key: "metadata.name", operator: "In", values: ["node-1"] };
@@ -135,7 +135,7 @@ it("removes nothing but what it has made, whatever a volume says of itself", asy
   expect(existsSync(others)).toBe(true);
 });
 
-it("tells who asks for a copy of a volume that there are none", async () => {
+it("reports that volume clones are not supported", async () => {
   const dataSource = { kind: "PersistentVolumeClaim", name: "data" };
   await runOn("copy", "copier", "true", { dataSource });
   await cluster.until("copier", (pod) => {

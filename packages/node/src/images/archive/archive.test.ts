@@ -56,7 +56,7 @@ function tarOf(files: Readonly<Record<string, string | Uint8Array>>): AsyncItera
 }
 
 describe("buildImage()", () => {
-  it("gives the same digest for the same files, and their bytes again", async () => {
+  it("produces the same digest for the same files, and keeps their content", async () => {
     const one = await build("web:1");
     expect((await build("web:2")).target.digest).toBe(one.target.digest);
     const opened = await store.openImage(one.target, platform, one.name);
@@ -69,7 +69,7 @@ describe("buildImage()", () => {
     expect(statSync(join(dir, "out/deep/same.html")).nlink).toBe(2);
   });
 
-  it("lies on top of a base, whose variables and command it may replace", async () => {
+  it("builds on a base image, and can override its variables and command", async () => {
     const { target, name } = await build("base:1");
     const base = await store.openImage(target, platform, name);
     const over = await build("web:1", {
@@ -105,7 +105,7 @@ describe("loadArchive()", () => {
     expect((await other.collect()).freedBytes).toBe(0);
   });
 
-  it("reads Docker's older archives, and gives them another name", async () => {
+  it("reads Docker's older archive format, and can rename the image", async () => {
     const layer = "layer".repeat(300);
     const config = JSON.stringify({
       architecture: "amd64",
@@ -129,9 +129,9 @@ describe("loadArchive()", () => {
   });
 
   it.each([
-    ["that are none", { "a.txt": "hello" }, "neither index.json nor manifest.json"],
+    ["that are not image archives", { "a.txt": "hello" }, "neither index.json nor manifest.json"],
     [
-      "whose files are not what their names say",
+      "whose files do not match their digests",
       { [`blobs/sha256/${"0".repeat(64)}`]: "x", "index.json": "{}" },
       "Expected 1 bytes with digest sha256:000",
     ],
@@ -148,7 +148,7 @@ describe("loadArchive()", () => {
       { "c.json": "{}", "manifest.json": '[{"Config":"c.json","RepoTags":null,"Layers":[]}]' },
       "has no name for the image",
     ],
-  ])("refuses archives %s", async (_, files, reason) => {
+  ])("rejects archives %s", async (_, files, reason) => {
     await expect(loadArchive(store, tarOf(files))).rejects.toThrow(reason);
     expect(await store.list()).toEqual([]);
   });

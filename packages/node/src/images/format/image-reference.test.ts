@@ -18,7 +18,7 @@ describe("parseImageReference()", () => {
     [`nginx:1.27@${DIGEST}`, `docker.io/library/nginx:1.27@${DIGEST}`],
     ["[::1]:5000/a__b/c-d.e:T_1", "[::1]:5000/a__b/c-d.e:T_1"],
     ["myhost:80", "docker.io/library/myhost:80"],
-  ])("reads %s as %s", (typed, full) => {
+  ])("parses %s as %s", (typed, full) => {
     expect(referenceText(parseImageReference(typed))).toBe(full);
     expect(referenceText(parseImageReference(full))).toBe(full);
   });
@@ -32,12 +32,12 @@ describe("parseImageReference()", () => {
     ["a//b", "expected lower-case letters and digits"],
     ["localhost:5000/../etc", "expected lower-case letters and digits"],
     ["-bad-.com/x", "no registry's address"],
-  ])("refuses %j and says why", (typed, reason) => {
+  ])("rejects %j with a reason", (typed, reason) => {
     expect(() => parseImageReference(typed)).toThrow(reason);
   });
 });
 
-it("familiarName() is what people type", () => {
+it("familiarName() returns the short form of a reference", () => {
   expect(familiarName("docker.io/library/nginx:1")).toBe("nginx:1");
   expect(familiarName("docker.io/bitnami/redis:1")).toBe("bitnami/redis:1");
   expect(familiarName("ghcr.io/a/b:1")).toBe("ghcr.io/a/b:1");

@@ -13,7 +13,7 @@ const chosen = (wanted: string, ...offered: string[]): string | undefined =>
   offered[Number(choosePlatform(of(...offered), parsePlatform(wanted), "web").digest[7])];
 
 describe("choosePlatform()", () => {
-  it("takes the one for the processor, with the newest variant that runs there", () => {
+  it("picks the matching architecture, with the newest supported variant", () => {
     expect(chosen("linux/amd64", "linux/arm64", "linux/amd64", "unknown/unknown")).toBe(
       "linux/amd64",
     );
@@ -25,14 +25,14 @@ describe("choosePlatform()", () => {
     expect(chosen("linux/aarch64", "linux/arm64")).toBe("linux/arm64");
   });
 
-  it("names what there is when none runs here", () => {
+  it("lists the available platforms if none matches", () => {
     expect(() => chosen("linux/amd64", "linux/arm64", "windows/amd64", "unknown/unknown")).toThrow(
       "web is not made for linux/amd64, only for linux/arm64, windows/amd64",
     );
   });
 });
 
-it("parsePlatform() refuses what is no platform", () => {
+it("parsePlatform() rejects invalid platforms", () => {
   expect(() => parsePlatform("amd64")).toThrow(
     'Cannot use platform "amd64": expected a form such as linux/amd64',
   );

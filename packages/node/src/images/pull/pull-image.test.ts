@@ -99,7 +99,7 @@ function pull(name: string, options: PullOptions = {}): Promise<PulledImage> {
 const names = async (): Promise<string[]> => (await store.list()).map(({ name }) => name);
 
 describe("pullImage()", () => {
-  it("brings the image for the platform, by tag and by digest, and a second time nothing", async () => {
+  it("pulls the platform's image by tag and by digest, and downloads it only once", async () => {
     const own = image("amd64");
     const other = image("arm64", put(Buffer.from("arm")));
     const index = put(
@@ -134,7 +134,7 @@ describe("pullImage()", () => {
     it.each([
       ["a manifest", () => image()],
       ["an index", () => indexOf("arm64", "amd64")],
-    ])("only asks for the digest of %s, which registries do not count", async (_what, make) => {
+    ])("requests only the digest of %s, which rate limits do not count", async (_what, make) => {
       const host = await registry(make());
       const first = await pull(`${host}/web:1`);
       asked = [];
@@ -157,7 +157,7 @@ describe("pullImage()", () => {
       expect((await pull(`${host}/web:1`, { platform })).target).toMatchObject({ platform });
     });
 
-    it("fetches a manifest and a layer again that the store has lost", async () => {
+    it("refetches a manifest and a layer that the store has lost", async () => {
       const target = image();
       const host = await registry(target);
       await pull(`${host}/web:1`);
@@ -168,7 +168,7 @@ describe("pullImage()", () => {
       }
     });
 
-    it("works with a registry that refuses HEAD, and fails if it refuses access", async () => {
+    it("works with a registry that rejects HEAD, and fails if it denies access", async () => {
       let refuses: readonly string[] = ["HEAD"];
       const host = await registry(image(), ({ method = "" }, response) => {
         if (refuses.includes(method)) response.writeHead(403).end();
@@ -181,7 +181,7 @@ describe("pullImage()", () => {
     });
   });
 
-  it("goes on where a download broke off, also after a failed pull", async () => {
+  it("resumes an interrupted download, even after a failed pull", async () => {
     const target = image();
     let breaks = 3;
     const host = await registry(target, (request, response) => {
@@ -203,7 +203,7 @@ describe("pullImage()", () => {
     expect(events.filter(({ kind }) => kind === "retry")).toHaveLength(3);
   });
 
-  it("goes on with what a killed process had, and begins again where that is damaged", async () => {
+  it("resumes a killed process's download, and starts over if it is corrupt", async () => {
     const host = await registry(image());
     const { pid } = spawnSync("true");
     const left = (text: Uint8Array): void =>
@@ -226,7 +226,7 @@ describe("pullImage()", () => {
     expect(ranges()).toEqual(["bytes=100000-", "all"]);
   });
 
-  it("gives up after five tries in vain, and says what the registry said", async () => {
+  it("gives up after five failed attempts, and reports the registry's error", async () => {
     const host = await registry(image(), (_, response) => {
       response.writeHead(503).end('{"errors":[{"code":"X","message":"maintenance"}]}');
       return true;
@@ -237,7 +237,7 @@ describe("pullImage()", () => {
     expect(asked.filter((line) => line.includes("/manifests/"))).toHaveLength(5);
   });
 
-  it("tells at once that nothing listens", async () => {
+  it("fails immediately if the connection is refused", async () => {
     const host = await registry(image());
     await new Promise((resolve) => server.close(resolve));
     const events: PullEvent[] = [];
@@ -247,7 +247,7 @@ describe("pullImage()", () => {
     expect(events.filter(({ kind }) => kind === "retry")).toEqual([]);
   });
 
-  it("goes on when a registry comes back that went away in the middle of a download", async () => {
+  it("resumes when a registry comes back after an outage during a download", async () => {
     let isFirst = true;
     const host = await registry(image(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes)) || !isFirst) return false;
@@ -273,17 +273,17 @@ describe("pullImage()", () => {
 
   it.each([
     [
-      "another digest than named",
+      "the wrong digest",
       { digest: sha("other"), size: layerBytes.length, mediaType: "" },
       "Expected 300000 bytes with digest",
     ],
     [
-      "more bytes than named",
+      "more bytes than declared",
       { digest: sha(layerBytes), size: 1000, mediaType: "" },
       "gives more than the 1000 bytes",
     ],
     [
-      "a size that is none",
+      "an invalid size",
       { digest: sha(layerBytes), size: -1, mediaType: "" },
       "The size in layers[0]",
     ],
@@ -292,7 +292,7 @@ describe("pullImage()", () => {
       { digest: "sha256:../../../../evil", size: 1, mediaType: "" },
       "layers[0] of 127.0.0.1",
     ],
-  ])("refuses a layer with %s, and keeps nothing of it", async (_, layer, reason) => {
+  ])("rejects a layer with %s, and discards it", async (_, layer, reason) => {
     put(layerBytes);
     blobs.set(sha("other"), layerBytes);
     const host = await registry(image("amd64", layer));
@@ -301,7 +301,7 @@ describe("pullImage()", () => {
     expect(readdirSync(join(store.dir, "incoming"))).toEqual([]);
   });
 
-  it("refuses a manifest that is not the one asked for", async () => {
+  it("rejects a manifest with the wrong digest", async () => {
     const target = image();
     const host = await registry(target);
     const wrong = sha("wrong");
@@ -311,7 +311,7 @@ describe("pullImage()", () => {
     );
   });
 
-  it("shows a token for a password, and the password to nobody else", async () => {
+  it("exchanges the password for a token, and sends it nowhere else", async () => {
     const target = image();
     const told: (string | undefined)[] = [];
     const host = await registry(target, (request, response) => {
@@ -340,7 +340,7 @@ describe("pullImage()", () => {
     expect(new Set(told)).toEqual(new Set([undefined, `Basic ${auth}`, "Bearer t1"]));
   });
 
-  it("says why a registry or its token server refuses, but not what repeats the password", async () => {
+  it("reports errors of the registry or token server without leaking the password", async () => {
     let body = '{"details":"incorrect username or password"}';
     const host = await registry(image(), (request, response) => {
       const realm = `http://${request.headers.host}/token`;
@@ -363,7 +363,7 @@ describe("pullImage()", () => {
     expect([await refusal("web"), await refusal("basic/web")]).toEqual([token, basic]);
   });
 
-  it("follows redirects to where blobs lie, without credentials", async () => {
+  it("follows blob redirects without credentials", async () => {
     const target = image();
     const elsewhere: (string | undefined)[] = [];
     const cdn = await registry(
@@ -385,7 +385,7 @@ describe("pullImage()", () => {
     expect(elsewhere).toEqual([undefined, undefined]);
   });
 
-  it("asks mirrors first, with the registry's name, and the next when one fails", async () => {
+  it("tries mirrors first, passes them the registry's name, and fails over", async () => {
     const target = image();
     const broken = await registry({ digest: "none" });
     const mirror = await registry(target);
@@ -402,14 +402,14 @@ describe("pullImage()", () => {
     });
   });
 
-  it("two pulls at once fetch a layer once", async () => {
+  it("fetches a layer once for two concurrent pulls", async () => {
     const host = await registry(image());
     await Promise.all([pull(`${host}/web:1`), pull(`${host}/other:1`)]);
     expect(asked.filter((line) => line.includes(`/blobs/${sha(layerBytes)}`))).toHaveLength(1);
     expect(await names()).toHaveLength(4);
   });
 
-  it("ends when it is interrupted, and keeps what came", async () => {
+  it("stops when it is aborted, and keeps the downloaded data", async () => {
     const stop = new AbortController();
     const host = await registry(image(), (request, response) => {
       if (!request.url?.endsWith(sha(layerBytes))) return false;

@@ -46,7 +46,7 @@ async function serve(statusOf: (url: string) => number): Promise<StartedServer> 
   return { host: `127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
 }
 
-it("requireImage() asks for the manifest alone", async () => {
+it("requireImage() requests only the manifest", async () => {
   const lookup = new RegistryLookup(realClock());
   const { host, asked } = await registry();
   await lookup.requireImage(`${host}/web:1`, {});
@@ -56,7 +56,7 @@ it("requireImage() asks for the manifest alone", async () => {
   );
 });
 
-describe("requireImage() distinguishes a registry's refusal from a registry out of reach", () => {
+describe("requireImage() distinguishes a denied pull from an unreachable registry", () => {
   const failure = async (host: string): Promise<unknown> =>
     new RegistryLookup(realClock())
       .requireImage(`${host}/web:2`, {})
@@ -89,7 +89,7 @@ describe("requireImage() distinguishes a registry's refusal from a registry out 
     expect(await failure(await closedAddress())).toBeInstanceOf(NoConnectionError);
   });
 
-  it("a mirror does not have the image, and its registry is out of reach", async () => {
+  it("a mirror does not have the image, and its registry is unreachable", async () => {
     const { host, asked } = await registry();
     const closed = await closedAddress();
     const settings = { mirrors: { [closed]: [`http://${host}`] } };
@@ -99,7 +99,7 @@ describe("requireImage() distinguishes a registry's refusal from a registry out 
   });
 });
 
-it("requireImage() gives up early, and does not ask the same registry again at once", async () => {
+it("requireImage() fails fast, and does not retry the same registry immediately", async () => {
   const virtual = new VirtualClock();
   let waits = 0;
   // No connection is ready before the time is over.

@@ -19,7 +19,7 @@ const user = async (
   (await findCredentials([config], { registry, repository }))?.username;
 
 describe("findCredentials()", () => {
-  it("takes the entry that names most of the image's path", async () => {
+  it("uses the entry with the longest matching path", async () => {
     const auths = {
       "https://index.docker.io/v1/": auth("hub:x"),
       "ghcr.io": auth("all:x:y"),
@@ -41,13 +41,13 @@ describe("findCredentials()", () => {
     });
   });
 
-  it("gives all entries that match, the longest path first", async () => {
+  it("returns all matching entries, longest path first", async () => {
     const auths = { "x.io": auth("all:x"), "https://x.io/a": auth("team:x"), "y.io": auth("y:x") };
     const found = await allCredentials({ auths }, { registry: "x.io", repository: "a/b" });
     expect(found.map(({ username }) => username)).toEqual(["team", "all"]);
   });
 
-  it("asks the credential helper of the registry, or else that of all", async () => {
+  it("uses the registry's credential helper, or else the default helper", async () => {
     const dir = mkdtempSync(join(tmpdir(), "sagong-helpers-"));
     onTestFinished(() => rmSync(dir, { recursive: true }));
     const install = (name: string, script: string): void => {
@@ -71,14 +71,14 @@ describe("findCredentials()", () => {
     await expect(of("y.io")).rejects.toThrow(/docker-credential-bad does not print "Username"/);
   });
 
-  it("says which entry is none", async () => {
+  it("reports an invalid entry", async () => {
     await expect(user({ auths: { "ghcr.io": { auth: "bm8=" } } }, "ghcr.io")).rejects.toThrow(
       "Cannot use the credentials for ghcr.io",
     );
   });
 });
 
-it("readDockerConfig() reads the file of the person's environment", async () => {
+it("readDockerConfig() finds the file through the user's environment", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-docker-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   expect(await readDockerConfig({ DOCKER_CONFIG: dir })).toEqual({});

@@ -61,13 +61,13 @@ async function get(url: string, env: Readonly<Record<string, string>>): Promise<
   }
 }
 
-it("trusts the authorities of the system", async () => {
+it("trusts the system's certificate authorities", async () => {
   const url = `https://127.0.0.1:${portOf(registry)}/`;
   expect(await get(url, { SSL_CERT_FILE })).toBe("secure");
   await expect(get(url, {})).rejects.toThrow(/certificate/);
 });
 
-it("waits for a distant server whose name has a second address that does not work", async () => {
+it("waits for a slow server whose name also has an unreachable address", async () => {
   const addresses = ["127.0.0.1", "127.0.0.2"].map((address) => ({ address, family: 4 }));
   const lookUpAndStall = (
     _name: string,

@@ -42,7 +42,7 @@ it("putBlob() uploads to another server that the registry names, without credent
 it.each([
   ["There is no shop:typo", "has no shop:typo"],
   ["the repository was removed", "has no shop:typo: the repository was removed"],
-])("a missing image is told once when the registry says %j", async (message, text) => {
+])("reports a missing image once when the registry says %j", async (message, text) => {
   const host = await serve((_request, response) => {
     response.writeHead(404).end(JSON.stringify({ errors: [{ message }] }));
   });

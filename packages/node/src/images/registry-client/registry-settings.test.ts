@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { endpointsOf, isLoopback, parseEndpoint } from "./registry-settings.js";
 
 describe("endpointsOf()", () => {
-  it("takes plain HTTP on this machine, and where it is told to, alone", () => {
+  it("uses plain HTTP only for localhost and where it is configured", () => {
     const isInsecure = (registry: string): boolean | undefined =>
       endpointsOf(registry, { insecure: ["reg.lan", "other.lan:5000"] })[0]?.isInsecure;
     expect(
@@ -36,14 +36,14 @@ describe("endpointsOf()", () => {
   });
 });
 
-it("isLoopback() knows addresses with and without ports", () => {
+it("isLoopback() recognizes addresses with and without ports", () => {
   expect(["::1", "[::1]:5000", "127.1.2.3:5", "localhost", "a.localhost:1"].every(isLoopback)).toBe(
     true,
   );
   expect(["::2", "0.0.0.0", "128.0.0.1", "[::]:1"].some(isLoopback)).toBe(false);
 });
 
-it("parseEndpoint() refuses what is no address", () => {
+it("parseEndpoint() rejects invalid addresses", () => {
   expect(() => parseEndpoint("http://u@x.io")).toThrow('Cannot use "http://u@x.io" as a registry');
   expect(() => parseEndpoint("")).toThrow("expected a form such as");
 });

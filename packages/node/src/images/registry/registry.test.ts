@@ -54,7 +54,7 @@ const putManifest = (reference: string, manifest: object): Promise<Response> =>
   });
 
 describe("sagong registry", () => {
-  it("refuses requests of websites", async () => {
+  it("rejects requests from websites", async () => {
     const headers = { origin: "https://example.com" };
     expect((await ask("/v2/a/web/blobs/uploads/", { method: "POST", headers })).status).toBe(403);
     const rebound = get(`${url}/v2/_catalog`, { headers: { host: "example.com:5000" } });
@@ -62,7 +62,7 @@ describe("sagong registry", () => {
     expect(answer.resume().statusCode).toBe(403);
   });
 
-  it("takes a blob in pieces, and gives parts of it", async () => {
+  it("accepts chunked blob uploads, and serves range requests", async () => {
     const begun = await ask("/v2/a/web/blobs/uploads/", { method: "POST" });
     const place = begun.headers.get("location") ?? "";
     const piece = (body: string, range: string): Promise<Response> =>
@@ -80,7 +80,7 @@ describe("sagong registry", () => {
     ]);
   });
 
-  it("refuses content with another digest, and keeps nothing of it", async () => {
+  it("rejects content with the wrong digest, and discards it", async () => {
     const wrong = await ask(`/v2/a/web/blobs/uploads/?digest=sha256:${"0".repeat(64)}`, {
       method: "POST",
       body: "x",
@@ -92,7 +92,7 @@ describe("sagong registry", () => {
     expect(readdirSync(join(dir, "registry/incoming"))).toEqual([]);
   });
 
-  it("takes a manifest when all that it names is there, and lists and removes it", async () => {
+  it("accepts a manifest once its blobs exist, and lists and deletes it", async () => {
     const [config, layer] = [await pushBlob("{}"), await pushBlob("layer")];
     const missing = { ...layer, digest: `sha256:${"1".repeat(64)}` };
     expect((await putManifest("1", { schemaVersion: 2, config, layers: [missing] })).status).toBe(
@@ -123,12 +123,12 @@ describe("sagong registry", () => {
     ["PATCH", "/v2/a/blobs/uploads/none", 404, "BLOB_UPLOAD_UNKNOWN"],
     ["GET", "/v2/a/referrers/x", 404, "UNSUPPORTED"],
     ["POST", "/v2/a/manifests/1", 405, "UNSUPPORTED"],
-  ])("%s %s is %i %s", async (method, path, status, code) => {
+  ])("%s %s returns %i %s", async (method, path, status, code) => {
     const answer = await ask(path, { method });
     expect([answer.status, await answer.json()]).toMatchObject([status, { errors: [{ code }] }]);
   });
 
-  it("keeps what is pushed to it for others to pull", async () => {
+  it("serves pushed images to other clients", async () => {
     const surroundings = { clock, random: seededRandom(1) };
     const [one, other] = [
       await ImageStore.open(join(dir, "one"), clock),

@@ -46,7 +46,7 @@ const names = async (): Promise<string[]> =>
   (await store.list()).map(({ name }) => name).toSorted();
 
 describe("ImageStore", () => {
-  it("collect() removes first what was not used for longest, and nothing in use", async () => {
+  it("collect() removes the least recently used images first, and none in use", async () => {
     await addImage("old", 10_000, 90_000);
     await addImage("older-but-used", 10_000, 120_000);
     await addImage("young", 10_000, 30_000);
@@ -61,7 +61,7 @@ describe("ImageStore", () => {
     expect(await store.blobs.list()).toEqual([]);
   });
 
-  it("collect() leaves what an image that comes in relies on", async () => {
+  it("collect() keeps layers that a running pull needs", async () => {
     const layer = await addImage("base", 100);
     const hold = await store.hold();
     expect(await hold.claim([layer, `sha256:${"0".repeat(64)}`])).toEqual(new Set([layer]));
@@ -73,7 +73,7 @@ describe("ImageStore", () => {
     expect(await store.blobs.find(layer)).toBeUndefined();
   });
 
-  it("a damaged image is found out, and can be removed", async () => {
+  it("detects a corrupt image, and can remove it", async () => {
     await addImage("web", 100);
     const [image] = await store.list();
     truncateSync(store.blobs.path(image?.target.digest ?? ""), 10);
@@ -85,7 +85,7 @@ describe("ImageStore", () => {
     expect(await store.blobs.list()).toEqual([]);
   });
 
-  it("many at once give names, and none is lost", async () => {
+  it("loses no name when many are added concurrently", async () => {
     const other = await ImageStore.open(dir, clock);
     const target = { mediaType: "", digest: await store.blobs.put(Buffer.from("{}")), size: 2 };
     const all = Array.from({ length: 20 }, (_, at) => `name-${at}`);
@@ -97,7 +97,7 @@ describe("ImageStore", () => {
   });
 });
 
-it("withFolderLock() takes the place of a process that was killed", async () => {
+it("withFolderLock() takes over the lock of a killed process", async () => {
   const holder = spawn("sleep", ["60"]);
   await once(holder, "spawn");
   const { identifyProcess } = await import("@sagong/base/real");

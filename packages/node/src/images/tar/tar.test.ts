@@ -92,7 +92,7 @@ describe("readTar()", () => {
       "more than 100 global",
     ],
     ["a header without its entry", [extended("x", "path=a"), TAR_END], "ends before the entry"],
-  ])("refuses %s", async (_, headers, error) => {
+  ])("rejects %s", async (_, headers, error) => {
     await expect(
       read(Buffer.concat([...headers, archive({ name: "a", type: "file" })])),
     ).rejects.toThrow(error);
@@ -133,7 +133,7 @@ describe("readTar()", () => {
     },
   );
 
-  it("reads its own headers again, with the bytes of attributes and ids of any size", async () => {
+  it("round-trips its own headers, with binary attributes and large IDs", async () => {
     const value = Uint8Array.of(0, 0xff, 0x0a, 0x80);
     const name = `${"long/".repeat(40)}ü`;
     const entry = {
@@ -160,7 +160,7 @@ describe("readTar()", () => {
     expect(listed).toBe(`${"n".repeat(150)}\nd/\n`);
   });
 
-  it("refuses damaged archives, with the reason", async () => {
+  it("rejects corrupt archives, with the reason", async () => {
     const whole = archive({ name: "a", type: "file", text: "0123456789" });
     await expect(read(whole.subarray(0, 515))).rejects.toThrow(
       'it ends 7 bytes before the end of "a"',
@@ -171,7 +171,7 @@ describe("readTar()", () => {
     await expect(read(wrong)).rejects.toThrow("a header's checksum is wrong");
   });
 
-  it("holds no name that is longer than a mebibyte", async () => {
+  it("does not buffer names longer than 1 MiB", async () => {
     const bytes = tarHeader({ name: "x", type: "file", size: 2 ** 30 });
     bytes.write("x", 156); // Turn it into an extended header and correct the checksum.
     bytes.write(" ".repeat(8), 148);

@@ -52,7 +52,7 @@ async function image(
 }
 
 describe("unpackImage()", () => {
-  it("lays all layers over each other, however they are packed", async () => {
+  it("applies all layers in order, with any compression", async () => {
     const [plain, packed] = [tar("plain", "1"), tar("d/b", "2")];
     const layers = await image(
       [plain, digestOf(plain)],
@@ -65,7 +65,7 @@ describe("unpackImage()", () => {
     expect(readFileSync(join(dir, "out/d/b"), "utf8")).toBe("2");
   });
 
-  it("unpacks one folder of an image, without what later layers remove", async () => {
+  it("unpacks one folder of an image, without files that later layers delete", async () => {
     const archive = (...names: readonly string[]): readonly [Buffer, string] => {
       const layer = Buffer.concat([
         ...names.map((name) => tar(name, name).subarray(0, -TAR_END.length)),
@@ -86,33 +86,33 @@ describe("unpackImage()", () => {
 
   it.each([
     [
-      "a layer that ends too early",
+      "a truncated layer",
       () => gzipSync(tar("a", "x".repeat(1e5))).subarray(0, -20),
       "Cannot unpack the layer",
     ],
     [
-      "a layer that is not what the configuration says",
+      "a layer that does not match the image configuration",
       () => tar("a", "other"),
       "and the image's configuration says",
     ],
     [
-      "a layer that is no archive",
+      "a layer that is not an archive",
       () => Buffer.from("hello ".repeat(200)),
       "Cannot read the archive",
     ],
     [
-      "a zstd layer that ends too early",
+      "a truncated zstd layer",
       () => Buffer.from(ZSTD, "base64").subarray(0, 60),
       "Cannot unpack the layer",
     ],
-  ])("refuses %s, and leaves nothing", async (_, layer, reason) => {
+  ])("rejects %s, and leaves nothing behind", async (_, layer, reason) => {
     const good = tar("good", "1");
     const bad = await image([good, digestOf(good)], [layer(), digestOf(good)]);
     await expect(unpackImage(store, bad, join(dir, "out"))).rejects.toThrow(reason);
     expect(readdirSync(dir)).toEqual(["store"]);
   });
 
-  it("stops a bomb before the disk is full", async () => {
+  it("stops a decompression bomb before the disk is full", async () => {
     const bomb = tar("bomb", "0".repeat(20_000_000));
     const layers = await image([gzipSync(bomb), digestOf(bomb)]);
     const limits = { bytes: 1_000_000, entries: 100 };
@@ -122,7 +122,7 @@ describe("unpackImage()", () => {
     expect(readdirSync(dir)).toEqual(["store"]);
   });
 
-  it("writes into an empty folder only", async () => {
+  it("writes only into an empty folder", async () => {
     const layer = tar("a", "1");
     const layers = await image([layer, digestOf(layer)]);
     mkdirSync(join(dir, "out"));
@@ -132,33 +132,30 @@ describe("unpackImage()", () => {
     expect(readdirSync(join(dir, "out")).toSorted()).toEqual(["a", "mine"]);
   });
 
-  it.runIf(canMount())(
-    "overlayfs shows the layers as unpackImage() lays them over each other",
-    async () => {
-      const base = tarOf({
-        "d/old": "1",
-        "d/deep/old": "2",
-        gone: "3",
-        "e/stays": "4",
-        "e/gone": "5",
-      });
-      const over = tarOf({ "d/.wh..wh..opq": "", "d/new": "6", ".wh.gone": "", "e/.wh.gone": "" });
-      const layers = await image([base, digestOf(base)], [over, digestOf(over)]);
-      await unpackImage(store, layers, join(dir, "flat"));
-      for (const layer of [0, 1])
-        await unpackForOverlay(store, layers, layer, join(dir, `layer-${layer}`), { lower: [] });
-      const listed = execFileSync("unshare", [
-        "--mount",
-        "sh",
-        "-ec",
-        'mkdir "$1/all"; mount -t overlay overlay -o "lowerdir=$1/layer-1:$1/layer-0" "$1/all"; cd "$1/all"; find . -type f | sort; cd "$1/flat"; find . -type f | sort',
-        "sh",
-        dir,
-      ]);
-      const files = ["./d/new", "./e/stays"];
-      expect(listed.toString().trim().split("\n")).toEqual([...files, ...files]);
-    },
-  );
+  it.runIf(canMount())("gives the same result as an overlayfs mount of the layers", async () => {
+    const base = tarOf({
+      "d/old": "1",
+      "d/deep/old": "2",
+      gone: "3",
+      "e/stays": "4",
+      "e/gone": "5",
+    });
+    const over = tarOf({ "d/.wh..wh..opq": "", "d/new": "6", ".wh.gone": "", "e/.wh.gone": "" });
+    const layers = await image([base, digestOf(base)], [over, digestOf(over)]);
+    await unpackImage(store, layers, join(dir, "flat"));
+    for (const layer of [0, 1])
+      await unpackForOverlay(store, layers, layer, join(dir, `layer-${layer}`), { lower: [] });
+    const listed = execFileSync("unshare", [
+      "--mount",
+      "sh",
+      "-ec",
+      'mkdir "$1/all"; mount -t overlay overlay -o "lowerdir=$1/layer-1:$1/layer-0" "$1/all"; cd "$1/all"; find . -type f | sort; cd "$1/flat"; find . -type f | sort',
+      "sh",
+      dir,
+    ]);
+    const files = ["./d/new", "./e/stays"];
+    expect(listed.toString().trim().split("\n")).toEqual([...files, ...files]);
+  });
 });
 
 function tarOf(files: Readonly<Record<string, string>>): Buffer {

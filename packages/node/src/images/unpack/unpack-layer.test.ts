@@ -70,7 +70,7 @@ async function unpack(files: readonly File[], options: Options = {}): Promise<Le
 const text = (path: string): string => readFileSync(join(root, path), "utf8");
 
 describe("unpackLayer()", () => {
-  it("makes files, folders and links with their modes and times", async () => {
+  it("creates files, folders and links with their modes and times", async () => {
     await unpack([
       { ...folder("d/", 0o1777), mtimeSeconds: 1000 },
       { ...file("d/a", "one"), mode: 0o640, mtimeSeconds: 2000 },
@@ -86,7 +86,7 @@ describe("unpackLayer()", () => {
     expect(lstatSync(join(root, "d")).mode & 0o7777).toBe(0o1777);
   });
 
-  it("removes what a layer removes, and nothing that it brings itself", async () => {
+  it("applies whiteouts to lower layers, but not to the layer's own files", async () => {
     await unpack([folder("d/"), file("d/old"), file("gone"), folder("e/"), file("e/stays")]);
     await unpack([
       file("d/new"),
@@ -100,7 +100,7 @@ describe("unpackLayer()", () => {
     expect(text("e/stays")).toBe("e/stays");
   });
 
-  it("follows links of lower layers inside the image only", async () => {
+  it("resolves symlinks of lower layers only within the image", async () => {
     await unpack([
       folder("usr/"),
       folder("usr/lib/"),
@@ -115,7 +115,7 @@ describe("unpackLayer()", () => {
     expect(readdirSync(dir)).toEqual(["root"]);
   });
 
-  it("keeps links that lead above the root, and stays at the root", async () => {
+  it("keeps symlinks that point above the root, but resolves them within it", async () => {
     mkdirSync(join(dir, "etc"));
     await unpack([symlink("d/up", "../../../../etc"), file("d/up/x"), link("hard", "d/up/x")]);
     expect(readlinkSync(join(root, "d/up"))).toBe("../../../../etc");
@@ -123,7 +123,7 @@ describe("unpackLayer()", () => {
     expect([readdirSync(join(dir, "etc")), readdirSync(dir).length]).toEqual([[], 2]);
   });
 
-  it("removes what lower layers have in a folder that the layer replaces", async () => {
+  it("removes the lower layers' files from an opaque folder", async () => {
     await unpack([folder("d/"), file("d/old"), folder("e/"), file("e/old")]);
     await unpack([file(".wh.d", ""), file("d/new"), file("e/new"), file(".wh.e", "")]);
     expect([readdirSync(join(root, "d")), readdirSync(join(root, "e"))]).toEqual([
@@ -152,33 +152,33 @@ describe("unpackLayer()", () => {
 
   it.each([
     ["a path that leaves the root", [file("../evil")], '"../evil": it leads out of the image'],
-    ["one that does so on a detour", [file("a/../../evil")], "it leads out of the image"],
+    ["a path that leaves the root indirectly", [file("a/../../evil")], "it leads out of the image"],
     [
-      "a hard link that points out",
+      "a hard link that points outside the root",
       [link("a", "../outside")],
       '"../outside": it leads out of the image',
     ],
     [
-      "a hard link to what is not there",
+      "a hard link to a missing file",
       [link("a", "b")],
       'a link to "b", which is no file of the image',
     ],
     ["a whiteout of the parent folder", [file("d/.wh...", "")], "it removes no file"],
-    ["links in a circle", [symlink("a", "b"), symlink("b", "a"), file("a/x")], "lead in a circle"],
+    ["a symlink loop", [symlink("a", "b"), symlink("b", "a"), file("a/x")], "lead in a circle"],
     ["a file below a file", [file("a"), file("a/b")], '"a" is no folder'],
-  ])("refuses %s", async (_, files, reason) => {
+  ])("rejects %s", async (_, files, reason) => {
     writeFileSync(join(dir, "outside"), "safe");
     await expect(unpack(files)).rejects.toThrow(reason);
     expect(readdirSync(dir).toSorted()).toEqual(["outside", "root"]);
   });
 
-  it("an absolute name begins at the image's root", async () => {
+  it("resolves an absolute path from the image's root", async () => {
     await unpack([file("/etc/sagong-test")]);
     expect(text("etc/sagong-test")).toBe("/etc/sagong-test");
     expect(existsSync("/etc/sagong-test")).toBe(false);
   });
 
-  it("stops a bomb before it is written", async () => {
+  it("stops a decompression bomb before it is written", async () => {
     const bomb = { ...file("bomb", ""), size: 5e9 };
     await expect(unpack([bomb], { bytes: 1e6 })).rejects.toThrow(
       "larger than the 1000000 bytes that there is room for",
@@ -189,7 +189,7 @@ describe("unpackLayer()", () => {
   });
 
   it.runIf(process.getuid?.() === 0)(
-    "leaves overlayfs the marks that it reads, and keeps owners (root)",
+    "writes overlayfs whiteouts, and keeps owners (root)",
     async () => {
       await unpack(
         [
@@ -211,7 +211,7 @@ describe("unpackLayer()", () => {
   );
 
   it.runIf(process.getuid?.() === 0)(
-    "hides lower files from overlayfs, and none of the layer itself (root)",
+    "hides lower files from overlayfs, but not the layer's own files (root)",
     async () => {
       const whiteouts = "overlay";
       const removed = ["x", "d", "e", "gone", "caf\udce9"].map((name) => file(`.wh.${name}`, ""));
@@ -232,7 +232,7 @@ describe("unpackLayer()", () => {
   );
 
   it.runIf(process.getuid?.() === 0)(
-    "leaves a folder that it does not describe as the lower layers have it (root)",
+    "takes the attributes of an implicit folder from the lower layers (root)",
     async () => {
       const [lowest, upper] = [join(dir, "lowest"), join(dir, "upper")];
       for (const one of [lowest, upper]) mkdirSync(one);
@@ -250,7 +250,7 @@ describe("unpackLayer()", () => {
   );
 
   it.runIf(process.getuid?.() === 0)(
-    "writes nothing where a folder has become a link (root)",
+    "writes nothing through a folder that has become a symlink (root)",
     async () => {
       mkdirSync(join(dir, "outside"));
       const device = { name: "d/pipe", type: "fifo" } as const;
@@ -263,7 +263,7 @@ describe("unpackLayer()", () => {
     },
   );
 
-  it.runIf(process.getuid?.() === 0)("gives who is not root all files, as their own", async () => {
+  it.runIf(process.getuid?.() === 0)("makes a non-root user the owner of all files", async () => {
     chmodSync(dir, 0o755);
     chownSync(root, NOBODY, NOBODY);
     process.setegid?.(NOBODY);

@@ -110,7 +110,7 @@ const DENIED = /^Failed: Failed to pull image/;
 const ABSENT = /^ErrImageNeverPull: Container image .* is not present with pull policy of Never$/;
 
 describe("ensureImage() with an image that was pulled with a secret", () => {
-  it("gives it to pods with the same credentials, also after a restart and without the registry", async () => {
+  it("allows pods with the same credentials, even after a restart with the registry down", async () => {
     const own = await startRegistry();
     try {
       expect(await startNode(undefined, own.image).start(ann)).toMatch(PULLED);
@@ -125,7 +125,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     expect(await node.start({ namespace: "c", password: "changed" })).toMatch(DENIED);
   });
 
-  it("leaves others to the registry, and to nobody where they must not pull", async () => {
+  it("checks other pods against the registry, and denies them if they must not pull", async () => {
     expect(await startNode().start(ann)).toMatch(PULLED);
     for (const node of [startNode(), startNode()]) {
       expect(await node.start({ namespace: "b" })).toMatch(DENIED);
@@ -137,7 +137,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     ).toMatch(PRESENT);
   });
 
-  it("starts a pod's container again while there is no API server to give its secrets", async () => {
+  it("restarts a container while the API server cannot provide its secrets", async () => {
     const node = startNode();
     const pod = { ...ann, granted: new Set<string>() };
     expect(await node.start(pod)).toMatch(PULLED);
@@ -145,7 +145,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     await expect(node.start({ ...ann, isApiAway: true })).rejects.toThrow("no API server");
   });
 
-  it("pulls once for pods that start together, and writes down the secret of each", async () => {
+  it("pulls once for concurrent pods, and records the secret of each", async () => {
     const node = startNode();
     const pull = vi.spyOn(node.images, "pullImage");
     const namespaces = ["a", "b", "c"];
@@ -160,7 +160,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     expect(known.map(({ namespace }) => namespace).toSorted()).toEqual(namespaces);
   });
 
-  it("writes no password down, and forgets the image when it is gone", async () => {
+  it("stores no password, and removes the record when the image is removed", async () => {
     const node = startNode();
     await node.start(ann);
     const [path = "", ...others] = pulled();
@@ -181,7 +181,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
     expect(pulled()).toEqual([]);
   });
 
-  it("takes none for preloaded that came while its agent died", async () => {
+  it("does not treat an image as preloaded if the agent died during its pull", async () => {
     const node = startNode();
     await node.start(ann);
     // Simulate a pull whose process was killed before it wrote its record.
@@ -198,7 +198,7 @@ describe("ensureImage() with an image that was pulled with a secret", () => {
 });
 
 describe("ensureImage() with an image that no pod has pulled", () => {
-  it("gives it to all pods, unless all must prove their right", async () => {
+  it("allows all pods, unless the policy always verifies credentials", async () => {
     const name = "localhost:1/built:1";
     mkdirSync(join(dir, "root"));
     const store = await ImageStore.open(join(dir, "store"), clock);

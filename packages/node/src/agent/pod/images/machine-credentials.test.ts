@@ -4,7 +4,7 @@ import { machineCredentials } from "./machine-credentials.js";
 
 const config = { auths: { "x.io": { username: "ann", password: "secret" } } };
 
-it("machineCredentials() gives the login of the registry, and then none", async () => {
+it("machineCredentials() returns the registry's login, then anonymous access", async () => {
   const of = (image: string) => machineCredentials(image, async () => config, silentLogger);
   expect((await of("x.io/a:1")).map(({ username }) => username)).toEqual(["ann", ""]);
   expect(await of("y.io/a:1")).toEqual([]);

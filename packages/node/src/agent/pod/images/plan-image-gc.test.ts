@@ -18,7 +18,7 @@ describe("planImageGc()", () => {
     expect(plan(images, 150)).toEqual(["a", "b"]);
   });
 
-  it("spares what is used, new, pinned, or of no registry, and takes what was used last at the end", () => {
+  it("keeps used, new, pinned and local images, and removes the least recently used", () => {
     const images = [
       seen("used", { usedAtMs: NOW }),
       seen("new", { firstSeenAtMs: NOW - 1000 }),

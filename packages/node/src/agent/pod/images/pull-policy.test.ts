@@ -7,9 +7,12 @@ it.each([
   ["Always", true, "pull"],
   ["Never", true, "use"],
   ["Never", false, "refuse"],
-] as const)("under %s, with the image present: %s, the step is %s", (policy, isPresent, step) => {
-  expect(pullDecision(policy, isPresent)).toBe(step);
-});
+] as const)(
+  "with the policy %s and image present: %s, the step is %s",
+  (policy, isPresent, step) => {
+    expect(pullDecision(policy, isPresent)).toBe(step);
+  },
+);
 
 it("pullPolicy() is Always for images without a fixed tag", () => {
   expect(pullPolicy({ name: "a", image: "nginx" })).toBe("Always");

@@ -12,19 +12,15 @@ const secret = (more: Partial<KnownSecret> = {}): KnownSecret => ({
 describe("withRight()", () => {
   it.each([
     ["a first secret", [secret()], [secret()]],
-    [
-      "another's secret beside it",
-      [secret(), secret({ uid: "2" })],
-      [secret({ uid: "2" }), secret()],
-    ],
+    ["a second secret", [secret(), secret({ uid: "2" })], [secret({ uid: "2" }), secret()]],
     [
       "new credentials in place of the old",
       [secret(), secret({ hash: "h2" })],
       [secret({ hash: "h2" })],
     ],
-    ["what needs no secret, for all", [secret(), "node" as const], "node"],
-    ["nothing more of what is for all", ["node" as const, secret()], "node"],
-  ])("keeps %s", (_, rights, expected) => {
+    ["an image that needs no secret as open to all pods", [secret(), "node" as const], "node"],
+    ["no secrets for an image that is open to all pods", ["node" as const, secret()], "node"],
+  ])("records %s", (_, rights, expected) => {
     const record = rights.reduce(
       (before, right, nowMs) => withRight(before, "r/a", { right, nowMs }),
       emptyRecord("sha256:1", 0),
@@ -36,13 +32,13 @@ describe("withRight()", () => {
     });
   });
 
-  it("gives no right in another repository", () => {
+  it("grants no access to another repository", () => {
     const own = withRight(emptyRecord("sha256:1", 0), "r/a", { right: secret(), nowMs: 0 });
     const both = withRight(own, "r/b", { right: "node", nowMs: 0 });
     expect(both.rights).toEqual({ "r/a": [secret()], "r/b": "node" });
   });
 
-  it("keeps a hundred secrets, the newest", () => {
+  it("keeps the newest 100 secrets", () => {
     let record = emptyRecord("sha256:1", 0);
     for (let n = 0; n <= 100; n++) {
       record = withRight(record, "r/a", { right: secret({ uid: `${n}` }), nowMs: n });
@@ -54,10 +50,10 @@ describe("withRight()", () => {
 
 describe("isKnownSecret()", () => {
   it.each([
-    ["the same, whatever it holds by now", secret({ hash: "h2" }), true],
-    ["one made anew under its name", secret({ uid: "2" }), false],
-    ["one of another namespace", secret({ namespace: "b" }), false],
-  ])("tells %s", (_, one, expected) => {
+    ["the same secret with changed content", secret({ hash: "h2" }), true],
+    ["a recreated secret with the same name", secret({ uid: "2" }), false],
+    ["a secret from another namespace", secret({ namespace: "b" }), false],
+  ])("checks %s", (_, one, expected) => {
     expect(isKnownSecret([secret()], one)).toBe(expected);
   });
 });

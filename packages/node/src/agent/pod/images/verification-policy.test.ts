@@ -31,7 +31,7 @@ describe("mustVerify()", () => {
 
 describe("checkVerification()", () => {
   it.each(["docker.io/library/nginx", "localhost:5000/a", "r.example/*", "r.example/team/*"])(
-    "takes %s",
+    "accepts %s",
     (pattern) => {
       expect(checkVerification(listed(pattern)).allowlist).toEqual([pattern]);
     },
@@ -46,11 +46,11 @@ describe("checkVerification()", () => {
     "/*",
     " r.example/a",
     "R/a/",
-  ])("refuses %j", (pattern) => {
+  ])("rejects %j", (pattern) => {
     expect(() => checkVerification(listed(pattern))).toThrow("expected a name in full");
   });
 
-  it("refuses a list that the policy has no use for", () => {
+  it("rejects an allowlist if the policy does not use one", () => {
     expect(() => checkVerification({ policy: "AlwaysVerify", allowlist: ["r.example/a"] })).toThrow(
       "expected NeverVerifyAllowlistedImages",
     );

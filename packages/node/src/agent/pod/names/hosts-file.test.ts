@@ -14,7 +14,7 @@ const pod = (spec: object = {}): Pod => ({
 });
 const names = (text: string): string[] => text.split("\n").filter((line) => /^[\da-f]/.test(line));
 
-it("names the pod at each of its addresses, in full where it has a subdomain", () => {
+it("lists the pod at each of its addresses, with the FQDN if it has a subdomain", () => {
   expect(names(hostsFile(pod(), place))).toContain("10.244.1.2\tweb-0");
   const domain = "db.shop.svc.cluster.local";
   expect(names(hostsFile(pod(), { ...place, domain }))).toEqual([
@@ -24,7 +24,7 @@ it("names the pod at each of its addresses, in full where it has a subdomain", (
   ]);
 });
 
-it("adds the spec's aliases, also behind the machine's own names", () => {
+it("appends hostAliases, also to the machine's own hosts file", () => {
   const hostAliases = [{ ip: "192.0.2.9", hostnames: ["db", "db.example"] }];
   expect(hostsFile(pod({ hostAliases }), place)).toMatch(/\n192\.0\.2\.9\tdb\tdb\.example\n$/);
   expect(hostsFile(pod({ hostAliases, hostNetwork: true }), place)).toBe(

@@ -16,21 +16,21 @@ const OF_CLUSTER = {
 
 describe("podDns", () => {
   it.each([
-    ["asks the cluster unless told otherwise", {}, OF_CLUSTER],
-    ["asks the machine's servers by policy", { dnsPolicy: "Default" }, machine],
-    ["asks the machine's on the machine's network", { hostNetwork: true }, machine],
+    ["uses the cluster's DNS by default", {}, OF_CLUSTER],
+    ["uses the machine's servers with the policy Default", { dnsPolicy: "Default" }, machine],
+    ["uses the machine's servers with hostNetwork", { hostNetwork: true }, machine],
     [
-      "asks the cluster there too, if told so",
+      "uses the cluster's DNS with ClusterFirstWithHostNet",
       { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" },
       OF_CLUSTER,
     ],
     [
-      "asks nobody but whom the spec names",
+      "uses only dnsConfig with the policy None",
       { dnsPolicy: "None", dnsConfig: { nameservers: ["192.0.2.1"] } },
       { servers: ["192.0.2.1"], searches: [], options: [] },
     ],
     [
-      "adds what the spec names, each once, and its options instead of those of the same name",
+      "merges dnsConfig without duplicates, and overrides options of the same name",
       {
         dnsConfig: {
           nameservers: ["10.96.0.10", "192.0.2.1"],
@@ -48,11 +48,11 @@ describe("podDns", () => {
     expect(dns(spec)).toEqual({ config: expected, omissions: [] });
   });
 
-  it("asks the machine's where the cluster has no DNS", () => {
+  it("uses the machine's servers if the cluster has no DNS", () => {
     expect(dns({}, { ...cluster, servers: [] }).config).toEqual(machine);
   });
 
-  it("leaves out what resolvers would not read, and says so", () => {
+  it("omits entries beyond the resolver's limits, and warns", () => {
     const nameservers = ["192.0.2.1", "192.0.2.2", "192.0.2.3"];
     const searches = Array.from({ length: 32 }, (_, i) => `${"x".repeat(60)}${i}.example`);
     const { config, omissions } = dns({ dnsConfig: { nameservers, searches } });

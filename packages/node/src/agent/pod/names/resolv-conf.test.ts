@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseResolvConf, resolvConfText } from "./resolv-conf.js";
 
-it("reads what people and systems write, whatever its line ends", () => {
+it("parses common resolv.conf files, with any line endings", () => {
   const text =
     "# by a network manager\r\nnameserver 192.0.2.1 # first\r\n\tnameserver\t2001:db8::1\r\nsearch old.example\r\nsearch a.example b.example\r\noptions rotate ndots:2";
   expect(parseResolvConf(text)).toEqual({
@@ -11,7 +11,7 @@ it("reads what people and systems write, whatever its line ends", () => {
   });
 });
 
-it("writes what it reads again, and no empty lines", () => {
+it("writes a file that parses back the same, without empty lines", () => {
   const config = { servers: ["10.96.0.10"], searches: ["svc.cluster.local"], options: ["ndots:5"] };
   expect(resolvConfText(config)).toBe(
     "search svc.cluster.local\nnameserver 10.96.0.10\noptions ndots:5\n",

@@ -6,7 +6,7 @@ describe("addressInUse()", () => {
   it.each<[string, string, number | undefined]>([
     ["Node", "Error: listen EADDRINUSE: address already in use 0.0.0.0:8080\n    at Server", 8080],
     [
-      "Node with its last words",
+      "Node with a stack trace",
       "Error: listen EADDRINUSE: address already in use 0.0.0.0:8080\n  code: 'EADDRINUSE',\n  port: 8080",
       8080,
     ],
@@ -25,7 +25,7 @@ describe("addressInUse()", () => {
     ],
     ["Python", "12:34:56 OSError: [Errno 98] Address already in use", undefined],
     ["Java", "java.net.BindException: Address already in use (Bind failed)", undefined],
-  ])("understands %s", (_program, output, port) => {
+  ])("parses the error of %s", (_program, output, port) => {
     expect(addressInUse(`starting\n${output}\n`)).toMatchObject({ port });
   });
 
@@ -40,7 +40,7 @@ describe("addressInUse()", () => {
     expect(addressInUse(output)?.address).toBe(address);
   });
 
-  it("finds nothing in other ends", () => {
+  it("finds nothing in other errors", () => {
     expect(addressInUse("Error: connect ECONNREFUSED 127.0.0.1:5432\n")).toBeUndefined();
   });
 });
@@ -85,7 +85,7 @@ describe("takenText() and judgePort()", () => {
     expect(portHolder(message)).toEqual({ ...told, port: "80", isEverywhere: true });
   });
 
-  it("name the cluster's own proxy, and the flag that frees the port", () => {
+  it("name the cluster's proxy, and the flag that frees the port", () => {
     const outsider = { pid: 7, program: "sagong proxy" };
     const holders = [{ address: "127.64.64.1", pod: undefined, outsider }];
     const message = takenText("main", { port: 80 }, { holders, ip: "127.64.0.3" });
@@ -94,7 +94,7 @@ describe("takenText() and judgePort()", () => {
     expect(portHolder(message)).toMatchObject({ outsider: "process 7 (sagong proxy)" });
   });
 
-  it("lay it on the pod that listens on all addresses", () => {
+  it("blame the pod that listens on all addresses", () => {
     const told = takenText(
       "main",
       { port: 80 },
@@ -127,7 +127,7 @@ describe("takenText() and judgePort()", () => {
       /^Container main ended because port 80 is taken$/,
     ],
   ])(
-    "do not correct a pod that listens on its own address, if its port is taken %s",
+    "do not blame a pod that listens on its own address, if its port is taken %s",
     (_by, found, text) => {
       expect(takenText("main", { port: 80, address: ip }, found)).toMatch(text);
     },

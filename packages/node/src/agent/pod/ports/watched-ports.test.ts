@@ -17,7 +17,7 @@ const texts = (of: Pod, services: readonly Service[] = []): string[] =>
   );
 
 describe("watchedPorts()", () => {
-  it("are those that containers declare or are probed at, each once", () => {
+  it("returns declared and probed ports, without duplicates", () => {
     const web: Container = {
       name: "web",
       ports: [
@@ -36,7 +36,7 @@ describe("watchedPorts()", () => {
     ]);
   });
 
-  it("are the targets of services that select the pod, also where it names none", () => {
+  it("includes the target ports of matching services, even if the pod declares none", () => {
     const services = [
       service(8, { app: "a" }),
       service(9, { app: "b" }),
@@ -45,7 +45,7 @@ describe("watchedPorts()", () => {
     expect(texts(pod([{ name: "web" }]), services)).toEqual(["web 8/TCP"]);
   });
 
-  it("may be the machine's where the pod asks for that", () => {
+  it("marks host ports if the pod requests them", () => {
     const ports = [
       { containerPort: 1, hostPort: 1 },
       { containerPort: 2, hostPort: 3 },

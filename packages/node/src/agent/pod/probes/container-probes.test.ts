@@ -66,7 +66,7 @@ describe("ContainerProbes", () => {
     expect(open({}).runner.results).toEqual({ started: true, ready: true, unhealthy: undefined });
   });
 
-  it("a container without probes is started and ready only after it has run for a moment", async () => {
+  it("a container without probes is started and ready only after a short delay", async () => {
     const { clock, runner, changes } = open({}, 250);
     expect(runner.results).toEqual({ started: false, ready: false, unhealthy: undefined });
     await elapse(clock, 249);
@@ -76,7 +76,7 @@ describe("ContainerProbes", () => {
     expect(changes()).toBe(1);
   });
 
-  it("a readiness probe that passes needs no further moment", async () => {
+  it("a passing readiness probe skips the start delay", async () => {
     const { clock, runner } = open({ readinessProbe: exec("ready") }, 1_000);
     await elapse(clock, 0);
     expect(runner.results).toMatchObject({ started: true, ready: true });
@@ -100,7 +100,7 @@ describe("ContainerProbes", () => {
     expect(commands.words).toEqual(["yes", "$(A)", "", "$(C)"]);
   });
 
-  it("readiness: follows the probe by its delay, period and thresholds", async () => {
+  it("readiness: honours the initial delay, period and thresholds", async () => {
     const readinessProbe = exec("ready", {
       initialDelaySeconds: 3,
       periodSeconds: 5,
@@ -123,7 +123,7 @@ describe("ContainerProbes", () => {
     expect(changes()).toBe(2);
   });
 
-  it("liveness: finds unhealthy after as many failures in a row, and asks no more", async () => {
+  it("liveness: reports unhealthy after failureThreshold failures, and stops probing", async () => {
     const livenessProbe = exec("live", { periodSeconds: 1 });
     const { clock, commands, runner } = open({ livenessProbe });
     await elapse(clock, 2_000);
@@ -140,7 +140,7 @@ describe("ContainerProbes", () => {
     expect(commands.asked).toHaveLength(9);
   });
 
-  it("startup: holds the others back until it passes, and then is over", async () => {
+  it("startup: delays the other probes until it passes, and then stops", async () => {
     const { clock, commands, runner } = open({
       startupProbe: exec("start", { periodSeconds: 1, failureThreshold: 10 }),
       readinessProbe: exec("ready", { periodSeconds: 1 }),
@@ -165,7 +165,7 @@ describe("ContainerProbes", () => {
     expect(runner.results.unhealthy).toBe("Container c failed startup probe, will be restarted");
   });
 
-  it("stop() asks no more, whatever comes of a probe under way", async () => {
+  it("stop() ends probing, and ignores the result of a running probe", async () => {
     const { clock, commands, runner } = open({ readinessProbe: exec("ready") });
     await elapse(clock, 10_000);
     runner.stop();
@@ -235,7 +235,7 @@ async function listen(): Promise<{ server: HttpServer; port: number; headers: ()
 }
 
 describe("ContainerProbes over the network", () => {
-  it("httpGet: an answer from 200 to 299 in time passes, also one that it leads to on the same host", async () => {
+  it("httpGet: passes on a timely 2xx response, also after a same-host redirect", async () => {
     const { server, port, headers } = await listen();
     const get = (path: string, more: Partial<Probe> = {}): Promise<string> =>
       outcomeOf({ httpGet: { path, port }, ...more });
@@ -261,7 +261,7 @@ describe("ContainerProbes over the network", () => {
     server.close();
   });
 
-  it("tcpSocket: passes where somebody listens", async () => {
+  it("tcpSocket: passes if the port is open", async () => {
     const server = createTcpServer();
     server.listen(0, "127.0.0.1");
     await once(server, "listening");
@@ -273,7 +273,7 @@ describe("ContainerProbes over the network", () => {
     expect(await outcomeOf({ tcpSocket: { port } })).toContain("connection refused");
   });
 
-  it("grpc: passes where the health service says that it serves", async () => {
+  it("grpc: passes if the health service reports SERVING", async () => {
     const state = { isServing: true };
     const health = createHealthService(() => state.isServing, { clock: realClock() });
     const server = createServer({ services: [health] });
@@ -286,7 +286,7 @@ describe("ContainerProbes over the network", () => {
     await server.close();
   });
 
-  it("a server that another pod has passes no probe", async () => {
+  it("a probe fails if another pod's server answers it", async () => {
     const { server, port } = await listen();
     const other = { otherAt: async () => "127.0.0.1 is answered by pod default/other" };
     expect(await outcomeOf({ httpGet: { path: "/ok", port } }, [], other)).toBe(

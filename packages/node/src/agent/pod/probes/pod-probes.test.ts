@@ -34,14 +34,14 @@ function open() {
   return { clock, counts, probes, asked: () => asked };
 }
 
-it("asks a container that runs", async () => {
+it("probes a running container", async () => {
   const { clock, probes, asked } = open();
   probes.keep(pod, running, "127.0.0.1");
   await elapse(clock, 15_000);
   expect(asked()).toBe(2);
 });
 
-it("counts its results by kind, until the pod is forgotten", async () => {
+it("counts probe results by kind, until the pod is removed", async () => {
   const { clock, counts, probes } = open();
   probes.keep(pod, running, "127.0.0.1");
   await elapse(clock, 15_000);
@@ -52,7 +52,7 @@ it("counts its results by kind, until the pod is forgotten", async () => {
   expect(counts.render()).toBe("");
 });
 
-it("asks nobody after its end, also where a container is seen only then", async () => {
+it("does not probe after stop(), even for a container that appears later", async () => {
   const { clock, probes, asked } = open();
   probes.stop();
   probes.keep(pod, running, "127.0.0.1");

@@ -11,7 +11,7 @@ const NODE = { allocatable: { memory: "1Gi" } };
 const free: Container = { name: "free" };
 const bound: Container = { name: "bound", resources: { limits: { cpu: "50m", memory: "1Mi" } } };
 
-it("a container without limits has those of its pod, also after a resize", () => {
+it("a container without limits uses its pod's limits, also after a resize", () => {
   const before = podWith({ limits: { cpu: "200m", memory: "2Mi" } });
   const after = podWith({ limits: { cpu: "100m", memory: "2Mi" } });
   expect(containerLimits(before, free, NODE)).toMatchObject({
@@ -30,7 +30,7 @@ it("a container without limits has those of its pod, also after a resize", () =>
   expect(resize(bound)).toBeUndefined();
 });
 
-it("a container of an older agent, which noted no limits of the pod, is left as it is", () => {
+it("a container of an older agent, without recorded pod limits, is not changed", () => {
   const pod = podWith({ limits: { cpu: "200m" } });
   expect(
     neededResize(pod, free, { annotations: { "sagong.dev/resources": "{}" } }),

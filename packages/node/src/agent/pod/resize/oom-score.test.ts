@@ -14,7 +14,7 @@ const asking = (name: string, memory?: string): Container => ({
   ...(memory === undefined ? {} : { resources: { requests: { memory } } }),
 });
 
-it("oomScoreAdjust() protects what was requested, as the kubelet does", () => {
+it("oomScoreAdjust() protects containers by their requests, as the kubelet does", () => {
   const whole = { cpu: "1", memory: "1Gi" };
   const guaranteed = { name: "a", resources: { limits: whole, requests: whole } };
   expect(scores({ containers: [guaranteed] })).toEqual([-997]);
@@ -26,13 +26,13 @@ it("oomScoreAdjust() protects what was requested, as the kubelet does", () => {
   expect(scores(critical)).toEqual([-997]);
 });
 
-it("oomScoreAdjust() keeps a sidecar at least as long as the container that needs it", () => {
+it("oomScoreAdjust() protects a sidecar at least as well as the main container", () => {
   const sidecar = { ...asking("proxy"), restartPolicy: "Always" };
   const containers = [asking("a", "1Gi"), asking("b", "2Gi")];
   expect(scores({ initContainers: [sidecar], containers })).toEqual([900, 900, 800]);
 });
 
-it("oomScoreAdjust() shares what the pod requests as a whole", () => {
+it("oomScoreAdjust() divides pod-level requests among the containers", () => {
   const resources = { requests: { memory: "4Gi" } };
   expect(scores({ resources, containers: [asking("a", "2Gi"), asking("b")] })).toEqual([700, 900]);
 });

@@ -20,14 +20,14 @@ const visible = (): string[] => readdirSync(dir).filter((name) => !name.startsWi
 const generation = (): string => readlinkSync(join(dir, "..data"));
 
 describe("writeDataFolder()", () => {
-  it("shows files and folders by links into the current data, with their modes", () => {
+  it("links files and folders to the current data, with their modes", () => {
     write({ a: "1", "deep/er/b": "2" }, 0o600);
     expect(visible()).toEqual(["a", "deep"]);
     expect(readFileSync(join(dir, "deep/er/b"), "utf8")).toBe("2");
     expect(statSync(join(dir, "a")).mode & 0o777).toBe(0o600);
   });
 
-  it("swaps all of a change in, and drops keys that are gone", () => {
+  it("applies a change atomically, and removes deleted keys", () => {
     write({ a: "1", b: "2" });
     write({ b: "3", c: "4" });
     expect(visible()).toEqual(["b", "c"]);
@@ -35,7 +35,7 @@ describe("writeDataFolder()", () => {
     expect(readdirSync(dir).filter((name) => name.startsWith(".."))).toHaveLength(2);
   });
 
-  it("leaves files alone that are as they should be, so that nobody who watches is woken", () => {
+  it("does not rewrite unchanged files, so that watchers are not woken", () => {
     write({ a: "1", "x/y": "2" });
     const before = generation();
     write({ a: "1", "x/y": "2" });

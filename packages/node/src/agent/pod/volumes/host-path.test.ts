@@ -24,7 +24,7 @@ describe("prepareHostPath()", () => {
     ["file", "CharDevice", "is not a character device"],
     ["absent", "BlockDevice", "is not a block device"],
     ["file", "Foo", "Foo is an invalid volume type"],
-  ])("a %s is no %s, and the pod is told so", (name, type, message) => {
+  ])("rejects a %s for the type %s", (name, type, message) => {
     expect(() => prepare(name, type)).toThrow(message);
   });
 

@@ -22,13 +22,13 @@ afterAll(async () => {
 });
 
 describe("mounts", () => {
-  it("parseMountPoints() reads blanks in names", () => {
+  it("parseMountPoints() parses spaces in paths", () => {
     const line = String.raw`36 35 98:0 / /mnt/my\040disk rw,noatime - ext3 /dev/root rw`;
     expect(parseMountPoints(`${line}\n`)).toEqual(["/mnt/my disk"]);
   });
 
   it.skipIf(!mayMount()).each(["by its path", "by a link"])(
-    "a folder goes without what is mounted in it, %s",
+    "removing a folder keeps the data that is mounted in it, %s",
     async (way) => {
       const above = way === "by a link" ? join(dir, "link") : dir;
       if (above !== dir) symlinkSync(dir, above);
@@ -45,7 +45,7 @@ describe("mounts", () => {
 });
 
 describe("NFS", () => {
-  it("is mounted as people write it", () => {
+  it("is mounted with the usual source and options", () => {
     const place = { target: "/x", options: ["nfsvers=4.1"] };
     expect(nfsRequest({ server: "files", path: "/data", readOnly: true }, place)).toEqual({
       type: "nfs",
@@ -56,7 +56,7 @@ describe("NFS", () => {
     expect(nfsRequest({ server: "fd00::1", path: "/" }, place).source).toBe("[fd00::1]:/");
   });
 
-  it("says what a node lacks for it", () => {
+  it("reports what the node lacks to mount it", () => {
     const lacks = mayMount() ? "install nfs-common" : "runs as root";
     expect(nfsObstacle([dir])).toContain(lacks);
   });

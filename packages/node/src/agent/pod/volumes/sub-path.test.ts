@@ -30,19 +30,19 @@ afterAll(async () => {
 });
 
 describe.skipIf(!mayMount())("bindSubPath()", () => {
-  it.each(["deep/er", "within"])("mounts %s, again for the next container", async (path) => {
+  it.each(["deep/er", "within"])("mounts %s, and again for the next container", async (path) => {
     const place = join(dir, "place", path);
     for (const _ of [1, 2]) await bindSubPath({ root, path: join(root, path) }, place);
     expect(readFileSync(join(place, "file"), "utf8")).toBe("inside");
   });
 
-  it("mounts a file by itself", async () => {
+  it("mounts a single file", async () => {
     const place = join(dir, "place/file");
     await bindSubPath({ root, path: join(root, "deep/er/file") }, place);
     expect(readFileSync(place, "utf8")).toBe("inside");
   });
 
-  it("mounts nothing that a link leads out to (CVE-2017-1002101, CVE-2021-25741)", async () => {
+  it("rejects symlinks that leave the volume (CVE-2017-1002101, CVE-2021-25741)", async () => {
     const place = join(dir, "place/out");
     const bound = bindSubPath({ root, path: join(root, "out") }, place);
     await expect(bound).rejects.toThrow("leaves its volume");

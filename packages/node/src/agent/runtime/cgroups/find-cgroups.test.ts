@@ -24,7 +24,7 @@ const mountLine = (folder: string, rest: string): string =>
   `30 23 0:26 / ${join(root, folder).replaceAll(" ", String.raw`\040`)} rw,nosuid shared:9 - ${rest}\n`;
 
 describe("makeTopGroup()", () => {
-  it("makes a group of version 2 in the agent's own, with its files' names and units", () => {
+  it("creates a cgroup v2 group below the agent's, with v2 file names and units", () => {
     const own = "unified/user.slice/agent.scope";
     put({
       "unified/cgroup.controllers": "cpuset cpu io memory pids\n",
@@ -59,7 +59,7 @@ describe("makeTopGroup()", () => {
     ]);
   });
 
-  it("makes room in the topmost group of version 2 that a container sees, but not in the machine's", () => {
+  it("moves processes out of a container's root cgroup, but not out of the machine's", () => {
     const found = (folder: string) =>
       makeTopGroup({ mounts: mountLine(folder, "cgroup2 cgroup2 rw"), own: "0::/\n" }, "pods");
     const files = { "cgroup.controllers": "cpu memory\n", "cgroup.procs": "0\n4194999\n" };
@@ -72,7 +72,7 @@ describe("makeTopGroup()", () => {
     expect(existsSync(join(root, "machine/init"))).toBe(false);
   });
 
-  it("joins all hierarchies of version 1, below what a container sees of them", () => {
+  it("joins all cgroup v1 hierarchies, below the part that a container sees", () => {
     put({ "cpu,cpuacct/box/cpu.shares": "1024", "memory/memory.limit_in_bytes": "1" });
     const facts = {
       mounts:
@@ -102,7 +102,7 @@ describe("makeTopGroup()", () => {
       { mounts: "", own: "0::/\n" },
       "the control groups for cpu and memory are not mounted",
     ],
-  ])("says why not where %s", (_what, facts, error) => {
+  ])("reports why it has no cgroups if %s", (_what, facts, error) => {
     expect(makeTopGroup(facts, "pods")).toEqual({ error });
   });
 });

@@ -33,7 +33,7 @@ async function textOf(stream: Readable | undefined): Promise<string> {
 }
 
 describe("startExec()", () => {
-  it("gives streams that the command can also open by name, and leaves no file", async () => {
+  it("provides streams that the command can open by path, and leaves no file behind", async () => {
     const child = await start("cat /dev/stdin >/dev/stderr; echo out >/dev/stdout; exit 3", {
       stdin: true,
     });
@@ -44,20 +44,20 @@ describe("startExec()", () => {
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  it("ends an input that the command opens by name only after its end", async () => {
+  it("signals EOF even if the command opens /dev/stdin after the input has ended", async () => {
     const child = await start("sleep 0.3; cat /dev/stdin; cat /dev/stdin", { stdin: true });
     child.stdin?.end("in");
     expect(await textOf(child.stdout)).toBe("in");
     expect(await child.exited).toBe(0);
   });
 
-  it("tells a signal as shells do, and a program that cannot start as an error", async () => {
+  it("reports a signal as a shell's exit code, and a failed start as an error", async () => {
     expect(await (await start("kill -9 $$")).exited).toBe(137);
     const options = { cwd: `${folder}/none` };
     await expect(start("true", options)).rejects.toMatchObject({ name: "RuntimeError" });
   });
 
-  it("close() ends the command with all that it started", async () => {
+  it("close() kills the command and its children", async () => {
     const child = await start("trap '' HUP; sleep 1000 & echo $!; wait");
     const pid = await new Promise<number>((resolve) => {
       child.stdout.once("data", (part) => resolve(Number(part)));
@@ -67,7 +67,7 @@ describe("startExec()", () => {
     await eventually(() => expect(identifyProcess(pid)).toBeUndefined());
   });
 
-  it.skipIf(!hasTerminals())("gives a terminal of the size that is asked for", async () => {
+  it.skipIf(!hasTerminals())("provides a terminal of the requested size", async () => {
     const child = await start(
       'until [ "$(stty size)" = "20 70" ]; do sleep 0.02; done; echo "$TERM ${SHELL-none}"; exit 4',
       { tty: true, stdin: true },

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { criContainerConfig } from "./container-config.js";
 
 describe("criContainerConfig()", () => {
-  it("maps mounts to the users of a pod that has its own", () => {
+  it("adds ID mappings to the mounts of a pod with a user namespace", () => {
     const config = {
       name: "c",
       attempt: 0,

@@ -91,7 +91,7 @@ describe.skipIf(lacks !== undefined)(
         return state;
       });
 
-    it("has a network with names of its own, and its ports are forwarded", async () => {
+    it("has its own network and names, and supports port forwarding", async () => {
       const script = "cat /etc/hostname /etc/resolv.conf; mkdir /www; exec httpd -f -p 80 -h /etc";
       const dns = { servers: ["10.96.0.10"], searches: ["svc.test"], options: ["ndots:5"] };
       await start(script, { sandbox: { hostname: "web-0", dns } });
@@ -117,13 +117,13 @@ describe.skipIf(lacks !== undefined)(
       await expect(textOf(refused)).rejects.toThrow("connection refused");
     });
 
-    it("says that a container had no memory left", async () => {
+    it("reports an OOM-killed container", async () => {
       const limits = { memoryBytes: 16 * 1024 * 1024 };
       const id = await start("exec tail /dev/zero", { limits, sandbox: { hostNetwork: true } });
       expect(await ended(id)).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
-    it("changes limits and notes while it runs, but takes no memory that is in use", async () => {
+    it("updates limits and annotations while it runs, but not below the memory in use", async () => {
       const id = await start("exec sleep 1000", { sandbox: { hostNetwork: true } });
       const limits = (memoryBytes: number) => ({
         limits: { memoryBytes },
@@ -137,7 +137,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await runtime.listContainers()).toMatchObject([{ id, annotations: { now: "2" } }]);
     });
 
-    it("gives a command a terminal of the size that is asked for", async () => {
+    it("gives a command a terminal of the requested size", async () => {
       const id = await start("exec sleep 1000", { sandbox: { hostNetwork: true } });
       const terminal = await runtime.exec(id, { command: ["sh"], stdin: true, tty: true });
       terminal.resize({ columns: 101, rows: 33 });
@@ -146,7 +146,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await terminal.exited).toBe(4);
     });
 
-    it("runs on while containerd is away, and its end is known afterwards", async () => {
+    it("keeps running while containerd is down, and its exit is reported afterwards", async () => {
       const mounts = [{ containerPath: "/data", hostPath: folder, readOnly: false }];
       const script = "until [ -e /data/go ]; do sleep 0.02; done; touch /data/gone; exit 6";
       const id = await start(script, { mounts, sandbox: { hostNetwork: true } });
@@ -157,7 +157,7 @@ describe.skipIf(lacks !== undefined)(
       expect(await ended(id)).toMatchObject({ exitCode: 6, reason: "Error" });
     });
 
-    it("pulls images with the credentials that the registry takes, and removes them", async () => {
+    it("pulls images with the credentials that the registry accepts, and removes them", async () => {
       const registry: GuardedRegistry = await startGuardedRegistry(containerd, {
         username: "ann",
         password: "secret",

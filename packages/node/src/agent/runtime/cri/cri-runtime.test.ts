@@ -132,7 +132,7 @@ async function started(options?: { readonly hasEvents: boolean }): Promise<Small
 }
 
 describe("openCriRuntime()", () => {
-  it("says what an endpoint looks like, and where nobody answers", async () => {
+  it("reports a malformed or unreachable endpoint", async () => {
     await expect(open("tcp://127.0.0.1:1234")).rejects.toThrow(
       'endpoint is "tcp://127.0.0.1:1234", expected a socket such as unix:///run/containerd/containerd.sock',
     );
@@ -141,14 +141,14 @@ describe("openCriRuntime()", () => {
     );
   });
 
-  it("names what answers there and runs no pods, as Docker's containerd", async () => {
+  it("reports an endpoint without a CRI service, such as Docker's containerd", async () => {
     const server = createServer({ services: [] });
     await server.listen({ host: "", port: 0, path: `${folder}/cri.sock` });
     closing.push(() => server.close(0));
     await expect(open()).rejects.toThrow(/does not run pods: .*disabled_plugins/);
   });
 
-  it("tells the runtime's name, handlers and what pods' networks lack", async () => {
+  it("reports the runtime's name, handlers and network problems", async () => {
     await started();
     const runtime = await open();
     expect(await runtime.version()).toEqual({ name: "small", version: "1.2.3" });
@@ -158,7 +158,7 @@ describe("openCriRuntime()", () => {
 });
 
 describe("CriRuntime", () => {
-  it("hears of a container's end by the runtime's events", async () => {
+  it("detects a container's exit from the runtime's events", async () => {
     const small = await started({ hasEvents: true });
     const runtime = await open();
     await eventually(() => expect(small.listeners).toBe(1));
@@ -170,7 +170,7 @@ describe("CriRuntime", () => {
     expect(await runtime.listContainers()).toMatchObject([{ phase: "exited", exitCode: 5 }]);
   });
 
-  it("rotates the full log of a running container, and lets the runtime open it again", async () => {
+  it("rotates the full log of a running container, and has the runtime reopen it", async () => {
     const { logPath } = await started();
     writeFileSync(logPath, "");
     truncateSync(logPath, LOG_BYTES_MAX);
@@ -183,7 +183,7 @@ describe("CriRuntime", () => {
     expect(await runtime.listContainers()).toMatchObject([{ logPath }]);
   });
 
-  it("says that the runtime is away, and learns what ended meanwhile when it is back", async () => {
+  it("reports that the runtime is down, and detects exits when it is back", async () => {
     const small = await started();
     const runtime = await open();
     await eventually(async () => expect(await runtime.listContainers()).toHaveLength(1));

@@ -49,7 +49,7 @@ describe("a pod on CRI-O", () => {
     });
   };
 
-  it("has its containers made, with the names of their images by which signatures are checked", async () => {
+  it("creates containers with the image name that signature checks need", async () => {
     const id = await create();
     expect(crio.containers.get(id)?.image).toEqual({
       image: crioImage(IMAGE).id,
@@ -61,7 +61,7 @@ describe("a pod on CRI-O", () => {
     expect([...(runtime.handlers?.keys() ?? [])]).toEqual(["runc", "crun"]);
   });
 
-  it("ends with the exit code that is written a moment later", async () => {
+  it("reports an exit code that is written with a delay", async () => {
     const id = await create();
     crio.setPhase(id, ContainerPhase.CONTAINER_EXITED);
     expect(await runtime.listContainers()).toMatchObject([
@@ -71,7 +71,7 @@ describe("a pod on CRI-O", () => {
     expect(await runtime.listContainers()).toMatchObject([{ exitCode: 0, reason: "Completed" }]);
   });
 
-  it("is followed without events, which CRI-O does not tell by default", async () => {
+  it("is tracked without events, which CRI-O disables by default", async () => {
     const id = await create();
     const told = vi.fn<(id: string) => void>();
     runtime.onChange(told);
@@ -87,7 +87,7 @@ describe("a pod on CRI-O", () => {
     });
   });
 
-  it("is told what its own containers use, and that a command took too long", async () => {
+  it("handles CRI-O's responses for container usage and exec timeouts", async () => {
     const id = await create();
     expect(await runtime.listContainerUsage?.()).toEqual([]);
     expect(await runtime.execSync(id, ["sleep", "9"], 60_000)).toMatchObject({ timedOut: true });
@@ -103,7 +103,7 @@ describe("a pod on CRI-O", () => {
     expect([crio.containers.size, crio.sandboxes.size]).toEqual([0, 0]);
   });
 
-  it("has images that are told by their digests, of which some are to stay", async () => {
+  it("identifies images by digest, and reports pinned images", async () => {
     crio.images = [crioImage(IMAGE), crioImage("registry.test/pause", { pinned: true })];
     expect(await runtime.images?.pullImage(`${IMAGE}:1`, { credentials: [] })).toMatchObject({
       image: { id: crioImage(IMAGE).id },
@@ -118,7 +118,7 @@ describe("a pod on CRI-O", () => {
     ["RegistryUnavailable", "RegistryUnavailable: dial: refused", "the registry is unavailable"],
     ["SignatureValidationFailed", "SignatureValidationFailed: x", "signature validation failed: x"],
     ["ErrImagePull", "manifest unknown", "manifest unknown"],
-  ])("says %s where an image cannot be pulled", async (reason, refusal, words) => {
+  ])("reports %s if an image cannot be pulled", async (reason, refusal, words) => {
     crio.refusal = refusal;
     await expect(runtime.images?.pullImage(IMAGE, { credentials: [] })).rejects.toMatchObject({
       reason,

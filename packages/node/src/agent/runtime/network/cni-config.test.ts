@@ -14,7 +14,7 @@ const write = (name: string, content: unknown): void =>
   writeFileSync(join(folder, name), JSON.stringify(content));
 
 describe("readNetworkList()", () => {
-  it("takes the first file by name, with one plug-in or a list", () => {
+  it("uses the first file by name, with one plug-in or a list", () => {
     expect(readNetworkList(folder)).toBeUndefined();
     expect(readNetworkList(join(folder, "none"))).toBeUndefined();
     write("20-b.conflist", { cniVersion: "1.0.0", name: "b", plugins: [{ type: "ptp" }] });
@@ -29,7 +29,7 @@ describe("readNetworkList()", () => {
     [{ cniVersion: "1.0.0", type: "x" }, /name: expected a text/],
     [{ cniVersion: "1.0.0", name: "a", plugins: [{}] }, /plugins\[0\].type: expected the name/],
     ["text", /10-a.conf: expected an object/],
-  ])("says which file it cannot use, and why: %j", (content, message) => {
+  ])("reports an invalid file with the reason: %j", (content, message) => {
     write("10-a.conf", content);
     expect(() => readNetworkList(folder)).toThrow(message);
   });

@@ -23,13 +23,13 @@ describe("callPlugin()", () => {
     expect(await call(command, "echo all is well")).toBeUndefined();
   });
 
-  it("refuses an ADD whose result is no object", async () => {
+  it("rejects an ADD result that is not an object", async () => {
     await expect(call("ADD", "echo all is well")).rejects.toThrow(
       'plugin type="talker" failed (add): all is well',
     );
   });
 
-  it("names the error of a plug-in that fails", async () => {
+  it("reports the error of a failed plug-in", async () => {
     await expect(call("DEL", `echo '{ "msg": "no such bridge" }'; exit 1`)).rejects.toThrow(
       'plugin type="talker" failed (del): no such bridge',
     );

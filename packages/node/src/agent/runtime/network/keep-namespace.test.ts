@@ -27,7 +27,7 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
       .split("\n")
       .filter((line) => line.split(" ")[4] === place).length;
 
-  it("removeNamespace() also removes one whose folder was mounted over itself later", async () => {
+  it("removeNamespace() works after the folder was bind-mounted over itself", async () => {
     await keepNamespace(path, { type: "net" });
     execFileSync("mount", ["--rbind", folder, folder]);
     expect(isNamespace(path)).toBe(true);
@@ -36,7 +36,7 @@ describe.skipIf(!isRoot)(`namespaces in files${isRoot ? "" : " (skipped: needs r
     expect(mountsOf(path)).toBe(0);
   });
 
-  it("shareFolder() is not misled by a mount of the folder that another one hides", async () => {
+  it("shareFolder() ignores a mount of the folder that another mount hides", async () => {
     const below = join(folder, "below");
     mkdirSync(below);
     execFileSync("mount", ["--bind", below, below]);

@@ -10,7 +10,7 @@ describe("LoopbackAddresses", () => {
     expect(addresses.allocate()).toBe("127.70.0.4");
   });
 
-  it("allocate() says so when the range is used up", () => {
+  it("allocate() fails when the range is exhausted", () => {
     const addresses = new LoopbackAddresses("127.70.0.0/16");
     const all = new Set(Array.from({ length: 16_382 }, () => addresses.allocate()));
     expect(all.size).toBe(16_382);
@@ -19,7 +19,7 @@ describe("LoopbackAddresses", () => {
   });
 
   it.each(["127.64.0.0/16", "10.64.0.0/16", "172.31.0.0/16", "192.168.0.0/16", "100.64.0.0/16"])(
-    "takes %s",
+    "accepts %s",
     (range) => {
       expect(new LoopbackAddresses(range).allocate()).toBe(range.replace("0.0/16", "0.1"));
     },
@@ -33,11 +33,11 @@ describe("LoopbackAddresses", () => {
     "127.300.0.0/16",
     "10.0.0.0/8",
     "",
-  ])("refuses %j", (range) => {
+  ])("rejects %j", (range) => {
     expect(() => new LoopbackAddresses(range)).toThrow(`Cannot use pod CIDR "${range}"`);
   });
 
-  it("keeps within a narrow range", () => {
+  it("stays within a small range", () => {
     const addresses = new LoopbackAddresses("127.1.255.252/30");
     expect([addresses.allocate(), addresses.allocate()]).toEqual([
       "127.1.255.253",
@@ -46,7 +46,7 @@ describe("LoopbackAddresses", () => {
     expect(() => addresses.allocate()).toThrow("all 2 of the range are in use");
   });
 
-  it("check() says what a machine lacks that does not answer on a range", async () => {
+  it("check() reports what is missing if the range is not reachable", async () => {
     await new LoopbackAddresses("127.70.0.0/16").check();
     await expect(new LoopbackAddresses("10.213.0.0/16").check()).rejects.toThrow(
       'add a route, such as "ip route add local 10.213.0.0/16 dev lo"',

@@ -32,7 +32,7 @@ const spec = (namespaces: readonly NamespaceSpec[]): RuntimeSpec => ({
 const place = { userNamespace: "/ns", rootId: 65_536, folder: "/c", layers: ["/top", "/base"] };
 
 describe("mapMounts()", () => {
-  it("leads to a place where all that is the machine's is mapped, behind the image's layers", () => {
+  it("redirects the root and host mounts to their ID-mapped locations", () => {
     const given = spec([{ type: "network", path: "/net" }]);
     const { spec: mappedSpec, mapped } = mapMounts(given, place);
     expect(mapped).toEqual({ ...place, sources: ["/host/a", "/host/b"] });
@@ -44,7 +44,7 @@ describe("mapMounts()", () => {
     ]);
   });
 
-  it("shows the machine's own /sys where the pod has no network to mount one of", () => {
+  it("mounts the host's /sys if the pod has no network namespace", () => {
     const [sys] = mapMounts(spec([]), place).spec.mounts;
     expect(sys).toMatchObject({ type: "bind", source: "/sys", options: ["rbind", "ro"] });
   });

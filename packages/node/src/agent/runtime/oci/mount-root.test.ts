@@ -16,13 +16,13 @@ const bundle = (...mounts: readonly MountSpec[]): Bundle =>
   ({ record: {}, spec: { mounts, linux: {} } }) as unknown as Bundle;
 
 describe("mountRootFirst()", () => {
-  it("moves the root's mount from the spec to the words before the runtime's command", () => {
+  it("moves the root mount from the spec to a prefix of the runtime's command", () => {
     const { spec, entrance = [] } = mountRootFirst(bundle(root, proc), "/containers/one");
     expect(spec.mounts).toEqual([proc]);
     expect(entrance.slice(-2)).toEqual(["/containers/one/rootfs", root.options.join(",")]);
   });
 
-  it("runs the command only if the mount has worked", () => {
+  it("runs the command only if the mount succeeds", () => {
     const { entrance = [] } = mountRootFirst(bundle(root), "/no/such/folder");
     const [shell = "", ...words] = entrance.slice(entrance.indexOf("/bin/sh"));
     expect(() => execFileSync(shell, [...words, "echo", "ran"], { stdio: "pipe" })).toThrow(
@@ -30,7 +30,7 @@ describe("mountRootFirst()", () => {
     );
   });
 
-  it("leaves a container whose entrance makes all of its mounts", () => {
+  it("does not change a container whose entrance command creates all its mounts", () => {
     const given = { ...bundle(proc), entrance: ["perl"] };
     expect(mountRootFirst(given, "/containers/one")).toBe(given);
   });

@@ -92,13 +92,13 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
     const said = ({ logPath }: ContainerState): readonly string[] =>
       readFileSync(logPath, "utf8").match(/(?<= F ).*/g) ?? [];
 
-    it("shows the containers of a pod that shares its process ids each other's", async () => {
+    it("lets containers see each other's processes in a shared PID namespace", async () => {
       await start("one", "exec sleep 1001");
       const script = "until ps | grep -v grep | grep -q 'sleep 1001'; do sleep 0.02; done";
       expect(await ended(await start("two", script))).toMatchObject({ exitCode: 0 });
     });
 
-    it("ends the first process of a pod that shares its process ids with the node and with the pod", async () => {
+    it("stops the init process of a shared PID namespace when the node or pod stops", async () => {
       const config = { ...POD, uid: "shared", logDirectory: join(dir, "logs"), sharedPid: true };
       const pod = await runtime.runPodSandbox(config);
       onTestFinished(() => runtime.removePodSandbox(pod));
@@ -123,7 +123,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       await expect.poll(processes).not.toContain(`sandboxes/${pod}`);
     });
 
-    it("keeps a container to what its security says", async () => {
+    it("enforces a container's security context", async () => {
       const security = {
         readOnlyRootFilesystem: true,
         noNewPrivileges: true,
@@ -142,7 +142,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       ]);
     });
 
-    it("runs by AppArmor's default profile, and refuses one that the kernel does not have", async ({
+    it("applies the default AppArmor profile, and rejects a profile that is not loaded", async ({
       skip,
     }) => {
       skip(!readAppArmor(), "needs a kernel with AppArmor");
@@ -156,7 +156,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       );
     });
 
-    it("gives devices that are asked for, and all of them to who is privileged", async () => {
+    it("exposes requested devices, and all devices to a privileged container", async () => {
       const script = "ls /dev/named /dev/kmsg 2>/dev/null; head -c 1 /dev/named | wc -c";
       const devices = [{ containerPath: "/dev/named", hostPath: "/dev/zero", permissions: "r" }];
       const plain = await ended(await start("plain", script, { devices }));
@@ -166,7 +166,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(said(all)).toEqual(["/dev/kmsg", "/dev/named", "1"]);
     });
 
-    it("mounts what lies below read-only as well where that is asked for", async ({ skip }) => {
+    it("mounts recursively read-only on request", async ({ skip }) => {
       if (!runtime.features.hasWhollyReadOnlyMounts) skip("runc or the kernel is too old");
       const folder = join(dir, "volume");
       const below = join(folder, "below");
@@ -183,7 +183,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(said(await ended(await start("below", script, { mounts })))).toEqual(["plain", "end"]);
     });
 
-    it("leads to a port of a pod that shares the machine's network", async () => {
+    it("connects to a port of a hostNetwork pod", async () => {
       const port = await freePort();
       const id = await start("server", `exec httpd -f -p ${port} -h /etc`);
       const connection = await eventually(() => runtime.portForward(sandboxId, port));
@@ -194,14 +194,14 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       await expect(runtime.portForward(sandboxId, port)).rejects.toThrow("connection refused");
     });
 
-    it("says that a container was out of memory", async ({ skip }) => {
+    it("reports an OOM-killed container", async ({ skip }) => {
       if (runtime.features.unlimited !== undefined) skip(runtime.features.unlimited);
       const limits = { memoryBytes: 32 * MIB };
       const state = await ended(await start("large", "tail /dev/zero", { limits }));
       expect(state).toMatchObject({ exitCode: 137, reason: "OOMKilled" });
     });
 
-    it("leaves its pod to a container that is being started when the agent closes", async () => {
+    it("keeps the pod of a container that is starting when the agent closes", async () => {
       const closed = vi.spyOn(LoopbackNetwork.prototype as PodNetwork, "close");
       onTestFinished(() => closed.mockRestore());
       const pod = await runtime.runPodSandbox({ ...POD, uid: "late", logDirectory: dir });
@@ -216,7 +216,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(found).toMatchObject({ phase: "running" });
     });
 
-    it("makes no container any more when the agent closes", async () => {
+    it("creates no more containers once the agent is closing", async () => {
       const created = create("too-late", "true").catch((error: unknown) => error);
       await runtime.close();
       expect(await created).toMatchObject({ message: "The runtime is closed" });
@@ -225,7 +225,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
       expect(names).not.toContain("too-late");
     });
 
-    it("keeps the layers of an image that is removed while containers lie on them", async () => {
+    it("keeps the layers of a removed image while containers use them", async () => {
       const layers = join(dir, "node/layers");
       const [name = ""] = readdirSync(layers);
       const image = await runtime.images?.imageStatus(IMAGE);

@@ -85,18 +85,18 @@ describe.skipIf(missingForImages(process.env) !== undefined).each([
     }
   }
 
-  it("runs a pod on a writable overlay, which the machine does not see", async () => {
+  it("runs a pod on a writable overlay that is hidden from the host", async () => {
     expect(await runPod("echo written > /file && cat /file", {})).toEqual(["written"]);
     expect(readFileSync("/proc/self/mountinfo", "utf8")).not.toContain(dir);
   });
 
-  it("runs a pod with its own users without a warning", async () => {
+  it("runs a pod with a user namespace without a warning", async () => {
     const userNamespace = { hostId: 0x1235_0000, length: 65_536 };
     const lines = await runPod("echo $(cat /proc/self/uid_map)", { userNamespace });
     expect(lines).toEqual([`0 ${userNamespace.hostId} 65536`]);
   });
 
-  it("passes a mount in a bidirectional volume on to the machine", async () => {
+  it("propagates a mount in a bidirectional volume to the host", async () => {
     const hostPath = join(dir, "volume");
     mkdirSync(hostPath);
     execFileSync("mount", ["--make-shared", "-t", "tmpfs", "tmpfs", hostPath]);

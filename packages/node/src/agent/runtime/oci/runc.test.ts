@@ -39,12 +39,12 @@ describe("plainText()", () => {
     expect(plainText(`${said}\n`)).toBe('exec: "nope": executable file not found in $PATH');
   });
 
-  it("takes the error, and not a warning before it", () => {
+  it("returns the error, not a warning before it", () => {
     const said = 'level=warning msg="no oom count"\nlevel=error msg="runc run failed: no cgroup"\n';
     expect(plainText(said)).toBe("no cgroup");
   });
 
-  it("gives crun's message for a missing program the text that runc has", () => {
+  it("translates crun's message for a missing program into runc's", () => {
     const said = "executable file `nope` not found in $PATH: No such file or directory\n";
     expect(plainText(said)).toBe('exec: "nope": executable file not found in $PATH');
     expect(plainText("mount `overlay` to ``: No such file\n")).toBe(

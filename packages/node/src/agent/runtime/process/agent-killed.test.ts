@@ -48,7 +48,7 @@ describe("the process runtime after its agent was killed", () => {
   ];
 
   it.each(moments)(
-    "at '%s' and %i ms: either it runs once and is known, or it never runs",
+    "at '%s' and %i ms: the container runs once and is tracked, or never runs",
     async (step, afterMs) => {
       const rootDir = mkdtempSync(join(dir, "root-"));
       const script = `echo $$ >> ${rootDir}/note; exec sleep 1000`;
@@ -70,7 +70,7 @@ describe("the process runtime after its agent was killed", () => {
     },
   );
 
-  it("goes on with the log, and learns how the container ended while there was no agent", async () => {
+  it("continues the log, and finds the exit code of a container that exited meanwhile", async () => {
     const rootDir = mkdtempSync(join(dir, "root-"));
     const script = `echo one; while [ ! -e ${rootDir}/go ]; do sleep 0.02; done; echo two; exit 6`;
     // Output that an agent has read but not written yet is lost when it is killed.

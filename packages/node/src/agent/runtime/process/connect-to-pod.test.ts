@@ -49,7 +49,7 @@ const sandbox = (uid = "u"): Promise<string> =>
 
 describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
   it.each(["0.0.0.0", "127.0.0.1"])(
-    "does not lead to a server of the machine that listens on %s",
+    "does not connect to a host server that listens on %s",
     async (host) => {
       const { port, asked } = await serve(host);
       const id = await sandbox();
@@ -61,7 +61,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
   );
 
   it.each(["0.0.0.0", "127.0.0.1"])(
-    "leads to a pod's own server on %s, and no other pod's",
+    "connects to a pod's own server on %s, and not to another pod's",
     async (host) => {
       const port = await freePort();
       const [own, other] = [await sandbox("own"), await sandbox("other")];
@@ -88,7 +88,7 @@ describe.skipIf(process.platform !== "linux")("connectToPod()", () => {
     },
   );
 
-  it("takes no hidden process on the machine's loopback address for the pod's", async () => {
+  it("does not mistake a hidden process on the host's loopback address for the pod's", async () => {
     const { port, asked } = await serve("127.0.0.1");
     const id = await sandbox();
     // Simulate an agent without root: it sees the sockets of other users' processes, but not their

@@ -97,7 +97,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     if (left(top).length > 0) throw new Error(`Control groups are left: ${left(top).join()}`);
   });
 
-  it("is OOMKilled when it takes more memory, and leaves no group", async () => {
+  it("is OOMKilled above its memory limit, and leaves no cgroup", async () => {
     const id = await run("tail /dev/zero", { memoryBytes: 16 * MIB });
     const folders = foldersOf(id);
     expect(folders.length).toBeGreaterThan(0);
@@ -105,7 +105,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     expect(left(folders)).toEqual([]);
   });
 
-  it("is OOMKilled also when no agent was there, and its group goes with the next one", async () => {
+  it("is OOMKilled while the agent is down, and the next agent removes its cgroup", async () => {
     const script = 'until [ -e "$SAGONG_ROOT/go" ]; do sleep 0.02; done; tail /dev/zero';
     const id = await run(script, { memoryBytes: 16 * MIB });
     const folders = foldersOf(id);
@@ -118,7 +118,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     expect(left(folders)).toEqual([]);
   });
 
-  it("leaves no group where the agent closes before it has seen the end", async () => {
+  it("leaves no cgroup if the agent closes before it sees the exit", async () => {
     const id = await run('until [ -e "$SAGONG_ROOT/go" ]; do sleep 0.02; done', {});
     const top = readGroup(rootDir)?.folders ?? [];
     expect(left(top)).toEqual(top);
@@ -134,7 +134,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
   it.each([
     ["has just started", async (started: Promise<void>) => started],
     ["is being started", async () => {}],
-  ])("goes into its group also where the agent closes when it %s", async (_when, wait) => {
+  ])("joins its cgroup even if the agent closes when it %s", async (_when, wait) => {
     const script = 'until [ -e "$SAGONG_ROOT/go" ]; do sleep 0.02; done';
     for (let turn = 0; turn < 8; turn++) {
       const id = await create(script, { memoryBytes: 64 * MIB });
@@ -153,7 +153,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     }
   });
 
-  it("gets what it is given while it runs, but not less memory than it uses", async () => {
+  it("is resized while it runs, but not below its memory usage", async () => {
     const id = await run("exec sleep 1000", { memoryBytes: 64 * MIB, cpuMilli: 500 });
     const text = (): string => read(id, "memory.limit_in_bytes", "memory.max").join();
     expect(text()).toBe(String(64 * MIB));
@@ -170,7 +170,7 @@ describe.skipIf(!hasGroups)("a container with limits", () => {
     expect(text()).toBe(String(128 * MIB));
   });
 
-  it("takes with it what it has started, wherever that went, and what was run beside it", async () => {
+  it("stops together with all its child and exec processes, even detached ones", async () => {
     const id = await run("setsid sleep 1001 & exec sleep 1000", {});
     const folders = foldersOf(id);
     const pids = (): string[] =>

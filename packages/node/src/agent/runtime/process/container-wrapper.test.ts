@@ -16,23 +16,23 @@ const AT_ONCE = 10;
  */
 describe("CONTAINER_WRAPPER", () => {
   it.each([
-    ["its input has ended", "read a; exit 4", "SIGUSR1", "004"],
+    ["its input ends", "read a; exit 4", "SIGUSR1", "004"],
     [
-      "its input has ended, and the code is what the shell has for no child",
+      "its input ends, with the code that the shell uses for a missing child",
       "read a; exit 127",
       "SIGUSR1",
       "127",
     ],
+    ["its input ends and it kills itself with a signal", "read a; kill -USR1 $$", "SIGUSR1", "138"],
     [
-      "its input has ended, and a signal of its own ends it",
-      "read a; kill -USR1 $$",
-      "SIGUSR1",
-      "138",
+      "its group is asked to stop",
+      "trap 'exit 0' TERM; echo >ready; read a; read a",
+      "SIGTERM",
+      "000",
     ],
-    ["all are asked to stop", "trap 'exit 0' TERM; echo >ready; read a; read a", "SIGTERM", "000"],
-    ["all are asked to stop, and it has no handler", "echo >ready; read a", "SIGTERM", "143"],
+    ["its group is asked to stop and it has no handler", "echo >ready; read a", "SIGTERM", "143"],
   ] as const)(
-    "writes down the code of a process that ends as %s",
+    "records the exit code of a process that exits when %s",
     async (_when, script, signal, code) => {
       const codes: string[] = [];
       while (codes.length < PROCESSES) {
@@ -44,7 +44,7 @@ describe("CONTAINER_WRAPPER", () => {
     },
   );
 
-  it("loses no signal that comes before the program has begun", async () => {
+  it("loses no signal that arrives before the program starts", async () => {
     for (let count = 0; count < PROCESSES; count += AT_ONCE) {
       const codes = await Promise.all(
         Array.from({ length: AT_ONCE }, () => run("read a", "SIGTERM", "child")),

@@ -26,7 +26,7 @@ const open = (
 const text = (suffix = ""): string => readFileSync(join(dir, "c", `0.log${suffix}`), "utf8");
 
 describe("CriLogWriter", () => {
-  it("writes a record a line, whatever pieces it comes in, each stream by itself", async () => {
+  it("writes one record per line and stream, however the input is split", async () => {
     const writer = open();
     writer.write("stdout", Buffer.from("one\ntw"));
     writer.write("stderr", Buffer.from("err\n\n"));
@@ -56,7 +56,7 @@ describe("CriLogWriter", () => {
     ]);
   });
 
-  it("goes on in the file of a former agent", async () => {
+  it("appends to the file of a previous agent", async () => {
     for (const line of ["one\n", "two\n"]) {
       const writer = open();
       writer.write("stdout", Buffer.from(line));
@@ -65,7 +65,7 @@ describe("CriLogWriter", () => {
     expect(text().match(/F .*/g)).toEqual(["F one", "F two"]);
   });
 
-  it("rotates by size, keeps so many files, and loses no whole record between", async () => {
+  it("rotates by size, limits the number of files, and loses no record", async () => {
     const writer = open({ maxFileBytes: 200, maxFiles: 3 });
     for (let i = 0; i < 20; i++) writer.write("stdout", Buffer.from(`line ${i}\n`));
     await writer.close();
@@ -76,7 +76,7 @@ describe("CriLogWriter", () => {
     expect(existsSync(join(dir, "c", "0.log.3"))).toBe(false);
   });
 
-  it("tells that lines are lost where its folder was removed, and ends nobody", async () => {
+  it("reports lost lines if its folder was removed, and does not crash", async () => {
     const writer = open({ maxFileBytes: 50 });
     writer.write("stdout", Buffer.from("one\n"));
     rmSync(dir, { recursive: true });
@@ -87,7 +87,7 @@ describe("CriLogWriter", () => {
   });
 
   it.skipIf(!existsSync("/dev/full"))(
-    "tells of a full disk, and does not hold its source up",
+    "reports a full disk, and does not block its source",
     async () => {
       const writer = open({ path: "/dev/full" });
       writer.write("stdout", Buffer.from("lost\n"));

@@ -65,23 +65,23 @@ describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
     return `${stdout}${stderr}`.trimEnd();
   }
 
-  it("have their own user and home folder, and see nothing of the person's", async () => {
+  it("have their own user and home folder, and cannot see the host user's files", async () => {
     const look = `id -u; id -un; [ "$HOME" = "$SAGONG_ROOT" ] && echo >"$HOME/new" && ls ${home}`;
     expect(await outputOf(look)).toBe(`${POD_USER}\npod\nnode-1`);
   });
 
-  it("listen at ports below 1024", async () => {
+  it("can listen on ports below 1024", async () => {
     const serve = `require("net").createServer().listen(81, "127.98.0.1", () => process.exit(7))`;
     expect(await outputOf(`'${process.execPath}' -e '${serve}'; echo $?`)).toBe("7");
   });
 
-  it("own what root's containers have left in their volumes", async () => {
+  it("own the files that root containers left in their volumes", async () => {
     const hostPath = join(home, "node-1/volumes/data");
     const mounts = [{ containerPath: "/data", hostPath, readOnly: false }];
     expect(await outputOf("cat data/old && echo new >>data/old", { mounts })).toBe("kept");
   });
 
-  it("are root if they ask for it, or need it for a folder that they name", async () => {
+  it("run as root if they request it, or need it for a folder that they name", async () => {
     const root = { uid: 0, gid: undefined, nonRoot: false };
     expect(await outputOf("id -u", { user: root })).toBe("0");
     const project = join(home, "project");

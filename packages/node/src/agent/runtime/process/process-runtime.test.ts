@@ -72,14 +72,14 @@ afterEach(async () => {
 });
 
 describe("ProcessRuntime", () => {
-  it("starts nothing once it is closed: who closed it could not end", async () => {
+  it("starts no container after close()", async () => {
     const id = await runtime.createContainer(await sandbox(), config(["sleep", "1000"]));
     await runtime.close();
     await expect(runtime.startContainer(id)).rejects.toThrow("The runtime is closed");
     runtime = await open();
   });
 
-  it("tells a container's end and exit code when its record cannot be written any more", async () => {
+  it("reports a container's exit code even if its record cannot be written", async () => {
     const go = `${rootDir}/go`;
     const command = ["sh", "-c", `until [ -e ${go} ]; do sleep 0.02; done; exit 7`];
     const id = await run(await sandbox(), config(command));
@@ -136,7 +136,7 @@ describe("ProcessRuntime", () => {
     expect(await exited(id)).toMatchObject({ exitCode: 0 });
   });
 
-  it.runIf(process.platform === "linux")("says whom the kernel kills first", async () => {
+  it.runIf(process.platform === "linux")("sets the OOM score adjustment", async () => {
     const limits = { oomScoreAdjust: 500 };
     const id = await run(
       await sandbox(),
@@ -145,7 +145,7 @@ describe("ProcessRuntime", () => {
     expect(await exited(id)).toMatchObject({ exitCode: 0 });
   });
 
-  it("gives programs and commands variables whose names no shell has, or its own", async () => {
+  it("passes variables whose names are invalid in a shell or used by the wrapper", async () => {
     // The wrapper has variables with the last two names.
     const given = { "discovery.type": "single-node", dir: "/data", input: "none" };
     const env = [
@@ -163,7 +163,7 @@ describe("ProcessRuntime", () => {
       expect(log).toContain(` F ${name}=${value}\n`);
   });
 
-  it("puts its root into command, arguments and variables that name it", async () => {
+  it("expands references to the container's root in command, arguments and variables", async () => {
     const env = [{ name: "CONF", value: "$(SAGONG_ROOT)/etc" }];
     const args = ["-c", 'test "$1" = "$(pwd)/app" && test "$CONF" = "$(pwd)/etc"', "sh"];
     const place = { env, args: [...args, "$(SAGONG_ROOT)/app"] };
@@ -195,7 +195,7 @@ describe("ProcessRuntime", () => {
     },
   );
 
-  it("startContainer() refuses a user that it may not change to, or that must not be", async () => {
+  it("startContainer() rejects a user that is forbidden or that it cannot switch to", async () => {
     const isRoot = process.getuid?.() === 0;
     const user = isRoot
       ? { uid: undefined, gid: undefined, nonRoot: true }
@@ -207,7 +207,7 @@ describe("ProcessRuntime", () => {
     expect(await state(id)).toMatchObject({ phase: "created" });
   });
 
-  it("leaves no process behind where somebody kills the one that watches it", async () => {
+  it("leaves no process behind if the monitor process is killed", async () => {
     const id = await run(
       await sandbox(),
       config(["sh", "-c", "echo $$ $PPID; while :; do sleep 0.02; done"]),
@@ -224,7 +224,7 @@ describe("ProcessRuntime", () => {
   });
 
   it.skipIf(process.platform !== "linux")(
-    "ends what runs of a container whose folder was removed while there was no agent",
+    "kills a container whose folder was removed while the agent was down",
     async () => {
       const id = await run(await sandbox(), config(["sleep", "1000"]));
       await runtime.close();
@@ -236,7 +236,7 @@ describe("ProcessRuntime", () => {
     },
   );
 
-  it("keeps the last output of a container that ends while there is no agent", async () => {
+  it("keeps the last output of a container that exits while the agent is down", async () => {
     const script = `until [ -e ${rootDir}/go ]; do sleep 0.02; done; echo out; echo err >&2; printf half`;
     const id = await run(await sandbox(), config(["sh", "-c", script]));
     const { wrapper } = JSON.parse(
@@ -255,7 +255,7 @@ describe("ProcessRuntime", () => {
     ]);
   });
 
-  it("stopContainer() waits for a start that is under way, and then stops it", async () => {
+  it("stopContainer() waits for a pending start, and then stops the container", async () => {
     const id = await runtime.createContainer(await sandbox(), config(["sleep", "1000"]));
     const starting = runtime.startContainer(id);
     const stopping = runtime.stopContainer(id, 0);

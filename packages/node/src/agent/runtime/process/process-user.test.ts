@@ -14,27 +14,23 @@ const user = (uid?: number, gid?: number, nonRoot = false): ContainerUser => ({
 
 describe("processUser()", () => {
   it.each<[string, ContainerUser | undefined, object | undefined]>([
-    ["nothing asked for", undefined, undefined],
+    ["no requested user", undefined, undefined],
     ["root itself", user(0), undefined],
     ["a user with its primary group", user(33), { uid: 33, gid: 34, groups: [7] }],
     ["a user that has no entry", user(4711), { uid: 4711, gid: 4711, groups: [7] }],
     ["a user with another group", user(33, 5), { uid: 33, gid: 5, groups: [7] }],
-    ["a group alone", user(undefined, 5), { uid: 0, gid: 5, groups: [7] }],
-    [
-      "a user where root is forbidden",
-      user(33, undefined, true),
-      { uid: 33, gid: 34, groups: [7] },
-    ],
-  ])("of an agent that is root: %s", (_what, wanted, expected) => {
+    ["a group without a user", user(undefined, 5), { uid: 0, gid: 5, groups: [7] }],
+    ["a user when root is forbidden", user(33, undefined, true), { uid: 33, gid: 34, groups: [7] }],
+  ])("with a root agent, resolves %s", (_what, wanted, expected) => {
     expect(processUser(wanted, asRoot)).toEqual(expected);
   });
 
-  it("refuses root where the spec forbids it, and says what to set", () => {
+  it("rejects root if the spec forbids it, and says what to set", () => {
     expect(() => processUser(user(undefined, undefined, true), asRoot)).toThrow("set runAsUser");
     expect(processUser(user(undefined, undefined, true), asUser)).toBeUndefined();
   });
 
-  it("refuses another user than the agent's own where that is not root", () => {
+  it("rejects other users if the agent is not root", () => {
     expect(processUser(user(1000, 1000), asUser)).toBeUndefined();
     expect(() => processUser(user(33), asUser)).toThrow(
       "Cannot run container as user 33 and group 34: this node agent runs as user 1000, expected root",
@@ -43,7 +39,7 @@ describe("processUser()", () => {
 });
 
 describe("commandAs()", () => {
-  it("leaves a command as it is where the user does not change", () => {
+  it("does not change a command if the user stays the same", () => {
     expect(commandAs(undefined, ["a", "b"])).toEqual(["a", "b"]);
   });
 });

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { afterShells, throughShells } from "./shell-variables.js";
 
-it("variables with any name reach a program behind two shells, and nothing else does", () => {
+it("variables with any name pass through two shells, and no helper variable leaks", () => {
   const variables = {
     PATH: "/usr/bin:/bin",
     "discovery.type": "single node\n$HOME",
@@ -20,7 +20,7 @@ it("variables with any name reach a program behind two shells, and nothing else 
   expect(seen.toSorted()).toEqual(wanted.toSorted());
 });
 
-it("a command stays as it is where shells pass on all variables", () => {
+it("a command is unchanged if shells can pass all its variables", () => {
   const variables = { PATH: "/bin", _a1: "" };
   expect(throughShells(variables)).toBe(variables);
   expect(afterShells(variables, ["true"])).toEqual(["true"]);

@@ -46,13 +46,13 @@ describe("rotateLog()", () => {
     expect(names.map(beginOf)).toEqual(["f", "e", "d", "c"]);
   });
 
-  it("leaves a log that is not full", async () => {
+  it("does not rotate a log that is not full", async () => {
     writeFileSync(path, "short");
     await rotateLog(path, () => Promise.reject(new Error("must not be called")));
     expect(readdirSync(folder)).toEqual(["0.log"]);
   });
 
-  it("loses no file while the log cannot be opened again", async () => {
+  it("loses no file while the log cannot be reopened", async () => {
     fill("a");
     await rotateLog(path, reopen);
     fill("b");

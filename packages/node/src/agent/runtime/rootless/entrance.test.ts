@@ -26,14 +26,14 @@ describe.skipIf(obstacle !== undefined)(title, () => {
     return execFileSync(program, words, { encoding: "utf8" }).trim();
   };
 
-  it("makes its user root of a namespace, who may mount", () => {
+  it("maps the user to root in a namespace that allows mounts", () => {
     const script = "mount -t tmpfs none /tmp && id -u && readlink /proc/self/ns/user";
     const [uid, namespace] = run("sh", "-c", script).split("\n");
     expect(uid).toBe("0");
     expect(namespace).not.toBe(execFileSync("readlink", ["/proc/self/ns/user"]).toString().trim());
   });
 
-  it("leads to where something of the folder's former agent runs", async () => {
+  it("joins the user namespace in which a previous agent's containers run", async () => {
     const [program = "", ...words] = userNamespaceEntrance(folder);
     const script = "readlink /proc/self/ns/user; read -r line";
     const command = ["sh", "-c", script, join(folder, "containers/one")];

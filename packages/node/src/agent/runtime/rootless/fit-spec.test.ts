@@ -56,7 +56,7 @@ const textsOf = ({ mounts }: RuntimeSpec): readonly string[] =>
   mounts.map(({ destination, type, options }) => `${destination} ${type} ${options.join(",")}`);
 
 describe("fitToUserNamespace()", () => {
-  it("takes from the machine what the container shares with it, and hides its control groups", () => {
+  it("uses host mounts for shared namespaces, and hides the host's cgroups", () => {
     const shared = fitToUserNamespace(specOf(0, ["mount"]), ONE);
     expect(textsOf(shared)).toEqual([
       "/ overlay lowerdir=../layers/0,userxattr",
@@ -68,7 +68,7 @@ describe("fitToUserNamespace()", () => {
     ]);
   });
 
-  it("leaves what the container has namespaces of its own for", () => {
+  it("keeps the mounts for which the container has its own namespaces", () => {
     const spec = specOf(101, ["mount", "pid", "ipc", "network"]);
     const own = textsOf(fitToUserNamespace(spec, MANY));
     for (const text of [
@@ -81,7 +81,7 @@ describe("fitToUserNamespace()", () => {
     }
   });
 
-  it("shows a container its own control group, where it has one", () => {
+  it("shows a container its own cgroup, if it has one", () => {
     const cgroupOf = (cgroupsPath: string | undefined): string | undefined => {
       const { linux, ...spec } = specOf(0, ["mount", "cgroup"]);
       const own = { ...linux, ...(cgroupsPath === undefined ? {} : { cgroupsPath }) };
@@ -92,7 +92,7 @@ describe("fitToUserNamespace()", () => {
     expect(cgroupOf(undefined)).toContain("tmpfs");
   });
 
-  it("refuses a user that the namespace does not have, and says what helps", () => {
+  it("rejects a user that is not mapped in the namespace, and suggests a fix", () => {
     expect(() => fitToUserNamespace(specOf(101, []), ONE)).toThrow(
       /^the container's user is 101, which this node's user namespace does not have: .*uidmap/,
     );

@@ -13,7 +13,7 @@ describe("lockedOptions()", () => {
     ["/homeless", []],
     ["/home/user/.sagong", ["nosuid"]],
     ["/home/a b/c", ["noexec"]],
-  ])("%s: %j", (path, options) => {
+  ])("for %s returns %j", (path, options) => {
     expect(lockedOptions(path, MOUNTS)).toEqual(options);
   });
 });

@@ -16,7 +16,7 @@ function without(...programs: string[]): Pick<RootlessMachine, "has"> {
 }
 
 describe("rootlessObstacles()", () => {
-  it("finds nothing on a usual machine, with pasta or with slirp4netns", () => {
+  it("finds nothing on a typical machine, with pasta or with slirp4netns", () => {
     expect(rootlessObstacles({ ...USUAL, ...without("pasta") })).toEqual([]);
     expect(rootlessObstacles({ ...USUAL, ...without("slirp4netns") })).toEqual([]);
   });

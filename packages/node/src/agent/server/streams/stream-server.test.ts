@@ -109,7 +109,7 @@ async function exchange(text: string): Promise<readonly string[]> {
 const PROTOCOLS = ["portforward.k8s.io", "SPDY/3.1+portforward.k8s.io"];
 
 describe("StreamServer", () => {
-  it("says what is not there, and which protocols it speaks", async () => {
+  it("reports a missing target, and lists the supported protocols", async () => {
     expect(await ask("/portForward/a/other")).toMatch(/^404 pod does not exist: "other"/);
     expect(await ask("/exec/a/p/none?command=x&output=1")).toBe('500 container not found ("none")');
     expect(await ask("/exec/a/p/main?command=x")).toMatch(/^400 .*at least 1 of stdin/);
@@ -121,7 +121,7 @@ describe("StreamServer", () => {
   });
 
   it.each(PROTOCOLS)(
-    "refuses more sessions of one pod than it has room for, and takes new ones once others end: %s",
+    "limits the sessions per pod, and accepts new ones when others end: %s",
     async (protocol) => {
       const askOne = (): Promise<Duplex | string> => ask("/portForward/a/p", protocol);
       const open = await Promise.all(Array.from({ length: 200 }, askOne));
@@ -152,7 +152,7 @@ describe("StreamServer", () => {
     ]);
   });
 
-  it("gives a command all input of a client that disconnects at once", async () => {
+  it("delivers all input to a command even if the client disconnects immediately", async () => {
     const stdin = new PassThrough();
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     let exit: (code: number) => void = () => {};
@@ -176,7 +176,7 @@ describe("StreamServer", () => {
     await Promise.all(handled);
   });
 
-  it.each(PROTOCOLS)("close() ends all sessions, and leaves nothing: %s", async (protocol) => {
+  it.each(PROTOCOLS)("close() ends all sessions without leaks: %s", async (protocol) => {
     const session = await ask("/portForward/a/p", protocol);
     if (typeof session === "string") throw new Error(session);
     session.resume();

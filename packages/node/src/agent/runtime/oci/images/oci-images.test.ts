@@ -10,7 +10,7 @@ import { OciImages } from "./oci-images.js";
 it.each([
   ["does not answer", () => {}, false],
   ["fails", (response: ServerResponse) => void response.writeHead(503).end(), true],
-])("ends a pull from a registry that %s when it closes", async (_, answer, isTriedAgain) => {
+])("close() aborts a pull from a registry that %s", async (_, answer, isTriedAgain) => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-oci-images-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const asked = vi.fn<() => void>();

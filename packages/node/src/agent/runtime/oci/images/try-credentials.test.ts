@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { ImageStore } from "../../../../images/store/image-store.js";
 import { pullWithCredentials } from "./try-credentials.js";
 
-it("tries the next credentials after any answer of the registry", async () => {
+it("tries the next credentials after any error response from the registry", async () => {
   const asked: string[] = [];
   const registry = http.createServer(({ headers: { authorization } }, response) => {
     if (authorization === undefined) {

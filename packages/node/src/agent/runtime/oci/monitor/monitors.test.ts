@@ -133,7 +133,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)("container monitors
     expect(lines()).toEqual(numbers);
   });
 
-  it("let a container run on when they are killed, and lose only its exit code", async () => {
+  it("leave a container running when they are killed, and lose only its exit code", async () => {
     await open();
     await start(COUNT);
     await said("999");

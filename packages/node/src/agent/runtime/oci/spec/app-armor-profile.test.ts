@@ -14,17 +14,17 @@ describe("appArmorProfile()", () => {
     [{ privileged: true }, undefined],
     [{ privileged: true, appArmor: { type: "RuntimeDefault" } }, undefined],
     [{ privileged: true, appArmor: local("deny-write") }, "deny-write"],
-  ])("%j runs by %s", (security, profile) => {
+  ])("%j selects the profile %s", (security, profile) => {
     expect(appArmorProfile(security, LOADED)).toBe(profile);
   });
 
-  it("refuses a profile that the kernel does not have, in containerd's words", () => {
+  it("rejects a profile that is not loaded, with containerd's message", () => {
     expect(() => appArmorProfile({ appArmor: local("other") }, LOADED)).toThrow(
       "failed to get container spec opts: failed to generate apparmor spec opts: apparmor profile not found other",
     );
   });
 
-  it("gives what there is to who asks for nothing, and refuses who asks for what is not there", () => {
+  it("without a default profile, fails only containers that request it", () => {
     const none = { profiles: new Set<string>() };
     expect(appArmorProfile({}, none)).toBeUndefined();
     expect(() => appArmorProfile({ appArmor: { type: "RuntimeDefault" } }, none)).toThrow(
@@ -34,7 +34,7 @@ describe("appArmorProfile()", () => {
 });
 
 describe("defaultProfileText()", () => {
-  it("denies to write in all of /sys but the control groups", () => {
+  it("denies writes to /sys, except for cgroups", () => {
     const denied = [...defaultProfileText().matchAll(/deny (\/sys\S*) wkl,/g)].map(
       ([, glob = ""]) =>
         new RegExp(`^${glob.replaceAll("*/**", "[^/]*/.+").replaceAll("/", String.raw`\/`)}$`),

@@ -49,11 +49,11 @@ describe("containerSpec()", () => {
     [[], ["one"], ["/run", "one"]],
     [["/own"], [], ["/own"]],
     [["/own"], ["one"], ["/own", "one"]],
-  ])("command %j with args %j over the image's is %j", (command, args, words) => {
+  ])("command %j and args %j override the image's to give %j", (command, args, words) => {
     expect(containerSpec(config({ command, args }), place()).process.args).toEqual(words);
   });
 
-  it("joins the pod's users, and says which they are on the machine", () => {
+  it("joins the pod's user namespace, with its ID mappings", () => {
     const own = { hostId: 65_536, length: 65_536 };
     const { linux } = containerSpec(
       config(),
@@ -64,14 +64,14 @@ describe("containerSpec()", () => {
     expect(linux).toMatchObject({ uidMappings: ids, gidMappings: ids });
   });
 
-  it("lays the pod's variables over the image's", () => {
+  it("overrides the image's variables with the pod's", () => {
     const env = [{ name: "A", value: "2=3" }];
     const { process } = containerSpec(config({ env }), place());
     expect(process.env).toEqual(["PATH=/bin", "A=2=3", "HOME=/root"]);
     expect(process.cwd).toBe("/srv");
   });
 
-  it("gives the rights that Kubernetes gives by default, and those that are asked for", () => {
+  it("grants Kubernetes' default capabilities and the requested ones", () => {
     expect(capabilities({})).toHaveLength(14);
     expect(capabilities({ capabilities: { add: ["NET_ADMIN"], drop: ["ALL"] } })).toEqual([
       "CAP_NET_ADMIN",
@@ -82,7 +82,7 @@ describe("containerSpec()", () => {
     expect(all).not.toContain("CAP_SYS_RESOURCE");
   });
 
-  it("hides the machine, but from who is privileged", () => {
+  it("masks host paths, except for privileged containers", () => {
     const plain = containerSpec(config(), place()).linux;
     expect(plain.maskedPaths).toContain("/proc/kcore");
     expect(plain.resources.devices).toEqual([{ allow: false, access: "rwm" }]);
@@ -90,7 +90,7 @@ describe("containerSpec()", () => {
     expect([linux.maskedPaths, linux.readonlyPaths, linux.seccomp]).toEqual([[], [], undefined]);
   });
 
-  it("shows a container its own control group alone where the kernel can, but who is privileged all", () => {
+  it("uses a cgroup namespace with cgroup v2, except for privileged containers", () => {
     const typesOf = (hasUnifiedGroups: boolean, privileged: boolean): readonly string[] => {
       const machine = { ...place().machine, hasUnifiedGroups };
       const spec = containerSpec(config({ security: { privileged } }), place({ machine }));
@@ -101,7 +101,7 @@ describe("containerSpec()", () => {
     expect(typesOf(false, false)).not.toContain("cgroup");
   });
 
-  it("mounts parents before what lies in them", () => {
+  it("mounts parents before their children", () => {
     const mount = (containerPath: string) => ({ containerPath, hostPath: "/x", readOnly: true });
     const mounts = ["/data/a/b", "/data", "/etc/hosts"].map(mount);
     const spec = containerSpec(config({ mounts, hostsPath: "/pod/hosts" }), place());
@@ -109,7 +109,7 @@ describe("containerSpec()", () => {
     expect(bound).toEqual(["/data", "/etc/hosts", "/data/a/b"]);
   });
 
-  it("refuses a container for which nobody names a program", () => {
+  it("rejects a container without a command", () => {
     const image = { rootfs: { type: "layers", diff_ids: [] } };
     expect(() => containerSpec(config(), place({ image }))).toThrow("no command specified");
   });

@@ -20,16 +20,16 @@ describe("imageUser()", () => {
       { ...wanted, groups: [9], hasOnlyTheseGroups: true },
       { uid: 101, gid: 102, groups: [102, 9] },
     ],
-  ])("runs %j as the image's files say, and as the pod wants it", (given, user, found) => {
+  ])("resolves %j from the image's files and the pod's settings", (given, user, found) => {
     expect(imageUser(given, user, files)).toEqual(found);
   });
 
-  it("refuses names that the image does not have", () => {
+  it("rejects names that the image does not have", () => {
     expect(() => imageUser("nobody", undefined, files)).toThrow("unable to find user nobody");
     expect(() => imageUser("web:staff", undefined, files)).toThrow("unable to find group staff");
   });
 
-  it("knows the user's home", () => {
+  it("returns the user's home folder", () => {
     expect([homeOf(101, files.passwd), homeOf(7, files.passwd)]).toEqual(["/srv", "/"]);
   });
 });

@@ -6,7 +6,7 @@ const AGENT = "/home/ada/work/.sagong/node-1";
 const CONFIG = { command: ["node"], args: [], env: [], mounts: [], workingDir: undefined };
 
 describe("visibleInHome()", () => {
-  it("leaves nothing but the agent's own folder to a container that names nothing", () => {
+  it("shows only the agent's folder to a container that references no path", () => {
     expect(visibleInHome(HOME, CONFIG, AGENT)).toEqual(["work/.sagong/node-1"]);
     expect(visibleInHome(HOME, CONFIG, "/srv/node-1")).toEqual([]);
   });
