@@ -28,8 +28,6 @@ export {
 } from "./authorizers/authorizer-settings.js";
 export { readAuthorizationFile } from "./authorizers/read-authorization-file.js";
 export { CustomResources } from "./custom-resources/custom-resources.js";
-export type { EncryptionSettings } from "./encryption/reload-configuration.js";
-export { storedKindOf } from "./encryption/stored-kinds.js";
 export { History } from "./history/history.js";
 export { createObjectService } from "./object-service/object-service.js";
 export { ApiServer } from "./server/api-server.js";

@@ -15,14 +15,14 @@ import { type Clock, type LogRecord, createLogger, seededRandom } from "@sagong/
 import { realClock } from "@sagong/base/real";
 import { type KeyPair, openFrontProxy, openPki, openServiceAccountKey } from "@sagong/client/pki";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
-import { openAggregation } from "../src/aggregation/open-aggregation.js";
-import type { RemoteObjects } from "../src/aggregation/remote-objects.js";
 import type { AuditTrail } from "../src/audit/audit-trail.js";
 import { ServiceAccountTokens } from "../src/authentication/service-account-tokens.js";
 import type { PriorityAndFairness } from "../src/fairness/priority-and-fairness.js";
+import type { RemoteObjects } from "../src/registry/other-servers.js";
 import type { Registry } from "../src/registry/registry.js";
 import { AccessControl } from "../src/server/access-control.js";
 import { ApiServer, type ApiServerListenOptions } from "../src/server/api-server.js";
+import { openAggregation } from "../src/server/parts/open-aggregation.js";
 
 export interface SentRequest {
   readonly method?: string;

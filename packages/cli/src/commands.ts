@@ -22,7 +22,7 @@ export const DAEMONS: Commands = mapOf({
   node: async () => (await import("./commands/node.js")).nodeCommand,
   registry: async () => (await import("./commands/registry.js")).registryCommand,
   "container-node": async () =>
-    (await import("./in-container/container-node-command.js")).containerNodeCommand,
+    (await import("./commands/container-node-command.js")).containerNodeCommand,
   console: async () => (await import("./console/console-command.js")).consoleCommand,
 });
 

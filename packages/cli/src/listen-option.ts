@@ -1,4 +1,4 @@
-import { parseSocketAddress, type SocketAddress } from "@sagong/network/dns";
+import { parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { InvalidArgumentError, Option } from "commander";
 
 /** `--listen` of a server on this machine. */

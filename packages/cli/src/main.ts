@@ -96,7 +96,7 @@ if (obstacle !== undefined) {
     `sagong ${SAGONG_VERSION} (Kubernetes ${KUBERNETES_VERSION}, etcd API ${ETCD_API_VERSION})\n`,
   );
 } else {
-  const { similarCommand } = await import("./commands/similar-command.js");
+  const { similarCommand } = await import("./similar-command.js");
   const similar = similarCommand(name, [...COMMANDS.keys()]);
   const advice = similar ? `did you mean ${similar}?` : "see sagong --help";
   io.err(`sagong: unknown command "${name}" (${advice})\n`);

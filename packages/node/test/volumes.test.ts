@@ -13,7 +13,7 @@ import {
   statusOf,
 } from "@sagong/fixtures/agent-cluster";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { isMounted, mayMount } from "../src/agent/pod/volumes/mounts.js";
+import { isMounted, mayMount } from "../src/agent/runtime/mounts.js";
 import { buildImage } from "../src/images/archive/build-image.js";
 import { ImageStore } from "../src/images/store/image-store.js";
 

@@ -10,16 +10,17 @@ export {
 export type { Conversion, OlderVersion } from "./kind/older-versions.js";
 export type { Field, FieldSchema, ObjectOf, Rule, Shape } from "./kind/shape.js";
 export type { StandardSchema } from "./kind/standard-schema.js";
-export {
-  type Controller,
-  controller,
-  type ControllerOptions,
-  type Duration,
-  type Outcome,
-  type Owned,
-  type Tools,
-  type ValidatedChange,
+export type {
+  Controller,
+  ControllerOptions,
+  Duration,
+  Outcome,
+  Owned,
+  RunOptions,
+  Tools,
+  ValidatedChange,
 } from "./controller/controller.js";
+export { controller } from "./define-controller.js";
 export type { KnownKind, KnownKinds, OtherKind } from "./controller/owned-kinds.js";
 export type { Wanted } from "./controller/owned-objects.js";
-export { runControllers, type RunOptions } from "./run/run-controllers.js";
+export { runControllers } from "./run/run-controllers.js";

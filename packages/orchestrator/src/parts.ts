@@ -1,6 +1,7 @@
 /** Parts of a cluster, for the command line. Not a public API. */
-export type { BackupSchedule } from "./backup/backup-schedule.js";
+export { replaceMemberData } from "./backup/replace-member-data.js";
 export { saveBackup } from "./backup/save-backup.js";
+export type { BackupSchedule } from "./layout/backup-schedule.js";
 export { freePortOffset, isPortFree, takenIngressPorts, takenPorts } from "./layout/check-ports.js";
 export { claimAddresses } from "./layout/claim-addresses.js";
 export { claimDataDir } from "./layout/claim-data-dir.js";
@@ -63,7 +64,6 @@ export {
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
-export { replaceMemberData } from "./layout/replace-member-data.js";
 export {
   type ControlPlaneAdmin,
   type ControlPlaneAdminDependencies,

@@ -66,7 +66,8 @@ export type { LinkState, SimulatedNetwork } from "./network/simulated-network.js
 export { simulate } from "./simulation/simulate.js";
 export { SimulationWorker, type SimulationWorkerOptions } from "./simulation/simulation-worker.js";
 export { type ProgramIo, runSimulate } from "./simulation/run-simulate.js";
-export type { ScheduledFault, SimulateOptions, SimulationResult } from "./simulation/simulation.js";
+export type { ScheduledFault } from "./faults/fault.js";
+export type { SimulateOptions, SimulationResult } from "./simulation/simulation.js";
 export { SimulatedWorld } from "./world/simulated-world.js";
 // Load generators and faults
 export { TRAFFIC_PROFILES, type TrafficProfile } from "./traffic/traffic-profile.js";

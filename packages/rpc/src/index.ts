@@ -59,7 +59,7 @@ export {
 export { peerIdentityOf, type ShownCertificate, subjectOf } from "./listener/peer-identity.js";
 export { CONNECTION_HEADERS } from "./http/connection-headers.js";
 export { httpDate } from "./http/http-date.js";
-export { createHttpServer } from "./http/create-http-server.js";
+export { createHttpServer } from "./create-http-server.js";
 export type { HttpServerOptions } from "./http/http-server-options.js";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.js";
 export type { ChannelOptions, Patience } from "./channel-options.js";

@@ -8,9 +8,8 @@ import type { Authorizer } from "@sagong/api/access";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock, Random } from "@sagong/base";
-import type { DeleteOptions } from "../registry/delete-object.js";
-import type { WriteContext } from "../registry/write-context.js";
 import type { StorageCondition } from "../storage/storage.js";
+import type { DeleteOptions, WriteContext } from "./write-context.js";
 
 /** `connect`: a stream or a proxied request, which changes no object. */
 export type AdmittedOperation = "connect" | "create" | "delete" | "update";

@@ -2,40 +2,16 @@
  * Objects of aggregated API servers for Sagong's components, so that they can use the same client
  * for all objects.
  */
-import {
-  ApiError,
-  type KubeObject,
-  type ObjectKey,
-  type ObjectList,
-  type Resource,
-  type User,
-} from "@sagong/api";
+import { ApiError, type KubeObject, type ObjectList, type User } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
-import type { DeleteOptions, ListOptions, OtherResources } from "@sagong/client";
 import { queryText, resourcePath } from "@sagong/client/rest";
+import type { RemoteObjects } from "../registry/other-servers.js";
 import type { AggregatedApis } from "./aggregated-apis.js";
 import { deletableResources } from "./deletable-resources.js";
 import type { RemoteApi } from "./remote-api.js";
 import type { RemoteAnswer, RemoteClient, WholeRequest } from "./remote-client.js";
-
-export interface RemoteObjects {
-  /** All resources that can be listed and deleted. */
-  resources(): Promise<OtherResources>;
-  /** Undefined if the resource does not belong to another server. */
-  list(
-    resource: Resource,
-    options: ListOptions,
-    user: User,
-  ): Promise<ObjectList<KubeObject>> | undefined;
-  /** Like `list`. */
-  delete(
-    resource: Resource,
-    which: { readonly key: ObjectKey; readonly options: DeleteOptions },
-    user: User,
-  ): Promise<void> | undefined;
-}
 
 export function remoteObjects(apis: AggregatedApis, remote: RemoteClient): RemoteObjects {
   const ask = (api: RemoteApi, request: WholeRequest, user: User): Promise<unknown> =>

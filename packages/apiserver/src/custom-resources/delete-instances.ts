@@ -1,8 +1,8 @@
 /** Deletes the objects of a definition that is being deleted. */
 import { isApiError, keyOf } from "@sagong/api";
 import type { KindDefinition, WithParts } from "@sagong/api/kinds";
+import { SERVER_CONTEXT } from "../admission/write-context.js";
 import type { Registry } from "../registry/registry.js";
-import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 

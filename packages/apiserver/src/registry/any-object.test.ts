@@ -13,7 +13,7 @@ import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { SERVER_CONTEXT } from "./write-context.js";
+import { SERVER_CONTEXT } from "../admission/write-context.js";
 import { type WriteContent, writeObject } from "./write-object.js";
 
 const RUNS_PER_KIND = 10;

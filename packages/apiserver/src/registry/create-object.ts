@@ -7,13 +7,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { alreadyExists, badRequest, type KubeObject, noUniqueName } from "@sagong/api";
 import { type KindDefinition, validateCreate } from "@sagong/api/kinds";
 import { generateName } from "@sagong/api/meta";
+import type { WriteContext } from "../admission/write-context.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
+import { completed, fromStored, storable, toStored } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
-import { completed, fromStored, storable, toStored } from "./stored-form.js";
-import type { WriteContext } from "./write-context.js";
 import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
 
 const MAX_NAME_ATTEMPTS = 8;

@@ -4,28 +4,18 @@
  */
 import { type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
 import { equalTrees, successor } from "@sagong/api/codec";
-import type { Pod, PodCondition } from "@sagong/api/gen/core-v1";
+import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { type KindDefinition, withCondition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
+import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
+import { fromStored, storable } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
-import { fromStored, storable } from "./stored-form.js";
-import type { WriteContext } from "./write-context.js";
 import { type WriteDependencies } from "./write-dependencies.js";
-
-export interface DeleteOptions {
-  readonly gracePeriodSeconds?: number | undefined;
-  readonly propagationPolicy?: string | undefined;
-  /** Preconditions. */
-  readonly uid?: string | undefined;
-  readonly resourceVersion?: string | undefined;
-  /** Condition that is added to a pod's status before its deletion. */
-  readonly condition?: PodCondition | undefined;
-}
 
 export interface Deletion {
   readonly kind: KindDefinition;

@@ -35,7 +35,7 @@ import {
   withNewRecord,
 } from "@sagong/api/managed-fields";
 import type { Schema } from "@sagong/api/schema";
-import type { WriteContext } from "./write-context.js";
+import type { WriteContext } from "../admission/write-context.js";
 
 type ManagedFields = readonly ManagedFieldsEntry[] | undefined;
 

@@ -1,10 +1,10 @@
 import { ApiError, CONFIG_MAPS, conflict, type KubeObject, ResourceCatalogue } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
+import { SERVER_CONTEXT } from "../admission/write-context.js";
 import type { Stored } from "../storage/storage.js";
 import { type TryUpdate, guaranteedUpdate } from "./guaranteed-update.js";
 import { ObjectCache } from "./object-cache.js";
-import { SERVER_CONTEXT } from "./write-context.js";
 import type { WriteDependencies } from "./write-dependencies.js";
 
 const KIND = new ResourceCatalogue().find(CONFIG_MAPS) as KindDefinition; // The kind is stored.

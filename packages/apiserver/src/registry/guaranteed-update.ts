@@ -13,8 +13,8 @@ import {
   type StatusReason,
 } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
+import type { WriteContext } from "../admission/write-context.js";
 import type { Stored } from "../storage/storage.js";
-import type { WriteContext } from "./write-context.js";
 import { MAX_ATTEMPTS, storedObject, type WriteDependencies } from "./write-dependencies.js";
 
 export interface UpdateTarget {

@@ -30,11 +30,11 @@ import type {
   WatchOptions,
   WriteOptions,
 } from "@sagong/client";
-import type { RemoteObjects } from "../aggregation/remote-objects.js";
+import { managerOfUser, SERVER_USER } from "../admission/write-context.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
+import type { RemoteObjects } from "./other-servers.js";
 import type { Registry } from "./registry.js";
 import { eventObject } from "./watch-objects.js";
-import { managerOfUser, SERVER_USER } from "./write-context.js";
 import { type WriteContent, writeObject, type WriteRequest } from "./write-object.js";
 
 export interface InProcessDependencies {

@@ -2,4 +2,3 @@
 export { AuthorizedClient } from "./authorized-client.js";
 export { InProcessClient } from "./in-process-client.js";
 export { Registry } from "./registry.js";
-export { completed, storable, toStored } from "./stored-form.js";

@@ -14,8 +14,8 @@ import { chargeQuotas, mayTakeMore } from "../admission/resource-quota.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { StorageChange } from "../storage/storage.js";
+import { storable } from "../storage/stored-form.js";
 import { type CountDependencies, countPendingQuota } from "./count-pending-quota.js";
-import { storable } from "./stored-form.js";
 
 export interface QuotaChargesDependencies extends CountDependencies {
   /** The cached objects of a namespace. In a transaction, with its earlier writes. */

@@ -26,30 +26,34 @@ import type { AdmissionChain } from "../admission/admission-chain.js";
 import { createAdmission } from "../admission/create-admission.js";
 import { DryRunAdmission } from "../admission/dry-run-admission.js";
 import { RESOURCE_QUOTA } from "../admission/plugin-table.js";
+import {
+  type DeleteOptions,
+  SERVER_CONTEXT,
+  type WriteContext,
+} from "../admission/write-context.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { EncodingCache } from "../storage/encoding-cache.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import { StorageView } from "../storage/storage-view.js";
+import { completed, fromStored } from "../storage/stored-form.js";
 import { VersionedStorage } from "../storage/versioned-storage.js";
 import { WatchCache } from "../storage/watch-cache.js";
 import { CachedLists } from "./cached-lists.js";
 import { listComponents } from "./component-statuses.js";
 import { listComputed } from "./computed-objects.js";
 import { createObject } from "./create-object.js";
-import { deleteObject, type DeleteOptions } from "./delete-object.js";
+import { deleteObject } from "./delete-object.js";
 import { FieldOwnership } from "./field-ownership.js";
 import { type ListedObjects, listMetadata, type ListQuery, listObjects } from "./list-objects.js";
 import { ObjectCache } from "./object-cache.js";
 import type { PendingLists } from "./pending-lists.js";
 import { QuotaCharges } from "./quota-charges.js";
 import { findObject, type ReadRequest } from "./read-object.js";
-import { completed, fromStored } from "./stored-form.js";
 import { Transaction } from "./transaction.js";
 import { type ObjectUpdate, updateObject } from "./update-object.js";
 import { VisibleVersions } from "./visible-versions.js";
 import { type RegistryEvent, watchObjects, type WatchQuery } from "./watch-objects.js";
-import { SERVER_CONTEXT, type WriteContext } from "./write-context.js";
 import { storedObject, type WriteDependencies } from "./write-dependencies.js";
 
 export interface RegistryDependencies {

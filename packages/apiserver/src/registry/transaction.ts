@@ -1,10 +1,10 @@
 /** Writes that are stored together or not at all, through a separate registry. */
 import type { KindDefinition } from "@sagong/api/kinds";
+import type { WriteContext } from "../admission/write-context.js";
 import type { Storage } from "../storage/storage.js";
 import { TransactionStorage } from "../storage/transaction-storage.js";
 import { PendingLists } from "./pending-lists.js";
 import type { Registry, RegistryDependencies } from "./registry.js";
-import type { WriteContext } from "./write-context.js";
 
 type Noted = NonNullable<RegistryDependencies["noted"]>;
 

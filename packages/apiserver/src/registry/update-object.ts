@@ -13,15 +13,15 @@ import {
   validateUpdate,
 } from "@sagong/api/kinds";
 import { isSameOwnership } from "@sagong/api/managed-fields";
+import type { WriteContext } from "../admission/write-context.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
 import type { StorageChange, Stored } from "../storage/storage.js";
+import { completed, fromStored, storable, toStored } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
 import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
-import { completed, fromStored, storable, toStored } from "./stored-form.js";
-import type { WriteContext } from "./write-context.js";
 import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
 
 export interface ObjectUpdate {

@@ -20,6 +20,7 @@ import { type Clock, type Random, randomFraction, type Timer } from "@sagong/bas
 import { CachedObject } from "../storage/cached-object.js";
 import { resourcePrefix } from "../storage/key-path.js";
 import { Memo } from "../storage/memo.js";
+import { fromStored, type ServedForm } from "../storage/stored-form.js";
 import { WatchStoppedError } from "../storage/watch-broadcaster.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
 import type { CacheChange } from "../storage/watch-window.js";
@@ -30,7 +31,6 @@ import {
   selectionName,
   versionOf,
 } from "./selection-predicate.js";
-import { fromStored, type ServedForm } from "./stored-form.js";
 import { bookmark, WatchBookmarks } from "./watch-bookmarks.js";
 
 export interface WatchQuery extends ListSelection {

@@ -13,11 +13,11 @@ import { timeText } from "@sagong/api/meta";
 import { FieldErrors } from "@sagong/api/validation";
 import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
+import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
 import type { Storage, Stored } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
 import type { QuotaCharges } from "./quota-charges.js";
-import type { WriteContext } from "./write-context.js";
 
 export interface WriteDependencies extends AdmissionReader {
   readonly admission: AdmissionChain;

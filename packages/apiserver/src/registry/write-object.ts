@@ -21,15 +21,14 @@ import {
 } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
 import type { Clock } from "@sagong/base";
+import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
 import { reviewToken } from "../authentication/review-token.js";
 import type { ServerTokens } from "../authentication/server-tokens.js";
-import type { DeleteOptions } from "./delete-object.js";
 import { type ObjectPatch, patchObject } from "./patch-object.js";
 import { readAppliedConfiguration } from "./read-applied-configuration.js";
 import type { Registry } from "./registry.js";
 import { serverSideApply } from "./server-side-apply.js";
 import { subresourceAccess } from "./subresource-access.js";
-import type { WriteContext } from "./write-context.js";
 import { createPart, createWhole, patchPart, updatePart } from "./write-subresource.js";
 
 type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;

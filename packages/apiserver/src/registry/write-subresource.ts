@@ -19,9 +19,9 @@ import type { Node } from "@sagong/api/gen/core-v1";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { type KindDefinition, NODE, type PartAccess, type ReadObject } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
+import type { WriteContext } from "../admission/write-context.js";
 import { evictPod } from "./evict-pod.js";
 import type { SubresourceAccess } from "./subresource-access.js";
-import type { WriteContext } from "./write-context.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget, Written } from "./write-object.js";
 

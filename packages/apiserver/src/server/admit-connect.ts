@@ -4,7 +4,7 @@
  */
 import { apiVersionOf, isTrue, type ServedDefinition } from "@sagong/api";
 import { partOf } from "../admission/matching/subresource.js";
-import { SERVER_CONTEXT } from "../registry/write-context.js";
+import { SERVER_CONTEXT } from "../admission/write-context.js";
 import { sendWarnings } from "./http-exchange.js";
 import { isOfObjects, keyOfCall, type ResourceCall } from "./resource-request.js";
 

@@ -8,7 +8,7 @@ import type { AdmissionSettings } from "../admission/admission-settings.js";
 import type { AuditSettings } from "../audit/open-audit.js";
 import type { AuthenticationOptions } from "../authentication/authentication-options.js";
 import type { AuthorizerSettings } from "../authorizers/authorizer-settings.js";
-import type { EncryptionSettings } from "../encryption/reload-configuration.js";
+import type { EncryptionSettings } from "../storage/encryption/reload-configuration.js";
 import type { KubernetesFormat } from "../storage/kubernetes-format.js";
 import type { InFlightLimits } from "./in-flight.js";
 

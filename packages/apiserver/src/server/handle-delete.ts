@@ -10,9 +10,8 @@ import {
 import { checkObjectSize, parseInteger } from "@sagong/api/codec";
 import { type ExpectedKind, readObject } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
-import type { DeleteOptions } from "../registry/delete-object.js";
+import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
 import { canBeRemoved } from "../registry/finalizers.js";
-import { SERVER_CONTEXT } from "../registry/write-context.js";
 import { writeObject } from "../registry/write-object.js";
 import { noted } from "./handle-write.js";
 import { parseBody, readRequestBody } from "./read-body.js";

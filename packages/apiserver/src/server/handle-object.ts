@@ -2,8 +2,8 @@
 import { methodNotAllowed } from "@sagong/api";
 import { unreachable } from "@sagong/base";
 import { listMetadata } from "../registry/list-objects.js";
-import { fromStored } from "../registry/stored-form.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
+import { fromStored } from "../storage/stored-form.js";
 import { sendPodLog } from "./pod-log.js";
 import { keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
 import { answerList, answerObject, answerPart } from "./send-response.js";

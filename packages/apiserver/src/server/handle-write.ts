@@ -3,8 +3,8 @@ import { badRequest, isTrue, runInTurns, type ServedDefinition, type Steps } fro
 import { duplicateFields, JsonSyntaxError, parseJson } from "@sagong/api/codec";
 import type { ExpectedKind, ObjectSource } from "@sagong/api/kinds";
 import type { PatchType } from "@sagong/client";
+import type { WriteContext } from "../admission/write-context.js";
 import type { ObjectPatch } from "../registry/patch-object.js";
-import type { WriteContext } from "../registry/write-context.js";
 import { type WriteContent, writeObject, type Written } from "../registry/write-object.js";
 import { sendWarnings } from "./http-exchange.js";
 import { parseYamlInSteps } from "./parse-yaml.js";

@@ -14,10 +14,10 @@ import {
   type TableOptions,
 } from "@sagong/api/kinds";
 import { encodeUtf8 } from "@sagong/base";
-import { fromStored, type ServedForm } from "../registry/stored-form.js";
 import { eventObject, type RegistryEvent } from "../registry/watch-objects.js";
 import { CachedObject } from "../storage/cached-object.js";
 import { Memo } from "../storage/memo.js";
+import { fromStored, type ServedForm } from "../storage/stored-form.js";
 import type { AcceptedForm } from "./content-negotiation.js";
 import type { Media, Parts, StreamMedia, Tree } from "./media/media.js";
 

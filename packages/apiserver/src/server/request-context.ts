@@ -1,5 +1,5 @@
 import type { ServedDefinition } from "@sagong/api";
-import { WriteNotes } from "../registry/warnings-and-audit-annotations.js";
+import { WriteNotes } from "../admission/warnings-and-audit-annotations.js";
 import type { RequestSignal } from "./request-signal.js";
 import type { ResourceCall } from "./resource-request.js";
 

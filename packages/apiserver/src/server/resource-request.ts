@@ -10,10 +10,10 @@ import {
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { FieldErrors } from "@sagong/api/validation";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
+import type { WriteNotes } from "../admission/warnings-and-audit-annotations.js";
+import type { WriteContext } from "../admission/write-context.js";
 import type { RequestAudit } from "../audit/request-audit.js";
 import type { ListQuery } from "../registry/list-objects.js";
-import type { WriteNotes } from "../registry/warnings-and-audit-annotations.js";
-import type { WriteContext } from "../registry/write-context.js";
 import { checkFieldManager, managerOfAgent } from "./field-manager.js";
 import type { RequestInfo, RequestUrl } from "./request-info.js";
 import type { ServerParts } from "./server-parts.js";

@@ -4,8 +4,8 @@ import { messageTypeOf } from "@sagong/api/codec";
 import type { ListMeta, Status } from "@sagong/api/gen/meta-v1";
 import { listKindOf } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
-import { fromStored } from "../registry/stored-form.js";
 import { CachedObject } from "../storage/cached-object.js";
+import { fromStored } from "../storage/stored-form.js";
 import {
   type AcceptedForm,
   type MediaName,

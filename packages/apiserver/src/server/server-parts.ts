@@ -3,7 +3,6 @@ import type { Schema } from "@sagong/api/schema";
 import type { Clock, HealthMetrics, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { NodeClient } from "@sagong/client/agent";
 import type { ZPages } from "@sagong/client/controller";
-import type { Aggregation } from "../aggregation/open-aggregation.js";
 import type { AuditTrail } from "../audit/audit-trail.js";
 import type { AuthenticatorChain } from "../authentication/authenticator.js";
 import type { OpenIdOptions } from "../authentication/openid-documents.js";
@@ -12,6 +11,7 @@ import type { PriorityAndFairness } from "../fairness/priority-and-fairness.js";
 import type { Past } from "../history/past.js";
 import type { Registry } from "../registry/registry.js";
 import type { KeySharing } from "./join-control-plane.js";
+import type { Aggregation } from "./parts/open-aggregation.js";
 import type { SharedDelay } from "./shared-delay.js";
 
 export interface ApiServerDependencies {

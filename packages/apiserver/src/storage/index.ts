@@ -1,4 +1,6 @@
 /** Objects in the store. */
+export type { EncryptionSettings } from "./encryption/reload-configuration.js";
+export { storedKindOf } from "./encryption/stored-kinds.js";
 export { objectKey, STORE_ROOT } from "./key-path.js";
 export { KUBERNETES_FORMS, type KubernetesFormat } from "./kubernetes-format.js";
 export { KvStorage } from "./kv-storage.js";
@@ -15,3 +17,4 @@ export type {
   Stored,
   StoredList,
 } from "./storage.js";
+export { completed, storable, toStored } from "./stored-form.js";

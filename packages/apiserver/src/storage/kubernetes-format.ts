@@ -14,8 +14,8 @@ import {
 } from "@sagong/api/codec";
 import type { Schema } from "@sagong/api/schema";
 import { normalizeZeroValues } from "@sagong/api/types";
-import { storedKindOf } from "../encryption/stored-kinds.js";
 import { inOurVersion, readAs } from "./convert-stored-version.js";
+import { storedKindOf } from "./encryption/stored-kinds.js";
 import { withFormerTypes } from "./removed-types.js";
 
 const OPEN_BRACE = 0x7b;

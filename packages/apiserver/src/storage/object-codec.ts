@@ -6,7 +6,7 @@
 import { ApiError, type KubeObject } from "@sagong/api";
 import type { Schema } from "@sagong/api/schema";
 import { Packr, RESERVE_START_SPACE } from "msgpackr";
-import { type Encryption, isEncrypted } from "../encryption/encryption.js";
+import { type Encryption, isEncrypted } from "./encryption/encryption.js";
 import { STORE_ROOT } from "./key-path.js";
 import {
   fromKubernetesBytes,

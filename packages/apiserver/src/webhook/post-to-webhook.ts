@@ -1,5 +1,5 @@
 import type { Kubeconfig } from "@sagong/client/rest";
-import { type HttpsAnswer, sendHttpsRequest } from "../authentication/https-request.js";
+import { type HttpsAnswer, sendHttpsRequest } from "./https-request.js";
 
 /**
  * Sends JSON to a webhook as its kubeconfig says. `server.server` is the complete URL. Rejects with

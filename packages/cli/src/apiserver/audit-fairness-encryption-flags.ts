@@ -3,7 +3,8 @@
  * defaults and errors of kube-apiserver.
  */
 import { readFileSync } from "node:fs";
-import { type AuditSettings, type EncryptionSettings, readAuditPolicy } from "@sagong/apiserver";
+import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
+import type { EncryptionSettings } from "@sagong/apiserver/storage";
 import { errorText } from "@sagong/base";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";

@@ -1,7 +1,8 @@
 /** `sagong dns`: DNS for services and pods, with any Kubernetes API server. */
+import type { SocketAddress } from "@sagong/api/meta";
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
 import { connectWithKubeconfig } from "@sagong/client";
-import { DNS_DEFAULTS, type SocketAddress, startDns } from "@sagong/network/dns";
+import { DNS_DEFAULTS, startDns } from "@sagong/network/dns";
 import { InvalidArgumentError, Option } from "commander";
 import { createProgram, ipAddress, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";

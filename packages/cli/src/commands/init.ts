@@ -8,6 +8,14 @@ import { realClock } from "@sagong/base/real";
 import { openMachine, Progress, recordedMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
+import { inForeground } from "../cluster/run-cluster.js";
+import {
+  checkPodNetworks,
+  forceNewClusterOption,
+  machineName,
+  runMachine,
+  storeFlags,
+} from "../cluster/run-machine.js";
 import { createProgram, ipAddress, parseArguments } from "../command-line.js";
 import { addBackupFlags, type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import {
@@ -15,14 +23,6 @@ import {
   type EndpointFlags,
   endpointSettings,
 } from "../daemon/control-plane-endpoint-flags.js";
-import { inForeground } from "../daemon/run-cluster.js";
-import {
-  checkPodNetworks,
-  forceNewClusterOption,
-  machineName,
-  runMachine,
-  storeFlags,
-} from "../daemon/run-machine.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { installService, serviceOption } from "../service/install-service.js";
 import type { Io } from "../terminal.js";

@@ -12,10 +12,10 @@ import {
   recordedMachine,
 } from "@sagong/orchestrator/parts";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
+import { inForeground, type RunContext } from "../cluster/run-cluster.js";
+import { checkPodNetworks, runMachine, storeFlags } from "../cluster/run-machine.js";
 import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
 import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
-import { inForeground, type RunContext } from "../daemon/run-cluster.js";
-import { checkPodNetworks, runMachine, storeFlags } from "../daemon/run-machine.js";
 import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import type { Io } from "../terminal.js";
 

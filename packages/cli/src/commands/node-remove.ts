@@ -1,7 +1,7 @@
 /** `sagong node remove`: permanently removes a machine from the cluster, whether it is running or lost. */
 import { removeMachine } from "@sagong/orchestrator/parts";
+import { runAdminCommand } from "../cluster/run-admin-command.js";
 import { createProgram, durationMs, parseArguments } from "../command-line.js";
-import { runAdminCommand } from "../daemon/run-admin-command.js";
 import type { Io } from "../terminal.js";
 
 interface Flags {

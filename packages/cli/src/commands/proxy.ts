@@ -1,9 +1,8 @@
 /** `sagong proxy`: forwards connections from services to their pods, on one node of any Kubernetes cluster. */
 import { hostname } from "node:os";
-import { parseRange } from "@sagong/api/meta";
+import { parseRange, parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { errorText, LOG_LEVELS, type LogLevel, MetricsRegistry } from "@sagong/base";
 import { connectWithKubeconfig } from "@sagong/client";
-import { parseSocketAddress, type SocketAddress } from "@sagong/network/dns";
 import { Nftables } from "@sagong/network/nftables";
 import {
   PROXY_DEFAULTS,

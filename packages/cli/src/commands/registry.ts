@@ -1,7 +1,7 @@
 /** `sagong registry`: a container image registry for docker, podman, buildah, skopeo and `sagong image pull`. */
 import { join } from "node:path";
+import type { SocketAddress } from "@sagong/api/meta";
 import { LOG_LEVELS, type LogLevel } from "@sagong/base";
-import type { SocketAddress } from "@sagong/network/dns";
 import { defaultStoreFolder, startRegistry } from "@sagong/node/images";
 import { Option } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";

@@ -30,6 +30,9 @@ import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import { type AddressRun, followAddress } from "../cluster/follow-address.js";
+import { inForeground, runCluster } from "../cluster/run-cluster.js";
+import { isRunning, joinRunning, startDetached } from "../cluster/start-detached.js";
 import {
   createProgram,
   historyOption,
@@ -42,10 +45,8 @@ import {
 } from "../command-line.js";
 import type { AwaitedConsole } from "../console/awaited-console.js";
 import { clusterFlags } from "../daemon/cluster-flags.js";
-import { type AddressRun, followAddress } from "../daemon/follow-address.js";
 import { OWN_ADDRESS, removeOwnAddress } from "../daemon/own-address.js";
 import { checkNamespaceFlags, checkPodNetworks, needsNamespace } from "../daemon/pod-networks.js";
-import { inForeground, runCluster } from "../daemon/run-cluster.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import {
   addContainerFlags,
@@ -54,7 +55,6 @@ import {
 } from "../in-container/container-flags.js";
 import { EXIT_USAGE, type Io } from "../terminal.js";
 import { restoreNewCluster, withoutRestore } from "./restore-new-cluster.js";
-import { isRunning, joinRunning, startDetached } from "./start-detached.js";
 import { startSummary } from "./start-summary.js";
 
 interface Flags

@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import { clusterProcess, Progress, stopCluster } from "@sagong/orchestrator/parts";
 import { clusterFolderOption } from "../cluster-folder.js";
+import { inForeground } from "../cluster/run-cluster.js";
 import { createProgram, parseArguments } from "../command-line.js";
-import { inForeground } from "../daemon/run-cluster.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import type { Io } from "../terminal.js";
 

@@ -5,8 +5,9 @@ import { seededRandom } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
 import { Nftables } from "@sagong/network/nftables";
 import { removeTables } from "@sagong/network/proxy";
-import { removeNode, unmountBelow } from "@sagong/node";
+import { removeNode } from "@sagong/node";
 import { defaultStoreFolder } from "@sagong/node/images";
+import { unmountBelow } from "@sagong/node/runtime";
 import {
   ClusterError,
   isInUse,
@@ -16,8 +17,8 @@ import {
   recordedMachine,
   removeOwnFiles,
 } from "@sagong/orchestrator/parts";
+import { inForeground } from "../cluster/run-cluster.js";
 import { createProgram, parseArguments } from "../command-line.js";
-import { inForeground } from "../daemon/run-cluster.js";
 import {
   isMachineFolder,
   removeService,

@@ -1,7 +1,7 @@
 /** `sagong upgrade`: restarts the control plane's machines with the installed program, one after another. */
 import { upgradeMachines } from "@sagong/orchestrator/parts";
+import { runAdminCommand } from "../cluster/run-admin-command.js";
 import { createProgram, parseArguments } from "../command-line.js";
-import { runAdminCommand } from "../daemon/run-admin-command.js";
 import type { Io } from "../terminal.js";
 
 const ABOUT = `

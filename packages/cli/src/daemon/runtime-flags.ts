@@ -6,13 +6,13 @@ import {
   type WantedRuntime,
 } from "@sagong/node/runtime";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { hostProcessesOption } from "./host-processes-flag.js";
 import {
   addInsecureFlag,
   addMirrorFlag,
   type RegistryFlags,
   registrySettings,
-} from "../images/registry-flags.js";
-import { hostProcessesOption } from "./host-processes-flag.js";
+} from "./registry-flags.js";
 
 export interface RuntimeFlags {
   readonly hostProcesses?: HostProcessPolicy;

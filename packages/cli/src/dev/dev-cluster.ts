@@ -15,7 +15,7 @@ import {
   recordedNetwork,
   stopCluster,
 } from "@sagong/orchestrator/parts";
-import { runInBackground } from "../commands/start-detached.js";
+import { runInBackground } from "../cluster/start-detached.js";
 import { flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import { checkPodNetworks } from "../daemon/pod-networks.js";
 import type { Io } from "../terminal.js";

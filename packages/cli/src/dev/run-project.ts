@@ -12,7 +12,6 @@ import {
 } from "@sagong/orchestrator/parts";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
-import { containerOpener, removeClusterInContainer } from "../in-container/dev-in-container.js";
 import { openSession, type Session } from "../objects/session/session.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { AppLog } from "./app-log.js";
@@ -24,6 +23,7 @@ import {
   openCluster,
   portOffsetWithoutEffect,
 } from "./dev-cluster.js";
+import { containerOpener, removeClusterInContainer } from "./dev-in-container.js";
 import { LiveProject } from "./live-project.js";
 import { type DevProject, loadProject, type ProjectChoice } from "./load-project.js";
 import { runInShell } from "./run-program.js";

@@ -6,9 +6,9 @@ import { NETWORK_KINDS, type NetworkKind, PORT_OFFSET_MAX } from "@sagong/orches
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { createProgram, parseArguments, wholeNumber } from "../command-line.js";
+import { argument } from "../daemon/registry-flags.js";
 import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeOfTexts } from "../daemon/runtime-texts.js";
-import { argument } from "../images/registry-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { Examination } from "./examine.js";
 import { isProblem } from "./finding.js";

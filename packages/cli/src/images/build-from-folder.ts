@@ -8,8 +8,8 @@ import {
   shortDigest,
 } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
+import { argument } from "../daemon/registry-flags.js";
 import type { Io } from "../terminal.js";
-import { argument } from "./registry-flags.js";
 import { findImages, runImageCommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
 

@@ -11,10 +11,10 @@ import {
 } from "@sagong/node/images";
 import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import { argument } from "../daemon/registry-flags.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
-import { argument } from "./registry-flags.js";
 import { findBuilder, runBuilder } from "./run-builder.js";
 import { runImageCommand } from "./run-image-command.js";
 

@@ -1,14 +1,14 @@
 /** `sagong image pull`. */
 import { parsePlatform, type Platform, pullImage } from "@sagong/node/images";
-import type { Io } from "../terminal.js";
-import { PullDisplay } from "./pull-display.js";
 import {
   addAccessFlags,
   addMirrorFlag,
   argument,
   registryAccess,
   type RegistryFlags,
-} from "./registry-flags.js";
+} from "../daemon/registry-flags.js";
+import type { Io } from "../terminal.js";
+import { PullDisplay } from "./pull-display.js";
 import { runImageCommand } from "./run-image-command.js";
 
 interface Flags extends RegistryFlags {

@@ -1,8 +1,8 @@
 /** `sagong image push`. */
 import { pushImage, shortDigest } from "@sagong/node/images";
+import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import type { Io } from "../terminal.js";
-import { addAccessFlags, type RegistryFlags, registryAccess } from "./registry-flags.js";
 import { findImages, runImageCommand } from "./run-image-command.js";
 
 export function pushCommand(args: readonly string[], io: Io): Promise<number> {

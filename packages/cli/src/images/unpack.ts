@@ -3,8 +3,8 @@
  * similar programs.
  */
 import { hostPlatform, parsePlatform, type Platform, unpackImage } from "@sagong/node/images";
+import { argument } from "../daemon/registry-flags.js";
 import type { Io } from "../terminal.js";
-import { argument } from "./registry-flags.js";
 import { findImages, runImageCommand } from "./run-image-command.js";
 
 export function unpackCommand(args: readonly string[], io: Io): Promise<number> {

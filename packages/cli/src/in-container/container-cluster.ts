@@ -20,7 +20,6 @@ import {
 } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { BASE_IMAGE, type ContainerChoice } from "./container-flags.js";
-import type { ClusterAccess } from "./container-node-command.js";
 import {
   type ContainerRecord,
   type EngineName,
@@ -29,6 +28,7 @@ import {
 } from "./container-record.js";
 import { Engine, type EngineCall } from "./engine.js";
 import { ensureNodeImage } from "./node-image.js";
+import type { ClusterAccess } from "./node-messages.js";
 import {
   canShare,
   clusterPorts,

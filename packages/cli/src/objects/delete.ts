@@ -13,9 +13,9 @@ import type { Io } from "../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
-} from "./session/choose-objects.js";
+  type ChosenObject,
+} from "./choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";

@@ -2,13 +2,13 @@
 import { isApiError, type KubeObject } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
-import { describeObject } from "./describe/describe-object.js";
 import {
   checkChoice,
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
-} from "./session/choose-objects.js";
+  type ChosenObject,
+} from "./choose-objects.js";
+import { describeObject } from "./describe/describe-object.js";
 import { throwAll } from "./session/errors.js";
 import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";

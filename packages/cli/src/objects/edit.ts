@@ -13,9 +13,9 @@ import {
   shownName,
 } from "@sagong/client/objects";
 import type { Io } from "../terminal.js";
+import { checkChoice, type ChoiceFlags, chooseObjects } from "./choose-objects.js";
 import { editableText, editedObjects, withComments, withoutComments } from "./edit/edited-text.js";
 import { runEditor } from "./edit/run-editor.js";
-import { checkChoice, type ChoiceFlags, chooseObjects } from "./session/choose-objects.js";
 import { CommandError, errorLine } from "./session/errors.js";
 import { addSwitch, collect } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";

@@ -4,15 +4,15 @@ import { isTree } from "@sagong/api/codec";
 import { deadline, followObject, keyIn, shownName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
 import type { Io } from "../terminal.js";
-import { parseResultFormat } from "./output/output-format.js";
-import { printObjects } from "./output/print-objects.js";
 import {
   checkChoice,
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
+  type ChosenObject,
   forEachObject,
-} from "./session/choose-objects.js";
+} from "./choose-objects.js";
+import { parseResultFormat } from "./output/output-format.js";
+import { printObjects } from "./output/print-objects.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
 import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";

@@ -6,10 +6,10 @@ import { EXIT_OK, type Io } from "../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
+  type ChosenObject,
   forEachObject,
-} from "./session/choose-objects.js";
+} from "./choose-objects.js";
 import { CommandError } from "./session/errors.js";
 import { addSwitch, collect, goDurationMs } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";

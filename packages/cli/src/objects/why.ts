@@ -8,14 +8,9 @@ import { yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { type Answer, together } from "@sagong/insight/why";
 import type { Io } from "../terminal.js";
+import { checkChoice, type ChoiceFlags, chooseObjects, forEachObject } from "./choose-objects.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { printFormatted } from "./output/print-objects.js";
-import {
-  checkChoice,
-  type ChoiceFlags,
-  chooseObjects,
-  forEachObject,
-} from "./session/choose-objects.js";
 import { CommandError } from "./session/errors.js";
 import { addSwitch, collect } from "./session/kubectl-flags.js";
 import {

@@ -14,8 +14,8 @@ import { isReview, SERVICE_CIDRS, serviceKind } from "@sagong/api/kinds";
 import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import type { AdmissionChain } from "@sagong/apiserver";
-import { InProcessClient, Registry, storable, toStored } from "@sagong/apiserver/registry";
-import { MemoryStorage, objectKey } from "@sagong/apiserver/storage";
+import { InProcessClient, Registry } from "@sagong/apiserver/registry";
+import { MemoryStorage, objectKey, storable, toStored } from "@sagong/apiserver/storage";
 import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 
 export interface MemoryCluster {

@@ -5,7 +5,7 @@ export { forceNewCluster } from "./force-new-cluster.js";
 export { readBackup, type Wanted, withBackup } from "./history/open-backup.js";
 export type { Restorable } from "./history/restorable.js";
 export { restoreMember, type RestoreOptions, type Restored } from "./restore-member.js";
-export { saveSnapshot } from "./save-snapshot.js";
+export { saveSnapshot } from "../disk/save-snapshot.js";
 export { type FoundVersion, SnapshotContents, type StoreContents } from "./snapshot-contents.js";
 export { SnapshotFile } from "./snapshot-file.js";
 export { type SnapshotStatus, statusOf } from "./snapshot-status.js";

@@ -10,14 +10,14 @@ import { Membership } from "../cluster/membership.js";
 import { loadStoreConfig } from "../config/load-store-config.js";
 import type { StoreConfig } from "../config/store-config.js";
 import { nodeMemberDisk } from "../disk/node-member-disk.js";
+import { saveSnapshot } from "../disk/save-snapshot.js";
 import { AuthUserAddRequest } from "../gen/rpc.js";
 import { openState } from "../state/open-state.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { restoreMember, type Restored } from "./restore-member.js";
-import { saveSnapshot } from "./save-snapshot.js";
+import { SnapshotStreams } from "./send-snapshot.js";
 import { SnapshotContents } from "./snapshot-contents.js";
 import { SnapshotFile } from "./snapshot-file.js";
-import { SnapshotStreams } from "./send-snapshot.js";
 
 let dir: string;
 let path: string;

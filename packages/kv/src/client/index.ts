@@ -15,7 +15,7 @@ export { findShortage } from "./find-shortage.js";
 export { hasReachedQuota } from "./has-reached-quota.js";
 export { namespacedClient } from "./namespaced-client.js";
 export type { Credentials } from "./user-channel.js";
-export { leave, Queue, setValue, type TakenPlace } from "../locks/queue.js";
+export { leave, Queue, setValue, type TakenPlace } from "./queue.js";
 // Messages of the client
 export { Permission, PermissionType } from "../gen/auth.js";
 export { Event, EventType, KeyValue } from "../gen/kv.js";

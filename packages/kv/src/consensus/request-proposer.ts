@@ -13,11 +13,8 @@ import {
 } from "../apply/request-types.js";
 import type { AuthStore } from "../auth/auth-store.js";
 import { MEMBER } from "../auth/authorization.js";
-import type { Authenticator } from "../auth/edge/authenticator.js";
 import { StoreError } from "../errors/store-error.js";
 import { Requester } from "../gen/store.js";
-import type { Caller } from "../rpc/store-api.js";
-import type { Quota } from "../upkeep/space-quota.js";
 import type { Proposals } from "./proposals.js";
 import { versionGate } from "./version-gate.js";
 
@@ -80,42 +77,5 @@ export class RequestProposer {
     const encoded = requester && Requester.encode(requester);
     // The applier answers each kind of request with its own type of response.
     return proposals.propose({ kind, body, requester: encoded }) as Deferred<Responses[Kind]>;
-  }
-}
-
-interface ClientProposerParts {
-  readonly log: RequestProposer;
-  readonly quota: Pick<Quota, "admit" | "admitPlain">;
-  readonly authenticator: Authenticator;
-  /** Whether guarded keys are closed to the caller. Such callers may fill only a part of the store. */
-  readonly isPlain: (caller: Caller | undefined) => boolean;
-}
-
-/** The same log for requests of clients: only if there is space, and with the caller's permissions. */
-export class ClientProposer {
-  readonly #log: RequestProposer;
-  readonly #quota: ClientProposerParts["quota"];
-  readonly #authenticator: Authenticator;
-  readonly #isPlain: ClientProposerParts["isPlain"];
-
-  constructor({ log, quota, authenticator, isPlain }: ClientProposerParts) {
-    this.#log = log;
-    this.#quota = quota;
-    this.#authenticator = authenticator;
-    this.#isPlain = isPlain;
-  }
-
-  /** Like `RequestProposer.propose`. */
-  propose<Kind extends RequestKind>(
-    kind: Kind,
-    request: Requests[Kind],
-    caller: Caller | undefined,
-    encoded?: Uint8Array,
-  ): PromiseLike<Responses[Kind]> {
-    const requester = this.#authenticator.requesterIfEnabled(caller);
-    const { costBytes, heapBytes = costBytes } = REQUEST_TYPES[kind];
-    if (this.#isPlain(caller)) this.#quota.admitPlain(costBytes(request), heapBytes(request));
-    else this.#quota.admit(costBytes(request));
-    return this.#log.propose(kind, request, requester, encoded);
   }
 }

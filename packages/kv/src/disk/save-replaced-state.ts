@@ -2,8 +2,8 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { diskSpace } from "@sagong/base/real";
-import { saveSnapshot } from "../backup/save-snapshot.js";
 import type { ReplacedState } from "./member-disk.js";
+import { saveSnapshot } from "./save-snapshot.js";
 
 const NAME = /^replaced-\d+\.db$/;
 /** Earlier copies are never removed, because the first one may be the one that matters. */

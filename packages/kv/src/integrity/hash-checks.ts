@@ -11,17 +11,9 @@
 import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
 import { idText } from "../cluster/identity.js";
+import type { HashCheckPolicy } from "../config/flags/maintenance.js";
 import type { DamageReport } from "../gen/store.js";
 import type { Comparison } from "./compare-members.js";
-
-export interface HashCheckPolicy {
-  /** Whether to compare before this member serves its first client. */
-  readonly isInitial: boolean;
-  /** 0 disables the check. */
-  readonly intervalMs: number;
-  /** Maximum time between a compaction and the check. 0 disables it. */
-  readonly compactionMs: number;
-}
 
 interface HashChecksOptions {
   readonly policy: HashCheckPolicy;

@@ -1,6 +1,7 @@
 /** v3electionpb.Election: the first candidate in a queue is the leader and publishes a value. */
 import { equalBytes } from "@sagong/base";
 import { implement, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
+import { leave, type Place, setValue } from "../client/queue.js";
 import {
   type CampaignRequest,
   CampaignResponse,
@@ -13,7 +14,6 @@ import {
   type ResignRequest,
   ResignResponse,
 } from "../gen/election.js";
-import { leave, type Place, setValue } from "./queue.js";
 import { queueCall, type QueueSurroundings, refusal, withoutCodes } from "./queue-calls.js";
 
 export function createElectionService(around: QueueSurroundings): ServiceImplementation {

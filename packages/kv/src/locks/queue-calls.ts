@@ -6,7 +6,7 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type LocalChannel, RpcError, type ServerCall, StatusCode } from "@sagong/rpc";
 import { createEtcdClient } from "../client/create-etcd-client.js";
 import type { EtcdClient } from "../client/etcd-client.js";
-import { leave, type Place, Queue } from "./queue.js";
+import { leave, type Place, Queue } from "../client/queue.js";
 
 export interface QueueSurroundings {
   /** A channel to the member's own services. */

@@ -10,7 +10,7 @@ import { type Clock, errorText, ETCD_API_VERSION, type Logger } from "@sagong/ba
 import { heapLimitBytes, registerFileMetrics, registerProcessMetrics } from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
-import { readJwtKeys } from "../auth/edge/jwt-keys.js";
+import { readJwtKeys } from "../authentication/jwt-keys.js";
 import { type NameService, withDiscoveredMembers } from "../cluster/discover-members.js";
 import { type ClusterIdentity, idText } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";

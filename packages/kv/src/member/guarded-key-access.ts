@@ -4,8 +4,8 @@
  * process forwards requests of others (like a gateway), it must also forward their identity.
  */
 import { GuardedKeys } from "../apply/guarded-keys.js";
+import type { Caller } from "../authentication/authenticator.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Caller } from "../rpc/store-api.js";
 import { PlainCompaction } from "./plain-compaction.js";
 
 export class GuardedKeyAccess {

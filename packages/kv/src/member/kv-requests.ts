@@ -22,10 +22,10 @@ import {
   validateRange,
   validateTxn,
 } from "../apply/validate-request.js";
-import type { Access } from "../auth/edge/access.js";
+import type { Access } from "../authentication/access.js";
+import type { Caller } from "../authentication/authenticator.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import { PendingRead } from "../consensus/pending-read.js";
-import type { ClientProposer } from "../consensus/request-proposer.js";
 import { StoreError } from "../errors/store-error.js";
 import {
   type CompactionRequest,
@@ -41,8 +41,9 @@ import {
 } from "../gen/rpc.js";
 import type { WorkMetrics } from "../http/work-metrics.js";
 import type { KeyRange } from "../mvcc/key-index.js";
-import type { Caller, DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
+import type { DeleteRangeAnswer, KvApi, RangeAnswer, TxnAnswer } from "../rpc/store-api.js";
 import type { BackgroundLoop } from "../state/background-loop.js";
+import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { ANSWER_BYTES_MAX, finishRange, type LargeRangeDependencies } from "./large-range.js";
 import type { HeaderOf } from "./response-headers.js";

@@ -4,9 +4,9 @@
  */
 import { EMPTY_BYTES, type Random, randomId } from "@sagong/base";
 import { type GuardedKeys, isReservedLease, reservedLease } from "../apply/guarded-keys.js";
-import type { Access } from "../auth/edge/access.js";
+import type { Access } from "../authentication/access.js";
+import type { Caller } from "../authentication/authenticator.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { ClientProposer } from "../consensus/request-proposer.js";
 import type {
   LeaseGrantRequest,
   LeaseGrantResponse,
@@ -21,7 +21,8 @@ import type {
 import type { Lessor } from "../lease/lessor.js";
 import type { PeerLeases } from "../lease/peer-lease-service.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
-import type { Caller, LeaseApi } from "../rpc/store-api.js";
+import type { LeaseApi } from "../rpc/store-api.js";
+import type { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import type { HeaderOf } from "./response-headers.js";
 
@@ -31,7 +32,7 @@ interface LeaseRequestsParts {
   readonly lessor: Lessor;
   readonly log: ClientProposer;
   readonly reads: Pick<LinearizableReads, "wait">;
-  /** Must be awaited before a lease is reported as gone (C3 in lease/leader-confirmation.ts). */
+  /** Must be awaited before a lease is reported as gone (C3 in lease-expiry/leader-confirmation.ts). */
   readonly outlastFormerLeader: () => Promise<void>;
   /** Sends lease requests to the leader. */
   readonly leaderLeases: PeerLeases;

@@ -5,6 +5,14 @@
  */
 import { type Clock, ETCD_API_VERSION, type Histogram } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
+import { RpcError, StatusCode } from "@sagong/rpc";
+import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
+import type { Caller } from "../authentication/authenticator.js";
+import type { SnapshotStreams } from "../backup/send-snapshot.js";
+import type { MemberChanges } from "../cluster/member-changes.js";
+import type { LinearizableReads } from "../consensus/linearizable-reads.js";
+import { SHORTAGE_TEXTS } from "../errors/space-shortage.js";
+import { StoreError } from "../errors/store-error.js";
 import {
   AlarmAction,
   type AlarmMember,
@@ -34,21 +42,14 @@ import {
   type SnapshotResponse,
   StatusResponse,
 } from "../gen/rpc.js";
-import type { SnapshotStreams } from "../backup/send-snapshot.js";
+import type { WorkMetrics } from "../http/work-metrics.js";
 import type { HashResult, MvccStore } from "../mvcc/mvcc-store.js";
-import type { Caller, ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
-import { RpcError, StatusCode } from "@sagong/rpc";
-import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
+import type { ClusterApi, MaintenanceApi } from "../rpc/store-api.js";
+import type { KvStateMachine } from "../state/kv-state-machine.js";
+import type { Quota } from "../upkeep/space-quota.js";
+import type { ClientProposer } from "./client-proposer.js";
 import { type ClusterVersion, downgradeTarget } from "./downgrades.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
-import type { MemberChanges } from "../cluster/member-changes.js";
-import type { KvStateMachine } from "../state/kv-state-machine.js";
-import type { LinearizableReads } from "../consensus/linearizable-reads.js";
-import type { ClientProposer } from "../consensus/request-proposer.js";
-import { SHORTAGE_TEXTS } from "../errors/space-shortage.js";
-import { StoreError } from "../errors/store-error.js";
-import type { WorkMetrics } from "../http/work-metrics.js";
-import type { Quota } from "../upkeep/space-quota.js";
 import type { HeaderOf } from "./response-headers.js";
 
 interface MaintenanceRequestsParts {

@@ -1,9 +1,9 @@
 /** Opens the leases: their expiry on the leader, and requests to the leader, which knows the remaining times. */
 import type { ServiceImplementation } from "@sagong/rpc";
 import type { PeerChannels } from "../cluster/peer-channels.js";
-import { LeaderLeases, OwnLeases } from "../lease/ask-leader.js";
-import { LeaderConfirmation } from "../lease/leader-confirmation.js";
-import { LeaseExpiry } from "../lease/lease-expiry.js";
+import { LeaderLeases, OwnLeases } from "../lease-expiry/ask-leader.js";
+import { LeaderConfirmation } from "../lease-expiry/leader-confirmation.js";
+import { LeaseExpiry } from "../lease-expiry/lease-expiry.js";
 import {
   createPeerLeaseService,
   type PeerLeases,

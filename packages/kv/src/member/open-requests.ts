@@ -1,13 +1,13 @@
 /** Opens the handlers of clients' requests: keys, leases, and the administration of the member. */
 import { ChunkPool } from "../apply/chunk-pool.js";
-import type { Access } from "../auth/edge/access.js";
+import type { Access } from "../authentication/access.js";
 import { SnapshotStreams } from "../backup/send-snapshot.js";
-import { ClientProposer } from "../consensus/request-proposer.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
-import { MaintenanceRequests } from "./maintenance-requests.js";
+import { ClientProposer } from "./client-proposer.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
 import { KvRequests } from "./kv-requests.js";
 import { LeaseRequests } from "./lease-requests.js";
+import { MaintenanceRequests } from "./maintenance-requests.js";
 import type { Background } from "./open-background.js";
 import type { Consensus } from "./open-consensus.js";
 import type { Leases } from "./open-leases.js";

@@ -4,13 +4,12 @@
  * callers.
  */
 import { createHealthService, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
-import type { Access } from "../auth/edge/access.js";
-import type { AuthRequests } from "../auth/edge/auth-requests.js";
+import type { Access } from "../authentication/access.js";
 import type { Integrity } from "../integrity/open-integrity.js";
 import { createElectionService } from "../locks/election-service.js";
 import { createLockService } from "../locks/lock-service.js";
-import { guardMethods } from "../rpc/guard-methods.js";
 import { gateCalls } from "../rpc/gate-calls.js";
+import { guardMethods } from "../rpc/guard-methods.js";
 import { intercept, type InterceptorDependencies } from "../rpc/interceptors.js";
 import {
   createAuthService,
@@ -22,8 +21,9 @@ import {
 import type { KvApi, LeaseApi } from "../rpc/store-api.js";
 import { createWatchService } from "../rpc/watch-service.js";
 import type { Upkeep } from "../upkeep/open-upkeep.js";
-import type { MaintenanceRequests } from "./maintenance-requests.js";
+import type { AuthRequests } from "./auth-requests.js";
 import type { GuardedKeyAccess } from "./guarded-key-access.js";
+import type { MaintenanceRequests } from "./maintenance-requests.js";
 import type { Background } from "./open-background.js";
 import type { Consensus } from "./open-consensus.js";
 import type { Leases } from "./open-leases.js";

@@ -2,20 +2,20 @@
 import type { Clock } from "@sagong/base";
 import type { AuthStore } from "../auth/auth-store.js";
 import { Authorization } from "../auth/authorization.js";
-import type { Access } from "../auth/edge/access.js";
-import { Authenticator } from "../auth/edge/authenticator.js";
-import type { JwtKeys } from "../auth/edge/jwt-keys.js";
-import { JwtTokenProvider } from "../auth/edge/jwt-token-provider.js";
-import { Passwords } from "../auth/edge/passwords.js";
-import { SimpleTokenProvider } from "../auth/edge/simple-token-provider.js";
-import { AuthRequests } from "../auth/edge/auth-requests.js";
-import type { TokenProvider } from "../auth/edge/token-provider.js";
+import type { Access } from "../authentication/access.js";
+import { Authenticator } from "../authentication/authenticator.js";
+import type { JwtKeys } from "../authentication/jwt-keys.js";
+import { JwtTokenProvider } from "../authentication/jwt-token-provider.js";
+import { Passwords } from "../authentication/passwords.js";
+import { SimpleTokenProvider } from "../authentication/simple-token-provider.js";
+import type { TokenProvider } from "../authentication/token-provider.js";
 import { STORE_DEFAULTS, type StoreConfig } from "../config/store-config.js";
 import type { AppliedWaiters } from "../consensus/applied-waiters.js";
 import type { LinearizableReads } from "../consensus/linearizable-reads.js";
 import type { RequestProposer } from "../consensus/request-proposer.js";
 import type { ResponseHeader } from "../gen/rpc.js";
 import type { Lessor } from "../lease/lessor.js";
+import { AuthRequests } from "./auth-requests.js";
 
 interface UsersSurroundings {
   readonly config: Pick<StoreConfig, "bcryptCost">;

@@ -7,12 +7,12 @@
  * it like any other.
  */
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import type { ClientProposer } from "../consensus/request-proposer.js";
+import type { Caller } from "../authentication/authenticator.js";
 import { StoreError } from "../errors/store-error.js";
 import { Compare, CompareResult, CompareTarget, PutRequest, TxnRequest } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
-import type { Caller } from "../rpc/store-api.js";
+import type { ClientProposer } from "./client-proposer.js";
 
 /** Marks have the same length, so that their bytes have the order of their revisions. */
 const MARK_DIGITS = 16;

@@ -5,7 +5,7 @@
 import type { Clock, DiskReserve, Logger, MetricsRegistry, Random } from "@sagong/base";
 import type { LogStorage, RaftNode, IdleFollowerLimits, Transport } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
-import type { JwtKeys } from "../auth/edge/jwt-keys.js";
+import type { JwtKeys } from "../authentication/jwt-keys.js";
 import type { ClusterIdentity, MemberIdentity } from "../cluster/identity.js";
 import type { StoreConfig } from "../config/store-config.js";
 import type { MemberDisk } from "../disk/member-disk.js";

@@ -1,7 +1,7 @@
 import { implement, type ServerCall, type ServiceDescriptor } from "@sagong/rpc";
 import { describe, expect, it } from "vitest";
-import { Authenticator } from "../auth/edge/authenticator.js";
 import { Authorization } from "../auth/authorization.js";
+import { Authenticator } from "../authentication/authenticator.js";
 import { StoreError } from "../errors/store-error.js";
 import { ElectionService } from "../gen/election.js";
 import { LockService } from "../gen/lock.js";

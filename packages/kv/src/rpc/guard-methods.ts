@@ -6,8 +6,8 @@
  * has just started answers from its own state only when it has caught up.
  */
 import type { ServerCall, ServiceImplementation } from "@sagong/rpc";
-import type { Access } from "../auth/edge/access.js";
 import type { MethodAccess, Need } from "../auth/method-access.js";
+import type { Access } from "../authentication/access.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
 import { KvService, type RangeRequest } from "../gen/rpc.js";

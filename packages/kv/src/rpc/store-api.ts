@@ -3,9 +3,10 @@
  * the whole response, including the header. The edge decodes requests, checks metadata, maps errors
  * and counts calls. All decisions are made behind this interface. Refusals are `StoreError`s.
  */
-import type { EncodedMessage, ServerCall } from "@sagong/rpc";
+import type { EncodedMessage } from "@sagong/rpc";
 import type { EmptyResponse } from "../apply/request-types.js";
 import type { AuthChange } from "../auth/auth-store.js";
+import type { Caller } from "../authentication/authenticator.js";
 import type {
   AlarmRequest,
   AlarmResponse,
@@ -61,16 +62,6 @@ import type {
 export type RangeAnswer = RangeResponse | EncodedMessage;
 export type DeleteRangeAnswer = DeleteRangeResponse | EncodedMessage;
 export type TxnAnswer = TxnResponse | EncodedMessage;
-
-/**
- * The caller, and the encoded request, which need not be encoded again. Undefined if the member
- * itself is the caller.
- */
-export type Caller = Pick<
-  ServerCall,
-  "encodedRequest" | "isInProcess" | "peerIdentity" | "metadata"
-> &
-  Partial<Pick<ServerCall, "signal">>;
 
 export interface KvApi {
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer>;

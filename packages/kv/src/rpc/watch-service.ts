@@ -4,7 +4,7 @@
  */
 import { implement, type Outbox, type ServerCall, type ServiceImplementation } from "@sagong/rpc";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
-import type { Access } from "../auth/edge/access.js";
+import type { Access } from "../authentication/access.js";
 import type { StartupGate } from "../consensus/startup-gate.js";
 import { StoreError } from "../errors/store-error.js";
 import {

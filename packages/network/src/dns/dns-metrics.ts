@@ -2,6 +2,7 @@
  * Metrics of the DNS server with the names and labels of CoreDNS, for its public dashboards. The
  * labels are those of a CoreDNS server that has one block for all names: the zone is ".".
  */
+import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
 import {
   type Clock,
   type Counter,
@@ -18,7 +19,6 @@ import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
 import { serveAnswers } from "../proxy/health/http-responses.js";
 import type { Query } from "./query.js";
-import { type SocketAddress, socketAddressText } from "./socket-address.js";
 import type { AnswerCache } from "./upstream/answer-cache.js";
 
 export interface AnsweredQuery {

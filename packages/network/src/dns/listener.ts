@@ -3,10 +3,10 @@ import { createSocket, type Socket as DatagramSocket } from "node:dgram";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
+import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
 import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
 import { framed, MessageFrames } from "./message-frames.js";
 import type { Protocol } from "./query.js";
-import { type SocketAddress, socketAddressText } from "./socket-address.js";
 
 /** Answers a message. Resolves with undefined if no response must be sent. */
 type Answer = (message: Buffer, protocol: Protocol) => Promise<Buffer | undefined>;

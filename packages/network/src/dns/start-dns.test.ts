@@ -4,12 +4,12 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { ENDPOINT_SLICES, NAMESPACES, SERVICES } from "@sagong/api";
 import { SERVICE_LABEL } from "@sagong/api/kinds";
+import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { decode, encode, type Packet, TRUNCATED_RESPONSE } from "dns-packet";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { framed, MessageFrames } from "./message-frames.js";
-import { type SocketAddress, socketAddressText } from "./socket-address.js";
 import { type DnsOptions, type RunningDns, startDns } from "./start-dns.js";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };

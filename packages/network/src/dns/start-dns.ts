@@ -1,4 +1,5 @@
 /** Starts a DNS server for the names in a cluster. Queries for all other names are forwarded. */
+import type { SocketAddress } from "@sagong/api/meta";
 import {
   type ComponentDependencies,
   ControllerContext,
@@ -9,7 +10,6 @@ import { DnsMetrics } from "./dns-metrics.js";
 import { informerDirectory } from "./informer-directory.js";
 import { DnsListener } from "./listener.js";
 import { Responder } from "./responder.js";
-import type { SocketAddress } from "./socket-address.js";
 import { Forwarder, systemServers } from "./upstream/forwarder.js";
 import { ClusterZone } from "./zone/cluster-zone.js";
 

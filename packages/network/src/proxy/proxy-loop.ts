@@ -20,7 +20,7 @@ import {
 import type { Informer } from "@sagong/client/informer";
 import type { HealthCheck } from "./health/health-check-ports.js";
 import type { ProxyHealth } from "./health/proxy-health.js";
-import type { OnDemandTraffic } from "./on-demand/on-demand-traffic.js";
+import type { OnDemandTraffic } from "./on-demand-traffic.js";
 import { UseReports } from "./on-demand/use-reports.js";
 import type { OwnNodes } from "./own-nodes.js";
 import { planService } from "./plan/plan-service.js";

@@ -2,6 +2,7 @@
  * Starts the service proxy of a node. Does the work of kube-proxy, including the ports for health
  * checks and metrics.
  */
+import type { SocketAddress } from "@sagong/api/meta";
 import { MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import {
@@ -12,12 +13,11 @@ import {
   type RunningComponent,
   ZPages,
 } from "@sagong/client/controller";
-import type { SocketAddress } from "../dns/socket-address.js";
 import { HealthCheckPorts } from "./health/health-check-ports.js";
 import { type HttpAnswer, serveAnswers } from "./health/http-responses.js";
 import { ProxyHealth } from "./health/proxy-health.js";
 import type { NftablesProxyOptions } from "./nftables/nftables-proxy.js";
-import { OnDemandTraffic } from "./on-demand/on-demand-traffic.js";
+import { OnDemandTraffic } from "./on-demand-traffic.js";
 import { openServiceProxy, type ProxyMode } from "./open-service-proxy.js";
 import { OwnNodes } from "./own-nodes.js";
 import { ProxyLoop } from "./proxy-loop.js";

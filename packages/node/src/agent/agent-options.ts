@@ -7,10 +7,10 @@ import type { RegistrySettings } from "../images/registry-client/registry-settin
 import type { NodeNetworkOptions } from "./network/node-network.js";
 import type { ImageVerification } from "./pod/images/verification-policy.js";
 import type { EvictionOptions } from "./pressure/eviction-manager.js";
-import type { Signals } from "./pressure/node-pressure.js";
 import type { ContainerRuntime } from "./runtime/runtime.js";
 import type { HostProcessPolicy } from "./runtime/runtime-kind.js";
 import type { AgentServerOptions } from "./server/agent-server.js";
+import type { Signals } from "./stats/signals.js";
 
 export interface NodeAgentOptions {
   readonly nodeName: string;

@@ -23,12 +23,12 @@ import { PodCheck } from "./pod-check/pod-check.js";
 import { DriverResources } from "./pods/driver-resources.js";
 import type { NodePods } from "./pods/node-pods.js";
 import { openPods } from "./pods/open-pods.js";
+import { unmountVolumes } from "./pods/unmount-volumes.js";
 import { prepareDataDir } from "./prepare-data-dir.js";
 import type { AgentServer, AgentServerOptions } from "./server/agent-server.js";
 import { openServer } from "./server/open-server.js";
 import { announceShutdown } from "./shutdown/announce-shutdown.js";
 import { shutDownContainers } from "./shutdown/shut-down-containers.js";
-import { unmountVolumes } from "./shutdown/unmount-volumes.js";
 import { measureRuntime } from "./stats/measure-runtime.js";
 
 export interface NodeAgent {

@@ -1,8 +1,8 @@
-/** Defines a controller: a function that makes the cluster as an object wants it. */
+/** The types of a controller: its options, the tools that it gets, and its outcome. */
 import type { KubeObject } from "@sagong/api";
+import type { LogLevel } from "@sagong/base";
 import type { Kind } from "../kind/kind.js";
-import { runControllers, type RunOptions } from "../run/run-controllers.js";
-import { type KnownKind, type KnownKinds, type OtherKind, resourceOf } from "./owned-kinds.js";
+import type { KnownKind, KnownKinds, OtherKind } from "./owned-kinds.js";
 import type { Wanted } from "./owned-objects.js";
 
 /** For example `30s`, `5m` or `1h30m`. */
@@ -125,18 +125,24 @@ export interface Controller<T extends KubeObject = KubeObject> {
   run(options?: RunOptions): Promise<void>;
 }
 
-/** Defines a controller for the objects of a kind. Throws `TypeError` if `owns` or `reads` name an unknown kind. */
-export function controller<T extends KubeObject>(
-  kind: Kind<T>,
-  options: ControllerOptions<T>,
-): Controller<T> {
-  for (const one of [...(options.owns ?? []), ...(options.reads ?? [])]) resourceOf(one);
-  const { name = `${kind.plural}.${kind.group}` } = options;
-  const defined: Controller<T> = {
-    name,
-    kind,
-    options,
-    run: (how) => runControllers([defined], how),
-  };
-  return defined;
+/** Options of `run()`. */
+export interface RunOptions {
+  /**
+   * Path of a kubeconfig. Default: `$KUBECONFIG`, `./.sagong/kubeconfig`, `~/.kube/config`, the pod's service account.
+   */
+  readonly kubeconfig?: string | undefined;
+  /** Context name. Default: the file's current context. */
+  readonly context?: string | undefined;
+  /** Namespace of the objects. Default: all namespaces. */
+  readonly namespace?: string | undefined;
+  /** Whether only one of several replicas works at a time. Default: true in a pod, else false. */
+  readonly leaderElection?: boolean | undefined;
+  /** Port for `/healthz`, `/readyz` and `/metrics`. Default: 8080 in a pod, else none. */
+  readonly port?: number | undefined;
+  /** Address of the port. Default in a pod: `$POD_IP`, or all addresses without it. Default elsewhere: `127.0.0.1`. */
+  readonly host?: string | undefined;
+  /** Minimum level of log messages. Default: `info`. */
+  readonly logLevel?: LogLevel | undefined;
+  /** Stops the controllers. Default: SIGTERM and SIGINT stop them. */
+  readonly signal?: AbortSignal | undefined;
 }

@@ -1,37 +1,15 @@
 /** Runs controllers in this process, against any Kubernetes cluster. */
 import { hostname } from "node:os";
-import { type LogLevel, MetricsRegistry, seededRandom } from "@sagong/base";
+import { MetricsRegistry, seededRandom } from "@sagong/base";
 import { randomSeed, realClock, registerProcessMetrics, streamLogger } from "@sagong/base/real";
 import { findKubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
-import type { Controller } from "../controller/controller.js";
+import type { Controller, RunOptions } from "../controller/controller.js";
 import { HEALTH_PORT, WEBHOOK_PORT } from "../manifests/manifests.js";
 import { runWebhooks } from "../webhooks/run-webhooks.js";
 import { hasWebhooks } from "../webhooks/webhook-configurations.js";
 import { recordedRuns } from "./recorded-runs.js";
 import { serveHealth } from "./serve-health.js";
 import { startControllers } from "./start-controllers.js";
-
-/** Options of `run()`. */
-export interface RunOptions {
-  /**
-   * Path of a kubeconfig. Default: `$KUBECONFIG`, `./.sagong/kubeconfig`, `~/.kube/config`, the pod's service account.
-   */
-  readonly kubeconfig?: string | undefined;
-  /** Context name. Default: the file's current context. */
-  readonly context?: string | undefined;
-  /** Namespace of the objects. Default: all namespaces. */
-  readonly namespace?: string | undefined;
-  /** Whether only one of several replicas works at a time. Default: true in a pod, else false. */
-  readonly leaderElection?: boolean | undefined;
-  /** Port for `/healthz`, `/readyz` and `/metrics`. Default: 8080 in a pod, else none. */
-  readonly port?: number | undefined;
-  /** Address of the port. Default in a pod: `$POD_IP`, or all addresses without it. Default elsewhere: `127.0.0.1`. */
-  readonly host?: string | undefined;
-  /** Minimum level of log messages. Default: `info`. */
-  readonly logLevel?: LogLevel | undefined;
-  /** Stops the controllers. Default: SIGTERM and SIGINT stop them. */
-  readonly signal?: AbortSignal | undefined;
-}
 
 /**
  * Runs several controllers with one connection and shared caches. Resolves when they have stopped. Rejects with

@@ -5,7 +5,7 @@ import { readSharedKeys } from "@sagong/client/pki";
 import { readRecord } from "../layout/cluster-record.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
-import { connectGroup } from "../machine/join-store.js";
+import { connectGroup } from "../layout/store-administrator.js";
 import { writeArchive } from "./backup-archive.js";
 
 export interface BackupDependencies {

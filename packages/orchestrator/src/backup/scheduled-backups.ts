@@ -10,7 +10,7 @@
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Clock, delay, errorText, MetricsRegistry } from "@sagong/base";
-import { type BackupSchedule, backupName, backupsOf } from "./backup-schedule.js";
+import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-schedule.js";
 import { runBackupCommand } from "./run-backup-command.js";
 
 export interface ScheduledBackupsOptions {

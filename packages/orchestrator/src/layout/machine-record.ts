@@ -1,5 +1,5 @@
 /** The machine's entry in the folder's record, if the control plane spans several machines. */
-import { type BackupSchedule, readSchedule } from "../backup/backup-schedule.js";
+import { type BackupSchedule, readSchedule } from "./backup-schedule.js";
 
 /** Settings of a machine that later starts keep. */
 export interface MachineSettings {

@@ -12,7 +12,7 @@ import type { ClusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
 import { CLIENT_PORT } from "../layout/ports.js";
-import { connectGroup } from "./join-store.js";
+import { connectGroup } from "../layout/store-administrator.js";
 
 export interface ControlPlaneAdmin {
   /** Name of this machine. */

@@ -6,14 +6,12 @@
 import { type Clock, delay, errorText } from "@sagong/base";
 import {
   ClusterService,
-  createEtcdClient,
   type Member,
   MemberAddRequest,
   MemberPromoteRequest,
   MemberUpdateRequest,
   type EtcdClient,
 } from "@sagong/kv/client";
-import { storeAdministrator } from "../layout/store-administrator.js";
 import { ClusterError } from "../layout/options.js";
 
 export interface GroupDependencies {
@@ -25,8 +23,6 @@ export interface GroupDependencies {
 
 const { memberAdd, memberPromote, memberUpdate } = ClusterService.methods;
 const RETRY_MS = 200;
-/** Timeouts per endpoint. A machine that is off does not refuse connections, so the next one is tried soon. */
-const PATIENCE = { connectMs: 2_000, silenceMs: 2_000, answerMs: 2_000 };
 /**
  * Timeout for retries of refused membership changes. Members count as healthy after five seconds of
  * connection, and another machine may be joining.
@@ -36,23 +32,6 @@ const TELL_MS = 8_000;
 /** Errors that are worth a retry: etcd's temporary refusals and connection problems. */
 const PASSING =
   /unhealthy cluster|too many learner|not enough started|in sync with leader|no leader|leader changed|timed out|deadline|connection/i;
-
-/** Connects as the store's administrator, with the certificates in `storePkiDir`. */
-export function connectGroup(
-  endpoints: readonly string[],
-  {
-    storePkiDir,
-    clock,
-    patience = PATIENCE,
-  }: {
-    readonly storePkiDir: string;
-    readonly clock: Clock;
-    readonly patience?: typeof PATIENCE;
-  },
-): EtcdClient {
-  const tls = storeAdministrator(storePkiDir);
-  return createEtcdClient({ endpoints, tls, patience }, { clock });
-}
 
 /** Adds the member as a learner, and resolves with its --initial-cluster. Rejects with `ClusterError`. */
 export async function addMember(

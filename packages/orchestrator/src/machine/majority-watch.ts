@@ -2,7 +2,7 @@
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
-import { connectGroup } from "./join-store.js";
+import { connectGroup } from "../layout/store-administrator.js";
 import { answeringMembers } from "./control-plane-admin.js";
 
 export interface MajorityWatchDependencies {

@@ -22,15 +22,10 @@ import { machineLayout, peerUrlOf } from "../layout/machine-layout.js";
 import type { MachineRecord, MachineSettings } from "../layout/machine-record.js";
 import { type NetworkRecord, podNetwork } from "../layout/network.js";
 import { ClusterError } from "../layout/options.js";
+import { connectGroup } from "../layout/store-administrator.js";
 import type { MemberChange } from "../run/running-cluster.js";
 import { storeEndpoints } from "./control-plane-admin.js";
-import {
-  addMember,
-  connectGroup,
-  type GroupDependencies,
-  moveMember,
-  promoteMember,
-} from "./join-store.js";
+import { addMember, type GroupDependencies, moveMember, promoteMember } from "./join-store.js";
 
 export interface MachineOptions extends MachineSettings {
   /** Absolute path. */

@@ -34,7 +34,7 @@ export async function adoptFolder(
   const { dataDir: to, members, storePkiDir, machine: node } = layout;
   const from = layout.isKept ? formerFolder(to) : undefined;
   if (from === undefined) return;
-  const { connectGroup } = await import("../machine/join-store.js"); // Folders rarely move.
+  const { connectGroup } = await import("../layout/store-administrator.js"); // Folders rarely move.
   const empty = await progress.step(`Volumes (their folder was ${from})`, async () => {
     await storeReady(layout, { clock, signal });
     const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);

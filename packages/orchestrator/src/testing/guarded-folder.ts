@@ -10,7 +10,7 @@ import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { removeMountedFolder } from "@sagong/node";
+import { removeMountedFolder } from "@sagong/node/runtime";
 
 export interface GuardedFolder {
   readonly path: string;

@@ -8,10 +8,9 @@
  * strikes at such a moment, between two processes.
  */
 import type { SimulatedMember } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { between, oneOf } from "../traffic/random-choices.js";
 import { areaOf } from "./disk-error-faults.js";
-import { anyMember, type Fault, numberOf, textOf } from "./fault.js";
+import { anyMember, type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
 import type { DamageKind, FaultContext, Undo } from "./fault-context.js";
 
 const NOTHING_LOST = "nothing acknowledged is lost: a majority had synced it first";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster } from "../member/cluster.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { SimulatedWorld } from "../world/simulated-world.js";
+import type { ScheduledFault } from "./fault.js";
 import { FaultInjector } from "./fault-injector.js";
 
 async function injected(

@@ -2,17 +2,17 @@
  * Applies the faults of a schedule to a simulated cluster, each at its time and for its duration,
  * and ends all of them. The trace contains the start and the end of each.
  */
-import type { SimulatedMember } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import type { Timer } from "@sagong/base";
+import type { SimulatedMember } from "../member/simulated-member.js";
 import { coveredFault } from "./all-faults.js";
-import { unfairness } from "./minority-limit.js";
+import type { ScheduledFault } from "./fault.js";
 import {
   type DiskStanding,
   FaultContext,
   type FaultContextOptions,
   type Undo,
 } from "./fault-context.js";
+import { unfairness } from "./minority-limit.js";
 
 export class FaultInjector {
   /** Number of times that each fault has struck. */

@@ -4,9 +4,8 @@
  * cluster using only this data and the cluster's state.
  */
 import type { Random } from "@sagong/base";
-import { between } from "../traffic/random-choices.js";
 import type { SimulatedMember } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
+import { between } from "../traffic/random-choices.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 
 /** In the same order as in the matrix. */
@@ -92,4 +91,12 @@ export function leaderOrMember(context: FaultContext, planned: ScheduledFault): 
 
 export function isSet({ parameters }: ScheduledFault, name: string): boolean {
   return parameters[name] === true;
+}
+
+/** A fault in a schedule, as plain data. */
+export interface ScheduledFault {
+  readonly fault: string;
+  readonly atMs: number;
+  readonly durationMs: number;
+  readonly parameters: Readonly<Record<string, unknown>>;
 }

@@ -13,9 +13,9 @@
  * serve permanently. All others must serve again after the end of all faults.
  */
 import type { Random } from "@sagong/base";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { shuffled } from "../traffic/random-choices.js";
 import { coveredFault } from "./all-faults.js";
+import type { ScheduledFault } from "./fault.js";
 
 /** F3: the members that faults of a run may damage, by number from 0. Empty for a cluster of one. */
 export function chooseDamageable(random: Random, members: number): readonly number[] {

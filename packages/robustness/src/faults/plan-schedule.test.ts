@@ -1,7 +1,7 @@
 import { seededRandom } from "@sagong/base";
 import { describe, expect, it } from "vitest";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { chooseFaults, FAULTS } from "./all-faults.js";
+import type { ScheduledFault } from "./fault.js";
 import { unfairness } from "./minority-limit.js";
 import { planSchedule } from "./plan-schedule.js";
 import { formatSchedule, readSchedule } from "./read-schedule.js";

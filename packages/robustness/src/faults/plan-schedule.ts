@@ -12,12 +12,11 @@
  * liveness phase has none.
  */
 import type { Random } from "@sagong/base";
-import type { ScheduledFault } from "../simulation/simulation.js";
-import { arrivalMs, between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
 import type { BusyTime } from "../traffic/busy-periods.js";
+import { arrivalMs, between, happens, oneOf, shuffled } from "../traffic/random-choices.js";
 import { chooseFaults } from "./all-faults.js";
+import type { CoveredFault, PlanSetting, ScheduledFault } from "./fault.js";
 import { chooseDamageable } from "./minority-limit.js";
-import type { CoveredFault, PlanSetting } from "./fault.js";
 
 export interface ScheduleOptions {
   readonly members: number;

@@ -1,6 +1,6 @@
 /** Reads and writes schedules in files: a JSON array of faults, which is checked before anything is applied. */
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { coveredFault } from "./all-faults.js";
+import type { ScheduledFault } from "./fault.js";
 import type { Schedule } from "./shrink-schedule.js";
 
 /** Formats one fault per line, so that the file can be edited. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { ScheduledFault } from "../simulation/simulation.js";
+import type { ScheduledFault } from "./fault.js";
 import { type Schedule, shrinkSchedule } from "./shrink-schedule.js";
 
 function fault(number: number, durationMs = 8_000): ScheduledFault {

@@ -4,7 +4,7 @@
  * even a different one.
  */
 import { assert } from "@sagong/base";
-import type { ScheduledFault } from "../simulation/simulation.js";
+import type { ScheduledFault } from "./fault.js";
 
 export type Schedule = readonly ScheduledFault[];
 

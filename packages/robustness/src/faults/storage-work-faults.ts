@@ -1,8 +1,7 @@
 /** Crashes during the store's background work, and requests that overload it. */
 import type { Loss, SimulatedMember } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import { between, oneOf, shuffled } from "../traffic/random-choices.js";
-import { type Fault, numberOf, textOf } from "./fault.js";
+import { type Fault, numberOf, type ScheduledFault, textOf } from "./fault.js";
 import type { FaultContext, Undo } from "./fault-context.js";
 import { restartedWith } from "./version-faults.js";
 

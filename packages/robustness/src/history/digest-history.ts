@@ -3,7 +3,7 @@
  * calls and answers, and their outcomes. The messages themselves are already included
  * (network/network.ts). Formatting all of them again took a twentieth of a run's time.
  */
-import type { Digest } from "../world/digest.js";
+import type { Digest } from "../trace/digest.js";
 import type { History, Outcome } from "./history.js";
 
 export function digestHistory(digest: Digest, { operations, watches, leases }: History): void {

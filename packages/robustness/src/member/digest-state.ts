@@ -5,7 +5,7 @@
 import { decodeUtf8 } from "@sagong/base";
 import { lastEntryWithData, type OpenState, type RunningMember } from "@sagong/kv/parts";
 import type { ServedState } from "../check/rebuilt-states.js";
-import { Digest } from "../world/digest.js";
+import { Digest } from "../trace/digest.js";
 import type { AppliedDigest } from "./simulated-member.js";
 
 /**

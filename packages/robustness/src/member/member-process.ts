@@ -10,6 +10,7 @@
  * is killed.
  */
 import { createLogger, errorText, type Logger } from "@sagong/base";
+import type { StoreConfig } from "@sagong/kv";
 import {
   type ClusterIdentity,
   startMember,
@@ -19,16 +20,15 @@ import {
   identityOf,
   type MemberIdentity,
 } from "@sagong/kv/parts";
-import type { StoreConfig } from "@sagong/kv";
 import { type LogStorage, RpcTransport, type IdleFollowerLimits } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import type { SimulatedDisk } from "../disk/simulated-disk.js";
-import type { Host } from "../network/network-node.js";
 import type { Network } from "../network/network.js";
+import type { Host } from "../network/network-node.js";
+import { ProcessGate } from "../world/process-gate.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import type { MemberClock } from "./member-clock.js";
 import { nodeOf } from "./member-config.js";
-import { ProcessGate } from "./process-gate.js";
 
 export interface MemberProcessOptions {
   readonly name: string;

@@ -1,4 +1,5 @@
 /** All mutants, in the order of the reports. */
+import { AUTH_MUTANTS } from "./auth-mutants.js";
 import { ETCD_MUTANTS } from "./etcd-mutants.js";
 import { KV_MUTANTS } from "./kv-mutants.js";
 import { LEASE_MUTANTS } from "./lease-mutants.js";
@@ -6,12 +7,11 @@ import { MEMBERSHIP_MUTANTS } from "./membership-mutants.js";
 import type { Mutant } from "./mutant.js";
 import { PROGRESS_MUTANTS } from "./progress-mutants.js";
 import { RAFT_MUTANTS } from "./raft-mutants.js";
-import { AUTH_MUTANTS } from "./auth-mutants.js";
+import { ROLLOUT_MUTANTS } from "./rollout-mutants.js";
 import { STATE_MUTANTS } from "./state-mutants.js";
 import { STORAGE_MUTANTS } from "./storage-mutants.js";
-import { ROLLOUT_MUTANTS } from "../rollout/rollout-mutants.js";
-import { WORKLOAD_MUTANTS } from "../rollout/workload-mutants.js";
 import { WATCH_MUTANTS } from "./watch-mutants.js";
+import { WORKLOAD_MUTANTS } from "./workload-mutants.js";
 
 export const MUTANTS: readonly Mutant[] = [
   ...ETCD_MUTANTS,

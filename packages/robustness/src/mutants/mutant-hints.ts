@@ -1,6 +1,6 @@
 /** Building blocks for hints: faults in a fixed order that is repeated, and clients that are always busy. */
+import type { ScheduledFault } from "../faults/fault.js";
 import type { MemberFlags } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
 import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 /** A fault in a round. `atMs` is relative to the start of the round. */

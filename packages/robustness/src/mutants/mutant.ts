@@ -5,10 +5,10 @@
  */
 
 import type { Guarantee } from "../check/guarantees.js";
+import type { ScheduledFault } from "../faults/fault.js";
 import type { MemberFlags } from "../member/simulated-member.js";
-import type { ScheduledFault } from "../simulation/simulation.js";
-import type { TrafficProfile } from "../traffic/traffic-profile.js";
 import type { RolloutGuarantee } from "../rollout/rollout-guarantees.js";
+import type { TrafficProfile } from "../traffic/traffic-profile.js";
 
 /** The guarantees of the checkers for histories and members, and those that a simulation checks itself. */
 export type Promised =

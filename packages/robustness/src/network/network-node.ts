@@ -1,6 +1,6 @@
 /** A machine or client in the network, and the process on it that listens, if there is one. */
 import type { AnyMethod, ServiceImplementation } from "@sagong/rpc";
-import type { ProcessGate } from "../member/process-gate.js";
+import type { ProcessGate } from "../world/process-gate.js";
 import type { Connection } from "./connection.js";
 
 /** Like the daemon, a member listens on two ports: for clients, and for its peers. */

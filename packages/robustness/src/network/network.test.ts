@@ -1,9 +1,14 @@
 import { encodeUtf8 } from "@sagong/base";
-import { KvService, PutRequest } from "@sagong/kv/testing";
+import {
+  KvService,
+  PutRequest,
+  WatchCreateRequest,
+  type WatchResponse,
+  WatchService,
+} from "@sagong/kv/testing";
 import { implement, Outbox, type Channel } from "@sagong/rpc";
-import { WatchService, WatchCreateRequest, type WatchResponse } from "@sagong/kv/testing";
 import { describe, expect, it } from "vitest";
-import { ProcessGate } from "../member/process-gate.js";
+import { ProcessGate } from "../world/process-gate.js";
 import { SimulatedWorld } from "../world/simulated-world.js";
 import { Network } from "./network.js";
 

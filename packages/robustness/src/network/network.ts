@@ -8,7 +8,7 @@
 import type { Clock } from "@sagong/base";
 import { decodeMessages, describeMessage, PeerService } from "@sagong/raft/wire";
 import type { AnyMethod, Channel } from "@sagong/rpc";
-import type { ProcessGate } from "../member/process-gate.js";
+import type { ProcessGate } from "../world/process-gate.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 import { Connection } from "./connection.js";
 import { GOOD_LINK, Link } from "./link.js";

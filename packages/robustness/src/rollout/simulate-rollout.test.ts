@@ -5,11 +5,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { beforeAll, describe, expect, it } from "vitest";
+import { ROLLOUT_MUTANTS } from "../mutants/rollout-mutants.js";
+import { WORKLOAD_MUTANTS } from "../mutants/workload-mutants.js";
 import { planRollout } from "./rollout-plan.js";
-import { ROLLOUT_MUTANTS } from "./rollout-mutants.js";
 import type { RolloutOutcome, RolloutRun } from "./run-rollout-seeds.js";
 import { simulateRollout } from "./simulate-rollout.js";
-import { WORKLOAD_MUTANTS } from "./workload-mutants.js";
 import { WORKLOADS } from "./workloads/all-workloads.js";
 
 const TIMEOUT_MS = 240_000;

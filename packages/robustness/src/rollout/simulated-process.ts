@@ -3,7 +3,7 @@
  * the same time, as Kubernetes requires: it compares times from different machines.
  */
 import type { Clock, Random } from "@sagong/base";
-import { ProcessGate } from "../member/process-gate.js";
+import { ProcessGate } from "../world/process-gate.js";
 import type { World } from "../world/world.js";
 
 /** The wall time at which a run begins. */

@@ -1,6 +1,6 @@
 /** Counts the faults that clients noticed: without requests a fault shows little. */
+import type { ScheduledFault } from "../faults/fault.js";
 import type { Operation } from "../history/history.js";
-import type { ScheduledFault } from "./simulation.js";
 
 /** Minimum time in which the effects of a short fault are visible: that of an election. */
 const AFTERMATH_MS = 1_000;

@@ -1,7 +1,7 @@
 /**
  * Checks members after every event: raft's invariants, rebuilt states, and changes of role and term
  * for the trace. Usually an event affects a single process. Members whose process has received nothing have not
- * changed (member/process-gate.ts, G1), and are skipped.
+ * changed (world/process-gate.ts, G1), and are skipped.
  */
 import type { RaftView } from "@sagong/raft";
 import type { RaftInvariants } from "../check/raft-invariants.js";

@@ -7,8 +7,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { type Clock, errorText } from "@sagong/base";
 import { chooseFaults, FAULTS } from "../faults/all-faults.js";
-import { formatSchedule, readSchedule } from "../faults/read-schedule.js";
+import type { ScheduledFault } from "../faults/fault.js";
 import { faultTable } from "../faults/fault-table.js";
+import { formatSchedule, readSchedule } from "../faults/read-schedule.js";
 import { shrinkSchedule } from "../faults/shrink-schedule.js";
 import { renderHtml } from "../report/html.js";
 import type { RecordedRun } from "../report/recorded-run.js";
@@ -16,8 +17,8 @@ import { renderSummary, summarize } from "../report/summary.js";
 import { renderTable } from "../report/table.js";
 import { HELP, readSimulateFlags, type SimulateFlags } from "./command-line.js";
 import { runSeeds } from "./run-seeds.js";
+import type { MeasuredResult, SimulateOptions } from "./simulation.js";
 import { SimulationWorker } from "./simulation-worker.js";
-import type { MeasuredResult, ScheduledFault, SimulateOptions } from "./simulation.js";
 
 export interface ProgramIo {
   readonly out: (text: string) => void;

@@ -1,4 +1,5 @@
 /** The options and the result of a simulation. */
+import type { ScheduledFault } from "../faults/fault.js";
 import type { History, Violation } from "../history/history.js";
 import type { MemberFlags } from "../member/simulated-member.js";
 import type { TraceEvent } from "../trace/trace.js";
@@ -20,14 +21,6 @@ export interface SimulateOptions {
   readonly flags?: MemberFlags;
   /** Number of events at the end that are kept. The digest includes all of them. */
   readonly keepEvents?: number;
-}
-
-/** A fault in a schedule, as plain data. */
-export interface ScheduledFault {
-  readonly fault: string;
-  readonly atMs: number;
-  readonly durationMs: number;
-  readonly parameters: Readonly<Record<string, unknown>>;
 }
 
 export interface SimulationResult {

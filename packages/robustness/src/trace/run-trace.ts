@@ -4,8 +4,7 @@
  * only created if it is kept. The information in the text reaches the digest in other ways: the
  * world adds the time and order of every event, and the network the bytes of every message.
  */
-import type { Digest } from "../world/digest.js";
-import { hashText } from "../world/digest.js";
+import { type Digest, hashText } from "./digest.js";
 import type { Trace, TraceEvent } from "./trace.js";
 
 type NewEvent = Parameters<Trace["add"]>[0];

@@ -12,8 +12,8 @@
  * time, and the run would no longer follow from its seed.
  */
 import { assert, type Clock, type Random, seededRandom, type Timer } from "@sagong/base";
+import { Digest, hashText } from "../trace/digest.js";
 import { RunTrace } from "../trace/run-trace.js";
-import { Digest, hashText } from "./digest.js";
 import { EventQueue } from "./event-queue.js";
 import type { World } from "./world.js";
 

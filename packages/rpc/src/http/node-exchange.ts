@@ -11,8 +11,10 @@ import {
   type ShownCertificate,
   shownCertificateOf,
 } from "../listener/peer-identity.js";
-import { ErrorCode } from "../http2/frames/error-code.js";
 import type { HttpHandler, HttpRequest, HttpResponse } from "./http-exchange.js";
+
+/** The error code of HTTP/2 for a failure of the server (RFC 9113 §7). */
+const INTERNAL_ERROR = 0x2;
 
 export type NodeRequest = IncomingMessage | Http2ServerRequest;
 export type NodeResponse = ServerResponse | Http2ServerResponse;
@@ -209,7 +211,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
 
   destroy(): void {
     const stream = this.#stream;
-    if (stream) stream.close(ErrorCode.internalError);
+    if (stream) stream.close(INTERNAL_ERROR);
     else this.#response.destroy();
   }
 

@@ -1,4 +1,4 @@
-import { completed } from "@sagong/apiserver/registry";
+import { completed } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
 import type { Deployment } from "../../gen/apps-v1.js";
 import type { Pod } from "../../gen/core-v1.js";

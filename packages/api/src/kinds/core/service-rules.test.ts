@@ -1,4 +1,4 @@
-import { completed } from "@sagong/apiserver/registry";
+import { completed } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
 import type { Service } from "../../gen/core-v1.js";
 import { loadSchema } from "../../load-schema.js";

@@ -2,7 +2,7 @@
 import { badRequest, invalid, type KubeObject } from "@sagong/api";
 import { type KindDefinition, readObject } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { completed, fromStored, toStored } from "../../registry/stored-form.js";
+import { completed, fromStored, toStored } from "../../storage/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import { convertToVersion } from "./convert-to-version.js";
 import { partOf } from "./subresource.js";

@@ -6,7 +6,7 @@
 import { apiVersionOf, type KubeObject, NAMESPACES, notFound, type Resource } from "@sagong/api";
 import { type KindDefinition, userInfo } from "@sagong/api/kinds";
 import type { Labels } from "@sagong/api/selectors";
-import { fromStored } from "../../registry/stored-form.js";
+import { fromStored } from "../../storage/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import type { KindOfWrite } from "../write-kind-cache.js";
 import { areConverted, convertToVersion } from "./convert-to-version.js";

@@ -11,9 +11,9 @@ import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { type MemoryCluster, openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
-import { WriteNotes } from "../../registry/warnings-and-audit-annotations.js";
-import { SERVER_CONTEXT, type WriteContext } from "../../registry/write-context.js";
 import { createAdmission } from "../create-admission.js";
+import { WriteNotes } from "../warnings-and-audit-annotations.js";
+import { SERVER_CONTEXT, type WriteContext } from "../write-context.js";
 import { warningsOfPods } from "./existing-pods.js";
 
 let opened: MemoryCluster | undefined;

@@ -2,7 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import { isReview, type KindDefinition } from "@sagong/api/kinds";
 import { matchesLabels } from "@sagong/api/selectors";
-import { fromStored } from "../../registry/stored-form.js";
+import { fromStored } from "../../storage/stored-form.js";
 import type { AdmissionReader } from "../admission.js";
 import type { Binding, Policy } from "./policy-list.js";
 

@@ -12,9 +12,9 @@ import { type WebhookServer, webhookServer } from "@sagong/fixtures/webhook-serv
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { afterEach, describe, expect, it } from "vitest";
 import type { InProcessClient } from "../../registry/in-process-client.js";
-import { SERVER_CONTEXT } from "../../registry/write-context.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { createAdmission } from "../create-admission.js";
+import { SERVER_CONTEXT } from "../write-context.js";
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {

@@ -5,7 +5,7 @@
  */
 import type { Clock } from "@sagong/base";
 import type { createRemoteJWKSet } from "jose";
-import { sendHttpsRequest } from "../https-request.js";
+import { sendHttpsRequest } from "../../webhook/https-request.js";
 import { AuthenticationError } from "../authenticator.js";
 import type { JwtIssuer } from "./authentication-configuration.js";
 

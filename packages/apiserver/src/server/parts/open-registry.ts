@@ -9,10 +9,10 @@ import { reloadAuthorizationFile } from "../../authorizers/reload-authorization-
 import { Registry } from "../../registry/registry.js";
 import { objectKey } from "../../storage/key-path.js";
 import { storeProblem } from "../../storage/store-problem.js";
-import { connectToService } from "../../webhook/connect-to-service.js";
 import { WebhookClient } from "../../webhook/webhook-client.js";
 import { AccessControl } from "../access-control.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
+import { connectToService } from "../proxy/connect-to-service.js";
 import type { PartDependencies } from "./closers.js";
 import type { OpenedStorage } from "./open-storage.js";
 

@@ -2,9 +2,9 @@
 import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
-import { reloadEncryption } from "../../encryption/reload-configuration.js";
 import { History, KEPT_MS } from "../../history/history.js";
 import { Compactor } from "../../storage/compactor.js";
+import { reloadEncryption } from "../../storage/encryption/reload-configuration.js";
 import { KvStorage } from "../../storage/kv-storage.js";
 import { LeaseManager } from "../../storage/lease-manager.js";
 import { ObjectCodec } from "../../storage/object-codec.js";

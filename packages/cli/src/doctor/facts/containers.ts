@@ -22,7 +22,8 @@ import {
 } from "@sagong/node/runtime";
 import type { Io } from "../../terminal.js";
 import { type ContainerFacts, namespaceObstacle } from "../rules/containers.js";
-import { type MachineFacts, nearestExisting } from "./machine.js";
+import type { MachineFacts } from "../rules/machine-facts.js";
+import { nearestExisting } from "./machine.js";
 
 const VERSION_LIMIT_MS = 5_000;
 const TRIAL_LIMIT_MS = 30_000;

@@ -2,18 +2,8 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { installCommand } from "@sagong/base/real";
-import { canOwnFiles, type RootlessObstacle, rootlessObstacles } from "@sagong/node/runtime";
-
-export interface MachineFacts {
-  readonly isLinux: boolean;
-  readonly isRoot: boolean;
-  /** Whether the user is root and may mount. Nodes of other users run in a user namespace. */
-  readonly mayMount: boolean;
-  /** Empty if the user needs no user namespace. */
-  readonly obstacles: readonly RootlessObstacle[];
-  /** Returns the command that installs packages. */
-  readonly install: (packages: string) => string;
-}
+import { canOwnFiles, rootlessObstacles } from "@sagong/node/runtime";
+import type { MachineFacts } from "../rules/machine-facts.js";
 
 export function readMachineFacts(): MachineFacts {
   const isLinux = process.platform === "linux";

@@ -13,9 +13,9 @@ import {
   takenPorts,
 } from "@sagong/orchestrator/parts";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
+import type { MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
 import type { Target } from "../target.js";
-import { type MachineFacts } from "./machine.js";
 
 /** Clusters whose offsets are different multiples of this never share a port. */
 const OFFSET_STEP = 1_000;

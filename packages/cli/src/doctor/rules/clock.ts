@@ -1,9 +1,9 @@
 /** Judges the machine's clock by the cluster's certificates and by the time of registries. Pure. */
 import { humanDuration } from "@sagong/api/meta";
 import type { ListedCertificate } from "@sagong/client/pki";
-import type { MachineFacts } from "../facts/machine.js";
 import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
 import { commandFor, type Target } from "../target.js";
+import type { MachineFacts } from "./machine-facts.js";
 
 export interface ClockFacts {
   readonly nowMs: number;

@@ -3,7 +3,6 @@ import { basename } from "node:path";
 import type { PodCheckStep } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
 import type { RootlessObstacle } from "@sagong/node/runtime";
-import type { MachineFacts } from "../facts/machine.js";
 import {
   asRoot,
   capitalized,
@@ -14,6 +13,7 @@ import {
   skipped,
   warning,
 } from "../finding.js";
+import type { MachineFacts } from "./machine-facts.js";
 
 export interface ContainerFacts {
   /** Undefined if neither runc nor a usable crun is installed. */

@@ -1,7 +1,7 @@
 /** Judges the disk of the data folder, by the limits at which the store refuses writes. Pure. */
 import { type DiskReserve, neededBytesOf, shellWord } from "@sagong/base";
-import type { MachineFacts } from "../facts/machine.js";
 import { asRoot, type Finding, ok, problem, warning } from "../finding.js";
+import type { MachineFacts } from "./machine-facts.js";
 
 export interface DiskFacts extends DiskReserve {
   /** The data folder, or the nearest path above it that exists. */

@@ -1,10 +1,10 @@
 /** Judges pod networks, the firewall and ports. Pure. */
 import type { FirewallBlock } from "@sagong/node";
 import type { RootlessObstacle } from "@sagong/node/runtime";
-import type { MachineFacts } from "../facts/machine.js";
 import { asRoot, capitalized, type Finding, ok, problem, warning, skipped } from "../finding.js";
 import { commandFor, type Target } from "../target.js";
 import { namespaceObstacle } from "./containers.js";
+import type { MachineFacts } from "./machine-facts.js";
 
 export interface PodNetworkFacts {
   readonly obstacles: readonly RootlessObstacle[];

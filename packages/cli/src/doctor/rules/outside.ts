@@ -1,8 +1,8 @@
 /** Judges name servers and registries. Pure. */
 import { shellWord } from "@sagong/base";
-import type { MachineFacts } from "../facts/machine.js";
 import { asRoot, type Finding, ok, problem, skipped, warning } from "../finding.js";
 import { SET_CLOCK } from "./clock.js";
+import type { MachineFacts } from "./machine-facts.js";
 
 export interface DnsFacts {
   /** The name for which the servers were asked. */

@@ -1,13 +1,13 @@
 /** Machines that test/machines/doctor.test.ts cannot make for real. */
 import { rootlessObstacles } from "@sagong/node/runtime";
 import { describe, expect, it } from "vitest";
-import type { MachineFacts } from "../facts/machine.js";
 import type { Finding } from "../finding.js";
 import type { Target } from "../target.js";
 import { judgeClock } from "./clock.js";
 import { judgeCluster, judgeFolder, judgePodCheck } from "./cluster.js";
 import { type ContainerFacts, judgeContainers } from "./containers.js";
 import { judgeDisk } from "./disk.js";
+import type { MachineFacts } from "./machine-facts.js";
 import { judgeFirewall, judgePodNetwork } from "./network.js";
 import { judgeDns, judgeRegistry } from "./outside.js";
 

@@ -1,5 +1,5 @@
 import type { Command as Program } from "commander";
-import { similarCommand } from "../../commands/similar-command.js";
+import { similarCommand } from "../../similar-command.js";
 import { KV_EXIT, KvError } from "../kv-error.js";
 
 /** Makes `group` print its help without a command, and refuse unknown commands. */

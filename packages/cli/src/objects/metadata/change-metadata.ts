@@ -4,15 +4,15 @@ import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
 import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { parseResultFormat } from "../output/output-format.js";
-import { printObjects } from "../output/print-objects.js";
 import {
   checkChoice,
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
+  type ChosenObject,
   forEachObject,
-} from "../session/choose-objects.js";
+} from "../choose-objects.js";
+import { parseResultFormat } from "../output/output-format.js";
+import { printObjects } from "../output/print-objects.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
 import { addSwitch, collect } from "../session/kubectl-flags.js";

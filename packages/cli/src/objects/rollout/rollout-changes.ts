@@ -2,7 +2,7 @@
 import { isTree } from "@sagong/api/codec";
 import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
+import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
 import { runObjectCommand, type Session } from "../session/session.js";
 import {

@@ -4,10 +4,10 @@ import { keyIn, type ServerResource } from "@sagong/client/objects";
 import type { Command as Program } from "commander";
 import {
   type ChoiceFlags,
-  type ChosenObject,
   chooseObjects,
+  type ChosenObject,
   forEachObject,
-} from "../session/choose-objects.js";
+} from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
 import { addSwitch, collect } from "../session/kubectl-flags.js";
 import type { Session } from "../session/session.js";

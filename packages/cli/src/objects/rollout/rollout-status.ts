@@ -14,7 +14,7 @@ import {
   statefulSetStatus,
 } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
+import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
 import { addSwitch, goDurationMs, revisionNumber } from "../session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "../session/session.js";

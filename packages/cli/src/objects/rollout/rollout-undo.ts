@@ -3,7 +3,7 @@ import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { keyIn, shownName } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { checkChoice, type ChoiceFlags } from "../session/choose-objects.js";
+import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
 import { revisionNumber } from "../session/kubectl-flags.js";

@@ -7,7 +7,7 @@ import { ApiError } from "@sagong/api";
 import { hasCode } from "@sagong/base";
 import { ObjectError, UnknownTypeError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
-import { similarCommand } from "../../commands/similar-command.js";
+import { similarCommand } from "../../similar-command.js";
 
 /** An error of a command. The message is one sentence without a prefix. */
 export class CommandError extends ObjectError {

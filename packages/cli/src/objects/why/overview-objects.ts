@@ -4,7 +4,7 @@
  */
 import { isApiError, type KubeObject } from "@sagong/api";
 import type { Answer } from "@sagong/insight/why";
-import type { ChosenObject } from "../session/choose-objects.js";
+import type { ChosenObject } from "../choose-objects.js";
 import type { Session } from "../session/session.js";
 
 const TYPES = [

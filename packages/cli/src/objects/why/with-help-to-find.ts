@@ -1,7 +1,7 @@
 /** Helps to find an object that does not exist: the name may be misspelt, or the namespace another one. */
 import { ApiError, isApiError } from "@sagong/api";
-import { similarCommand } from "../../commands/similar-command.js";
-import type { ChosenObject } from "../session/choose-objects.js";
+import { similarCommand } from "../../similar-command.js";
+import type { ChosenObject } from "../choose-objects.js";
 import type { Session } from "../session/session.js";
 
 /** Returns the error, with a hint if it says that the object does not exist. */

@@ -9,13 +9,13 @@ import { past } from "../past.js";
 import { PortSection } from "../ports/port-section.js";
 import { tableLink } from "../route.js";
 import { openPart } from "../stream.js";
-import { TerminalSection } from "../terminal/terminal-section.js";
 import { ActionButtons } from "./action-buttons.js";
 import { ChangeSection, DeletionNote } from "./change-section.js";
 import { EventList } from "./event-list.js";
 import { Explanation } from "./explanation.js";
-import { OwnerTree } from "./owner-tree.js";
 import { NodeSection } from "./node-section.js";
+import { OwnerTree } from "./owner-tree.js";
+import { TerminalSection } from "./terminal-section.js";
 import { YamlSection } from "./yaml-section.js";
 
 interface ObjectPageProps {

@@ -2,8 +2,7 @@
 import type { KubeObject } from "@sagong/api";
 import { isTree } from "@sagong/api/codec";
 import { loadSchema } from "@sagong/api/load-schema";
-import { storedKindOf } from "@sagong/apiserver";
-import { ObjectCodec, STORE_ROOT } from "@sagong/apiserver/storage";
+import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
 import { decodeUtf8, encodeUtf8, startsWithBytes } from "@sagong/base";
 
 /** First bytes of Sagong's own format, of Kubernetes' protobuf, and of encrypted objects. */

@@ -11,7 +11,6 @@ import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { causeLines } from "@sagong/base";
 import { withNamespace, type Answer, nameOf, trouble, withoutHelp } from "../answer.js";
 import type { Facts, LogRun } from "../facts.js";
-import { templateHelp } from "../workloads/pod-template.js";
 import {
   eventsAbout,
   livenessFailure,
@@ -21,6 +20,7 @@ import {
 } from "./container-events.js";
 import { hostProcessHelp, refusedFallback } from "./host-process-help.js";
 import { imageHelp, isUnanswered } from "./image-help.js";
+import { templateHelp } from "./pod-template.js";
 import { canEndContainer, portHelp } from "./port-help.js";
 import { answerText, probeHelp, probeText } from "./probe-text.js";
 import { crashTimes, recentChange } from "./recent-change.js";

@@ -15,12 +15,12 @@ import type { Facts } from "../facts.js";
 import { agoText } from "../moment-text.js";
 import { missingFolderHelp } from "../placement/explain-lost-volumes.js";
 import { explainPlacement } from "../placement/explain-placement.js";
-import { podTemplate } from "../workloads/pod-template.js";
 import { explainContainer, type PlacedContainer } from "./explain-container.js";
 import { hostProcessHelp } from "./host-process-help.js";
 import { withMissingImages } from "./missing-image.js";
 import { explainMissingPath } from "./missing-path.js";
 import { missingReferences } from "./missing-references.js";
+import { podTemplate } from "./pod-template.js";
 
 export function explainPod(facts: Facts, pod: Pod): Answer {
   if (pod.metadata.deletionTimestamp !== undefined) return explainLeaving(facts, pod);

@@ -5,7 +5,7 @@
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.js";
-import { podTemplate } from "../workloads/pod-template.js";
+import { podTemplate } from "./pod-template.js";
 
 export interface PortHolder {
   /** Undefined if the program belongs to no pod. */

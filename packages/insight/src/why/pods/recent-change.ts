@@ -19,9 +19,9 @@ import { type FileUpdate, parseUpdatedFiles, UPDATED_FILES } from "@sagong/api/t
 import { type Answer, listed, nameOf, trouble, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
-import { podTemplate } from "../workloads/pod-template.js";
 import { timeOf } from "./container-events.js";
 import { referencesOf } from "./missing-references.js";
+import { podTemplate } from "./pod-template.js";
 
 /**
  * Maximum age of a change. After an older change the container has worked for a while, so it is

@@ -6,9 +6,9 @@ import { withNamespace, type Answer, counted, nameOf, trouble, well } from "../a
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { withMissingImages } from "../pods/missing-image.js";
+import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
 import { creationFailure, isReady, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
-import { ordinalOf } from "./pod-template.js";
 
 export function explainDeployment(facts: Facts, deployment: Deployment): Answer {
   const about = nameOf("deployment", deployment);

@@ -8,12 +8,12 @@ import { join } from "node:path";
 import { errorText } from "@sagong/base";
 import { syncFolder } from "@sagong/base/real";
 import { RpcError } from "@sagong/rpc";
+import { saveSnapshot } from "../../disk/save-snapshot.js";
 import { AuthService, AuthStatusRequest } from "../../gen/rpc.js";
-import { saveSnapshot } from "../save-snapshot.js";
 import { SnapshotContents } from "../snapshot-contents.js";
 import { SnapshotFile } from "../snapshot-file.js";
-import type { BackupOptions } from "./continuous-backup.js";
 import { type BackupFiles, snapshotName } from "./backup-folder.js";
+import type { BackupOptions } from "./continuous-backup.js";
 import { isWholeBehindSnapshot } from "./open-backup.js";
 
 const NEW_NAME = "snapshot.new";

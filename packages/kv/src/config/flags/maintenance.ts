@@ -1,10 +1,8 @@
 /** Flags that limit the size of the store and check its data. */
-import type { HashCheckPolicy } from "../../integrity/hash-checks.js";
-import type { AutoCompaction } from "../../upkeep/auto-compaction-plan.js";
-import { parseAutoCompaction } from "../../upkeep/parse-auto-compaction.js";
 import type { FeatureGateFlags, FeatureGates } from "../feature-gates.js";
 import { ConfigError, type FlagGroup } from "../flag-group.js";
 import { DURATION, INTEGER, SWITCH, TEXT } from "../flag-kinds.js";
+import { type AutoCompaction, parseAutoCompaction } from "../parse-auto-compaction.js";
 import { STORE_DEFAULTS } from "../store-defaults.js";
 
 export interface MaintenanceFlags {
@@ -92,4 +90,13 @@ function corruptCheck(flags: MaintenanceFlags, gates: FeatureGates): HashCheckPo
   const compactionMs = gates.CompactHashCheck ? withinMs : 0;
   if (!isInitial && intervalMs === 0 && compactionMs === 0) return undefined;
   return { isInitial, intervalMs, compactionMs };
+}
+
+export interface HashCheckPolicy {
+  /** Whether to compare before this member serves its first client. */
+  readonly isInitial: boolean;
+  /** 0 disables the check. */
+  readonly intervalMs: number;
+  /** Maximum time between a compaction and the check. 0 disables it. */
+  readonly compactionMs: number;
 }

@@ -1,9 +1,9 @@
 /** Flags for TLS with clients and peers, and for access over plain HTTP. */
 import { errorText } from "@sagong/base";
 import type { TlsProtocol } from "@sagong/rpc";
-import { tlsProtocol } from "../../tls/go-tls-names.js";
 import { ConfigError, type FlagGroup } from "../flag-group.js";
 import { INTEGER, NAMES, OPTIONAL_TEXT, SWITCH, TEXT } from "../flag-kinds.js";
+import { tlsProtocol } from "../go-tls-names.js";
 import { isHttps } from "../store-url.js";
 import { MEMBER, type MemberConfig, type MemberFlags } from "./member.js";
 import { type TlsFiles, tlsFilesOf, type TlsFlags } from "./tls-files.js";

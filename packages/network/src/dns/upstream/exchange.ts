@@ -1,10 +1,10 @@
 /** Sends one query to one server, over UDP or TCP. Rejects if there is no response in time. */
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
+import { type SocketAddress, socketAddressText } from "@sagong/api/meta";
 import type { Clock } from "@sagong/base";
 import { framed, MessageFrames } from "../message-frames.js";
 import type { Protocol } from "../query.js";
-import { type SocketAddress, socketAddressText } from "../socket-address.js";
 
 /**
  * Timeout of a query. The resolvers of our clients give up after 5 s, and there may be another

@@ -1,10 +1,10 @@
 /** Forwards queries to the servers that the machine uses, or to configured ones. */
 import { randomInt } from "node:crypto";
 import { Resolver } from "node:dns";
+import { parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
 import { type Clock, errorText } from "@sagong/base";
 import { decode, TRUNCATED_RESPONSE } from "dns-packet";
 import { type Protocol, RCODE } from "../query.js";
-import { parseSocketAddress, type SocketAddress } from "../socket-address.js";
 import { AnswerCache } from "./answer-cache.js";
 import { exchange } from "./exchange.js";
 

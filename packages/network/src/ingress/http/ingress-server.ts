@@ -8,11 +8,11 @@ import { createServer as createHttp2Server, type ServerHttp2Session } from "node
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import { ConnectionListener, type ServerTls } from "@sagong/rpc";
-import type { Entry } from "../routes/route.js";
 import { ConnectionTimeouts } from "../http1/connection-timeouts.js";
-import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.js";
 import { MessageError } from "../http1/message/message-error.js";
-import { ActiveConnections } from "../workers/active-connections.js";
+import type { Entry } from "../routes/route.js";
+import { ActiveConnections } from "./active-connections.js";
+import { ClientConnection, HEADER_BYTES, IDLE_MS } from "./client-connection.js";
 import type { Exchange } from "./exchange.js";
 import { Http2Exchange } from "./http2-exchange.js";
 import { answerText } from "./write-response.js";

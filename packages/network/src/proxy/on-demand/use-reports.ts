@@ -8,7 +8,7 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import { SERVICE_IN_USE, USE_REPORT_MS } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer } from "@sagong/base";
 import { type ControllerContext, referenceTo } from "@sagong/client/controller";
-import type { OnDemandTraffic } from "./on-demand-traffic.js";
+import type { OnDemandTraffic } from "../on-demand-traffic.js";
 
 export interface UseReportsParts {
   readonly nodeName: string;

@@ -1,7 +1,7 @@
 /** A listening address of a service port, and its dependencies. */
 import type { Socket } from "node:net";
 import type { Clock } from "@sagong/base";
-import type { Visit } from "../on-demand/on-demand-traffic.js";
+import type { Visit } from "../on-demand-traffic.js";
 import type { Endpoint } from "../service-rule.js";
 import type { Connections } from "./connections.js";
 

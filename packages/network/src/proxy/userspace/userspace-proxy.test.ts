@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import { seededRandom, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { OnDemandTraffic } from "../on-demand/on-demand-traffic.js";
+import { OnDemandTraffic } from "../on-demand-traffic.js";
 import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import { UserspaceProxy } from "./userspace-proxy.js";
 

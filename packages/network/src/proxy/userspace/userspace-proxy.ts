@@ -9,16 +9,16 @@
  *   U3  An address that cannot be opened is tried again until it works or no rule needs it any more.
  */
 import { type Clock, type Logger, type Random, type Timer, Mutex } from "@sagong/base";
+import type { OnDemandTraffic } from "../on-demand-traffic.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
-import type { OnDemandTraffic } from "../on-demand/on-demand-traffic.js";
 import { Connections } from "./connections.js";
 import { EndpointChoice } from "./endpoint-choice.js";
 import type { Chosen, Front } from "./front.js";
 import { listenFault } from "./listen-fault.js";
 import { endpointsFor, type ListenPlace, placeKey, placesOf } from "./listen-places.js";
-import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
 import { LocalAddresses } from "./local-addresses.js";
+import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
 import { type PodClaim, SocketLook } from "./pod-port-conflicts.js";
 import { openTcpFront } from "./tcp-front.js";
 import { openUdpFront } from "./udp-front.js";

@@ -24,8 +24,8 @@ import {
   StatusCode,
 } from "@sagong/rpc";
 import { DeviceError } from "../pod/volumes/volume-context.js";
+import { pluginChannel } from "../runtime/plugin-channel.js";
 import type { Allocation, DeviceRecords } from "./device-records.js";
-import { pluginChannel } from "./plugin-channel.js";
 
 export interface DevicePluginsDependencies {
   readonly logger: Logger;

@@ -14,9 +14,9 @@ import { type Clock, errorText, KeyMutex, type Logger, TaskGroup, type Timer } f
 import type { ObjectClient } from "@sagong/client";
 import { type Channel, RpcError } from "@sagong/rpc";
 import { DeviceError } from "../pod/volumes/volume-context.js";
+import { pluginChannel } from "../runtime/plugin-channel.js";
 import type { UsedClaim } from "./claims-of-pod.js";
 import type { DeviceRecords, PreparedClaim, PreparedDevice } from "./device-records.js";
-import { pluginChannel } from "./plugin-channel.js";
 
 export interface DraDriversDependencies {
   readonly client: ObjectClient;

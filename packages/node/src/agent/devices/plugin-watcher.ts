@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { type PluginInfo, RegistrationService } from "@sagong/api/gen/grpc/plugin-registration";
 import { type Clock, errorText, hasCode, type Logger, type Timer } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
-import { pluginChannel } from "./plugin-channel.js";
+import { pluginChannel } from "../runtime/plugin-channel.js";
 
 export interface PluginWatcherDependencies {
   readonly clock: Clock;

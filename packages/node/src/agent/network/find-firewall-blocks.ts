@@ -3,9 +3,10 @@
  * administrator, so they are only named, with the command that opens them.
  */
 import { shellWord } from "@sagong/base";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
 import { type Entrance, listIptables, runIn } from "./machine-firewall.js";
 import { parseIptables, parseNftTable } from "./parse-firewall.js";
-import { BRIDGE_PREFIX, BRIDGES, EXPECTED } from "./plan-firewall.js";
+import { BRIDGES, EXPECTED } from "./plan-firewall.js";
 import { type FirewallChain, type PodPacket, tracePacket } from "./trace-packet.js";
 
 export interface FirewallBlock {

@@ -1,3 +1,5 @@
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
+
 /**
  * Plans the rules that let pods through a firewall whose policy is DROP, such as Docker's or ufw's.
  * They must be in the firewall's own chains: a packet that one chain drops cannot be accepted by
@@ -22,8 +24,6 @@ interface Rule {
   readonly isForCluster?: boolean;
 }
 
-/** Names of the pods' bridges begin with this text. */
-export const BRIDGE_PREFIX = "sg-";
 export const BRIDGES: string = `${BRIDGE_PREFIX}+`;
 /** Replies, and connections to a service or host port. */
 export const EXPECTED = "-m conntrack --ctstate RELATED,ESTABLISHED,DNAT";

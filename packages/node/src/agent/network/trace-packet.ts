@@ -4,7 +4,7 @@
  * a rule is only blamed if it drops the packet for certain. Pure.
  */
 import { BlockList, isIP } from "node:net";
-import { BRIDGE_PREFIX } from "./plan-firewall.js";
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
 
 export interface PodPacket {
   /** `forward`: from a pod to another one. `input`: from a pod to DNS or the API server on its machine. */

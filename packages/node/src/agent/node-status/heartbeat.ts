@@ -11,8 +11,6 @@ import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
 import { microTimeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
-import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 import {
   advertisedChanges,
   conditionEvents,
@@ -21,7 +19,9 @@ import {
   nodeStatus,
   pluggedChanges,
   type PluggedResources,
-} from "./node-object.js";
+} from "../node-object.js";
+import { reportedFailure, withPodCheck } from "../pod-check/pod-check-condition.js";
+import { NO_PRESSURE, type NodePressure } from "../pressure/node-pressure.js";
 
 export interface HeartbeatDependencies {
   readonly client: ObjectClient;

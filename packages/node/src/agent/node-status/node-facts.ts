@@ -3,8 +3,8 @@ import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { availableParallelism, hostname, platform, release, totalmem } from "node:os";
 import { processorName } from "@sagong/base/real";
 import type { NodeAgentOptions } from "../agent-options.js";
+import type { NodeFacts } from "../node-object.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
-import type { NodeFacts } from "./node-object.js";
 
 /** Maximum number of pods, as in the kubelet. */
 const MAX_PODS = 110;

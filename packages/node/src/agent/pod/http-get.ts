@@ -9,7 +9,7 @@ import { request as httpsRequest } from "node:https";
 import { isIPv6 } from "node:net";
 import type { Container, HTTPGetAction } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
-import { dialError } from "./dial-error.js";
+import { dialError } from "../runtime/dial-error.js";
 import { portNumber } from "./port-number.js";
 
 export interface HttpGetOptions {

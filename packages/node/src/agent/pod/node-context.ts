@@ -8,10 +8,9 @@ import type {
   Service,
   ServiceAccountTokenProjection,
 } from "@sagong/api/gen/core-v1";
-import type { PublishRequest } from "../storage/csi/csi-volumes.js";
-import type { UnpackRequest } from "../storage/image-volumes.js";
 import type { RegistryCredentials } from "../runtime/image-service.js";
 import type { ClusterNames } from "./names/pod-dns.js";
+import type { PublishRequest, UnpackRequest } from "./volumes/volume-context.js";
 
 export interface NodeContext {
   /** The node's InternalIP. */

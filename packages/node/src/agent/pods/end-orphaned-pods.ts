@@ -7,18 +7,18 @@ import { join, resolve } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
 import { ownGraceMs } from "../pod/grace-period.js";
-import { ProbeMetrics } from "../pod/probes/probe-metrics.js";
-import { restorePod } from "../pod/pod-record.js";
 import { ImageAccess } from "../pod/images/image-access.js";
 import { ImagePuller } from "../pod/images/image-puller.js";
+import { restorePod } from "../pod/pod-record.js";
 import { PodWorker } from "../pod/pod-worker.js";
-import { UserRanges } from "../pod/user-ranges.js";
 import { PortWatch } from "../pod/ports/port-watch.js";
+import { ProbeMetrics } from "../pod/probes/probe-metrics.js";
+import { UserRanges } from "../pod/user-ranges.js";
 import { VolumeError } from "../pod/volumes/volume-context.js";
-import type { ContainerRuntime, ContainerState, PodSandbox } from "../runtime/runtime.js";
 import type { PodNetworkOptions } from "../runtime/network/open-network.js";
-import { unmountVolumes } from "../shutdown/unmount-volumes.js";
 import { openNodeRuntime } from "../runtime/open-runtime.js";
+import type { ContainerRuntime, ContainerState, PodSandbox } from "../runtime/runtime.js";
+import { unmountVolumes } from "./unmount-volumes.js";
 
 export interface LeftPodsOptions {
   /** Data folder of a node agent that is not running. */

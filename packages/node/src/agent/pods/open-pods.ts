@@ -3,12 +3,7 @@ import { hostname } from "node:os";
 import { NODES } from "@sagong/api";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
 import { closedFolder } from "../folder-access.js";
-import {
-  type NodeFacts,
-  nodeObject,
-  nodeResources,
-  nodeStatus,
-} from "../node-status/node-object.js";
+import { type NodeFacts, nodeObject, nodeResources, nodeStatus } from "../node-object.js";
 import type { AgentParts } from "../open-parts.js";
 import type { NodeContext } from "../pod/node-context.js";
 import { NO_PRESSURE } from "../pressure/node-pressure.js";

@@ -5,7 +5,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { canonicalQuantity, unitsOf } from "@sagong/api/meta";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
-import type { Signal, Signals } from "./node-pressure.js";
+import type { Signal, Signals } from "../stats/signals.js";
 import { leastOf, type Threshold } from "./thresholds.js";
 
 export interface PodUse {

@@ -6,10 +6,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { unitsOf } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
-import type { PodDisk } from "../stats/pod-disks.js";
-
-/** The kubelet's names of these limits, for its metric. */
-export type LocalLimit = "emptydirfs.limit" | "ephemeralpodfs.limit" | "ephemeralcontainerfs.limit";
+import type { LocalLimit, PodDisk } from "../stats/pod-disks.js";
 
 export interface Excess {
   readonly limit: LocalLimit;

@@ -11,7 +11,8 @@ import type { KubeletConfiguration } from "@sagong/client/agent";
 import type { Refusal } from "../pod/admit-pod.js";
 import type { PodEnd } from "../pod/pod-observation.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
-import { podDisks, type PodPlace } from "../stats/pod-disks.js";
+import { type LocalLimit, podDisks, type PodPlace } from "../stats/pod-disks.js";
+import type { Signal, Signals } from "../stats/signals.js";
 import {
   chooseVictim,
   evictionMessage,
@@ -19,8 +20,8 @@ import {
   type PodUse,
   RESOURCE_OF,
 } from "./choose-victim.js";
-import { excessOf, isLimited, type LocalLimit } from "./ephemeral-storage-limits.js";
-import { NO_PRESSURE, type NodePressure, type Signal, type Signals } from "./node-pressure.js";
+import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
+import { NO_PRESSURE, type NodePressure } from "./node-pressure.js";
 import { AT_START, judgePressure } from "./pressure-state.js";
 import { defaultThresholds, type Portion, type Threshold, thresholdTexts } from "./thresholds.js";
 

@@ -1,5 +1,6 @@
 /** Reads this machine's free resources. */
 import { readFileSync, statfsSync } from "node:fs";
+import type { Signals } from "../stats/signals.js";
 
 /** Values of the Node's pressure conditions. */
 export interface NodePressure {
@@ -9,20 +10,6 @@ export interface NodePressure {
 }
 
 export const NO_PRESSURE: NodePressure = { memory: false, disk: false, pid: false };
-
-/** The kubelet's signal names (eviction/api/types.go). */
-export type Signal =
-  | "memory.available"
-  | "nodefs.available"
-  | "nodefs.inodesFree"
-  | "pid.available";
-
-export interface Amount {
-  readonly available: number;
-  readonly capacity: number;
-}
-
-export type Signals = Readonly<Partial<Record<Signal, Amount>>>;
 
 /** Reads all signals. `dataDir` selects the disk. Memory and process counts are only available on Linux. */
 export function readSignals(dataDir: string): Signals {

@@ -3,7 +3,8 @@
  * condition stays for some time after it was last observed, so that pods do not come and go with
  * it. Pure.
  */
-import type { NodePressure, Signal, Signals } from "./node-pressure.js";
+import type { Signal, Signals } from "../stats/signals.js";
+import type { NodePressure } from "./node-pressure.js";
 import { leastOf, type Portion, type Threshold } from "./thresholds.js";
 
 export interface PressureState {

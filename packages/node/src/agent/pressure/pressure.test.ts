@@ -1,7 +1,7 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
+import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUse } from "./choose-victim.js";
-import type { Signals } from "./node-pressure.js";
 import { AT_START, judgePressure, type PressureFinding } from "./pressure-state.js";
 import {
   defaultThresholds,

@@ -1,7 +1,7 @@
 /** Parses eviction thresholds in the format of the kubelet's --eviction-hard and related flags. Pure. */
 import { bytesText, unitsOf } from "@sagong/api/meta";
 import { parseDurationMs } from "@sagong/base";
-import type { Amount, Signal, Signals } from "./node-pressure.js";
+import type { Amount, Signal, Signals } from "../stats/signals.js";
 
 /** An absolute amount, or a share of the capacity. */
 export interface Portion {

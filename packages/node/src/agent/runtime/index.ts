@@ -1,5 +1,7 @@
 /** Container runtimes, and what they need from a machine. */
 export { groupsObstacle, hasUnifiedGroups, listCgroupMounts } from "./cgroups/find-cgroups.js";
+export { readHostUser } from "./host-user.js";
+export { removeMountedFolder, unmountBelow } from "./mounts.js";
 export { readNetworkList } from "./network/cni-config.js";
 export { CNI_BIN_DIRS } from "./network/cni-network.js";
 export { requirePodNetworks } from "./network/requirements.js";
@@ -21,7 +23,6 @@ export {
   userNamespaceEntrance,
   userNamespaceObstacle,
 } from "./rootless/entrance.js";
-export { readHostUser } from "./rootless/host-user.js";
 export {
   examineTun,
   obstaclesText,

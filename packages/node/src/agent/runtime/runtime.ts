@@ -5,8 +5,8 @@
  * and has no `images`.
  */
 import type { Duplex, Readable, Writable } from "node:stream";
-import type { InterfaceCounters } from "../stats/network-stats.js";
 import type { ImageService } from "./image-service.js";
+import type { InterfaceCounters } from "./network-stats.js";
 
 /** Features and images for pods whose RuntimeClass names the handler. */
 export interface RuntimeHandler {

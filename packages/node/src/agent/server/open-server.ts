@@ -1,13 +1,13 @@
 /** Starts the agent's server, and connects it with the parts that answer its requests. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeAgentDependencies, NodeAgentOptions } from "../agent-options.js";
-import { findContainerLog } from "../logs/container-logs.js";
 import type { AgentParts } from "../open-parts.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
 import { findPodListeners } from "../stats/pod-listeners.js";
 import { DriverRelay } from "../storage/csi/driver-relay.js";
 import { AgentAccess } from "./agent-access.js";
 import { AgentServer } from "./agent-server.js";
+import { findContainerLog } from "./container-logs.js";
 import { StreamServer } from "./streams/stream-server.js";
 
 export interface ServerParts extends NodeAgentDependencies {

@@ -7,10 +7,10 @@ import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { type Clock, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import type { PodStats, StatsSummary } from "@sagong/client/agent";
-import type { LocalLimit } from "../pressure/ephemeral-storage-limits.js";
-import type { Signal } from "../pressure/node-pressure.js";
 import type { ContainerState, PodSandbox } from "../runtime/runtime.js";
 import type { ClaimUsage } from "./claim-usage.js";
+import type { LocalLimit } from "./pod-disks.js";
+import type { Signal } from "./signals.js";
 
 const POD_START = {
   name: "kubelet_pod_start_duration_seconds",

@@ -4,8 +4,8 @@
  * does not measure are omitted. Pure.
  */
 import { type Labels, MetricsRegistry } from "@sagong/base";
+import type { InterfaceCounters } from "../runtime/network-stats.js";
 import type { ContainerState } from "../runtime/runtime.js";
-import type { InterfaceCounters } from "./network-stats.js";
 import { interfacesOf, type StatsInput } from "./stats-summary.js";
 import type { Usage } from "./usage-sampler.js";
 

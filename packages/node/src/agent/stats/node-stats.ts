@@ -2,14 +2,14 @@
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Clock, Logger } from "@sagong/base";
 import type { StatsSummary } from "@sagong/client/agent";
-import type { Signals } from "../pressure/node-pressure.js";
+import { networkStats } from "../runtime/network-stats.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type CadvisorInput, cadvisorMetrics } from "./cadvisor-metrics.js";
 import type { DriverUsage } from "./claim-usage.js";
 import { DiskStats } from "./disk-stats.js";
 import { MACHINE, machineCapacity, machineUsage } from "./machine-usage.js";
-import { networkStats } from "./network-stats.js";
 import type { PodPlace } from "./pod-disks.js";
+import type { Signals } from "./signals.js";
 import { statsSummary } from "./stats-summary.js";
 import { UsageSampler } from "./usage-sampler.js";
 

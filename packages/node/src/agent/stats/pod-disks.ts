@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
+import { type FolderUsage, folderUsage } from "../runtime/folder-usage.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type ClaimUsage, claimUsage, type DriverUsage } from "./claim-usage.js";
-import { type FolderUsage, folderUsage } from "./folder-usage.js";
 
 export interface PodDisk {
   /** Volumes that belong to the pod, keyed by name. */
@@ -59,3 +59,6 @@ export async function podDisks(
   }
   return found;
 }
+
+/** The kubelet's names of these limits, for its metric. */
+export type LocalLimit = "emptydirfs.limit" | "ephemeralpodfs.limit" | "ephemeralcontainerfs.limit";

@@ -12,11 +12,11 @@ import type {
   PodStats,
   StatsSummary,
 } from "@sagong/client/agent";
-import type { Amount, Signals } from "../pressure/node-pressure.js";
+import type { FolderUsage } from "../runtime/folder-usage.js";
+import type { InterfaceCounters } from "../runtime/network-stats.js";
 import type { ContainerState } from "../runtime/runtime.js";
-import type { FolderUsage } from "./folder-usage.js";
-import type { InterfaceCounters } from "./network-stats.js";
 import type { PodDisk } from "./pod-disks.js";
+import type { Amount, Signals } from "./signals.js";
 import type { Usage } from "./usage-sampler.js";
 
 export interface StatsInput {

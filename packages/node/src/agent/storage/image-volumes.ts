@@ -4,7 +4,6 @@
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { ImageVolumeSource } from "@sagong/api/gen/core-v1";
 import { defaultPullPolicy } from "@sagong/api/types";
 import type { Clock, Random } from "@sagong/base";
 import { parseImageReference, referenceText } from "../../images/format/image-reference.js";
@@ -15,12 +14,11 @@ import { ImageStore } from "../../images/store/image-store.js";
 import type { NamedImage } from "../../images/store/name-index.js";
 import { unpackImage } from "../../images/unpack/unpack-image.js";
 import type { ImageAccess } from "../pod/images/image-access.js";
-import type { SecretCredentials } from "../pod/images/image-pull-secrets.js";
-import { VolumeError } from "../pod/volumes/volume-context.js";
+import { type UnpackRequest, VolumeError } from "../pod/volumes/volume-context.js";
+import { folderUsage } from "../runtime/folder-usage.js";
 import type { CollectedImages, ImageUsage, RuntimeImage } from "../runtime/image-service.js";
 import { pullWithCredentials } from "../runtime/oci/images/try-credentials.js";
 import { RuntimeError } from "../runtime/runtime.js";
-import { folderUsage } from "../stats/folder-usage.js";
 
 export interface ImageVolumesDependencies {
   readonly clock: Clock;
@@ -28,14 +26,6 @@ export interface ImageVolumesDependencies {
   readonly signal: AbortSignal;
   readonly imageAccess: ImageAccess;
   readonly registries?: RegistrySettings | undefined;
-}
-
-export interface UnpackRequest {
-  readonly source: ImageVolumeSource;
-  /** Must not exist yet. */
-  readonly folder: string;
-  /** Reads the credentials that match the image. Rejects with `RuntimeError`. */
-  readonly credentials: () => Promise<readonly SecretCredentials[]>;
 }
 
 export class ImageVolumes implements CollectedImages {

@@ -19,11 +19,15 @@ import { type EventRecorder, referenceTo, writeStatus } from "@sagong/client/con
 import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
 import type { ImageAccess } from "../pod/images/image-access.js";
 import type { PodDevices } from "../pod/node-context.js";
-import { VolumeError } from "../pod/volumes/volume-context.js";
+import {
+  type PublishRequest,
+  type UnpackRequest,
+  VolumeError,
+} from "../pod/volumes/volume-context.js";
 import type { ClaimUsage } from "../stats/claim-usage.js";
 import { CsiDrivers } from "./csi/csi-drivers.js";
-import { CsiVolumes, type PublishRequest } from "./csi/csi-volumes.js";
-import { ImageVolumes, type UnpackRequest } from "./image-volumes.js";
+import { CsiVolumes } from "./csi/csi-volumes.js";
+import { ImageVolumes } from "./image-volumes.js";
 import { LocalProvisioner } from "./local-provisioner.js";
 
 export interface NodeStorageDependencies {

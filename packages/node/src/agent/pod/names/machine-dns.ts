@@ -1,7 +1,7 @@
 /** The machine's DNS settings, as pods can use them. */
 import { existsSync, readFileSync } from "node:fs";
 import type { DnsConfig } from "../../runtime/runtime.js";
-import { parseResolvConf } from "./resolv-conf.js";
+import { parseResolvConf } from "../../runtime/sandboxes/resolv-conf.js";
 
 const RESOLV_CONF = "/etc/resolv.conf";
 /** Addresses of systemd-resolved. In a pod with its own network, nothing listens there. */

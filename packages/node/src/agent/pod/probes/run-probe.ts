@@ -2,8 +2,8 @@
 import { connect } from "node:net";
 import type { Container, ExecAction, HTTPGetAction, Probe } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
+import { dialError } from "../../runtime/dial-error.js";
 import type { ContainerRuntime } from "../../runtime/runtime.js";
-import { dialError } from "../dial-error.js";
 import { expandVariables } from "../expand-variables.js";
 import { httpGet, type HttpGetOptions } from "../http-get.js";
 import { portNumber } from "../port-number.js";

@@ -3,8 +3,8 @@ import { chmodSync, existsSync, mkdirSync, readdirSync } from "node:fs";
 import type { EmptyDirVolumeSource } from "@sagong/api/gen/core-v1";
 import { unitsOf } from "@sagong/api/meta";
 import { podTotals } from "@sagong/api/types";
+import { isMounted, mayMount, mount } from "../../runtime/mounts.js";
 import { applyFsGroup, type GroupPolicy } from "./fs-group.js";
-import { isMounted, mayMount, mount } from "./mounts.js";
 import type { VolumeContext } from "./volume-context.js";
 
 /** Containers may run as any user. */

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { NFSVolumeSource } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { isMounted, mayMount, mount, type MountRequest } from "./mounts.js";
+import { isMounted, mayMount, mount, type MountRequest } from "../../runtime/mounts.js";
 import { VolumeError } from "./volume-context.js";
 
 const HELPER_FOLDERS: readonly string[] = ["/sbin", "/usr/sbin"];

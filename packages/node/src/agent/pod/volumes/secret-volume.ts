@@ -7,7 +7,7 @@ import { release } from "node:os";
 import { dirname, join } from "node:path";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { mayMount, mount, removeMountedFolder } from "./mounts.js";
+import { mayMount, mount, removeMountedFolder } from "../../runtime/mounts.js";
 import { type VolumeContext, VolumeError } from "./volume-context.js";
 
 export function hasSecrets({ secret, projected }: Volume): boolean {

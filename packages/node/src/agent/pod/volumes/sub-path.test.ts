@@ -10,7 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { mayMount, unmountBelow } from "./mounts.js";
+import { mayMount, unmountBelow } from "../../runtime/mounts.js";
 import { bindSubPath } from "./sub-path.js";
 
 let dir: string;

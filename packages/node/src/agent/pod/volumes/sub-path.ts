@@ -15,7 +15,7 @@ import {
 } from "node:fs";
 import { dirname, relative } from "node:path";
 import { runTool } from "@sagong/network/nftables";
-import { unmountBelow } from "./mounts.js";
+import { unmountBelow } from "../../runtime/mounts.js";
 import type { MountSource } from "./prepare-volumes.js";
 import { VolumeError } from "./volume-context.js";
 

@@ -1,6 +1,9 @@
 /** The input for preparing a pod's volumes, and the errors of this. */
-import type { Pod } from "@sagong/api/gen/core-v1";
+import type { ImageVolumeSource, Pod } from "@sagong/api/gen/core-v1";
+import type { CsiVolume } from "@sagong/api/types";
+import type { SecretCredentials } from "../images/image-pull-secrets.js";
 import type { NodeContext, PodSources } from "../node-context.js";
+import type { GroupPolicy } from "./fs-group.js";
 
 export interface VolumeContext {
   readonly pod: Pod;
@@ -61,4 +64,21 @@ export class DeviceError extends VolumeError {
 
 interface DeviceErrorOptions extends ErrorOptions {
   readonly reason?: string;
+}
+
+export interface PublishRequest {
+  readonly pod: Pod;
+  readonly podDir: string;
+  readonly volume: CsiVolume;
+  readonly isReadOnly: boolean;
+  /** Group that will own the files. */
+  readonly group: GroupPolicy | undefined;
+}
+
+export interface UnpackRequest {
+  readonly source: ImageVolumeSource;
+  /** Must not exist yet. */
+  readonly folder: string;
+  /** Reads the credentials that match the image. Rejects with `RuntimeError`. */
+  readonly credentials: () => Promise<readonly SecretCredentials[]>;
 }

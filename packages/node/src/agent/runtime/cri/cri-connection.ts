@@ -3,7 +3,7 @@
  * container's status shows.
  */
 import { type Channel, type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import { pluginChannel } from "../../devices/plugin-channel.js";
+import { pluginChannel } from "../plugin-channel.js";
 import { RuntimeError } from "../runtime.js";
 
 export interface CallOptions {

@@ -15,7 +15,6 @@ import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
-import { BRIDGE_PREFIX } from "../../network/plan-firewall.js";
 import { RuntimeError } from "../runtime.js";
 import {
   canCheck,
@@ -307,3 +306,6 @@ function readAttachment({ folder }: PodPlace): Attachment | undefined {
 function writeWhole(path: string, value: object): void {
   replaceFile(path, JSON.stringify(value), 0o600);
 }
+
+/** Names of the pods' bridges begin with this text. */
+export const BRIDGE_PREFIX = "sg-";

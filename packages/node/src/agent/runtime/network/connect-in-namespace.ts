@@ -8,7 +8,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { hasCode } from "@sagong/base";
-import { dialError } from "../../pod/dial-error.js";
+import { dialError } from "../dial-error.js";
 import { RuntimeError } from "../runtime.js";
 
 export interface PodPort {

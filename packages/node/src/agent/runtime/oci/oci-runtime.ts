@@ -18,7 +18,6 @@ import { dirname, join, resolve } from "node:path";
 import { errorText, Mutex } from "@sagong/base";
 import { readIdMaps } from "@sagong/base/real";
 import type { RegistrySettings } from "../../../images/registry-client/registry-settings.js";
-import { podInterfaces } from "../../stats/pod-interfaces.js";
 import { hasUnifiedGroups, readCgroupFacts } from "../cgroups/find-cgroups.js";
 import {
   addContainerGroup,
@@ -29,6 +28,7 @@ import {
 import { ContainerTable, newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
 import type { PodNetwork } from "../network/pod-network.js";
+import { podInterfaces } from "../pod-interfaces.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -48,12 +48,12 @@ import { makeBundle } from "./make-bundle.js";
 import { Conmon } from "./monitor/conmon.js";
 import type { ContainerMonitor } from "./monitor/container-monitor.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
-import { OciContainer, type OciContainerDependencies } from "./oci-container.js";
 import { mountRootFirst } from "./mount-root.js";
+import { OciContainer, type OciContainerDependencies } from "./oci-container.js";
 import { canHaveOwnUsers, canMountWhollyReadOnly } from "./requirements.js";
+import { fitToOwnNamespace } from "./rootless/own-namespace.js";
 import { Runc } from "./runc.js";
 import { endSharedProcesses, shareProcesses } from "./shared-processes.js";
-import { fitToOwnNamespace } from "../rootless/own-namespace.js";
 
 export interface OciRuntimeOptions {
   readonly rootDir: string;

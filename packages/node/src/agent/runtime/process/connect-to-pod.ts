@@ -7,14 +7,14 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { dialError } from "../../pod/dial-error.js";
-import type { PodSandboxes } from "../sandboxes/pod-sandboxes.js";
+import { dialError } from "../dial-error.js";
 import {
   type ContainerRuntime,
   type PodSandbox,
   type PortHolder,
   RuntimeError,
 } from "../runtime.js";
+import type { PodSandboxes } from "../sandboxes/pod-sandboxes.js";
 
 export interface PodPort {
   readonly sandbox: PodSandbox;

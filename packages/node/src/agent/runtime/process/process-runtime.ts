@@ -17,7 +17,6 @@ import { dirname, join, resolve } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { errorText } from "@sagong/base";
 import { letOthersPass } from "../../folder-access.js";
-import { podInterfaces } from "../../stats/pod-interfaces.js";
 import { readCgroupFacts } from "../cgroups/find-cgroups.js";
 import { addContainerGroup, PodCgroups, readGroup } from "../cgroups/pod-cgroups.js";
 import { startExec } from "../commands/exec-process.js";
@@ -32,6 +31,7 @@ import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
 import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
 import type { PodNetwork } from "../network/pod-network.js";
+import { podInterfaces } from "../pod-interfaces.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,

@@ -4,6 +4,7 @@
  * than the spec says.
  */
 import { existsSync, readFileSync } from "node:fs";
+import { asHostUser } from "../host-user.js";
 import {
   type ContainerSecurity,
   type ContainerUser,
@@ -11,7 +12,6 @@ import {
   RuntimeError,
 } from "../runtime.js";
 import { POD_USER } from "./pod-user.js";
-import { asHostUser } from "../rootless/host-user.js";
 
 export interface ProcessIdentityPlace {
   /** User id of the agent. */

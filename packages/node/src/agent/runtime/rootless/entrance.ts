@@ -11,8 +11,8 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { hasId, parseIdMap } from "@sagong/base/real";
 import { canMakeGroups, hasUnifiedGroups } from "../cgroups/find-cgroups.js";
+import { HOST_USER } from "../host-user.js";
 import { machineObstacle, overlayTrial } from "../oci/requirements.js";
-import { HOST_USER } from "./host-user.js";
 
 const UNSHARE = "/usr/bin/unshare";
 const NSENTER = "/usr/bin/nsenter";

@@ -1,8 +1,8 @@
 /** A pod's own /etc/resolv.conf, stored in its sandbox's folder. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { resolvConfText } from "../../pod/names/resolv-conf.js";
 import type { DnsConfig } from "../runtime.js";
+import { resolvConfText } from "./resolv-conf.js";
 
 const RESOLV_CONF = "resolv.conf";
 

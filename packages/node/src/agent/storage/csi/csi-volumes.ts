@@ -24,9 +24,9 @@ import {
   isAttachable,
   uniqueVolumeName as recordKey,
 } from "@sagong/client/controller";
-import { applyFsGroup, type GroupPolicy } from "../../pod/volumes/fs-group.js";
-import { isMounted } from "../../pod/volumes/mounts.js";
-import { VolumeError } from "../../pod/volumes/volume-context.js";
+import { applyFsGroup } from "../../pod/volumes/fs-group.js";
+import { type PublishRequest, VolumeError } from "../../pod/volumes/volume-context.js";
+import { isMounted } from "../../runtime/mounts.js";
 import type { ClaimUsage } from "../../stats/claim-usage.js";
 import type { CsiDriver } from "./csi-driver.js";
 import type { CsiDrivers } from "./csi-drivers.js";
@@ -38,15 +38,6 @@ export interface CsiVolumesDependencies {
   readonly nodeName: string;
   readonly drivers: CsiDrivers;
   readonly signal: AbortSignal;
-}
-
-export interface PublishRequest {
-  readonly pod: Pod;
-  readonly podDir: string;
-  readonly volume: CsiVolume;
-  readonly isReadOnly: boolean;
-  /** Group that will own the files. */
-  readonly group: GroupPolicy | undefined;
 }
 
 /** Maximum wait for an attachment. After that, an error is reported and the volume is tried again. */

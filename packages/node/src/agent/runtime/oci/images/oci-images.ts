@@ -14,7 +14,7 @@ import { RegistryLookup } from "../../../../images/pull/registry-lookup.js";
 import type { RegistrySettings } from "../../../../images/registry-client/registry-settings.js";
 import { ImageStore, type OpenedImage } from "../../../../images/store/image-store.js";
 import type { NamedImage } from "../../../../images/store/name-index.js";
-import { folderUsage } from "../../../stats/folder-usage.js";
+import { folderUsage } from "../../folder-usage.js";
 import type {
   ImageService,
   ImageUsage,

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { ACCOUNT_FOLDER } from "@sagong/api";
 import { hasCode } from "@sagong/base";
-import { mayMount } from "../../../pod/volumes/mounts.js";
+import { mayMount } from "../../mounts.js";
 
 export interface OwnNames {
   /** Undefined: the machine's name. */

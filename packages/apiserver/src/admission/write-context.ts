@@ -1,0 +1,53 @@
+/** The author and the options of a write, for all layers below the API. */
+import type { User } from "@sagong/api";
+import type { FieldValidation } from "@sagong/api/codec";
+import type { PodCondition } from "@sagong/api/gen/core-v1";
+import type { WriteNotes } from "./warnings-and-audit-annotations.js";
+
+export interface WriteContext {
+  readonly user: User;
+  /** Owner of the written fields. */
+  readonly fieldManager: string;
+  /** Whether this is a server-side apply. Then the object already contains the new managed fields. */
+  readonly isApply?: boolean;
+  /** Whether everything except the write itself is done. */
+  readonly dryRun: boolean;
+  /** Handling of unknown fields. */
+  readonly fieldValidation: FieldValidation;
+  /** The written subresource; undefined for the whole object. */
+  readonly subresource: string | undefined;
+  /** Collects warnings and audit annotations of admission. Undefined if nobody reads them. */
+  readonly notes?: WriteNotes;
+}
+
+/** The server itself. The name is that of kube-apiserver's own client. */
+export const SERVER_USER: User = { name: "system:apiserver", groups: ["system:masters"] };
+
+/**
+ * The field manager of a component. User names look like `system:kube-scheduler`; field managers
+ * have the program's name.
+ */
+export function managerOfUser({ name }: User): string {
+  if (name.startsWith("system:node:")) return "kubelet";
+  if (name === SERVER_USER.name) return "kube-apiserver";
+  return name.replace(/^system:/, "");
+}
+
+/** Context of the server's own writes. */
+export const SERVER_CONTEXT: WriteContext = {
+  user: SERVER_USER,
+  fieldManager: managerOfUser(SERVER_USER),
+  dryRun: false,
+  fieldValidation: "Ignore",
+  subresource: undefined,
+};
+
+export interface DeleteOptions {
+  readonly gracePeriodSeconds?: number | undefined;
+  readonly propagationPolicy?: string | undefined;
+  /** Preconditions. */
+  readonly uid?: string | undefined;
+  readonly resourceVersion?: string | undefined;
+  /** Condition that is added to a pod's status before its deletion. */
+  readonly condition?: PodCondition | undefined;
+}

@@ -1,0 +1,81 @@
+/**
+ * Forwards a user's request to the server of an APIService, and returns its response unchanged, as
+ * fast as the client reads. Also supports watches and protocol upgrades (kube-aggregator,
+ * handler_proxy.go).
+ */
+import type { User } from "@sagong/api";
+import { errorText, type Clock } from "@sagong/base";
+import { type Answered, answerOf } from "@sagong/client/streaming";
+import type { HttpRequest, HttpResponse } from "@sagong/rpc";
+import { type RequestHeaderNames, tellsIdentity } from "../../authentication/request-headers.js";
+import { forwardBody } from "../forward-body.js";
+import { sendText } from "../http-exchange.js";
+import { pipeConnections } from "../pipe-connections.js";
+import { answerHeaders, requestHeaders } from "./proxied-headers.js";
+import { sendBody } from "./send-body.js";
+import type { RequestUrl } from "../request-info.js";
+import type { RemoteApi } from "../../aggregation/remote-api.js";
+import type { RemoteClient } from "../../aggregation/remote-client.js";
+
+export interface ForwardedRequest {
+  readonly request: HttpRequest;
+  readonly response: HttpResponse;
+  readonly url: RequestUrl;
+  readonly user: User;
+  readonly signal: AbortSignal;
+}
+
+export interface ForwardDependencies {
+  readonly remote: RemoteClient;
+  readonly clock: Clock;
+  /** Additional identity headers to remove from requests, because the other server would trust them. */
+  readonly identityHeaders?: RequestHeaderNames | undefined;
+}
+
+/** Resolves when the response is forwarded, or the client's connection is joined with that of the server. */
+export async function forwardRequest(
+  { request, response, url, user, signal }: ForwardedRequest,
+  api: RemoteApi,
+  { remote, clock, identityHeaders }: ForwardDependencies,
+): Promise<void> {
+  const refuse = (code: number, text: string): Promise<void> => {
+    response.setHeader("content-type", "text/plain; charset=utf-8");
+    return sendText(response, { code, body: `${text}\n`, request });
+  };
+  if (!api.isAvailable) return refuse(503, "service unavailable");
+  const isUpgrade = request.takeConnection !== undefined;
+  const headers = requestHeaders(request, { path: url.path, isUpgrade });
+  for (const name of Object.keys(headers))
+    if (identityHeaders && tellsIdentity(name, identityHeaders)) delete headers[name];
+  const { method } = request;
+  const outgoing = remote.open(api, { method, path: url.path + url.search, headers }, user);
+  const answered = answerOf(outgoing, signal);
+  answered.catch(() => {}); // Awaited below, while the body is being sent.
+  if (isUpgrade) outgoing.end();
+  else void sendBody(request, outgoing);
+  let answer: Answered;
+  try {
+    answer = await answered;
+  } catch (error) {
+    return refuse(503, `error trying to reach service: ${errorText(error)}`);
+  }
+  const { answer: head, connection } = answer;
+  if (connection && request.takeConnection) {
+    response.statusCode = 101; // Reported in metrics. The client receives the server's own response.
+    // Not awaited, because it may last longer than the request timeout.
+    void pipeConnections(
+      { client: request.takeConnection(), server: connection, answer: head },
+      clock,
+    );
+    return;
+  }
+  const { statusCode = 502 } = head;
+  // Clients would send their credentials to the new address (CVE-2022-3172).
+  if (statusCode >= 300 && statusCode < 400 && head.headers.location !== undefined) {
+    head.destroy();
+    return refuse(502, "the backend attempted to redirect this request, which is not permitted");
+  }
+  response.statusCode = statusCode;
+  for (const [name, values] of answerHeaders(head)) response.setHeader(name, values);
+  await forwardBody(head, response);
+}

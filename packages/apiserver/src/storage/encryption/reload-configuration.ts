@@ -1,0 +1,69 @@
+/** Reads the file of `--encryption-provider-config`, once or after every change. */
+import { readFile } from "node:fs/promises";
+import { type Clock, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
+import { reloadFile } from "../../settings/reload-file.js";
+import { Encryption } from "./encryption.js";
+import {
+  EncryptionConfigurationError,
+  type EncryptionRule,
+  parseEncryptionConfiguration,
+} from "./encryption-configuration.js";
+
+export interface EncryptionSettings {
+  /** `--encryption-provider-config` */
+  readonly file: string;
+  /** `--encryption-provider-config-automatic-reload` */
+  readonly isReloaded: boolean;
+}
+
+export interface FollowedEncryption {
+  readonly encryption: Encryption;
+  close(): void;
+}
+
+const RELOADS = {
+  name: "apiserver_encryption_config_controller_automatic_reloads_total",
+  help: "Total number of reload successes and failures of encryption configuration split by apiserver identity.",
+};
+
+/** Rejects with `EncryptionConfigurationError`, with the file's name. */
+export async function reloadEncryption(
+  { file, isReloaded }: EncryptionSettings,
+  dependencies: {
+    readonly clock: Clock;
+    readonly logger: Logger;
+    readonly metrics: MetricsRegistry;
+  },
+): Promise<FollowedEncryption> {
+  const { clock, logger, metrics } = dependencies;
+  const text = await textOf(file);
+  const encryption = new Encryption(await rulesOf(file, text));
+  if (!isReloaded) return { encryption, close: () => {} };
+  const close = reloadFile(
+    { file, text, what: "encryption configuration" },
+    async (latest) => encryption.replace(await rulesOf(file, latest)),
+    {
+      clock,
+      logger,
+      onRead: (status) => metrics.counter(RELOADS, { status }).increment(),
+    },
+  );
+  return { encryption, close };
+}
+
+async function textOf(file: string): Promise<string> {
+  try {
+    return await readFile(file, "utf8");
+  } catch (error) {
+    throw new EncryptionConfigurationError(`${file}: ${errorText(error)}`);
+  }
+}
+
+async function rulesOf(file: string, text: string): Promise<readonly EncryptionRule[]> {
+  try {
+    return await parseEncryptionConfiguration(text);
+  } catch (error) {
+    if (!(error instanceof EncryptionConfigurationError)) throw error;
+    throw new EncryptionConfigurationError(`${file}: ${error.message}`);
+  }
+}

@@ -1,0 +1,31 @@
+/** Runs a cluster at the address of the machine's default route, and again if that address is lost. */
+import type { Clock } from "@sagong/base";
+import { defaultAddress, isAssigned } from "@sagong/orchestrator/parts";
+import { awaitAddressChange } from "../daemon/address-watch.js";
+import { addOwnAddress, removeOwnAddress } from "../daemon/own-address.js";
+import type { ForegroundCluster } from "./run-cluster.js";
+
+export interface AddressRun extends Pick<ForegroundCluster, "awaitRestart"> {
+  /** Monotonic time at which this start began. */
+  readonly sinceMs: number;
+}
+
+/** `runAt` resolves when the cluster has stopped, with whether it must start again. */
+export async function followAddress(
+  {
+    dataDir,
+    clock,
+    startedMs,
+  }: { readonly dataDir: string; readonly clock: Clock; readonly startedMs: number },
+  runAt: (address: string, run: AddressRun) => Promise<boolean>,
+): Promise<void> {
+  let previous: string | undefined;
+  for (let sinceMs = startedMs; ; sinceMs = clock.monotonicMs()) {
+    const addresses = { current: defaultAddress() ?? (await addOwnAddress(dataDir)), previous };
+    const awaitRestart = (signal: AbortSignal): Promise<string> =>
+      awaitAddressChange(addresses, { clock, signal, isAssigned });
+    if (!(await runAt(addresses.current, { awaitRestart, sinceMs }))) return;
+    await removeOwnAddress(dataDir);
+    previous = addresses.current;
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Runs a cluster, or one machine of it, in the foreground until Ctrl-C. Shows the progress, watches
+ * the disk and stops in order.
+ */
+import { AssertionError, type Clock, errorText } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import {
+  type ClusterDependencies,
+  type ClusterLayout,
+  DiskWatch,
+  explainDiskError,
+  hasSpaceAlarm,
+  MachineRemovedError,
+  noteReady,
+  noteStop,
+  type Progress,
+  type RunningCluster,
+  writeEnvironmentFile,
+} from "@sagong/orchestrator/parts";
+import type { FailedStart } from "../doctor/explain-failed-start.js";
+import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
+import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";
+import type { ClusterFlags } from "../daemon/cluster-flags.js";
+import { aborted } from "../daemon/run-daemon.js";
+
+export interface ForegroundCluster {
+  readonly layout: ClusterLayout;
+  readonly apiServer?: ClusterDependencies["apiServer"];
+  readonly start: (
+    layout: ClusterLayout,
+    dependencies: ClusterDependencies,
+  ) => Promise<RunningCluster>;
+  /** Flags for commands that find the cluster running. */
+  readonly flags?: ClusterFlags;
+  /** Text that is printed when the cluster is ready. */
+  readonly summary: (seconds: number) => string | Promise<string>;
+  /** Resolves with a reason if the ready cluster must start again. Rejects when `signal` is aborted. */
+  readonly awaitRestart?: ((signal: AbortSignal) => Promise<string>) | undefined;
+}
+
+export interface RunContext {
+  readonly io: Io;
+  readonly clock: Clock;
+  readonly progress: Progress;
+  readonly startedMs: number;
+}
+
+/** Resolves when the cluster has stopped, with whether the caller must start it again. */
+export async function runCluster(
+  { layout, apiServer, start, flags, summary, awaitRestart }: ForegroundCluster,
+  { io, clock, progress, startedMs }: RunContext,
+): Promise<boolean> {
+  let isReady = false;
+  let podCheck: PodCheckWatch | undefined;
+  const ended = new AbortController();
+  const disk = new DiskWatch({
+    dataDir: layout.dataDir,
+    members: layout.members.length,
+    clock,
+    say: (message) => progress.say(message),
+    hasSpaceAlarm: async () => isReady && (await hasSpaceAlarm(layout, { clock })),
+  });
+  try {
+    await disk.start();
+    const cluster = await start(layout, {
+      clock,
+      progress,
+      signal: io.signal,
+      program: io.program,
+      env: io.env,
+      apiServer,
+      obstacle: (part) => disk.obstacle(part),
+    });
+    isReady = true;
+    const stop = async (): Promise<void> => {
+      noteStop(layout.dataDir);
+      await podCheck?.close();
+      await progress.step("\nStopping", () => cluster.close());
+    };
+    let restartReason: string | void;
+    try {
+      // Written only after a successful start. Otherwise clients could connect to the program that
+      // already uses the ports.
+      writeEnvironmentFile(layout);
+      noteReady(layout.dataDir, flags);
+      io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
+      podCheck = checkPods(layout, { io, clock, progress });
+      const lost = cluster.lost ? [disk.lost, cluster.lost] : [disk.lost];
+      const restart = awaitRestart ? [awaitRestart(ended.signal)] : [];
+      restartReason = await Promise.race([aborted(io.signal), ...lost, ...restart]);
+    } catch (reason) {
+      // Errors during this stop are only consequences of `reason`.
+      await stop().catch((error: unknown) =>
+        progress.say(`Some components did not stop: ${errorText(error)}`),
+      );
+      throw reason;
+    }
+    await podCheck?.close();
+    if (restartReason === undefined) await stop();
+    else await progress.step(`\n${restartReason}. Restarting`, () => cluster.close());
+    return !io.signal.aborted;
+  } finally {
+    ended.abort(new Error("the cluster has stopped"));
+    disk.close();
+  }
+}
+
+/** The nodes share this machine, so the first one stands for all. */
+function checkPods(
+  { dataDir, nodes, podIps, containerRuntime: runtime }: ClusterLayout,
+  { io, clock, progress }: Omit<RunContext, "startedMs">,
+): PodCheckWatch | undefined {
+  if (nodes.length === 0 || (podIps === undefined && runtime.kind === "process")) return undefined;
+  const say = (text: string): void => progress.say(text);
+  return watchPodCheck({ dataDir, runtime }, { io, clock, say });
+}
+
+export interface ForegroundCommand {
+  readonly command: string;
+  readonly dataDir: string;
+  /** Set if the command starts a cluster. Its error is then followed by the doctor's findings. */
+  readonly start?: Omit<FailedStart, "dataDir">;
+}
+
+/** Runs a command to its end. If it fails, prints the error and returns the exit code. */
+export async function inForeground(
+  { command, dataDir, start }: ForegroundCommand,
+  io: Io,
+  run: () => Promise<void>,
+): Promise<number> {
+  try {
+    await run();
+    return EXIT_OK;
+  } catch (cause) {
+    if (io.signal.aborted) return EXIT_OK; // Stopped during the start. Everything is already stopped again.
+    const error = explainDiskError(cause, dataDir);
+    io.err(`sagong ${command}: ${errorText(error)}\n`);
+    if (isMistakeOfOurs(error)) io.err(`${error.stack}\n`);
+    if (start) await printFindings({ ...start, dataDir, error }, io);
+    return exitCodeOf(error);
+  }
+}
+
+/** Prints the doctor's findings that apply to a failed start. */
+export async function printFindings(start: FailedStart, io: Io): Promise<void> {
+  const { explainFailedStart } = await import("../doctor/explain-failed-start.js");
+  io.err(await explainFailedStart(start, { io, clock: realClock() }));
+}
+
+export function exitCodeOf(error: unknown): number {
+  return error instanceof MachineRemovedError ? EXIT_REMOVED : EXIT_FAILURE;
+}
+
+/** Whether the error is a bug, which users cannot cause. Then the stack is printed for their bug report. */
+function isMistakeOfOurs(error: unknown): error is Error {
+  return (
+    error instanceof TypeError ||
+    error instanceof RangeError ||
+    error instanceof ReferenceError ||
+    error instanceof AssertionError
+  );
+}

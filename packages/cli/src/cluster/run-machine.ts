@@ -1,0 +1,126 @@
+/** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
+import { CNI_BIN_DIRS, requirePodNetworks, type WantedRuntime } from "@sagong/node/runtime";
+import {
+  type ClusterDependencies,
+  ClusterError,
+  type ClusterLayout,
+  type FirstMachineOptions,
+  joinCommands,
+  type OpenedMachine,
+  type RunningCluster,
+  runMachine as startMachine,
+  storeArgsOfRunning,
+} from "@sagong/orchestrator/parts";
+import { InvalidArgumentError, Option } from "commander";
+import { settingsOfArgs } from "../apiserver/api-server-args.js";
+import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import { runtimeTexts } from "../daemon/runtime-texts.js";
+import type { Io } from "../terminal.js";
+import { runCluster, type RunContext } from "./run-cluster.js";
+
+export interface MachineRun extends RunContext {
+  readonly isSingle: boolean;
+  readonly containerRuntime: WantedRuntime;
+}
+
+export async function runMachine(
+  opened: OpenedMachine,
+  { isSingle, containerRuntime, ...context }: MachineRun,
+): Promise<void> {
+  const layout = { ...opened.layout, containerRuntime };
+  const machine = { ...opened, layout };
+  try {
+    const { clock, io } = context;
+    const summary = async (seconds: number): Promise<string> =>
+      summaryOf(layout, {
+        seconds,
+        join: await joinCommands(layout, { clock, signal: io.signal }),
+      });
+    const start = (_: ClusterLayout, around: ClusterDependencies): Promise<RunningCluster> =>
+      startMachine(machine, { ...around, isSingle });
+    // Stored flags may have become invalid, for example because a file was deleted.
+    const command = layout.hasRun ? "join" : "init";
+    const apiServer = settingsOfArgs(layout.apiServerArgs, { command, io });
+    if (typeof apiServer === "number")
+      throw new ClusterError(
+        `Cannot start with the API server flags that are stored in ${layout.dataDir}: ${layout.apiServerArgs.join(" ")}; set other flags with --apiserver-arg`,
+      );
+    const flags = runtimeTexts(containerRuntime);
+    await runCluster({ layout, apiServer, start, flags, summary }, context);
+  } finally {
+    machine.release();
+  }
+}
+
+/**
+ * Stores the flags of the API server if they are the only change for a machine that already runs.
+ * Returns false if the machine has to be started.
+ */
+export function storeFlags(
+  {
+    dataDir,
+    address,
+    apiServerArgs,
+  }: Pick<FirstMachineOptions, "dataDir" | "address" | "apiServerArgs">,
+  io: Pick<Io, "out">,
+): boolean {
+  if (!apiServerArgs || address !== undefined || !storeArgsOfRunning(dataDir, apiServerArgs))
+    return false;
+  io.out(
+    "The API server's flags are stored. To use them now, set them on the other machines, too, and type `sagong upgrade`: it restarts one machine's components after another, and no pods.\n",
+  );
+  return true;
+}
+
+/** Checks the machine before anything is created, so that a refused start leaves nothing behind. */
+export function checkPodNetworks(): void {
+  requirePodNetworks({ binDirs: CNI_BIN_DIRS });
+}
+
+/** Named as etcd's flag for the same purpose. */
+export function forceNewClusterOption(): Option {
+  return new Option(
+    "--force-new-cluster",
+    "continue with this machine alone, if most of the others are lost for good; use it once",
+  )
+    .default(false)
+    .conflicts("service"); // A service would repeat it at every start.
+}
+
+/** Parses a node name, which is also the name of the store member. */
+export function machineName(text: string): string {
+  if (/^(?!.{64})[a-z\d]([-a-z\d]*[a-z\d])?(\.[a-z\d]([-a-z\d]*[a-z\d])?)*$/.test(text))
+    return text;
+  throw new InvalidArgumentError(
+    "Expected up to 63 lowercase letters, digits, hyphens and dots, with a letter or digit at both ends.",
+  );
+}
+
+function summaryOf(
+  { machine, address, apiUrl, kubeconfig, logDir, containerRuntime }: ClusterLayout,
+  {
+    seconds,
+    join,
+  }: {
+    readonly seconds: number;
+    readonly join: { readonly controlPlane: string; readonly node: string };
+  },
+): string {
+  return `
+Machine ${machine} (${address}) is ready after ${seconds.toFixed(1)} s.
+
+  API server   ${apiUrl}
+  KUBECONFIG   ${kubeconfig}
+  logs         ${logDir}
+
+To add a machine to the control plane, run this on it within two hours (three machines tolerate the loss of one):
+
+  ${join.controlPlane}
+
+To add a machine that only runs pods, run this on it within a day:
+
+  ${join.node}
+
+${hostProcessesAdvice(containerRuntime)}Ctrl-C stops this machine with its pods; the same command starts it again.
+`;
+}

@@ -1,0 +1,85 @@
+/**
+ * `sagong container-node`: the part of `--in` that runs inside the container. Both parts have the
+ * same version, so this is no interface for users.
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { realClock } from "@sagong/base/real";
+import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { findKubeconfig } from "@sagong/client/rest";
+import { defaultStoreFolder, ImageStore } from "@sagong/node/images";
+import { clusterReady, recordedMembers } from "@sagong/orchestrator/parts";
+import { inForeground } from "../cluster/run-cluster.js";
+import { createVolumes } from "../dev/watch/prepare-shared-folders.js";
+import type { ClusterAccess, VolumesRequest } from "../in-container/node-messages.js";
+import { openRelays, readContainerNetwork, userFilter } from "../in-container/port-relay.js";
+import { clusterPorts, containerLayout, INNER_DATA_DIR } from "../in-container/run-arguments.js";
+import { EXIT_USAGE, type Io } from "../terminal.js";
+import { startCommand } from "./start.js";
+
+const STORE_FILES = ["ca.crt", "admin.crt", "admin.key"];
+
+const ACTIONS: ReadonlyMap<string, (io: Io) => Promise<unknown>> = new Map(
+  Object.entries({ access, images, volumes }),
+);
+
+export async function containerNodeCommand(
+  [name = "", ...args]: readonly string[],
+  io: Io,
+): Promise<number> {
+  if (name === "run") return run(args, io);
+  const action = ACTIONS.get(name);
+  if (action) {
+    const command = { command: "container-node", dataDir: INNER_DATA_DIR };
+    return inForeground(command, io, async () => io.out(JSON.stringify(await action(io))));
+  }
+  io.err("sagong container-node: only `sagong start --in` runs this command\n");
+  return EXIT_USAGE;
+}
+
+async function run([members = "", ...args]: readonly string[], io: Io): Promise<number> {
+  const dataDir = INNER_DATA_DIR;
+  const layout = containerLayout({ dataDir, members: Number(members), portOffset: 0 });
+  const isOfUser = userFilter(readContainerNetwork(layout.podIps ?? ""));
+  const close = await openRelays(clusterPorts(layout), isOfUser);
+  try {
+    const own = [`--data-dir=${dataDir}`, `--members=${members}`, "--network=pods"];
+    // The summary has paths and ports that are wrong outside.
+    return await startCommand([...own, ...args], { ...io, out: () => {} });
+  } finally {
+    close();
+  }
+}
+
+/** Waits until the cluster is ready. */
+async function access({ signal }: Io): Promise<ClusterAccess> {
+  await clusterReady(INNER_DATA_DIR, { clock: realClock(), signal });
+  const members = recordedMembers(INNER_DATA_DIR) ?? 1;
+  const layout = containerLayout({ dataDir: INNER_DATA_DIR, members, portOffset: 0 });
+  const { kubeconfig, storePkiDir } = layout;
+  const config = findKubeconfig({ kubeconfig, context: KUBECONFIG_CONTEXT, env: {} });
+  const { caData: ca = "", certData: cert = "", keyData: key = "" } = config;
+  const storeFiles = Object.fromEntries(
+    STORE_FILES.map((name) => [name, readFileSync(join(storePkiDir, name), "utf8")]),
+  );
+  return { members, ca, pair: { cert, key }, storeFiles };
+}
+
+/** Digests by name. */
+async function images(io: Io): Promise<Readonly<Record<string, string>>> {
+  const all = await (await openStore(io)).list();
+  return Object.fromEntries(all.map(({ name, target }) => [name, target.digest]));
+}
+
+async function volumes(io: Io): Promise<true> {
+  const request = (await json(io.stdin)) as VolumesRequest; // Written by the same version.
+  const store = await openStore(io);
+  const image = await store.find(request.image);
+  await createVolumes(request, request.folder, { store, image, signal: io.signal });
+  return true;
+}
+
+function openStore({ env }: Io): Promise<ImageStore> {
+  return ImageStore.open(defaultStoreFolder(env), realClock());
+}

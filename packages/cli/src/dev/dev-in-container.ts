@@ -1,0 +1,103 @@
+/**
+ * `sagong dev` with its cluster in a container. The command itself stays on this machine, so that
+ * builds, logins, file watches, published ports and tests work as they do without a container. Only
+ * images and named volumes must get into it.
+ */
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import {
+  freePortOffset,
+  imageObstacle,
+  lastPortOffset,
+  recordedMembers,
+} from "@sagong/orchestrator/parts";
+import { ContainerCluster, type ContainerContext } from "../in-container/container-cluster.js";
+import {
+  chooseContainer,
+  type ContainerChoice,
+  type ContainerFlags,
+} from "../in-container/container-flags.js";
+import type { VolumesRequest } from "../in-container/node-messages.js";
+import { offerContainer } from "../in-container/offer-container.js";
+import { shareImage } from "../in-container/share-image.js";
+import { requirePodNetwork } from "../in-container/start-in-container.js";
+import type { Io } from "../terminal.js";
+import type { DevCluster } from "./dev-cluster.js";
+import { type DevProject, VOLUMES } from "./load-project.js";
+import { type createVolumes, mountedPaths } from "./watch/prepare-shared-folders.js";
+
+interface DevChoice extends ContainerFlags {
+  readonly dataDir: string;
+  readonly portOffset?: number | undefined;
+  readonly network?: string | undefined;
+  readonly hostProcesses?: string | undefined;
+}
+
+/** Resolves with the function that opens the cluster. Undefined if it runs on this machine itself. */
+export async function containerOpener(
+  options: DevChoice,
+  { workloads }: Pick<DevProject, "workloads">,
+  context: ContainerContext & { readonly io: Io },
+): Promise<(() => Promise<DevCluster>) | undefined> {
+  const { dataDir } = options;
+  const container =
+    chooseContainer(options, dataDir) ??
+    (await offerContainer(
+      {
+        obstacle: imageObstacle({ isSingle: false }),
+        isNew: recordedMembers(dataDir) === undefined,
+      },
+      context,
+    ));
+  return container && (() => openCluster({ ...options, ...container, workloads }, context));
+}
+
+async function openCluster(
+  options: DevChoice & ContainerChoice & Pick<DevProject, "workloads">,
+  context: ContainerContext,
+): Promise<DevCluster> {
+  const { dataDir, engine, workloads } = options;
+  requirePodNetwork(options);
+  const cluster = ContainerCluster.open(dataDir, engine, context);
+  const isOwn = !(await cluster.isRunning());
+  if (!isOwn && options.hostProcesses === "never")
+    context.progress.say("The cluster already runs, so it keeps --host-processes of its start.");
+  const start = async () => {
+    const { members } = cluster;
+    const portOffset =
+      options.portOffset ??
+      (members === undefined ? await freePortOffset(dataDir) : lastPortOffset(dataDir));
+    const folders = workloads
+      .flatMap(({ mounts }) => mountedPaths(mounts).map(({ source }) => source))
+      .filter((path) => statSync(path, { throwIfNoEntry: false })?.isDirectory());
+    const startArgs = [
+      "--single",
+      ...(options.hostProcesses === "never" ? ["--host-processes=never"] : []),
+    ];
+    return cluster.start({ ...options, members: members ?? 1, portOffset, folders, startArgs });
+  };
+  const { kubeconfig } = await (isOwn ? start() : cluster.ready());
+  const prepareNode: typeof createVolumes = async ({ mounts }, folder, { image, ...around }) => {
+    if (!image) return;
+    await shareImage(cluster, image, around);
+    if (!mountedPaths(mounts).some(({ source }) => source.startsWith(join(dataDir, VOLUMES))))
+      return;
+    const request: VolumesRequest = { mounts, folder, image: image.name };
+    const input = [Buffer.from(JSON.stringify(request))];
+    await cluster.sagong(["container-node", "volumes"], { signal: around.signal, input });
+  };
+  return {
+    kubeconfig,
+    isOwn,
+    prepareNode,
+    stop: () => (isOwn ? cluster.stop() : Promise.resolve()),
+  };
+}
+
+/** Deletes the folder's cluster with all its data, if it is one in a container. */
+export async function removeClusterInContainer(
+  dataDir: string,
+  context: ContainerContext,
+): Promise<void> {
+  await ContainerCluster.find(dataDir, context)?.remove();
+}

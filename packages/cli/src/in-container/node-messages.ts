@@ -1,0 +1,17 @@
+/** The messages between `sagong` outside and inside of the container. */
+import type { Workload } from "@sagong/compose";
+
+/** Answer of `access`. Certificates and keys are in PEM format. */
+export interface ClusterAccess {
+  readonly members: number;
+  readonly ca: string;
+  readonly pair: { readonly cert: string; readonly key: string };
+  /** Files of the store's administrator, by name. */
+  readonly storeFiles: Readonly<Record<string, string>>;
+}
+
+/** Input of `volumes`. */
+export interface VolumesRequest extends Pick<Workload, "mounts"> {
+  readonly folder: string;
+  readonly image: string;
+}

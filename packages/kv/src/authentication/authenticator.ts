@@ -1,0 +1,67 @@
+/**
+ * Identifies the caller by the token of the call, or else by the common name of the client's
+ * certificate, as in etcd. A caller within this process that has neither is the member itself.
+ */
+import type { ServerCall } from "@sagong/rpc";
+import type { AuthStore } from "../auth/auth-store.js";
+import { MEMBER } from "../auth/authorization.js";
+import { StoreError } from "../errors/store-error.js";
+import type { Requester } from "../gen/store.js";
+import type { TokenProvider } from "./token-provider.js";
+
+export class Authenticator {
+  readonly #auth: Pick<AuthStore, "isEnabled" | "revision">;
+  readonly #tokens: TokenProvider;
+
+  constructor(auth: Pick<AuthStore, "isEnabled" | "revision">, tokens: TokenProvider) {
+    this.#auth = auth;
+    this.#tokens = tokens;
+  }
+
+  /** Does the work that `requesterOf` needs beforehand. Returns undefined if there is none. */
+  settle(caller: Caller): Promise<void> | undefined {
+    const token = tokenOf(caller);
+    return token === undefined ? undefined : this.#tokens.settle(token);
+  }
+
+  /** Like `requesterOf`, but returns undefined while authentication is disabled. */
+  requesterIfEnabled(caller: Caller | undefined): Requester | undefined {
+    return this.#auth.isEnabled ? this.requesterOf(caller) : undefined;
+  }
+
+  /**
+   * An undefined caller is the member itself. Throws `StoreError` if the token is invalid, and
+   * "user name is empty" if the caller has no identity.
+   */
+  requesterOf(caller: Caller | undefined): Requester {
+    if (caller === undefined) return MEMBER;
+    const token = tokenOf(caller);
+    if (token !== undefined) {
+      const requester = this.#tokens.requesterOf(token);
+      if (!requester) throw new StoreError("invalidAuthToken");
+      return requester;
+    }
+    // A gateway's certificate and process identify the gateway, not the client behind it.
+    if (caller.metadata["grpcgateway-accept"] === undefined) {
+      if (caller.isInProcess) return MEMBER;
+      const user = caller.peerIdentity?.commonName;
+      if (user) return { user, authRevision: this.#auth.revision, isMember: false };
+    }
+    throw new StoreError("userEmpty");
+  }
+}
+
+/** Clients send the token as `token`, the JSON gateway sends it as `authorization`. */
+function tokenOf({ metadata }: Caller): string | undefined {
+  return metadata["token"] ?? metadata["authorization"]?.replace(/^Bearer /i, "");
+}
+
+/**
+ * The caller, and the encoded request, which need not be encoded again. Undefined if the member
+ * itself is the caller.
+ */
+export type Caller = Pick<
+  ServerCall,
+  "encodedRequest" | "isInProcess" | "peerIdentity" | "metadata"
+> &
+  Partial<Pick<ServerCall, "signal">>;

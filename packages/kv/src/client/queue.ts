@@ -1,0 +1,206 @@
+/**
+ * A queue of keys with a common prefix, sorted by age. The owner of the oldest key holds the lock
+ * or is the leader. Each key is attached to its owner's lease. The key ends with the lease's id in
+ * hexadecimal, so each lease is in a queue only once. etcd's own clients use the same format
+ * (client/v3/concurrency), so they can wait in the same queue.
+ *
+ * All requests use the store's own methods in the caller's name: a queue has no permissions of its
+ * own.
+ */
+import { concatBytes, encodeUtf8, prefixEnd } from "@sagong/base";
+import { RpcError, StatusCode } from "@sagong/rpc";
+import { CompactedError, type EtcdClient, type WatchSpec } from "./etcd-client.js";
+import { EventType, type KeyValue } from "../gen/kv.js";
+import {
+  Compare,
+  CompareResult,
+  CompareTarget,
+  DeleteRangeRequest,
+  PutRequest,
+  RangeRequest,
+  type RequestOp,
+  type ResponseHeader,
+  SortOrder,
+  SortTarget,
+  type TxnResponse,
+} from "../gen/rpc.js";
+
+/** A key in a queue. */
+export interface Place {
+  readonly key: Uint8Array;
+  /**
+   * The revision in which the key was created. It defines the position in the queue, and proves
+   * that the key has not been replaced.
+   */
+  readonly revision: number;
+  readonly lease: bigint;
+}
+
+export interface TakenPlace extends Place {
+  /** The previous pair if the lease was already in the queue. */
+  readonly previous: KeyValue | undefined;
+  readonly header: ResponseHeader | undefined;
+}
+
+/** TTL in seconds of a lease that is created because the caller passed none, as in etcd's sessions. */
+const LEASE_TTL = 60;
+
+export class Queue {
+  readonly #store: EtcdClient;
+  readonly #prefix: Uint8Array;
+  readonly #signal: AbortSignal;
+
+  constructor(store: EtcdClient, name: Uint8Array, signal: AbortSignal) {
+    this.#store = store;
+    this.#prefix = concatBytes([name, encodeUtf8("/")]);
+    this.#signal = signal;
+  }
+
+  /** Joins the queue at its end. A lease that is already in the queue keeps its place and its value. */
+  async join(lease: bigint, value: Uint8Array): Promise<TakenPlace> {
+    const options = { signal: this.#signal };
+    const owner = lease === 0n ? await this.#newLease() : lease;
+    const key = concatBytes([this.#prefix, encodeUtf8(owner.toString(16))]);
+    const { header, succeeded, responses } = await this.#store.txn(
+      {
+        compare: [madeIn(key, 0)],
+        success: [putOp({ key, value, lease: owner })],
+        failure: [{ request: { kind: "requestRange", value: RangeRequest.create({ key }) } }],
+      },
+      options,
+    );
+    const answer = responses[0]?.response;
+    const previous = answer?.kind === "responseRange" ? answer.value.kvs[0] : undefined;
+    const revision = succeeded ? header?.revision : previous?.createRevision;
+    return { key, lease: owner, revision: revision ?? 0, previous, header };
+  }
+
+  /** Resolves when all older keys have been deleted. The caller must check whether `place` itself still exists. */
+  async waitFor({ revision }: Place): Promise<void> {
+    for (;;) {
+      const { kvs, header } = await this.#oldestOrNewest(SortOrder.DESCEND, revision - 1);
+      const [before] = kvs;
+      if (!before) return;
+      await this.#next(
+        { key: before.key, startRevision: (header?.revision ?? 0) + 1 },
+        EventType.DELETE,
+      );
+    }
+  }
+
+  async first(): Promise<{
+    readonly header: ResponseHeader | undefined;
+    readonly kv: KeyValue | undefined;
+  }> {
+    const { header, kvs } = await this.#oldestOrNewest(SortOrder.ASCEND);
+    return { header, kv: kvs[0] };
+  }
+
+  /**
+   * Yields the values of the first key in the queue, and of each later first key. Values in between
+   * may be skipped, but never the latest one. Ends with the signal.
+   */
+  async *firsts(): AsyncGenerator<{
+    readonly header: ResponseHeader | undefined;
+    readonly kv: KeyValue;
+  }> {
+    while (!this.#signal.aborted) {
+      const { header, kv } = await this.first();
+      const startRevision = (header?.revision ?? 0) + 1;
+      if (!kv) {
+        const rangeEnd = prefixEnd(this.#prefix);
+        await this.#next({ key: this.#prefix, rangeEnd, startRevision }, EventType.PUT);
+        continue;
+      }
+      yield { header, kv };
+      yield* this.#valuesOf(kv.key, startRevision);
+    }
+  }
+
+  async #newLease(): Promise<bigint> {
+    const { id } = await this.#store.leaseGrant({ ttl: LEASE_TTL }, { signal: this.#signal });
+    return id;
+  }
+
+  #oldestOrNewest(sortOrder: number, maxCreateRevision = 0) {
+    return this.#store.range(
+      {
+        key: this.#prefix,
+        rangeEnd: prefixEnd(this.#prefix),
+        sortTarget: SortTarget.CREATE,
+        sortOrder,
+        maxCreateRevision,
+        limit: 1,
+      },
+      { signal: this.#signal },
+    );
+  }
+
+  /**
+   * Yields the values until the key is deleted or its changes have been compacted. In both cases,
+   * the caller reads the queue again.
+   */
+  async *#valuesOf(key: Uint8Array, startRevision: number) {
+    try {
+      for await (const { header, events } of this.#watch({ key, startRevision })) {
+        for (const { type, kv } of events) {
+          if (type === EventType.DELETE || !kv) return;
+          yield { header, kv };
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof CompactedError)) throw error;
+    }
+  }
+
+  async #next(spec: WatchSpec, wanted: number): Promise<void> {
+    try {
+      for await (const { events } of this.#watch(spec)) {
+        if (events.some(({ type }) => type === wanted)) return;
+      }
+    } catch (error) {
+      // The caller reads the current state again.
+      if (!(error instanceof CompactedError)) throw error;
+    }
+  }
+
+  async *#watch(spec: WatchSpec) {
+    yield* this.#store.watch({ ...spec, signal: this.#signal });
+    // Only its signal ends a watch.
+    throw new RpcError(StatusCode.cancelled, "context canceled");
+  }
+}
+
+/** Writes the value if `place` still exists. `succeeded` tells whether it did. */
+export function setValue(
+  store: EtcdClient,
+  { key, revision, lease }: Place,
+  value: Uint8Array,
+): Promise<TxnResponse> {
+  return store.txn({ compare: [madeIn(key, revision)], success: [putOp({ key, value, lease })] });
+}
+
+/** Deletes the key, unless another owner has created it again. */
+export function leave(
+  store: EtcdClient,
+  { key, revision }: Pick<Place, "key" | "revision">,
+): Promise<TxnResponse> {
+  const value = DeleteRangeRequest.create({ key });
+  return store.txn({
+    compare: [madeIn(key, revision)],
+    success: [{ request: { kind: "requestDeleteRange", value } }],
+  });
+}
+
+function madeIn(key: Uint8Array, revision: number): Compare {
+  return Compare.create({
+    key,
+    target: CompareTarget.CREATE,
+    result: CompareResult.EQUAL,
+    targetUnion: { kind: "createRevision", value: revision },
+  });
+}
+
+function putOp(fields: Pick<PutRequest, "key" | "value" | "lease">): RequestOp {
+  return { request: { kind: "requestPut", value: PutRequest.create(fields) } };
+}

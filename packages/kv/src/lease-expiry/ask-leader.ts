@@ -1,0 +1,128 @@
+/**
+ * Renews leases and reads their remaining times, which only the leader knows. If this member is the
+ * leader, it answers itself. Otherwise it asks the leader. If the leader changes, it repeats the
+ * request, as in etcd. That is safe for both operations.
+ */
+import { type Clock, delay } from "@sagong/base";
+import type { RaftNode } from "@sagong/raft";
+import { RpcError, StatusCode } from "@sagong/rpc";
+import { StoreError } from "../errors/store-error.js";
+import type {
+  LeaseKeepAliveRequest,
+  LeaseKeepAliveResponse,
+  LeaseTimeToLiveRequest,
+  LeaseTimeToLiveResponse,
+} from "../gen/rpc.js";
+import type { LeaseExpiry } from "./lease-expiry.js";
+import type { PeerLeases } from "../lease/peer-lease-service.js";
+
+/** This member's own answers, also for other members. Throws "not leader" if this member is not the leader. */
+export class OwnLeases implements PeerLeases {
+  readonly #expiry: LeaseExpiry;
+
+  constructor(expiry: LeaseExpiry) {
+    this.#expiry = expiry;
+  }
+
+  renew({ id }: LeaseKeepAliveRequest): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse> {
+    if (!this.#expiry.isPrimary) throw new StoreError("notLeader");
+    const ttl = this.#expiry.renew(id);
+    if (typeof ttl === "number") return { header: undefined, id, ttl };
+    return ttl.then((later) => ({ header: undefined, id, ttl: later }));
+  }
+
+  async timesOf({ id, keys }: LeaseTimeToLiveRequest): Promise<LeaseTimeToLiveResponse> {
+    if (!this.#expiry.isPrimary) throw new StoreError("notLeader");
+    const times = await this.#expiry.timesOf(id, { withKeys: keys });
+    return {
+      header: undefined,
+      id,
+      ttl: times.ttlSeconds,
+      grantedTtl: times.grantedSeconds,
+      keys: times.keys,
+    };
+  }
+}
+
+interface LeaderLeasesOptions {
+  readonly own: PeerLeases;
+  readonly raft: Pick<RaftNode, "status">;
+  readonly memberId: bigint;
+  /** Returns the leases of another member, over its peer port. */
+  readonly peer: (memberId: bigint) => PeerLeases | undefined;
+  readonly clock: Clock;
+  readonly timeoutMs: number;
+  /** Aborted when the member closes. The reason is the answer to waiting requests. */
+  readonly signal: AbortSignal;
+}
+
+/** Delay before the next request to the leader, as in etcd. */
+const RETRY_MS = 50;
+
+export class LeaderLeases implements PeerLeases {
+  readonly #options: LeaderLeasesOptions;
+
+  constructor(options: LeaderLeasesOptions) {
+    this.#options = options;
+  }
+
+  /** Throws or rejects if the request is refused. */
+  renew(request: LeaseKeepAliveRequest): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse> {
+    const { raft, memberId, own } = this.#options;
+    if (raft.status().leaderId === memberId) {
+      try {
+        const answer = own.renew(request);
+        if (!(answer instanceof Promise)) return answer;
+        return this.#ask((leases) => leases.renew(request), answer);
+      } catch (error) {
+        if (!isTransient(error)) throw error;
+      }
+    }
+    return this.#ask((leases) => leases.renew(request));
+  }
+
+  timesOf(request: LeaseTimeToLiveRequest): Promise<LeaseTimeToLiveResponse> {
+    return this.#ask((leases) => leases.timesOf(request));
+  }
+
+  /** `first` is the answer to a request that has already been sent. */
+  async #ask<T>(question: (leases: PeerLeases) => T | Promise<T>, first?: Promise<T>): Promise<T> {
+    const { clock, timeoutMs, signal } = this.#options;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    let answer: T | Promise<T> | undefined = first;
+    for (;;) {
+      signal.throwIfAborted();
+      const leases = this.#atLeader();
+      try {
+        if (answer === undefined && leases) answer = question(leases);
+        if (answer !== undefined) return await answer;
+      } catch (error) {
+        if (!isTransient(error)) throw error;
+      }
+      answer = undefined;
+      if (clock.monotonicMs() >= deadlineMs) {
+        throw new StoreError(leases ? "timeout" : "noLeader");
+      }
+      await delay(clock, RETRY_MS, signal);
+    }
+  }
+
+  #atLeader(): PeerLeases | undefined {
+    const { raft, memberId, own, peer } = this.#options;
+    const { leaderId } = raft.status();
+    if (leaderId === undefined) return undefined;
+    return leaderId === memberId ? own : peer(leaderId);
+  }
+}
+
+/** Whether the request may succeed later or at another leader. */
+function isTransient(error: unknown): boolean {
+  if (error instanceof StoreError) return ["notLeader", "leaderChanged"].includes(error.code);
+  if (!(error instanceof RpcError)) return false;
+  const { code } = error;
+  return (
+    code === StatusCode.unavailable ||
+    code === StatusCode.failedPrecondition ||
+    code === StatusCode.deadlineExceeded
+  );
+}

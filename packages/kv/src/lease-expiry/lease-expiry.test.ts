@@ -1,0 +1,195 @@
+import { silentLogger, VirtualClock } from "@sagong/base";
+import type { RaftRole, RaftStatus } from "@sagong/raft";
+import { describe, expect, it } from "vitest";
+import { AppliedWaiters } from "../consensus/applied-waiters.js";
+import { LeaseExpiry } from "./lease-expiry.js";
+import { Lessor } from "../lease/lessor.js";
+
+const settle = (): Promise<void> => new Promise((done) => setImmediate(done));
+
+function setup(options: { revokeFails?: boolean } = {}) {
+  const clock = new VirtualClock();
+  const lessor = new Lessor();
+  const applied = new AppliedWaiters(10);
+  const revoked: { id: bigint; term: number }[] = [];
+  const state: { role: RaftRole; term: number; lastIndex: number } = {
+    role: "follower",
+    term: 1,
+    lastIndex: 10,
+  };
+  let listener: (status: RaftStatus) => void = () => {};
+  const status = (): RaftStatus => ({
+    nodeId: 1n,
+    role: state.role,
+    term: state.term,
+    leaderId: 1n,
+    commitIndex: 10,
+    appliedIndex: 10,
+    lastIndex: state.lastIndex,
+  });
+  let reads = 0;
+  const leadership = { isCurrent: true, confirmed: Promise.resolve() };
+  const expiry = new LeaseExpiry({
+    lessor,
+    applied,
+    clock,
+    logger: silentLogger,
+    electionTimeoutMs: 1_000,
+    raft: {
+      status,
+      onLeaderChange: (added: (status: RaftStatus) => void) => {
+        listener = added;
+        return () => {};
+      },
+    },
+    confirmation: {
+      checkCurrent: () => leadership.isCurrent,
+      confirm: async () => {
+        reads++;
+        await leadership.confirmed;
+      },
+    },
+    revoke: async (request) => {
+      revoked.push(request);
+      if (options.revokeFails) throw new Error("no quorum");
+      lessor.revoke(request.id);
+    },
+  });
+  const become = async (role: RaftRole, term: number): Promise<void> => {
+    Object.assign(state, { role, term });
+    listener(status());
+    await settle();
+  };
+  return { clock, lessor, applied, expiry, revoked, state, become, leadership, reads: () => reads };
+}
+
+describe("LeaseExpiry", () => {
+  it("revokes what has expired, with the term in which it was found", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(4_500);
+    expect(revoked).toEqual([]);
+    clock.advance(500);
+    expect(revoked).toEqual([{ id: 7n, term: 2 }]);
+  });
+
+  it("revokes nothing on a follower, and nothing any more once deposed", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(60_000);
+    await become("leader", 2);
+    await become("follower", 3);
+    clock.advance(60_000);
+    expect(revoked).toEqual([]);
+  });
+
+  it("judges by time only after it has applied all of earlier terms", async () => {
+    const { applied, expiry, state, become } = setup();
+    state.lastIndex = 12;
+    await become("leader", 2);
+    expect(expiry.isPrimary).toBe(false);
+    applied.advanceTo(12);
+    await settle();
+    expect(expiry.isPrimary).toBe(true);
+  });
+
+  it("gives every lease its full time and two election timeouts more on taking over", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(100_000);
+    await become("leader", 2);
+    clock.advance(6_900);
+    expect(revoked).toEqual([]);
+    clock.advance(600);
+    expect(revoked).toHaveLength(1);
+  });
+
+  it("has at most 16 revocations under way, and goes on with the rest", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    await become("leader", 2);
+    for (let id = 1n; id <= 40n; id++) lessor.grant(id, 1, clock.monotonicMs());
+    clock.advance(1_000);
+    expect(revoked).toHaveLength(16);
+    for (let i = 0; i < 10; i++) await settle();
+    expect(revoked).toHaveLength(40);
+  });
+
+  it("tries a revocation again that failed", async () => {
+    const { clock, lessor, revoked, become } = setup({ revokeFails: true });
+    await become("leader", 2);
+    lessor.grant(7n, 1, clock.monotonicMs());
+    clock.advance(1_000);
+    await settle();
+    clock.advance(500);
+    expect(revoked).toHaveLength(2);
+  });
+
+  it("renew() prolongs a lease, and reads before it says that there is none", async () => {
+    const { clock, lessor, expiry, revoked, become, reads } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(4_000);
+    expect(await expiry.renew(7n)).toBe(5);
+    expect(reads()).toBe(0);
+    clock.advance(4_500);
+    expect(revoked).toEqual([]);
+    expect(await expiry.renew(8n)).toBe(0);
+    expect(reads()).toBe(1);
+  });
+
+  it("renew() reports an expired lease as gone only after its revocation", async () => {
+    const { clock, lessor, expiry, become } = setup();
+    await become("leader", 2);
+    clock.advance(100);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(5_000);
+    expect(lessor.size).toBe(1);
+    expect(await expiry.renew(7n)).toBe(0);
+    expect(lessor.size).toBe(0);
+  });
+
+  it("renew() fails if an expired lease cannot be revoked", async () => {
+    const { clock, lessor, expiry, become } = setup({ revokeFails: true });
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    clock.advance(5_000);
+    await expect(expiry.renew(7n)).rejects.toThrow("request timed out");
+  });
+
+  it("renew() stops waiting for a confirmation when the member no longer leads", async () => {
+    const { clock, lessor, expiry, become, leadership } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 5, clock.monotonicMs());
+    Object.assign(leadership, { isCurrent: false, confirmed: new Promise(() => {}) });
+    const renewed = Promise.resolve(expiry.renew(7n)).catch((error: unknown) => error);
+    await become("follower", 3);
+    expect(String(await renewed)).toContain("leader changed");
+  });
+
+  it("keeps a lease whose id was granted again while its revocation was queued", async () => {
+    const { clock, lessor, revoked, become } = setup();
+    await become("leader", 2);
+    for (let id = 1n; id <= 17n; id++) lessor.grant(id, 1, clock.monotonicMs());
+    clock.advance(1_000);
+    lessor.revoke(17n);
+    lessor.grant(17n, 60, clock.monotonicMs());
+    await settle();
+    expect(revoked).toHaveLength(16);
+  });
+
+  it("timesOf() gives whole seconds left, and the keys when asked", async () => {
+    const { clock, lessor, expiry, become } = setup();
+    await become("leader", 2);
+    lessor.grant(7n, 10, clock.monotonicMs());
+    lessor.attach("b", 7n);
+    lessor.attach("a", 7n);
+    clock.advance(2_300);
+    expect(await expiry.timesOf(7n, { withKeys: true })).toEqual({
+      ttlSeconds: 7,
+      grantedSeconds: 10,
+      keys: [Uint8Array.of(97), Uint8Array.of(98)],
+    });
+    expect(await expiry.timesOf(8n, { withKeys: false })).toMatchObject({ ttlSeconds: -1 });
+  });
+});

@@ -1,0 +1,224 @@
+/**
+ * Manages the time of leases. On the leader, it revokes expired leases and renews those that are
+ * kept alive. Other members ask the leader (ask-leader.ts). A revocation deletes the lease's keys
+ * (apply/lease-operations.ts).
+ *
+ * K1 a leader decides about expiry only after it has applied all entries of earlier terms. Until
+ *    then, its lessor is not promoted.
+ * K2 a revocation contains the term in which the lease was found expired, and has no effect in
+ *    another term. So a former leader that does not know about its successor revokes nothing (etcd
+ *    #12528, #15247).
+ * K3 a client is told that its lease does not exist only after a linearizable read, because a
+ *    leader that lags behind in applying entries may not know the lease yet. A lease that has
+ *    expired exists until its revocation is applied, because a new leader would renew it.
+ * K4 a leader renews a lease only if its state is current (leader-confirmation.ts).
+ */
+import { type Clock, compareText, errorText, type Logger, type Timer } from "@sagong/base";
+import type { RaftNode, RaftStatus } from "@sagong/raft";
+import type { AppliedWaiters } from "../consensus/applied-waiters.js";
+import { StoreError } from "../errors/store-error.js";
+import type { Lease, Lessor } from "../lease/lessor.js";
+import { fromBinaryString } from "../mvcc/binary-string.js";
+import { FORMER_LEADER_MS, type LeaderConfirmation } from "./leader-confirmation.js";
+
+interface LeaseExpiryOptions {
+  readonly lessor: Lessor;
+  readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
+  readonly confirmation: Pick<LeaderConfirmation, "checkCurrent" | "confirm">;
+  readonly applied: Pick<AppliedWaiters, "until">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly electionTimeoutMs: number;
+  /** Proposes the revocation. Rejects if it was not applied. */
+  readonly revoke: (request: { readonly id: bigint; readonly term: number }) => Promise<void>;
+}
+
+interface LeaseTimes {
+  /** Remaining time in seconds. −1 if the lease does not exist. */
+  readonly ttlSeconds: number;
+  readonly grantedSeconds: number;
+  readonly keys: readonly Uint8Array[];
+}
+
+/** Interval at which the leader looks for expired leases, as in etcd. */
+const EXPIRY_CHECK_MS = 500;
+/** Together with the interval, this allows 1,000 revocations per second, as in etcd. */
+const REVOCATIONS_PER_CHECK = 500;
+/** Maximum number of concurrent revocations, as in etcd. */
+const PENDING_REVOCATIONS_MAX = 16;
+
+export class LeaseExpiry {
+  readonly #options: LeaseExpiryOptions;
+  /** The revocations under way, by lease. */
+  readonly #pending = new Map<bigint, Promise<void>>();
+  /** Functions that refuse the waiting requests. */
+  readonly #waiting = new Set<(error: Error) => void>();
+  readonly #queue: bigint[] = [];
+  readonly #forgetLeaderChange: () => void;
+  #timer: Timer | undefined;
+  /** The term in which this member is the leader and has promoted its lessor. */
+  #leadingTerm: number | undefined;
+  #closed = false;
+
+  constructor(options: LeaseExpiryOptions) {
+    this.#options = options;
+    this.#forgetLeaderChange = options.raft.onLeaderChange((status) => this.#changed(status));
+    this.#changed(options.raft.status());
+    this.#scheduleCheck();
+  }
+
+  /** Whether this member answers renewals itself. */
+  get isPrimary(): boolean {
+    return this.#leadingTerm !== undefined;
+  }
+
+  /** Returns the granted TTL in seconds, or 0 if the lease does not exist. Call it only if this member is primary. */
+  renew(id: bigint): number | Promise<number> {
+    const { clock, confirmation } = this.#options;
+    const nowMs = clock.monotonicMs();
+    const ttl = confirmation.checkCurrent(nowMs) ? this.#renewNow(id, nowMs) : undefined;
+    return ttl ?? this.#renewLater(id);
+  }
+
+  async #renewLater(id: bigint): Promise<number> {
+    const { clock, confirmation } = this.#options;
+    const term = await this.#whileLeading(confirmation.confirm());
+    const ttl = this.#renewNow(id, clock.monotonicMs());
+    if (ttl !== undefined) return ttl;
+    const revocation = this.#revokeIfExpired(id, term);
+    if (revocation) await this.#whileLeading(revocation);
+    if (this.#isExpired(id)) throw new StoreError("timeout");
+    return 0;
+  }
+
+  /** Call it only if this member is primary. */
+  async timesOf(id: bigint, options: { readonly withKeys: boolean }): Promise<LeaseTimes> {
+    const { lessor, confirmation } = this.#options;
+    await this.#whileLeading(confirmation.confirm());
+    const lease = lessor.get(id);
+    if (!lease) return { ttlSeconds: -1, grantedSeconds: 0, keys: [] };
+    return {
+      ttlSeconds: lessor.remainingSeconds(lease, this.#options.clock.monotonicMs()),
+      grantedSeconds: lease.ttlSeconds,
+      keys: options.withKeys ? keysOf(lease) : [],
+    };
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#forgetLeaderChange();
+    this.#timer?.cancel();
+    this.#queue.length = 0;
+  }
+
+  /** An expired lease is not renewed, because its revocation may already have been proposed. */
+  #renewNow(id: bigint, nowMs: number): number | undefined {
+    const { lessor } = this.#options;
+    const lease = lessor.get(id);
+    if (!lease || lease.expiresMs <= nowMs) return undefined;
+    return lessor.renew(id, nowMs);
+  }
+
+  /**
+   * Waits for `work`, and returns the term in which this member leads. Rejects as soon as it no
+   * longer leads, so that the request goes to the next leader even if this member's disk hangs.
+   */
+  async #whileLeading(work: Promise<void>): Promise<number> {
+    await new Promise<void>((resolve, reject) => {
+      this.#waiting.add(reject);
+      void work.then(resolve, reject).finally(() => this.#waiting.delete(reject));
+    });
+    if (this.#leadingTerm === undefined) throw new StoreError("leaderChanged");
+    return this.#leadingTerm;
+  }
+
+  #changed(status: RaftStatus): void {
+    const leads = status.role === "leader";
+    if (leads && this.#leadingTerm === status.term) return;
+    if (this.#leadingTerm !== undefined) this.#demote();
+    if (leads) void this.#promote(status.term, status.lastIndex);
+  }
+
+  #demote(): void {
+    this.#leadingTerm = undefined;
+    this.#queue.length = 0;
+    this.#options.lessor.demote();
+    for (const refuse of this.#waiting) refuse(new StoreError("leaderChanged"));
+    this.#waiting.clear();
+  }
+
+  /** Waits until all entries of earlier terms have been applied (K1). Never rejects. */
+  async #promote(term: number, lastIndex: number): Promise<void> {
+    const { applied, raft, lessor, clock, electionTimeoutMs, logger } = this.#options;
+    try {
+      await applied.until(lastIndex);
+    } catch {
+      return; // The member is closing.
+    }
+    const now = raft.status();
+    if (this.#closed || now.role !== "leader" || now.term !== term) return;
+    this.#leadingTerm = term;
+    // A former leader may still renew leases. One of an older release does so until its own check
+    // of the quorum ends its leadership, up to two election timeouts after its last contact.
+    lessor.promote(clock.monotonicMs(), Math.max(2 * electionTimeoutMs, FORMER_LEADER_MS));
+    logger.debug("this member manages the leases now", { term, leases: lessor.size });
+  }
+
+  #scheduleCheck(): void {
+    this.#timer = this.#options.clock.schedule(EXPIRY_CHECK_MS, () => {
+      this.#check();
+      if (!this.#closed) this.#scheduleCheck();
+    });
+  }
+
+  #check(): void {
+    if (this.#leadingTerm === undefined) return;
+    const { lessor, clock } = this.#options;
+    this.#queue.length = 0;
+    for (const id of lessor.expired(clock.monotonicMs(), REVOCATIONS_PER_CHECK)) {
+      if (!this.#pending.has(id)) this.#queue.push(id);
+    }
+    this.#revokeSome();
+  }
+
+  #revokeSome(): void {
+    while (this.#pending.size < PENDING_REVOCATIONS_MAX) {
+      const id = this.#queue.shift();
+      const term = this.#leadingTerm;
+      if (id === undefined || term === undefined) return;
+      void this.#revokeIfExpired(id, term);
+    }
+  }
+
+  /** A client may have revoked the lease and granted its id again since it was found expired. */
+  #revokeIfExpired(id: bigint, term: number): Promise<void> | undefined {
+    if (!this.#pending.has(id) && this.#isExpired(id)) {
+      this.#pending.set(id, this.#revoke(id, term));
+    }
+    return this.#pending.get(id);
+  }
+
+  #isExpired(id: bigint): boolean {
+    const { lessor, clock } = this.#options;
+    return (lessor.get(id)?.expiresMs ?? Infinity) <= clock.monotonicMs();
+  }
+
+  /** Never rejects. After a failure, the next check finds the lease expired again. */
+  async #revoke(id: bigint, term: number): Promise<void> {
+    const { revoke, logger } = this.#options;
+    try {
+      await revoke({ id, term });
+      logger.debug("lease expired", { lease: id.toString(16) });
+    } catch (error) {
+      const lease = id.toString(16);
+      logger.debug("failed to revoke an expired lease", { lease, error: errorText(error) });
+    } finally {
+      this.#pending.delete(id);
+      this.#revokeSome();
+    }
+  }
+}
+
+function keysOf(lease: Lease): readonly Uint8Array[] {
+  return [...lease.keys].toSorted(compareText).map(fromBinaryString);
+}

@@ -1,0 +1,238 @@
+/** Builds the Node object that this agent registers and updates. Pure. */
+import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
+import { timeText } from "@sagong/api/meta";
+import { isExtended } from "@sagong/api/types";
+import { KUBERNETES_VERSION } from "@sagong/base";
+import type { NodePressure } from "./pressure/node-pressure.js";
+
+export interface NodeFacts {
+  readonly name: string;
+  /** The first one is the main address, which others use. */
+  readonly addresses: readonly string[];
+  /** Port of the agent's HTTPS server. */
+  readonly port: number;
+  /** Undefined if the cluster assigns it. */
+  readonly podCidr: string | undefined;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly cpus: number;
+  readonly memoryBytes: number;
+  /** Size of the disk that holds pods' volumes and logs. */
+  readonly ephemeralStorageBytes: number;
+  readonly maxPods: number;
+  readonly system: {
+    readonly machineId: string;
+    readonly systemUuid: string;
+    readonly bootId: string;
+    readonly kernelVersion: string;
+    readonly osImage: string;
+    readonly operatingSystem: string;
+    readonly architecture: string;
+    readonly runtimeVersion: string;
+    readonly agentVersion: string;
+  };
+}
+
+export function nodeObject(facts: NodeFacts): Node {
+  const { name, system } = facts;
+  return {
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: {
+      name,
+      labels: {
+        "beta.kubernetes.io/arch": system.architecture,
+        "beta.kubernetes.io/os": system.operatingSystem,
+        "kubernetes.io/arch": system.architecture,
+        "kubernetes.io/hostname": name,
+        "kubernetes.io/os": system.operatingSystem,
+        ...facts.labels,
+      },
+    },
+    ...(facts.podCidr === undefined
+      ? {}
+      : { spec: { podCIDR: facts.podCidr, podCIDRs: [facts.podCidr] } }),
+  };
+}
+
+/** Resources that are available to all pods together. */
+export function nodeResources(facts: NodeFacts): Readonly<Record<string, string>> {
+  return {
+    cpu: String(facts.cpus),
+    "ephemeral-storage": `${Math.floor(facts.ephemeralStorageBytes / 1024)}Ki`,
+    memory: `${Math.floor(facts.memoryBytes / 1024)}Ki`,
+    pods: String(facts.maxPods),
+  };
+}
+
+/**
+ * Returns the required changes of the allocatable extended resources. Other programs advertise such
+ * resources in the node's capacity; this makes them allocatable. Null removes a resource that is no
+ * longer advertised.
+ */
+export function advertisedChanges({
+  capacity = {},
+  allocatable = {},
+}: NonNullable<Node["status"]>): Readonly<Record<string, string | null>> {
+  const names = Object.keys({ ...capacity, ...allocatable }).filter(isExtended);
+  const changed = names.filter((name) => capacity[name] !== allocatable[name]);
+  return Object.fromEntries(changed.map((name) => [name, capacity[name] ?? null]));
+}
+
+/** Returns the resources of device plug-ins that differ from the node's status. */
+export function pluggedChanges(
+  { capacity = {}, allocatable = {} }: NonNullable<Node["status"]>,
+  plugged: PluggedResources,
+): PluggedResources {
+  return Object.fromEntries(
+    Object.entries(plugged).filter(
+      ([name, one]) => capacity[name] !== one.capacity || allocatable[name] !== one.allocatable,
+    ),
+  );
+}
+
+/** Keyed by resource. */
+export type PluggedResources = Readonly<
+  Record<string, { readonly capacity: string; readonly allocatable: string }>
+>;
+
+export interface NodeStatusInput {
+  readonly pressure: NodePressure;
+  /** Reason why pods cannot have a network yet. */
+  readonly networkObstacle?: string | undefined;
+  readonly isShuttingDown?: boolean;
+  /** The current conditions in the API. */
+  readonly before: readonly NodeCondition[];
+  readonly nowMs: number;
+}
+
+/** Features that older agents lack, with the names of Kubernetes' feature gates. Sorted. */
+const FEATURES = [
+  "InPlacePodLevelResourcesVerticalScaling",
+  "InPlacePodVerticalScalingInitContainers",
+  "RestartAllContainersOnContainerExits",
+];
+
+export function nodeStatus(facts: NodeFacts, input: NodeStatusInput): NonNullable<Node["status"]> {
+  const resources = nodeResources(facts);
+  const { system } = facts;
+  return {
+    capacity: resources,
+    allocatable: resources,
+    conditions: nodeConditions(input),
+    addresses: [
+      ...facts.addresses.map((address) => ({ type: "InternalIP", address })),
+      { type: "Hostname", address: facts.name },
+    ],
+    daemonEndpoints: { kubeletEndpoint: { Port: facts.port } },
+    declaredFeatures: FEATURES,
+    nodeInfo: {
+      machineID: system.machineId,
+      systemUUID: system.systemUuid,
+      bootID: system.bootId,
+      kernelVersion: system.kernelVersion,
+      osImage: system.osImage,
+      operatingSystem: system.operatingSystem,
+      architecture: system.architecture,
+      containerRuntimeVersion: system.runtimeVersion,
+      kubeletVersion: `v${KUBERNETES_VERSION}+sagong.${system.agentVersion}`,
+      // Kubernetes no longer sets this field (KEP-4004), and there is no kube-proxy.
+      kubeProxyVersion: "",
+    },
+  };
+}
+
+type Finding = Pick<NodeCondition, "reason" | "message">;
+
+/** The kubelet's texts for each condition and status (nodestatus/setters.go). */
+const CONDITIONS: readonly (readonly [
+  type: string,
+  pressure: keyof NodePressure,
+  words: { readonly True: Finding; readonly False: Finding },
+])[] = [
+  [
+    "MemoryPressure",
+    "memory",
+    {
+      True: {
+        reason: "KubeletHasInsufficientMemory",
+        message: "kubelet has insufficient memory available",
+      },
+      False: {
+        reason: "KubeletHasSufficientMemory",
+        message: "kubelet has sufficient memory available",
+      },
+    },
+  ],
+  [
+    "DiskPressure",
+    "disk",
+    {
+      True: { reason: "KubeletHasDiskPressure", message: "kubelet has disk pressure" },
+      False: { reason: "KubeletHasNoDiskPressure", message: "kubelet has no disk pressure" },
+    },
+  ],
+  [
+    "PIDPressure",
+    "pid",
+    {
+      True: {
+        reason: "KubeletHasInsufficientPID",
+        message: "kubelet has insufficient PID available",
+      },
+      False: {
+        reason: "KubeletHasSufficientPID",
+        message: "kubelet has sufficient PID available",
+      },
+    },
+  ],
+];
+
+const READY = {
+  status: "True",
+  reason: "KubeletReady",
+  message: "kubelet is posting ready status",
+};
+
+function readiness({ networkObstacle, isShuttingDown }: NodeStatusInput): typeof READY {
+  const obstacles: string[] = [];
+  if (networkObstacle !== undefined) {
+    const found = `NetworkReady=false reason:NetworkPluginNotReady message:${networkObstacle}`;
+    obstacles.push(`container runtime network not ready: ${found}`);
+  }
+  if (isShuttingDown) obstacles.push("node is shutting down");
+  if (obstacles.length === 0) return READY;
+  const message = obstacles.length === 1 ? obstacles.join() : `[${obstacles.join(", ")}]`;
+  return { status: "False", reason: "KubeletNotReady", message };
+}
+
+function nodeConditions(input: NodeStatusInput): NodeCondition[] {
+  const { pressure, before, nowMs } = input;
+  const findings = CONDITIONS.map(([type, name, words]) => {
+    const status = pressure[name] ? "True" : "False";
+    return { type, status, ...words[status] };
+  });
+  const own = [...findings, { type: "Ready", ...readiness(input) }];
+  const now = timeText(nowMs);
+  return [
+    ...own.map((condition) => {
+      const old = before.find(({ type }) => type === condition.type);
+      const isSame = old?.status === condition.status;
+      const lastTransitionTime = isSame ? (old.lastTransitionTime ?? now) : now;
+      return { ...condition, lastHeartbeatTime: now, lastTransitionTime };
+    }),
+    ...before.filter(({ type }) => !own.some((condition) => condition.type === type)),
+  ];
+}
+
+/** Returns the reasons of the events for all conditions that changed from `before` to `now`. */
+export function conditionEvents(
+  before: readonly NodeCondition[],
+  now: readonly NodeCondition[],
+): string[] {
+  return now
+    .filter(({ type, status }) => before.find((old) => old.type === type)?.status !== status)
+    .map(({ type, status, reason = "" }) => {
+      if (type !== "Ready") return reason.replace(/^Kubelet/, "Node");
+      return status === "True" ? "NodeReady" : "NodeNotReady";
+    });
+}

@@ -1,0 +1,18 @@
+/** Adapts containers to the user namespace of this agent. */
+import { existsSync, readFileSync, realpathSync } from "node:fs";
+import { readIdMaps } from "@sagong/base/real";
+import type { RuntimeSpec } from "../spec/runtime-spec.js";
+import { fitToUserNamespace } from "./fit-spec.js";
+import { lockedOptions } from "./locked-options.js";
+
+/** Returns the configuration unchanged if the agent is root of the machine. Throws `RuntimeError`. */
+export function fitToOwnNamespace(spec: RuntimeSpec): RuntimeSpec {
+  const ids = readIdMaps();
+  if (!ids) return spec;
+  const mountInfo = readFileSync("/proc/self/mountinfo", "utf8");
+  const real = (path: string): string => (existsSync(path) ? realpathSync(path) : path);
+  return fitToUserNamespace(spec, {
+    ids,
+    lockedOptions: (path) => lockedOptions(real(path), mountInfo),
+  });
+}

@@ -1,0 +1,68 @@
+/** Finds the log file of a container on this node, of the current or the previous attempt. */
+import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
+import type { ContainerLog } from "./agent-server.js";
+import { isAttempt, isTerminating } from "../pod/pod-observation.js";
+import type { ContainerRuntime } from "../runtime/runtime.js";
+
+export interface LogRequest {
+  readonly namespace: string;
+  readonly pod: string;
+  readonly container: string;
+  readonly previous: boolean;
+}
+
+export interface LogPlace {
+  readonly runtime: ContainerRuntime;
+  /** Returns the pods that are on this node now, the newest last. */
+  readonly pods: () => readonly Pod[];
+}
+
+export async function findContainerLog(
+  { namespace, pod: name, container, previous }: LogRequest,
+  { runtime, pods }: LogPlace,
+): Promise<ContainerLog | { readonly error: string }> {
+  const pod = pods().findLast(
+    ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
+  );
+  if (!pod) return { error: `pod "${name}" does not exist` };
+  const { uid } = pod.metadata;
+  const sandbox = (await runtime.listPodSandboxes()).find(({ config }) => config.uid === uid);
+  const attempts = (await runtime.listContainers())
+    .filter((one) => one.sandboxId === sandbox?.id && one.name === container && isAttempt(one))
+    .toSorted((a, b) => b.attempt - a.attempt);
+  const { waiting, terminated } = statusOf(pod, container)?.state ?? {};
+  // While a container waits for its restart, the last attempt that ran counts as the previous one.
+  const isBetween = waiting !== undefined && attempts[0]?.phase === "exited";
+  const found = attempts[previous && !isBetween ? 1 : 0];
+  if (!found) {
+    const about = `container "${container}" in pod "${name}"`;
+    if (previous) return { error: `previous terminated ${about} not found` };
+    // For example after the store was restored from a backup.
+    if (terminated) return { error: `${about} has ended, and its logs no longer exist` };
+    return { error: `${about} is waiting to start: ${waitingReason(pod, container)}` };
+  }
+  const isRunning = async (): Promise<boolean> => {
+    const all = await runtime.listContainers();
+    return all.some(({ id, phase }) => id === found.id && phase !== "exited");
+  };
+  return { path: found.logPath, isRunning };
+}
+
+function waitingReason(pod: Pod, container: string): string {
+  if (isTerminating(pod)) return "Terminating";
+  const { reason = "ContainerCreating" } = statusOf(pod, container)?.state?.waiting ?? {};
+  return WAITING_TEXTS.get(reason) ?? reason;
+}
+
+const WAITING_TEXTS: ReadonlyMap<string, string> = new Map([
+  ["ErrImagePull", "image can't be pulled"],
+  ["ImagePullBackOff", "trying and failing to pull image"],
+]);
+
+function statusOf({ status = {} }: Pod, container: string): ContainerStatus | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = status;
+  const { ephemeralContainerStatuses = [] } = status;
+  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses].find(
+    ({ name }) => name === container,
+  );
+}

@@ -1,0 +1,15 @@
+/** The signals of eviction: a node's available memory, disk space and process ids. */
+
+/** The kubelet's signal names (eviction/api/types.go). */
+export type Signal =
+  | "memory.available"
+  | "nodefs.available"
+  | "nodefs.inodesFree"
+  | "pid.available";
+
+export interface Amount {
+  readonly available: number;
+  readonly capacity: number;
+}
+
+export type Signals = Readonly<Partial<Record<Signal, Amount>>>;

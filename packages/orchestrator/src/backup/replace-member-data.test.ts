@@ -1,0 +1,51 @@
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { writeRecord } from "../layout/cluster-record.js";
+import { lockDataDir } from "../layout/data-dir-lock.js";
+import { replaceMemberData } from "./replace-member-data.js";
+
+let dir: string;
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "sagong-replace-"));
+  writeRecord(dir, { format: 1, members: 1, hasRun: true });
+  write("store-1", "first");
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+function write(member: string, content: string): void {
+  mkdirSync(join(dir, member));
+  writeFileSync(join(dir, member, "data"), content);
+}
+const read = (member: string): string => readFileSync(join(dir, member, "data"), "utf8");
+
+async function replace(content: string): Promise<void> {
+  await replaceMemberData(dir, () => {
+    write("store-1.restored", content);
+    return Promise.resolve(undefined);
+  });
+}
+
+it("replaceMemberData() keeps the data of every earlier restore", async () => {
+  await replace("second");
+  await replace("third");
+  expect(["store-1", "store-1.before-restore", "store-1.before-restore-2"].map(read)).toEqual([
+    "third",
+    "first",
+    "second",
+  ]);
+});
+
+it("replaceMemberData() changes nothing while the cluster runs, or if the backup is damaged", async () => {
+  const release = lockDataDir(dir);
+  await expect(replace("second")).rejects.toThrow("runs a cluster on it; stop that process first");
+  release();
+  const damaged = replaceMemberData(dir, () => {
+    write("store-1.restored", "half");
+    return Promise.reject(new Error("the file is damaged"));
+  });
+  await expect(damaged).rejects.toThrow("the file is damaged");
+  expect(readdirSync(dir).toSorted()).toEqual(["cluster.json", "store-1"]);
+  expect(read("store-1")).toBe("first");
+});

@@ -1,0 +1,116 @@
+/**
+ * Replaces the data of all store members of a stopped cluster, for example with a backup. Old and
+ * new data must never run together: they would be one cluster with two histories.
+ *
+ *     write all store-N.restored ──▶ move every store-N aside ──▶ rename every store-N.restored to store-N
+ *
+ * If this is interrupted after the first step, members are missing, and the next start reports that.
+ */
+import { existsSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
+import { resolve } from "node:path";
+import { syncFolder } from "@sagong/base/real";
+import { DEFAULT_TRANSPORT } from "@sagong/rpc";
+import { lockDataDir } from "../layout/data-dir-lock.js";
+import { lastPortOffset } from "../layout/environment-file.js";
+import type { OwnVolumes } from "./own-volumes.js";
+import { clusterLayout, nodeFolder } from "../layout/layout.js";
+import { readRecord, writeRecord } from "../layout/cluster-record.js";
+import type { NetworkRecord } from "../layout/network.js";
+import { restoredNetwork } from "../layout/network-of-store.js";
+import { ClusterError } from "../layout/options.js";
+import { storeArgs } from "../layout/component-commands.js";
+
+export interface MovedFolder {
+  readonly from: string;
+  readonly to: string;
+}
+
+/**
+ * Writes the new data of all members, with the volumes in this cluster's folder. Each member is
+ * given as its `sagong store` flags. Resolves with the network of the cluster that the data comes
+ * from, if it is known.
+ */
+type Fill = (
+  members: readonly (readonly string[])[],
+  volumes: OwnVolumes,
+) => Promise<NetworkRecord | undefined>;
+
+export interface ReplacedData {
+  /** The new places of the old data. */
+  readonly moved: readonly MovedFolder[];
+  /** Sentences for the user about volumes that begin empty. */
+  readonly volumes: readonly string[];
+}
+
+/** Rejects with `ClusterError` if the cluster is running, without any change. */
+export async function replaceMemberData(folder: string, fill: Fill): Promise<ReplacedData> {
+  const dataDir = resolve(folder);
+  const release = lockDataDir(dataDir);
+  try {
+    const record = readRecord(dataDir);
+    if (!record) throw new ClusterError(`Cannot restore ${dataDir}: it contains no cluster`);
+    if (record.machine) {
+      throw new ClusterError(
+        `Cannot restore ${dataDir}: it contains machine ${record.machine.name} of a control plane on several machines, ` +
+          "expected the folder of `sagong start`; to restore such a control plane: sagong init --restore-from FILE",
+      );
+    }
+    const layout = clusterLayout({
+      dataDir,
+      members: record.members,
+      nodes: 0,
+      portOffset: lastPortOffset(dataDir),
+      single: false,
+      network: record.network,
+      transport: DEFAULT_TRANSPORT,
+    });
+    const folders = layout.members.map((member) => member.dataDir);
+    const clear = async (): Promise<void> => {
+      for (const folder of folders) await rm(madeFor(folder), { recursive: true, force: true });
+    };
+    await clear();
+    const { OwnVolumes } = await import("./own-volumes.js"); // Only needed here.
+    const ownVolumes = new OwnVolumes((nodeName) => nodeFolder(dataDir, nodeName));
+    let network: NetworkRecord | undefined;
+    let volumes: readonly string[];
+    try {
+      network = await fill(
+        layout.members.map((member) =>
+          storeArgs(layout, { ...member, dataDir: madeFor(member.dataDir) }),
+        ),
+        ownVolumes,
+      );
+      volumes = await ownVolumes.makeMissing();
+    } catch (error) {
+      await clear();
+      throw error;
+    }
+    const moved = asides(folders);
+    for (const { from, to } of moved) await rename(from, to);
+    await syncFolder(dataDir);
+    for (const folder of folders) await rename(madeFor(folder), folder);
+    await syncFolder(dataDir);
+    writeRecord(dataDir, {
+      ...record,
+      network: restoredNetwork(record.network, network),
+      hasRun: true,
+    });
+    return { moved, volumes };
+  } finally {
+    release();
+  }
+}
+
+function madeFor(folder: string): string {
+  return `${folder}.restored`;
+}
+
+/** Backup names for the old folders. All get the same suffix, which none of them uses yet. */
+function asides(folders: readonly string[]): readonly MovedFolder[] {
+  for (let count = 1; ; count++) {
+    const ending = count === 1 ? ".before-restore" : `.before-restore-${count}`;
+    if (folders.some((folder) => existsSync(`${folder}${ending}`))) continue;
+    return folders.filter(existsSync).map((from) => ({ from, to: `${from}${ending}` }));
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * The only way into a simulated process: for its timers, incoming messages, and finished disk
+ * operations. SIGSTOP closes the gate. SIGCONT opens it, and lets everything in that has arrived,
+ * in order. After kill -9 the gate is gone, and neither waiting nor later events reach the process.
+ *
+ * G1 the process only runs inside its gate, so a dead one never does anything again.
+ * G2 events pass the gate in the order of their arrival, each as a separate event.
+ */
+import { assert, type Timer } from "@sagong/base";
+import type { World } from "./world.js";
+
+export class ProcessGate {
+  readonly #world: World;
+  #isDead = false;
+  #isShut = false;
+  #waiting: (() => void)[] = [];
+  #entered = 0;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  get isDead(): boolean {
+    return this.#isDead;
+  }
+
+  get isShut(): boolean {
+    return this.#isShut;
+  }
+
+  /** Lets `callback` in: now, when the process continues, or never. */
+  enter(callback: () => void): void {
+    if (this.admits()) callback();
+    else this.wait(callback);
+  }
+
+  /** Whether the caller may enter now. If true, it has entered. Otherwise it may call `wait`. */
+  admits(): boolean {
+    if (this.#isDead || this.#isShut) return false;
+    this.#entered++;
+    return true;
+  }
+
+  /** Lets `callback` in when the process continues, or never. */
+  wait(callback: () => void): void {
+    if (!this.#isDead) this.#waiting.push(callback);
+  }
+
+  /** Number of entered events. If it has not changed, the process has not either (G1). */
+  get entered(): number {
+    return this.#entered;
+  }
+
+  /** Starts a timer with `delayMs` of true time. If the gate is closed then, it fires late. */
+  after(delayMs: number, callback: () => void): Timer {
+    return new GateTimer(this, this.#isDead ? undefined : this.#world, delayMs, callback);
+  }
+
+  defer(callback: () => void): void {
+    if (!this.#isDead) this.#world.defer(() => this.enter(callback));
+  }
+
+  shut(): void {
+    this.#isShut = true;
+  }
+
+  open(): void {
+    if (this.#isDead || !this.#isShut) return;
+    this.#isShut = false;
+    this.#letIn();
+  }
+
+  kill(): void {
+    this.#isDead = true;
+    this.#waiting = [];
+  }
+
+  /** Lets in one waiting callback per event. Later arrivals follow, because the waiting ones are deferred first. */
+  #letIn(): void {
+    const waiting = this.#waiting;
+    this.#waiting = [];
+    for (const callback of waiting) this.#world.defer(() => this.enter(callback));
+    assert(this.#waiting.length === 0, "a gate lets in what waits, and nothing is added meanwhile");
+  }
+}
+
+/** A timer that can still be cancelled while it waits at the gate. */
+class GateTimer implements Timer {
+  readonly #gate: ProcessGate;
+  readonly #timer: Timer | undefined;
+  #callback: (() => void) | undefined;
+
+  constructor(gate: ProcessGate, world: World | undefined, delayMs: number, callback: () => void) {
+    this.#gate = gate;
+    this.#callback = callback;
+    this.#timer = world?.after(delayMs, () => {
+      // The same as `enter`, without a closure: hardly any timer waits, and there are very many of
+      // them.
+      if (this.#gate.admits()) this.#fire();
+      else this.#gate.wait(() => this.#fire());
+    });
+  }
+
+  cancel(): void {
+    this.#callback = undefined;
+    this.#timer?.cancel();
+  }
+
+  #fire(): void {
+    const callback = this.#callback;
+    this.#callback = undefined;
+    callback?.();
+  }
+}
