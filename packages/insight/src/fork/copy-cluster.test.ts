@@ -7,7 +7,7 @@ import type { InquirySession } from "../inquiry/inquiry-session.js";
 import { copyCluster } from "./copy-cluster.js";
 import { openMemoryCluster } from "./memory-cluster.js";
 
-it("copyCluster() copies the range of service addresses, so that the copy accepts the cluster's services", async () => {
+it("copyCluster() copies the service IP range, so that existing services stay valid", async () => {
   const clock = new VirtualClock(0);
   const cluster = await openMemoryCluster({ clock, serviceIps: "127.97.128.0/17" });
   await cluster.client.create(NODES, nodeOf("a"));

@@ -98,7 +98,7 @@ async function outcomeOf(cluster: ClusterCopy, ...changes: readonly Change[]): P
 }
 
 describe("predictChange()", () => {
-  it("replaces pods one after the other when the image changes, as the rollout's strategy says", async () => {
+  it("replaces pods by the rollout strategy when the image changes", async () => {
     const cluster = await clusterWith([DEPLOYMENTS, deployment(4)]);
     const { workloads, waiting, isAtRest } = await outcomeOf(
       cluster,
@@ -122,20 +122,23 @@ describe("predictChange()", () => {
     ["CrashLoopBackOff", { spec: { hostname: "new" } }, true],
     ["CrashLoopBackOff", { cpu: "2" }, false],
     ["ContainerCreating", { spec: { hostname: "new" } }, false],
-  ])("expects new pods to fail as present ones do: %s, %j", async (reason, change, fails) => {
-    const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
-    const objects = cluster.objects.map(({ resource, items }) => ({
-      resource,
-      items: resource.kind === "Pod" ? items.map((pod) => waitingFor(pod, reason)) : items,
-    }));
-    const changed = put(DEPLOYMENTS, deployment(1, change));
-    const outcome = await outcomeOf({ ...cluster, objects }, changed);
-    expect(isComplete(outcome)).toBe(!fails);
-    const told = new RegExp(`^would not become ready: .* \\(${reason}\\)$`);
-    expect(outcome.waiting.map(({ text }) => told.test(text))).toEqual(fails ? [true] : []);
-  });
+  ])(
+    "predicts whether new pods fail like the current ones: %s, %j",
+    async (reason, change, fails) => {
+      const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
+      const objects = cluster.objects.map(({ resource, items }) => ({
+        resource,
+        items: resource.kind === "Pod" ? items.map((pod) => waitingFor(pod, reason)) : items,
+      }));
+      const changed = put(DEPLOYMENTS, deployment(1, change));
+      const outcome = await outcomeOf({ ...cluster, objects }, changed);
+      expect(isComplete(outcome)).toBe(!fails);
+      const told = new RegExp(`^would not become ready: .* \\(${reason}\\)$`);
+      expect(outcome.waiting.map(({ text }) => told.test(text))).toEqual(fails ? [true] : []);
+    },
+  );
 
-  it("says how many pods find no place when a workload grows, and why", async () => {
+  it("reports how many pods are unschedulable after a scale-up, and why", async () => {
     const cluster = await clusterWith([DEPLOYMENTS, deployment(2)]);
     const { workloads, waiting } = await outcomeOf(cluster, scale(DEPLOYMENTS, place, 10));
     expect(workloads[0]?.ready).toEqual({ before: 2, least: 2, after: 8 });
@@ -146,7 +149,7 @@ describe("predictChange()", () => {
     );
   });
 
-  it("gives waiting pods a new node when it is one that they may run on", async () => {
+  it("schedules pending pods on a new node that matches them", async () => {
     const spec = { nodeSelector: { disk: "ssd" } };
     const cluster = await clusterWith([DEPLOYMENTS, deployment(1, { spec })]);
     const allocatable = { cpu: "4", memory: "8Gi" };
@@ -159,7 +162,7 @@ describe("predictChange()", () => {
     });
   });
 
-  it("drains a node as its budget lets pods go, one by one", async () => {
+  it("drains a node one pod at a time, as the disruption budget allows", async () => {
     const cluster = await clusterWith(
       [DEPLOYMENTS, deployment(4)],
       [POD_DISRUPTION_BUDGETS, budget(3)],
@@ -170,7 +173,7 @@ describe("predictChange()", () => {
     expect(workloads[0]?.created.every(({ node }) => node === "b")).toBe(true);
   });
 
-  it("names the pods that a budget keeps on a node that is drained", async () => {
+  it("lists the pods that a disruption budget keeps on a drained node", async () => {
     const cluster = await clusterWith(
       [DEPLOYMENTS, deployment(2)],
       [POD_DISRUPTION_BUDGETS, budget(2)],
@@ -190,7 +193,7 @@ describe("predictChange()", () => {
     ]);
   });
 
-  it("keeps a pod from its start when the config map that it names is not there", async () => {
+  it("predicts that a pod does not start if its config map is missing", async () => {
     const spec = { volumes: [{ name: "v", configMap: { name: "settings" } }] };
     const cluster = await clusterWith();
     const missing = await outcomeOf(cluster, put(DEPLOYMENTS, deployment(1, { spec })));
@@ -202,7 +205,7 @@ describe("predictChange()", () => {
     expect((await outcomeOf(cluster, ...both)).waiting).toEqual([]);
   });
 
-  it("says the same however late the server answers what config maps there are", async () => {
+  it("predicts the same result if the server lists config maps slowly", async () => {
     const spec = { volumes: [{ name: "v", configMap: { name: "settings" } }] };
     const cluster = await clusterWith(
       [CONFIG_MAPS, { metadata: { name: "settings", ...DEFAULT } }],
@@ -220,7 +223,7 @@ describe("predictChange()", () => {
     expect(missing.waiting[0]?.text).toBe("needs configmap/other, which does not exist in default");
   });
 
-  it("names the quota that keeps a workload from the replicas asked for", async () => {
+  it("names the quota that blocks the requested replicas", async () => {
     const quota = { metadata: place, spec: { hard: { pods: "3" } } } as KubeObject;
     const cluster = await clusterWith(
       [RESOURCE_QUOTAS, quota],
@@ -235,7 +238,7 @@ describe("predictChange()", () => {
     expect(JSON.stringify(waiting)).toMatch(/exceeded quota: web, requested: pods=1, used: pods=3/);
   });
 
-  it("gives the room that an evicted pod had in a full quota to the one that follows it", async () => {
+  it("reuses an evicted pod's share of a full quota for its replacement", async () => {
     const { metadata, spec } = deployment(1) as KubeObject & { spec: object };
     const set = { metadata, spec: { ...spec, serviceName: "web" } } as KubeObject;
     const quota = { metadata: place, spec: { hard: { pods: "1" } } } as KubeObject;
@@ -248,7 +251,7 @@ describe("predictChange()", () => {
     });
   });
 
-  it("does not complete a rollout whose new pods Pod Security refuses", async () => {
+  it("does not complete a rollout whose new pods Pod Security rejects", async () => {
     const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
     const cluster = await clusterWith([DEPLOYMENTS, deployment(1)]);
     const outcome = await outcomeOf(
@@ -274,7 +277,7 @@ describe("predictChange()", () => {
     expect(isComplete(outcome)).toBe(true);
   });
 
-  it("goes on without an object of a kind that only its operator knows", async () => {
+  it("skips an object whose kind only its operator understands", async () => {
     const raft = {
       group: "example.com",
       version: "v1",

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { CRASHING, NODE, READY, object, pod, told } from "./testing/given-objects.js";
 import { whyOf } from "./testing/why-of.js";
 
-it("says what an autoscaler lacks", () => {
+it("explains what an autoscaler is missing", () => {
   const scaler = object(HORIZONTAL_POD_AUTOSCALERS, "web", {
     spec: { scaleTargetRef: { kind: "Deployment", name: "web" }, maxReplicas: 3 },
     status: {
@@ -19,7 +19,7 @@ it("says what an autoscaler lacks", () => {
   });
 });
 
-describe("of an autoscaler whose target has no metrics", () => {
+describe("an autoscaler whose target has no metrics", () => {
   const message =
     "unable to get metrics for resource cpu: no metrics returned from resource metrics API";
   const scaler = (said: string) =>
@@ -34,7 +34,7 @@ describe("of an autoscaler whose target has no metrics", () => {
   const ask = (said: string, ...pods: readonly KubeObject[]) =>
     whyOf(HORIZONTAL_POD_AUTOSCALERS, { objects: [scaler(said), deployment, NODE, ...pods] });
 
-  it("names the pods where none of them runs, and no metrics server", () => {
+  it("blames the pods, not the metrics server, if none of them is running", () => {
     const answer = ask(message, pod("web-1", "web"));
     expect(told(answer)).toEqual([
       "horizontalpodautoscaler/web does not scale deployment/web: none of its pods runs, and only running pods have metrics",
@@ -43,7 +43,7 @@ describe("of an autoscaler whose target has no metrics", () => {
     expect(answer.help).toBeUndefined();
   });
 
-  it("leads to the target where that has no pods", () => {
+  it("points to the target if it has no pods", () => {
     const { text, help } = ask(message);
     expect(text).toContain("it has no pods");
     expect(help).toEqual(["sagong why deployment/web -n default"]);
@@ -56,7 +56,7 @@ describe("of an autoscaler whose target has no metrics", () => {
       "unable to fetch metrics from resource metrics API: not found",
       CRASHING,
     ],
-  ])("doubts the metrics server where %s", (_, said, status) => {
+  ])("suspects the metrics server if %s", (_, said, status) => {
     expect(ask(said, pod("web-1", "web", status)).help).toEqual([
       expect.stringContaining("there is no metrics server"),
     ]);

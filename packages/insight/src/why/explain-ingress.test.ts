@@ -36,12 +36,12 @@ function ingress(service: string, port: number, spec: object = {}, status: objec
 const BACKEND = "spec.rules[0].http.paths[0].backend";
 
 describe("explain() of ingresses", () => {
-  it("is content with one that leads to a service", () => {
+  it("finds no problem with an ingress that routes to a service", () => {
     const answer = whyOf(INGRESSES, { objects: [ingress("web", 80), CLASS, BY_HAND] });
     expect(answer).toMatchObject({ isWell: true, text: "forwards 1 path to services" });
   });
 
-  it("names annotations that close it or have no effect, if Sagong serves it", () => {
+  it("reports annotations that block it or have no effect, if Sagong serves it", () => {
     const why = (key: string, ingressClassName = "sagong") => {
       const one = ingress("web", 80, { ingressClassName });
       const annotated = { ...one, metadata: { ...one.metadata, annotations: { [key]: "a" } } };
@@ -70,62 +70,62 @@ describe("explain() of ingresses", () => {
 
   it.each([
     [
-      "a service that is not there",
+      "a missing service",
       ingress("wbe", 80),
       "forwards web.test/api to service/wbe, which does not exist in default",
       `${BACKEND}.service.name`,
       "use a service in default: web; or create service/wbe",
     ],
     [
-      "a port that the service has not",
+      "a port that the service does not have",
       ingress("web", 81),
       "forwards web.test/api to service/web, which has no port 81",
       `${BACKEND}.service.port`,
       "use one of its ports: 80",
     ],
     [
-      "a secret that is not there",
+      "a missing secret",
       ingress("web", 80, { tls: [{ hosts: ["web.test"], secretName: "cert" }] }),
       "needs the certificate of web.test from secret/cert, which does not exist in default",
       "spec.tls[0].secretName",
       "kubectl create secret tls cert -n default --cert=… --key=…",
     ],
     [
-      "a secret whose name a shell would run",
+      "a secret with shell syntax in its name",
       ingress("web", 80, { tls: [{ secretName: "a; $(id)" }] }),
       "needs its certificate from secret/a; $(id), which does not exist in default",
       "spec.tls[0].secretName",
       "kubectl create secret tls 'a; $(id)' -n default --cert=… --key=…",
     ],
     [
-      "a secret of another kind",
+      "a secret of the wrong type",
       ingress("web", 80, { tls: [{ secretName: "opaque" }] }),
       "needs its certificate from secret/opaque, which has no tls.crt and tls.key",
       "spec.tls[0].secretName",
       "kubectl create secret tls opaque -n default --cert=… --key=…",
     ],
     [
-      "a class that is nobody's",
+      "an unknown class",
       ingress("web", 80, { ingressClassName: "nginx" }, {}),
       "names the class nginx, which does not exist",
       "spec.ingressClassName",
       "use an existing class: sagong",
     ],
     [
-      "no class, and no default one",
+      "a missing class without a default",
       ingress("web", 80, { ingressClassName: undefined }, {}),
       "has no class, and there is no default class",
       "spec.ingressClassName",
       "use an existing class: sagong",
     ],
     [
-      "a controller that does not run",
+      "a controller that is not running",
       ingress("web", 80, {}, {}),
       "has no address: sagong.dev/ingress, the controller of its class sagong, has not processed it",
       "spec.ingressClassName",
       "check that sagong.dev/ingress is running",
     ],
-  ])("names %s", (_name, asked, text, field, help) => {
+  ])("reports %s", (_name, asked, text, field, help) => {
     const objects = [asked, CLASS, BY_HAND, object(SECRETS, "opaque", { data: { a: "" } })];
     expect(whyOf(INGRESSES, { objects })).toMatchObject({
       isWell: false,
@@ -135,14 +135,14 @@ describe("explain() of ingresses", () => {
     });
   });
 
-  it("says of a path why nobody answers behind it", () => {
+  it("explains why a path has no working backend", () => {
     expect(whyOf(INGRESSES, { objects: [ingress("web", 80), CLASS, WEB] })).toMatchObject({
       text: "forwards web.test/api to service/web, which has no pod that answers",
       causes: [{ about: "service/web", text: "selects app=web, but no pod has that" }],
     });
   });
 
-  it("says of a path that not all pods behind it are ready, and why", () => {
+  it("explains why some pods behind a path are not ready", () => {
     const pod = (name: string, isReady: boolean) => {
       const one = podOf(name, { labels: { app: "web" } });
       const conditions = [{ type: "Ready", status: isReady ? "True" : "False" }];
@@ -172,7 +172,7 @@ describe("explain() of gateways and routes", () => {
       edge({ listeners: [{ name: "tls", conditions: denied("ResolvedRefs", "no secret") }] }),
       "has a listener tls that reports ResolvedRefs=False: no secret",
     ],
-  ])("says of a gateway what its controller does: %#", (gateway, text) => {
+  ])("explains a gateway's status from its controller: %#", (gateway, text) => {
     expect(whyOf(GATEWAYS, { objects: [gateway, classes] })).toMatchObject({ isWell: false, text });
   });
 
@@ -191,7 +191,7 @@ describe("explain() of gateways and routes", () => {
       },
       "is at gateway/edge, which reports ResolvedRefs=False: there is no service a/b",
     ],
-  ])("says of a route at %s what its gateway does: %#", (name, status, text) => {
+  ])("explains the status of a route on the gateway %s: %#", (name, status, text) => {
     const route = object(HTTP_ROUTES, "web", { spec: { parentRefs: [{ name }] }, status });
     const objects = [route, edge({}), classes];
     expect(whyOf(HTTP_ROUTES, { objects })).toMatchObject({ isWell: false, text });

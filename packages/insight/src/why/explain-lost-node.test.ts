@@ -20,7 +20,7 @@ const LEASE = {
   spec: { renewTime: "2026-01-01T00:08:00.123456Z" },
 } as KubeObject;
 
-it("removes a lost machine of the control plane together with its store member", () => {
+it("suggests removing a lost control plane machine together with its store member", () => {
   const { metadata, ...node } = lostNode("2026-01-01T00:08:50Z");
   const labels = { "node-role.kubernetes.io/control-plane": "" };
   const gone = (annotations: Record<string, string>): string | undefined =>
@@ -33,13 +33,13 @@ it("removes a lost machine of the control plane together with its store member",
   );
 });
 
-it("says how to start a node again that was stopped", () => {
+it("says how to restart a stopped node", () => {
   const conditions = [{ type: "Ready", status: "False", message: "node is shutting down" }];
   const node = { ...lostNode(""), status: { conditions } } as KubeObject;
   expect(whyOf(NODES, { objects: [node] }).help?.[0]).toMatch(/^check that the machine b runs/);
 });
 
-it("says since when a node is silent, and when its pods are replaced", () => {
+it("says since when a node is unreachable, and when its pods are replaced", () => {
   const node = lostNode("2026-01-01T00:08:50Z");
   expect(whyOf(NODES, { objects: [node, LEASE] }).text).toBe(
     "is not ready: its kubelet has not reported its status for 119s, since 2026-01-01T00:08:00Z; its pods are replaced on other nodes in 3m50s",

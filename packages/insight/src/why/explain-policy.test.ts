@@ -66,7 +66,7 @@ describe("explainPolicy()", () => {
     ],
   });
 
-  it("says whom it holds, what it lets through, and who gets there by all policies together", () => {
+  it("reports the selected pods, the rules, and the access that all policies allow", () => {
     expect(why(NETWORK_POLICIES, clients, ...PODS_OF_ALL)).toEqual([
       "networkpolicy/clients applies to pod/a; it lets in pods with pod=b of its namespace and pods with pod=c of all namespaces at TCP port 80 and the UDP port named dns, and 10.0.0.0/8 without 10.0.0.0/24",
       "pod/a is reached at TCP port 80 by pod/b and pod/c (2 of 3 other pods); at TCP port 443 by none of 3 other pods",
@@ -77,7 +77,7 @@ describe("explainPolicy()", () => {
     );
   });
 
-  it("speaks once of pods that are alike", () => {
+  it("groups similar pods", () => {
     const open = policy("x/open", { podSelector: {}, ingress: [{ ports: [{ port: 1 }] }] });
     expect(why(NETWORK_POLICIES, open, ...PODS_OF_ALL.slice(1))).toEqual([
       "networkpolicy/open applies to pod/b and pod/c; it lets in everyone at TCP port 1",
@@ -85,7 +85,7 @@ describe("explainPolicy()", () => {
     ]);
   });
 
-  it("holds nobody where no pod has the labels, or pods have their node's network", () => {
+  it("applies to no pod if none has the labels, or if pods share the node's network", () => {
     const spec = { podSelector: named("z"), policyTypes: ["Egress"] };
     expect(why(NETWORK_POLICIES, policy("x/nobody", spec), ...PODS_OF_ALL)).toEqual([
       "networkpolicy/nobody applies to no pod: no pod of its namespace has pod=z; it lets nothing out",
@@ -100,7 +100,7 @@ describe("explainPolicy()", () => {
   it.each([
     ["waits for a node", undefined],
     ["has a node, and no address yet", "a"],
-  ])("does not hold a pod that %s where pods have their nodes' network", (_, nodeName) => {
+  ])("does not apply to a pod that %s if pods share their node's network", (_, nodeName) => {
     const waiting = {
       ...pod("x/a", ""),
       spec: { containers: [], nodeName },
@@ -117,7 +117,7 @@ describe("explainPolicy()", () => {
     expect(toldOn("10.1.0.0/24")).toMatch(/^applies to pod\/a; /);
   });
 
-  it("is told of a pod that it holds", () => {
+  it("is mentioned in the explanation of a pod that it selects", () => {
     const [a, b, ...others] = PODS_OF_ALL as [KubeObject, KubeObject, ...KubeObject[]];
     const out = policy("x/out", {
       podSelector: {},

@@ -51,22 +51,22 @@ describe("explainSnapshot()", () => {
 
   it.each([
     [
-      "its claim is not there",
+      "its claim does not exist",
       [snapshot()],
       "cannot be taken: persistentvolumeclaim/data does not exist",
     ],
     [
-      "its claim waits",
+      "its claim is pending",
       [snapshot(), waiting],
       "waits until persistentvolumeclaim/data has a volume",
     ],
     [
-      "no driver has the volume",
+      "no driver manages the volume",
       [snapshot(unnamed), CLAIM, local],
       "cannot be taken: the volume of persistentvolumeclaim/data does not belong to a storage driver (CSI)",
     ],
     [
-      "its class is not there",
+      "its class does not exist",
       [snapshot(), CLAIM, VOLUME],
       "cannot be taken: volumesnapshotclass/snaps does not exist",
     ],
@@ -76,17 +76,17 @@ describe("explainSnapshot()", () => {
       "cannot be taken: it has no class, and there is no default class",
     ],
     [
-      "its content is not there",
+      "its content does not exist",
       [snapshot({ source: { volumeSnapshotContentName: "old" } }), CLASS],
       "is not ready: volumesnapshotcontent/old does not exist",
     ],
-  ])("says so where %s", (_, objects, text) => {
+  ])("explains a snapshot if %s", (_, objects, text) => {
     const answer = why(...objects);
     expect(answer).toMatchObject({ isWell: false, text });
     expect(answer.field).toBeDefined();
   });
 
-  it("names the driver that is to take it, with what that has said", () => {
+  it("names the responsible driver, with its error", () => {
     const content = object(CONTENTS, "c", { spec: { driver: DRIVER } });
     const status = { boundVolumeSnapshotContentName: "c", error: { message: "disk is full" } };
     expect(why(snapshot({}, { status }), CLAIM, VOLUME, CLASS, content)).toMatchObject({
@@ -95,7 +95,7 @@ describe("explainSnapshot()", () => {
     });
   });
 
-  it("is content with one that is ready, and names the claims that keep a deleted one", () => {
+  it("accepts a ready snapshot, and names the claims that block a deleted one", () => {
     expect(why(snapshot({}, { status: READY }))).toMatchObject({
       isWell: true,
       text: "is ready, with 2Gi",
@@ -111,7 +111,7 @@ describe("explainSnapshot()", () => {
   });
 });
 
-describe("explainClaim() of a claim that begins with data", () => {
+describe("explainClaim() of a claim with a data source", () => {
   const storageClass = (provisioner: string) => object(STORAGE_CLASSES, "disks", { provisioner });
   const of = (kind: string, apiGroup?: string) =>
     object(CLAIMS, "copy", {
@@ -127,7 +127,7 @@ describe("explainClaim() of a claim that begins with data", () => {
   const why = (...objects: readonly KubeObject[]) =>
     whyOf(CLAIMS, { objects: [...objects, storageClass(DRIVER)] });
 
-  it("leads to a snapshot that is not ready, and to what that waits for", () => {
+  it("points to an unready snapshot, and to its cause", () => {
     expect(why(restored, snapshot())).toMatchObject({
       text: "waits for its data source volumesnapshot/s",
       causes: [{ about: "volumesnapshot/s", text: expect.stringContaining("does not exist") }],
@@ -135,7 +135,7 @@ describe("explainClaim() of a claim that begins with data", () => {
   });
 
   it.each([
-    ["a snapshot that is not there", [restored], "its data source volumesnapshot/s does not exist"],
+    ["a missing snapshot", [restored], "its data source volumesnapshot/s does not exist"],
     [
       "a deleted snapshot",
       [restored, snapshot({}, { metadata: GONE, status: READY })],
@@ -146,22 +146,18 @@ describe("explainClaim() of a claim that begins with data", () => {
       [restored, snapshot({}, { status: READY })],
       "has no volume: it requests 1Gi, but its data source volumesnapshot/s has 2Gi",
     ],
-    [
-      "a claim that is not there",
-      [copied],
-      "its data source persistentvolumeclaim/data does not exist",
-    ],
+    ["a missing claim", [copied], "its data source persistentvolumeclaim/data does not exist"],
     [
       "a claim without a volume",
       [copied, object(CLAIMS, "data", { status: { phase: "Pending" } })],
       "waits for the volume of persistentvolumeclaim/data",
     ],
-    ["a claim that is there", [copied, CLAIM], `waits for its volume from ${DRIVER}`],
-  ])("tells of %s", (_, objects, text) => {
+    ["an existing claim", [copied, CLAIM], `waits for its volume from ${DRIVER}`],
+  ])("explains a source that is %s", (_, objects, text) => {
     expect(why(...objects).text).toContain(text);
   });
 
-  it("says that the nodes' own volumes begin empty", () => {
+  it("says that local volumes start empty", () => {
     const objects = [restored, snapshot({}, { status: READY }), storageClass("sagong.dev/local")];
     expect(whyOf(CLAIMS, { objects }).text).toContain(
       "volumes of storageclass/disks always start empty",

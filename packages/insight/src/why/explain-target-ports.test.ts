@@ -42,7 +42,7 @@ const tcp = (address: string, port: number, more = {}): Listener => ({
 const WELL = ["has 1 of 1 pod ready", ""];
 
 describe("explainTargetPorts()", () => {
-  it("names the port of the pod at which nobody listens, and the one at which it does", () => {
+  it("reports a target port without a listener, and the port that the pod listens on", () => {
     expect(why({ targetPort: 8080 }, [tcp("::", 3000)])).toEqual([
       "sends port 80 to port 8080 of pod/web-1, where no program listens: it listens on 3000",
       "spec.ports[0].targetPort",
@@ -51,7 +51,7 @@ describe("explainTargetPorts()", () => {
     ]);
   });
 
-  it("tells a server that listens to its own pod only", () => {
+  it("reports a server that listens only on the pod's loopback address", () => {
     expect(why({ targetPort: "http" }, [tcp("127.0.0.1", 8080)])[0]).toBe(
       "sends port 80 to port 8080 of pod/web-1, where no program listens: it listens on 127.0.0.1:8080",
     );
@@ -64,12 +64,12 @@ describe("explainTargetPorts()", () => {
     ["on the pod's address", [tcp("10.0.0.7", 8080)]],
     ["on all addresses", [tcp("0.0.0.0", 8080)]],
     ["maybe", [tcp("0.0.0.0", 8080, { isPresumed: true })]],
-    ["as far as anybody knows", undefined],
-  ])("finds nothing wrong where the pod listens %s", (_, listeners) => {
+    ["on unknown addresses", undefined],
+  ])("finds no problem if the pod listens %s", (_, listeners) => {
     expect(why({ targetPort: 8080 }, listeners)).toEqual(WELL);
   });
 
-  it("takes no port of UDP for one of TCP, and says nothing of SCTP", () => {
+  it("does not confuse UDP and TCP ports, and ignores SCTP", () => {
     expect(why({ protocol: "UDP" }, [tcp("::", 80)])[0]).toContain("where no program listens");
     expect(why({ protocol: "SCTP" }, [])).toEqual(WELL);
   });

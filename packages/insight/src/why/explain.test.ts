@@ -28,7 +28,7 @@ const why = (resource: Resource, ...objects: readonly KubeObject[]): readonly st
   told(whyOf(resource, { objects, resources: [CONFIG_MAPS, PODS] }));
 
 describe("explain()", () => {
-  it("leads from a Deployment over its ReplicaSet to the pods that crash, alike ones once", () => {
+  it("follows a Deployment through its ReplicaSet to crashing pods, and groups them", () => {
     const deployment = object(DEPLOYMENTS, "web", {
       spec: { replicas: 2 },
       status: { replicas: 2, updatedReplicas: 2, availableReplicas: 0 },
@@ -59,7 +59,7 @@ describe("explain()", () => {
     ["a Deployment after a rollout", DEPLOYMENTS, { now: "new", before: "old" }],
     ["a smaller ReplicaSet", REPLICA_SETS, { now: "web", before: "web" }],
     ["a smaller StatefulSet", STATEFUL_SETS, { now: "web", before: "web" }],
-  ])("ignores pods that are ending and not needed: %s", (_case, resource, owner) => {
+  ])("ignores surplus terminating pods: %s", (_case, resource, owner) => {
     const workload = object(resource, "web", {
       spec: { replicas: 1 },
       status: { replicas: 1, updatedReplicas: 1, availableReplicas: 1 },
@@ -75,7 +75,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("names the quota when a ReplicaSet may not make its pods", () => {
+  it("names the quota that prevents a ReplicaSet from creating pods", () => {
     const set = object({ ...DEPLOYMENTS, resource: "replicasets", kind: "ReplicaSet" }, "web", {
       spec: { replicas: 1 },
     });
@@ -96,14 +96,14 @@ describe("explain()", () => {
     ]);
   });
 
-  it("says which pod of a StatefulSet keeps the next from its start", () => {
+  it("names the pod of a StatefulSet that blocks the next one", () => {
     const set = object(STATEFUL_SETS, "db", { spec: { replicas: 3 }, status: {} });
     expect(why(STATEFUL_SETS, set, pod("db-0", "db"), NODE)[0]).toBe(
       "statefulset/db has 0 of 3 pods ready; 2 more wait for pod/db-0",
     );
   });
 
-  it("says by which label a DaemonSet misses all nodes", () => {
+  it("names the label because of which a DaemonSet matches no node", () => {
     const spec = { template: { spec: { containers: [], nodeSelector: { gpu: "yes" } } } };
     const status = { desiredNumberScheduled: 0 };
     expect(why(DAEMON_SETS, object(DAEMON_SETS, "agent", { spec, status }), NODE)).toEqual([
@@ -123,7 +123,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("goes by the limit of each index where a Job has one", () => {
+  it("uses backoffLimitPerIndex if a Job has one", () => {
     const spec = { completions: 4, backoffLimit: 2_147_483_647, backoffLimitPerIndex: 1 };
     const failed = pod("import-2", "import", { ...CRASHING, phase: "Failed" });
     const about = (status: object) =>
@@ -151,7 +151,7 @@ describe("explain()", () => {
         "fix the problem of its pods; to change the job, change workflow/nightly, which has made it",
       ],
     ],
-  ])("tells where to mend a failed Job whose owner is a %s", (kind, help) => {
+  ])("says how to fix a failed Job whose owner is a %s", (kind, help) => {
     const status = { conditions: [{ type: "Failed", status: "True", message: "too often" }] };
     const ownerReferences = [
       { apiVersion: "v1", kind, name: "nightly", uid: "uid-of-nightly", controller: true },
@@ -161,7 +161,7 @@ describe("explain()", () => {
     expect(whyOf(JOBS, { objects: [job] }).help).toEqual(help);
   });
 
-  it("tells how a suspended Job goes on, and the next ones where their template suspends them", () => {
+  it("says how to resume a suspended Job, and future Jobs of a suspended template", () => {
     const ownerReferences = [
       { apiVersion: "batch/v1", kind: "CronJob", name: "nightly", uid: "x", controller: true },
     ];
@@ -182,7 +182,7 @@ describe("explain()", () => {
   it.each([
     [{ schedule: "0 3 * * *" }, "waits for its time: the next job starts in 170m"],
     [{ schedule: "0 3 * * *", suspend: true }, "is suspended: it creates no jobs"],
-  ])("says when a CronJob %j makes its next job", (spec, text) => {
+  ])("says when the CronJob %j creates its next job", (spec, text) => {
     expect(why(CRON_JOBS, object(CRON_JOBS, "nightly", { spec }))).toEqual([
       `cronjob/nightly ${text}`,
     ]);
@@ -196,13 +196,13 @@ describe("explain()", () => {
     ],
     [{ selector: { app: "web" }, ports: [{ port: 80 }] }, "has 1 of 1 pod ready"],
     [{ ports: [] }, "has neither a selector nor manually configured addresses"],
-  ])("says why nobody answers at a Service %j", (spec, text) => {
+  ])("explains why the Service %j has no working endpoints", (spec, text) => {
     expect(why(SERVICES, object(SERVICES, "shop", { spec }), pod("x", "y", READY))).toEqual([
       `service/shop ${text}`,
     ]);
   });
 
-  it("leads from a Service of which only some pods are ready to the cause", () => {
+  it("follows a partly ready Service to the cause", () => {
     const service = object(SERVICES, "shop", { spec: { selector: { app: "web" }, ports: [] } });
     const gone = pod("gone", "y");
     const leaving = {
@@ -218,7 +218,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("says that a service's port is root's, and what opens it", () => {
+  it("reports that a service's port is privileged, and how to allow it", () => {
     const service = object(SERVICES, "shop", {
       spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
     });
@@ -235,7 +235,7 @@ describe("explain()", () => {
     });
   });
 
-  it("names what is left in a namespace that does not go, and who holds it", () => {
+  it("lists what remains in a stuck namespace, and its finalizers", () => {
     const gone = { deletionTimestamp: "2026-01-01T00:05:00Z" };
     const held = object(CONFIG_MAPS, "held", {
       metadata: { namespace: "old", finalizers: ["example.com/x"], ...gone },
@@ -246,7 +246,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("says why a budget lets no pod go", () => {
+  it("explains why a disruption budget allows no eviction", () => {
     const budget = object(POD_DISRUPTION_BUDGETS, "web", {
       spec: { minAvailable: 1, selector: { matchLabels: { app: "web" } } },
       status: { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 },
@@ -256,7 +256,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("says which pods keep a claim that was deleted", () => {
+  it("lists the pods that still use a deleted claim", () => {
     const claim = object(PERSISTENT_VOLUME_CLAIMS, "disk", {
       metadata: {
         deletionTimestamp: "2026-01-01T00:05:00Z",
@@ -271,7 +271,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("tells how to keep the data of a claim that was deleted", () => {
+  it("says how to keep the data of a deleted claim", () => {
     const metadata = {
       deletionTimestamp: "2026-01-01T00:05:00Z",
       finalizers: ["kubernetes.io/pvc-protection"],
@@ -291,7 +291,7 @@ describe("explain()", () => {
     ]);
   });
 
-  it("says that the volume that a claim names is gone, and how to get one", () => {
+  it("reports that a claim's volume no longer exists, and how to get one", () => {
     const claim = object(PERSISTENT_VOLUME_CLAIMS, "disk", { spec: { volumeName: "v" } });
     expect(whyOf(PERSISTENT_VOLUME_CLAIMS, { objects: [claim] })).toMatchObject({
       text: "has no volume: persistentvolume/v, which it names, does not exist",
@@ -302,7 +302,7 @@ describe("explain()", () => {
     });
   });
 
-  it("tells to take one finalizer away, and leaves the others", () => {
+  it("suggests a patch that removes one finalizer and keeps the others", () => {
     const metadata = {
       deletionTimestamp: "2026-01-01T00:05:00Z",
       finalizers: ["kubernetes.io/pvc-protection", "example.com/backup"],
@@ -332,32 +332,35 @@ describe("explain()", () => {
       [],
       "find the program that starts so many processes",
     ],
-  ])("says what a node with %s has left, and who uses it", (type, text, evidence, help) => {
-    const conditions = [
-      { type: "Ready", status: "True" },
-      { type, status: "True", message: "kubelet has pressure" },
-    ];
-    const signals = {
-      "nodefs.available": { available: 50 * MIB, capacity: 10 * GIB, threshold: 100 * MIB },
-      "nodefs.inodesFree": { available: 5_000, capacity: 10_000, threshold: 1_000 },
-      "memory.available": { available: 4 * GIB, capacity: 8 * GIB, threshold: 100 * MIB },
-      "pid.available": { available: 9, capacity: 100, threshold: 10 },
-    };
-    const use = { namespace: "shop", memoryBytes: 0 };
-    const pods = [
-      { ...use, name: "a", diskBytes: 2 * GIB },
-      { ...use, name: "b", diskBytes: 6 * GIB },
-      { ...use, name: "c", diskBytes: 0 },
-    ];
-    const full = { ...NODE, status: { conditions } };
-    const answer = whyOf(NODES, { objects: [full], room: { signals, pods } });
-    expect(answer.text).toBe(text);
-    expect(answer.evidence).toEqual(evidence);
-    expect(answer.help?.[0]).toContain(help);
-    expect(whyOf(NODES, { objects: [full] }).text).toContain(": kubelet has pressure");
-  });
+  ])(
+    "reports the free resources of a node with %s, and their largest users",
+    (type, text, evidence, help) => {
+      const conditions = [
+        { type: "Ready", status: "True" },
+        { type, status: "True", message: "kubelet has pressure" },
+      ];
+      const signals = {
+        "nodefs.available": { available: 50 * MIB, capacity: 10 * GIB, threshold: 100 * MIB },
+        "nodefs.inodesFree": { available: 5_000, capacity: 10_000, threshold: 1_000 },
+        "memory.available": { available: 4 * GIB, capacity: 8 * GIB, threshold: 100 * MIB },
+        "pid.available": { available: 9, capacity: 100, threshold: 10 },
+      };
+      const use = { namespace: "shop", memoryBytes: 0 };
+      const pods = [
+        { ...use, name: "a", diskBytes: 2 * GIB },
+        { ...use, name: "b", diskBytes: 6 * GIB },
+        { ...use, name: "c", diskBytes: 0 },
+      ];
+      const full = { ...NODE, status: { conditions } };
+      const answer = whyOf(NODES, { objects: [full], room: { signals, pods } });
+      expect(answer.text).toBe(text);
+      expect(answer.evidence).toEqual(evidence);
+      expect(answer.help?.[0]).toContain(help);
+      expect(whyOf(NODES, { objects: [full] }).text).toContain(": kubelet has pressure");
+    },
+  );
 
-  it("tells a cordon and a taint of a node together", () => {
+  it("reports a node's cordon and taint together", () => {
     const spec = { unschedulable: true, taints: [{ key: "x", effect: "NoSchedule" }] };
     expect(why(NODES, { ...NODE, spec } as KubeObject)).toEqual([
       "node/a is cordoned: it keeps its pods and accepts no new ones",
@@ -384,7 +387,7 @@ describe("explain()", () => {
     expect(answer.causes?.map(({ about }) => about)).toEqual(["pod/web"]);
   });
 
-  it("takes a custom object at its own word", () => {
+  it("reports the conditions of a custom object", () => {
     const status = { conditions: [{ type: "Ready", status: "False", message: "no quorum" }] };
     const raft = {
       group: "example.com",

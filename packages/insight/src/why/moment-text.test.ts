@@ -6,6 +6,6 @@ it.each([
   [999, "just now", "just before that"],
   [1_000, "1s ago", "1s before that"],
   [300_000, "5m ago", "5m before that"],
-])("%d ms are told as %s and %s", (ms, ago, before) => {
+])("formats %d ms as %s and %s", (ms, ago, before) => {
   expect([agoText(ms), beforeText(ms)]).toEqual([ago, before]);
 });

@@ -11,7 +11,7 @@ const POD: Pod = {
   },
 };
 
-it("missingFolderHelp() names the folder that is missing, and the way to an empty volume", () => {
+it("missingFolderHelp() names the missing folder, and says how to get an empty volume", () => {
   const event =
     'MountVolume.SetUp failed for volume "data" : persistentvolume "v": path "/data/v" is not a directory';
   expect(missingFolderHelp(POD, event)).toEqual([

@@ -22,7 +22,7 @@ const apartFrom = (app: string) => ({
 });
 
 describe("explainPlacement()", () => {
-  it("says how much a node lacks, and what would do, of the node that comes nearest", () => {
+  it("reports what the closest node lacks, and which request would fit", () => {
     const pod = podOf("web", { requests: { cpu: "4500m" } });
     const full = onNode("other", "a", {
       containers: [{ name: "c", resources: { requests: { cpu: "1" } } }],
@@ -42,7 +42,7 @@ describe("explainPlacement()", () => {
     ]);
   });
 
-  it("names the machine that has the files of a volume and is gone, and what helps", () => {
+  it("names the lost machine that holds a volume's files, and suggests a fix", () => {
     const meta = { namespace: "shop", name: "data" };
     const claim = {
       ...objectOf("PersistentVolumeClaim"),
@@ -101,7 +101,7 @@ describe("explainPlacement()", () => {
       "use hdd in spec.nodeSelector.disk, or start a node with disk=ssd",
     ],
     [
-      "a label that the node has not",
+      "a missing label",
       {},
       { nodeSelector: { disk: "ssd" } },
       "has no label disk=ssd",
@@ -121,16 +121,13 @@ describe("explainPlacement()", () => {
       "has no label node.kubernetes.io/instance-type=big",
       "a node with node.kubernetes.io/instance-type=big",
     ],
-  ])(
-    "names %s that keeps the pod away, and what helps without harm",
-    (_, parts, spec, text, help) => {
-      const answer = whyPod([podOf("web", { spec }), node("a", parts)]);
-      expect(answer.causes?.map((cause) => cause.text)).toEqual([text]);
-      expect(answer.help).toEqual([help]);
-    },
-  );
+  ])("reports %s that blocks the pod, and suggests a safe fix", (_, parts, spec, text, help) => {
+    const answer = whyPod([podOf("web", { spec }), node("a", parts)]);
+    expect(answer.causes?.map((cause) => cause.text)).toEqual([text]);
+    expect(answer.help).toEqual([help]);
+  });
 
-  it("tells to tolerate a taint in the template, where a workload makes the pod", () => {
+  it("suggests a toleration in the template if a workload owns the pod", () => {
     const pod = podOf("web");
     const ownerReferences = [
       { apiVersion: "apps/v1", kind: "ReplicaSet", name: "web", uid: "x", controller: true },
@@ -142,7 +139,7 @@ describe("explainPlacement()", () => {
     ]);
   });
 
-  it("judges by the profile that the pod asks for, and says where that is not known", () => {
+  it("uses the pod's scheduler profile, and reports an unknown profile", () => {
     const spec = { schedulerName: "carefree" };
     const objects = [podOf("web", { spec }), node("a", { spec: { unschedulable: true } })];
     const typed = objects.map((object) => ({ apiVersion: "v1", kind: "Pod", ...object }));
@@ -160,7 +157,7 @@ describe("explainPlacement()", () => {
     }
   });
 
-  it("tells the one of several terms that decides", () => {
+  it("reports only the affinity term that blocks the pod", () => {
     const [first] = apartFrom("x").podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;
     const [second] = apartFrom("y").podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution;
     const terms = [first, second].filter((term) => term !== undefined);
@@ -171,18 +168,18 @@ describe("explainPlacement()", () => {
     ]);
   });
 
-  it("names the pod that does not want this one beside it", () => {
+  it("names the pod whose anti-affinity blocks this one", () => {
     const jealous = onNode("old", "a", { affinity: apartFrom("web") });
     const answer = whyPod([podOf("web", { labels: { app: "web" } }), node("a"), jealous]);
     expect(answer.causes?.[0]?.text).toBe("is excluded by the anti-affinity of pod/old");
   });
 
-  it("says whose end a pod waits for that takes the place of others", () => {
+  it("reports that a preempting pod waits for lower-priority pods to terminate", () => {
     const pod = { ...podOf("web"), status: { nominatedNodeName: "a" } };
     expect(whyPod([pod, node("a")]).text).toBe("waits for pods of lower priority to leave node/a");
   });
 
-  it("says that a node would take it when only the scheduler is missing", () => {
+  it("reports that a node fits if only the scheduler is missing", () => {
     expect(whyPod([podOf("web"), node("a")]).text).toBe(
       "waits for the scheduler: a would accept it, but default-scheduler has not assigned it yet",
     );

@@ -47,7 +47,7 @@ const isOf = (container: string, lastTimestamp: string) => ({
 const lineOf = ({ text, field, help = [] }: Answer) => [text, field, ...help];
 
 describe("explainPod()", () => {
-  it("shows how a container ended and what it has written last when it crashes", () => {
+  it("shows the exit status and last log lines of a crashing container", () => {
     const pod = placed(
       {},
       {
@@ -63,13 +63,13 @@ describe("explainPod()", () => {
     expect(answer.evidence).toEqual(["cannot open the database"]);
   });
 
-  it("shows the error of a program that crashed, and not the stack below it", () => {
+  it("shows a crashed program's error without the stack trace", () => {
     const pod = placed({}, { state: ended(1) });
     const log = ["Error: no database", "    at main (/app/a.js:1:2)", "", "Node.js v20.20.2"];
     expect(whyPod([pod, NODE], log).evidence).toEqual(["Error: no database"]);
   });
 
-  it("says what could not be started, and not how it ended", () => {
+  it("reports the start error instead of the exit status", () => {
     const error = 'exec: "ngnix": executable file not found in $PATH';
     const message = `Cannot start container: ${error}`;
     const last = { terminated: { exitCode: 128, reason: "StartError", message } };
@@ -82,7 +82,7 @@ describe("explainPod()", () => {
     }
   });
 
-  it("does not blame the command when the runtime fails for another cause", () => {
+  it("does not blame the command when the runtime fails for another reason", () => {
     const message = 'error mounting "overlay" to rootfs at "/": no such file or directory';
     const state = { terminated: { exitCode: 128, reason: "StartError", message } };
     const answer = whyPod([placed({}, { state }), NODE]);
@@ -106,7 +106,7 @@ describe("explainPod()", () => {
     ]);
   });
 
-  it("names the liveness probe when that has ended the container", () => {
+  it("names the liveness probe when it has killed the container", () => {
     const pod = placed(
       { livenessProbe: { tcpSocket: { port: 80 } } },
       {
@@ -125,7 +125,7 @@ describe("explainPod()", () => {
     expect(answer.evidence).toEqual(["Liveness probe failed: refused"]);
   });
 
-  it("says which probe a running container does not pass", () => {
+  it("names the probe that a running container fails", () => {
     const pod = placed(
       { readinessProbe: { httpGet: { port: 80, path: "/up" } } },
       { state: running },
@@ -137,7 +137,7 @@ describe("explainPod()", () => {
     ]);
   });
 
-  it("says what a program answers to its probe, and what is expected", () => {
+  it("shows the actual and the expected response of a probe", () => {
     const pod = placed({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
     const failure = "Readiness probe failed: HTTP probe failed with statuscode: 502";
     const other = event("Unhealthy", "Liveness probe failed: refused");
@@ -150,14 +150,14 @@ describe("explainPod()", () => {
     expect(answer.evidence).toEqual([failure]);
   });
 
-  it("recognizes a failure of a probe that was combined with similar events", () => {
+  it("recognizes a probe failure in a combined event", () => {
     const pod = placed({ readinessProbe: { httpGet: { port: 80 } } }, { state: running });
     const failure = "Readiness probe failed: HTTP probe failed with statuscode: 502";
     const combined = event("Unhealthy", `(combined from similar events): ${failure}`);
     expect(whyPod([pod, NODE, combined]).evidence).toEqual([failure]);
   });
 
-  it("shows the event that explains an end before the log, of that run and container only", () => {
+  it("shows the event for this container's exit before the log, and no other events", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const taken = (message: string, container: string, at: string): Event => ({
       ...event("PortConflict", message),
@@ -186,7 +186,7 @@ describe("explainPod()", () => {
       "process 7 (nginx) outside the cluster",
       "process 7 (nginx) uses port 80 on the whole machine: stop it; or let this program use another port",
     ],
-  ])("names the process outside the cluster that has the port: %s", (who, help) => {
+  ])("names the process outside the cluster that holds the port: %s", (who, help) => {
     const message = `Container main ended because port 80 is taken by ${who}, which listens on 0.0.0.0:80. Pods here`;
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const taken = { ...event("PortConflict", message), ...isOf("main", "2026-01-01T00:08:01Z") };
@@ -195,7 +195,7 @@ describe("explainPod()", () => {
     expect(whyPod([pod, NODE, taken, namesake]).help).toEqual([help]);
   });
 
-  it("does not blame who answers at its port for the end of a container", () => {
+  it("does not blame a container's exit on another pod that answers on its port", () => {
     const terminated = { exitCode: 1, startedAt: "2026-01-01T00:08:00Z" };
     const answered =
       "Port 80 of this pod is answered by pod default/a, which listens on 0.0.0.0:80, so the pod is not ready.";
@@ -264,7 +264,7 @@ describe("explainPod()", () => {
     ],
     ["127.0.0.1:5000/shop:2", "dial tcp 127.0.0.1:5000: connect: connection refused"],
   ])(
-    "says that the registry of %s cannot be reached when a pull ends with %s",
+    "reports that the registry of %s is unreachable when a pull fails with %s",
     (image, message) => {
       const waiting = { reason: "ErrImagePull", message };
       const { text, help = [] } = whyPod([placed({ image }, { state: { waiting } }), NODE]);
@@ -280,7 +280,7 @@ describe("explainPod()", () => {
   it.each([
     "example.com has no shop:2",
     "example.com refuses access to shop:2 without credentials",
-  ])("doubts the name of an image and the secret when its registry answers: %s", (message) => {
+  ])("suspects the image name and the pull secret when the registry says: %s", (message) => {
     const waiting = { reason: "ErrImagePull", message };
     const { help } = whyPod([placed({}, { state: { waiting } }), NODE]);
     expect(help).toEqual([expect.stringContaining("spec.imagePullSecrets")]);
@@ -288,13 +288,13 @@ describe("explainPod()", () => {
 
   it.each([
     [
-      "the config map is not there",
+      "the config map does not exist",
       [],
       "needs configmap/settings, which does not exist in default",
       "kubectl create configmap settings -n default --from-literal=colour=…",
     ],
     [
-      "its name has a letter too few",
+      "its name is misspelt",
       [
         {
           apiVersion: "v1",
@@ -318,7 +318,7 @@ describe("explainPod()", () => {
       "needs the key colour of configmap/settings, which has only size",
       "add colour to configmap/settings, or name a key that it has",
     ],
-  ])("says what an environment variable misses when %s", (_, others, text, help) => {
+  ])("explains an unresolved environment variable when %s", (_, others, text, help) => {
     const pod = placed(
       { env: [{ name: "A", valueFrom: { configMapKeyRef: { name: "settings", key: "colour" } } }] },
       { state: { waiting: { reason: "CreateContainerConfigError", message: "no" } } },
@@ -327,7 +327,7 @@ describe("explainPod()", () => {
     expect(lineOf(answer)).toEqual([text, "spec.containers[0].env[0].valueFrom", help]);
   });
 
-  it("names the secret that a volume is to be made of", () => {
+  it("names the secret that a volume needs", () => {
     const pod = placed(
       {},
       { state: { waiting: { reason: "ContainerCreating" } } },
@@ -336,14 +336,14 @@ describe("explainPod()", () => {
     expect(whyPod([pod, NODE]).text).toBe("needs secret/web-tls, which does not exist in default");
   });
 
-  it("leads to the node when that is not ready", () => {
+  it("points to the node if it is not ready", () => {
     const lost = { ...NODE, status: { conditions: [{ type: "Ready", status: "Unknown" }] } };
     const answer = whyPod([placed({}, { ready: true, state: running }), lost]);
     expect(answer.text).toBe("is on node/node-1, which is not ready");
     expect(answer.causes?.[0]?.about).toBe("node/node-1");
   });
 
-  it("says whose finalizer holds a pod that was deleted", () => {
+  it("names the finalizer that blocks a deleted pod", () => {
     const pod = podOf("web");
     const metadata = {
       ...pod.metadata,
@@ -355,7 +355,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("says how long a pod that is ending may still take", () => {
+  it("reports the remaining grace period of a terminating pod", () => {
     const pod = placed({}, { state: running });
     const metadata = {
       ...pod.metadata,
@@ -367,7 +367,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("does not take a pod for well that is ready between two crashes", () => {
+  it("treats a pod that is ready between two crashes as unhealthy", () => {
     const finishedAt = "2026-01-01T00:08:00Z";
     const lastState = { terminated: { exitCode: 1, finishedAt } };
     const pod = placed({}, { ready: true, state: running, restartCount: 4, lastState });
@@ -376,7 +376,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("takes a pod for well whose container ended with its node", () => {
+  it("treats a pod as healthy if its container only stopped with its node", () => {
     const lastState = { terminated: { exitCode: 143, finishedAt: "2026-01-01T00:08:59Z" } };
     const pod = placed({}, { ready: true, state: running, restartCount: 2, lastState });
     const conditions = [{ type: "Ready", status: "True" }];
@@ -392,7 +392,7 @@ describe("explainPod()", () => {
     );
   });
 
-  it("takes a pod for well that was mended, and runs for longer than between its crashes", () => {
+  it("treats a fixed pod as healthy once it runs longer than between its crashes", () => {
     const terminated = {
       exitCode: 1,
       startedAt: "2026-01-01T00:08:49Z",
@@ -409,7 +409,7 @@ describe("explainPod()", () => {
     expect(textAfter("2026-01-01T00:09:50Z")).toMatch(/^is ready; its container main was /);
   });
 
-  it("is content with a ready pod", () => {
+  it("finds no problem with a ready pod", () => {
     const pod = placed({}, { ready: true, state: running });
     const ready = {
       ...pod,

@@ -20,7 +20,7 @@ function waiting(image: string, state: object): KubeObject {
   return { ...pod, status: { phase: "Pending", containerStatuses } } as KubeObject;
 }
 
-it("explains a container that may not be a host process", () => {
+it("explains a container that is not allowed to run as a host process", () => {
   expect(whyPod([waiting("host", { reason, message }), node])).toMatchObject({
     text: `cannot start its container: ${message}`,
     help: [

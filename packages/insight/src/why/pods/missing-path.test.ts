@@ -62,7 +62,7 @@ describe("explainMissingPath()", () => {
     });
   });
 
-  it("does not advise to create a socket or a device", () => {
+  it("does not suggest creating a socket or a device", () => {
     const volume = { name: "data", hostPath: { path: "/run/docker.sock", type: "Socket" } };
     const message = "hostPath type check failed: /run/docker.sock is not a socket file";
     expect(whyVolume(volume, message).help).toEqual([
@@ -73,7 +73,7 @@ describe("explainMissingPath()", () => {
   it.each([
     ["our node", 'persistentvolume "pv-1": path "/srv/a" is not a directory'],
     ["the kubelet", 'path "/srv/a" does not exist'],
-  ])("finds the claim whose volume has the folder that %s misses", (_, message) => {
+  ])("finds the claim whose volume folder %s reports as missing", (_, message) => {
     const answer = whyVolume(CLAIMED, message, claimWith({ local: { path: "/srv/a" } }));
     expect([answer.text, answer.field, answer.help]).toEqual([
       "cannot start: its volume data (persistentvolume/pv-1) needs the directory /srv/a, which node/node-1 does not have",
@@ -84,7 +84,7 @@ describe("explainMissingPath()", () => {
     ]);
   });
 
-  it("shows the node's own words for any other reason", () => {
+  it("shows the node's message for any other reason", () => {
     const answer = whyVolume(CLAIMED, "mount.nfs: Connection timed out", claimWith({}));
     expect(answer.text).toBe("cannot start: its volumes cannot be set up");
     expect(answer.evidence?.[0]).toContain("mount.nfs: Connection timed out");

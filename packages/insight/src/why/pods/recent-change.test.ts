@@ -57,7 +57,7 @@ function causes(
   return answer.causes?.map(({ about, text, help }) => [`${about} ${text}`, ...(help ?? [])]);
 }
 
-it("names the change before a crash, its author and how to take it back", () => {
+it("reports the change before a crash, its author, and how to undo it", () => {
   expect(causes({ settings: [change("url")] })).toEqual([
     [
       "configmap/settings was changed 60s before that by ann (kubectl): data.url: old → new",
@@ -66,7 +66,7 @@ it("names the change before a crash, its author and how to take it back", () => 
   ]);
 });
 
-it("does not advise to undo a change when the container ended because of a taken port", () => {
+it("does not suggest an undo if the container exited because of a port conflict", () => {
   const taken = {
     apiVersion: "v1",
     kind: "Event",
@@ -81,7 +81,7 @@ it("does not advise to undo a change when the container ended because of a taken
   ]);
 });
 
-it("says that a corrected value had no effect yet, instead of asking for the same undo again", () => {
+it("reports that a fix has not taken effect yet, instead of repeating the undo", () => {
   const ms = Date.parse("2026-01-01T00:09:30Z");
   const undo = change("url", { revision: 9, ms, author: "bob (sagong)" });
   expect(causes({ settings: [change("url"), undo] }, [], true)).toEqual([
@@ -93,7 +93,7 @@ it("says that a corrected value had no effect yet, instead of asking for the sam
   ]);
 });
 
-it("takes back that change where others followed, and shows no secret", () => {
+it("suggests undoing the right change after later ones, and hides secret values", () => {
   const later = change("other", { revision: 9, ms: Date.parse("2026-01-01T00:09:30Z") });
   const secret = (word: string) => ({ kind: "Secret", data: { word } });
   const fields = changedFields(secret("old"), secret("new"));
@@ -121,7 +121,7 @@ it("names the files that sagong dev has updated since the last change", () => {
   );
 });
 
-it("does not take the restart of a workload for its change", () => {
+it("does not treat a rollout restart as a change", () => {
   const after = { "kubectl.kubernetes.io/restartedAt": "now" };
   const restart = { field: "spec.template.metadata.annotations", after };
   const fields = [{ field: "data.url", before: "a", after: "b" }];
@@ -138,14 +138,14 @@ it("does not take the restart of a workload for its change", () => {
 });
 
 it.each([
-  ["made then", change("url", { what: "created" })],
+  ["just created", change("url", { what: "created" })],
   ["changed long before", change("url", { ms: Date.parse("2025-12-31T00:00:00Z") })],
-  ["changed after it", change("url", { ms: Date.parse("2026-01-01T00:09:30Z") })],
-])("blames no settings that were %s", (_, one) => {
+  ["changed after the crash", change("url", { ms: Date.parse("2026-01-01T00:09:30Z") })],
+])("does not blame settings that were %s", (_, one) => {
   expect(causes({ settings: [one] }) ?? []).toEqual([]);
 });
 
-it("blames no change that was made while the container crashed already", () => {
+it("does not blame a change made while the container was already crashing", () => {
   const backOff = {
     apiVersion: "v1",
     kind: "Event",
@@ -157,7 +157,7 @@ it("blames no change that was made while the container crashed already", () => {
   expect(causes({ settings: [change("url")] }, [backOff]) ?? []).toEqual([]);
 });
 
-it("dates the first crash by all events about it, and ignores crashes before a recovery", () => {
+it("dates the first crash from all its events, and ignores crashes before a recovery", () => {
   const backOff = (firstTimestamp: string, lastTimestamp: string) =>
     ({
       apiVersion: "v1",

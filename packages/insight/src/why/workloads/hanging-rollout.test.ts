@@ -51,7 +51,7 @@ function lines({ about, text, help = [], causes = [] }: Answer): readonly string
   return [`${about} ${text}`, ...help, ...causes.flatMap(lines)];
 }
 
-it("names the change that began the rollout, and who created the quota that stops it", () => {
+it("names the change that started the rollout, and the author of the blocking quota", () => {
   const answer = whyOf(DEPLOYMENTS, { objects: [WEB, NEW_PODS, REFUSED], changes: CHANGES });
   expect(lines(answer)).toEqual([
     "deployment/web is rolling out: 0 of 2 changed, 2 of 2 pods available",

@@ -81,7 +81,7 @@ describe("explainPod()", () => {
   const fresh = pod("web-2-x", ownedBy("ReplicaSet", "web-2"), CRASHED);
   const rollout = [deployment, replicaSet("web-1", 1), replicaSet("web-2", 2), fresh, NODE];
 
-  it("tells how the old pod goes that has the port of the rollout's new one", () => {
+  it("says how to remove the old pod that holds the port of a rollout's new pod", () => {
     const old = pod("web-1-x", ownedBy("ReplicaSet", "web-1"), READY);
     const event = taken("web-2-x", "default/web-1-x, which listens on 0.0.0.0:80");
     expect(helpOf(whyOf(DEPLOYMENTS, { objects: [...rollout, old, event] }))).toEqual([
@@ -106,11 +106,11 @@ describe("explainPod()", () => {
       "let pod/other listen on its own address, $POD_IP: it uses port 80 on the addresses of all pods",
     ],
     [
-      "the one that had the port is gone",
+      "the port's previous holder is gone",
       "default/gone, which listens on 0.0.0.0:80",
       "wait for the next start: pod/gone, which had port 80, is gone",
     ],
-  ])("tells what frees the port when %s", (_, by, help) => {
+  ])("says how to free the port when %s", (_, by, help) => {
     const others = [
       pod("web-2-y", ownedBy("ReplicaSet", "web-2"), READY),
       pod("other", {}, READY),
@@ -120,7 +120,7 @@ describe("explainPod()", () => {
     expect(whyOf(PODS, { objects }).help).toEqual([help]);
   });
 
-  it("names the workload in whose template an image is corrected", () => {
+  it("names the workload whose template needs the corrected image", () => {
     const state = { waiting: { reason: "ImagePullBackOff", message: "not found" } };
     const containerStatuses = CRASHED.containerStatuses.map((one) => ({ ...one, state }));
     const status = { ...CRASHED, containerStatuses };
@@ -142,7 +142,7 @@ describe("explainPod()", () => {
   };
   const LOGS = "kubectl logs pod/db-0 -n default -c main, for the whole log";
 
-  it("tells to delete a broken pod when the template of its StatefulSet was corrected since", () => {
+  it("suggests deleting a broken StatefulSet pod after its template was fixed", () => {
     const answer = whyOf(STATEFUL_SETS, { objects: [database(), first("db-1"), NODE] });
     expect(answer.causes?.[0]?.text).toBe(
       "does not stay up: its container ended with exit code 1; restarted once; its template is older than that of statefulset/db, which does not replace it",
@@ -152,7 +152,7 @@ describe("explainPod()", () => {
     ]);
   });
 
-  it("tells to delete all of them when several are broken", () => {
+  it("suggests deleting all broken pods when there are several", () => {
     const pods = ["db-0", "db-1"].map((name) => first("db-1", name));
     const set = database({ replicas: 2 });
     expect(helpOf(whyOf(STATEFUL_SETS, { objects: [set, ...pods, NODE] }))).toEqual([
@@ -161,18 +161,18 @@ describe("explainPod()", () => {
   });
 
   it.each([
-    ["it has the present template", database(), "db-2"],
+    ["it has the current template", database(), "db-2"],
     [
-      "it is to keep the old one",
+      "it is meant to keep the old template",
       database({ updateStrategy: { rollingUpdate: { partition: 1 } } }),
       "db-1",
     ],
-    ["the update takes it by itself", database({ podManagementPolicy: "Parallel" }), "db-1"],
-  ])("tells what helps the program of a StatefulSet's broken pod when %s", (_, set, hash) => {
+    ["the update replaces it automatically", database({ podManagementPolicy: "Parallel" }), "db-1"],
+  ])("suggests only the logs for a broken StatefulSet pod when %s", (_, set, hash) => {
     expect(helpOf(whyOf(STATEFUL_SETS, { objects: [set, first(hash), NODE] }))).toEqual([LOGS]);
   });
 
-  it("tells to delete a DaemonSet's broken pod of an old template when updates wait for that", () => {
+  it("suggests deleting an outdated, broken DaemonSet pod that blocks updates", () => {
     const set = workload("DaemonSet", "db", { spec: { updateStrategy: { type: "OnDelete" } } });
     const revisions = [1, 2].map((number): KubeObject => {
       const one = workload("ControllerRevision", `db-${number}`, { revision: number });
