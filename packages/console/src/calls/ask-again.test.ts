@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { repeatQuestion } from "./ask-again.js";
 
-it("repeatQuestion() answers while its subject changes, and asks once more at the end", async () => {
+it("repeatQuestion() coalesces changes, and asks once more at the end", async () => {
   const answers: (() => void)[] = [];
   const question = repeatQuestion(() => new Promise((resolve) => answers.push(resolve)));
   question.again();

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { LastingAnswers } from "./lasting-answers.js";
 
-it("get() reads an answer once, also if it is requested again meanwhile", async () => {
+it("get() shares one read between concurrent requests", async () => {
   const answers = new LastingAnswers();
   let reads = 0;
   const read = async (): Promise<number> => ++reads;
@@ -11,7 +11,7 @@ it("get() reads an answer once, also if it is requested again meanwhile", async 
   expect(await answers.get(["pods", 1], read)).toBe(1);
 });
 
-it("get() reads again after an error, and if the answer does not last", async () => {
+it("get() caches neither errors nor answers that can change", async () => {
   const answers = new LastingAnswers();
   const fail = (): Promise<number> => Promise.reject(new Error("no answer"));
   await expect(answers.get(["a"], fail)).rejects.toThrow("no answer");

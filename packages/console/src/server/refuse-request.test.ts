@@ -3,7 +3,7 @@ import { refusalOf } from "./refuse-request.js";
 
 describe("refusalOf()", () => {
   it.each(["localhost:6440", "127.0.0.1:6440", "127.4.5.6", "[::1]:80", "LOCALHOST:1"])(
-    "accepts the local host %s, with its own page as origin or without one",
+    "accepts the local host %s, with its own origin or none",
     (host) => {
       expect(refusalOf({ host })).toBeUndefined();
       expect(refusalOf({ host, origin: `http://${host}` })).toBeUndefined();

@@ -9,7 +9,7 @@ function open() {
 }
 
 describe("SignIn", () => {
-  it("redeem() gives a valid token for a code, only once", () => {
+  it("redeem() exchanges a code for a valid token, only once", () => {
     const { signIn } = open();
     const code = signIn.newCode();
     const token = signIn.redeem(code) ?? "";
@@ -18,7 +18,7 @@ describe("SignIn", () => {
     expect(signIn.isValid(token)).toBe(true);
   });
 
-  it("a code is no token, and a token is no code", () => {
+  it("does not accept a code as a token, or a token as a code", () => {
     const { signIn } = open();
     const code = signIn.newCode();
     expect(signIn.isValid(code)).toBe(false);
@@ -32,7 +32,7 @@ describe("SignIn", () => {
     expect(signIn.redeem(code)).toBeUndefined();
   });
 
-  it("accept() takes a code that is valid once, at any time", () => {
+  it("accept() registers a single-use code that never expires", () => {
     const { clock, signIn } = open();
     signIn.accept("printed");
     clock.advance(100 * CODE_LIFE_MS);

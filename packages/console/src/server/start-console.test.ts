@@ -58,7 +58,7 @@ async function newToken(): Promise<string> {
 }
 
 describe("startConsole()", () => {
-  it("gives a browser a token for its code, and answers calls with it", async () => {
+  it("exchanges a browser's code for a token, and accepts calls with it", async () => {
     const headers = { authorization: `Bearer ${await newToken()}` };
     const { status, text } = await send("/call/cluster", { headers });
     expect(status).toBe(200);
@@ -109,7 +109,7 @@ describe("startConsole()", () => {
     expect((await send("/sign-in", { body: { code } })).status).toBe(200);
   });
 
-  it("lets no other site read, frame or run anything, and sets no cookie", async () => {
+  it("blocks cross-site reads, framing and scripts, and sets no cookie", async () => {
     const { headers } = await send("/", { method: "GET" });
     expect(headers["content-security-policy"]).toMatch(/^default-src 'none'; script-src 'self';/);
     expect(headers["content-security-policy"]).toContain("frame-ancestors 'none'");
@@ -117,7 +117,7 @@ describe("startConsole()", () => {
     expect(headers["set-cookie"]).toBeUndefined();
   });
 
-  it("compresses the page for browsers, and not for clients that do not ask for it", async () => {
+  it("compresses the page only for clients that accept it", async () => {
     expect((await send("/", { method: "GET" })).text).toContain("<!doctype html>");
     const headers = { "accept-encoding": "gzip, deflate, br" };
     const compressed = await send("/", { method: "GET", headers });

@@ -18,7 +18,7 @@ it("groupKeys() groups keys by the next slash after the prefix", () => {
   expect(group("/registry/pods/a/", "/registry/pods/a/web")).toEqual(["/registry/pods/a/web"]);
 });
 
-it("groupKeys() keeps a key that is also the beginning of others", () => {
+it("groupKeys() keeps a key that is also a prefix of other keys", () => {
   expect(group("", "app", "app/a", "app/b", "apple")).toEqual(["app", "app/…", "apple"]);
   expect(group("app/", "app/", "app//a", "app/b")).toEqual(["app/", "app//…", "app/b"]);
 });

@@ -20,7 +20,7 @@ it("fitColumns() omits empty columns, and the less important ones if there is no
   expect(fitColumns([], 100)).toEqual([]);
 });
 
-it("fitColumns() uses the whole width, and cuts a long column", () => {
+it("fitColumns() uses the whole width, and truncates a long column", () => {
   const events = [...PODS.slice(0, 2), { name: "Message", width: 200, isExtra: false }];
   for (const totalPx of [300, 700, 1_440]) {
     for (const columns of [PODS, events]) {
@@ -31,7 +31,7 @@ it("fitColumns() uses the whole width, and cuts a long column", () => {
   expect(fitColumns(events, 700).map(({ name }) => name)).toEqual(["Name", "Ready", "Message"]);
 });
 
-it("fitColumns() leaves room for a short name behind its mark, and for headings with an arrow", () => {
+it("fitColumns() leaves room for status marks and sort arrows", () => {
   const columns = [
     { name: "Name", width: 6, isExtra: false },
     { name: "Up-to-date", width: 1, isExtra: false },

@@ -23,7 +23,7 @@ it("ownerTree() puts objects below their owners", () => {
   expect(names(ownerTree(object("web"), objects))).toEqual(["web", ["set", ["pod-1"], ["pod-2"]]]);
 });
 
-it("ownerTree() ends where objects own each other", () => {
+it("ownerTree() terminates when objects own each other", () => {
   const objects = [object("a", "b"), object("b", "a")];
   expect(names(ownerTree(object("a", "b"), objects))).toEqual(["a", ["b"]]);
 });

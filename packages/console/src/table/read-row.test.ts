@@ -3,7 +3,7 @@ import { readRow } from "./read-row.js";
 
 const NOW_MS = Date.parse("2026-01-02T00:00:00Z");
 
-it("readRow() turns ages into moments, so that they stay right", () => {
+it("readRow() converts ages to timestamps, so that they stay correct", () => {
   const columns = ["Name", "Ready", "Restarts", "Age", "Last Seen"];
   const creationTimestamp = "2026-01-01T00:00:00Z";
   const ownerReferences = [{ uid: "2" }];
@@ -38,7 +38,7 @@ it("readRow() keeps numbers and texts that only look like ages", () => {
   expect(readRow({ cells }, columns, NOW_MS).cells).toEqual([3, "5m", "", "true", "<unknown>"]);
 });
 
-it("readRow() adds the pressure on a node to its status, and does not call it healthy", () => {
+it("readRow() adds node pressure to the status, and marks the node unhealthy", () => {
   const conditions = [
     { type: "Ready", status: "True" },
     { type: "MemoryPressure", status: "False" },

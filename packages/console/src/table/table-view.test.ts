@@ -26,7 +26,7 @@ const names = (view: TableView): readonly string[] =>
   view.window(0, 100).rows.map(({ name }) => name);
 
 describe("TableView", () => {
-  it("sorts by name, with numbers by value, and cuts the window", () => {
+  it("sorts by name in natural order, and returns the visible window", () => {
     const view = viewOf(ALL, [row("web-10"), row("web-2"), row("api-1")]);
     expect(names(view)).toEqual(["api-1", "web-2", "web-10"]);
     expect(view.window(1, 1)).toEqual({ rows: [row("web-2")], matching: 3 });
@@ -44,14 +44,14 @@ describe("TableView", () => {
     ]);
   });
 
-  it("finds words, labels, and the absence of words", () => {
+  it("filters by words, labels and excluded words", () => {
     const rows = [row("web-1"), row("web-2"), row("api-1")];
     expect(names(viewOf({ ...ALL, search: "WEB 1" }, rows))).toEqual(["web-1"]);
     expect(names(viewOf({ ...ALL, search: "app=web" }, rows))).toEqual(["web-1", "web-2"]);
     expect(names(viewOf({ ...ALL, search: "shop -web" }, rows))).toEqual(["api-1"]);
   });
 
-  it("counts and selects objects in trouble", () => {
+  it("counts and selects unhealthy objects", () => {
     const rows = [row("a", 0, "ok"), row("b", 0, "bad"), row("c", 0, "busy"), row("d")];
     const view = viewOf({ ...ALL, isTroubleOnly: true }, rows);
     expect([names(view), view.troubled]).toEqual([["b", "c"], 2]);
@@ -59,7 +59,7 @@ describe("TableView", () => {
     expect([names(view), view.troubled]).toEqual([["c"], 1]);
   });
 
-  it("has the same rows as if everything were sorted again after each change", () => {
+  it("matches a full sort after each incremental change", () => {
     const change = fc.record({
       name: fc.integer({ min: 0, max: 30 }).map((number) => `pod-${number}`),
       restarts: fc.option(fc.integer({ min: 0, max: 3 }), { nil: undefined }),

@@ -19,7 +19,7 @@ const restartOf = (namespace: string, name: string, atMs: number): RestartMark =
   text: "exit code 1",
 });
 
-it("addMarks() gives marks to the workload of their pod, or to a new row", () => {
+it("addMarks() adds marks to their pod's workload, or to a new row", () => {
   const rows = addMarks(
     [web],
     [

@@ -8,7 +8,7 @@ const web = (replicas: number, readyReplicas?: number) => ({
 });
 const RANGE = { fromMs: 100, toMs: 200 };
 
-it("healthPeriods() joins equal states, and cuts them to the range", () => {
+it("healthPeriods() merges equal states, and clips them to the range", () => {
   const states = [
     { fromMs: 0, object: web(2, 2) },
     { fromMs: 120, object: web(2, 2) },
@@ -23,7 +23,7 @@ it("healthPeriods() joins equal states, and cuts them to the range", () => {
   ]);
 });
 
-it("healthOf() reads daemon sets and nodes, and has no answer for other objects", () => {
+it("healthOf() supports daemon sets and nodes, and returns nothing for other kinds", () => {
   const status = { numberReady: 1, desiredNumberScheduled: 2 };
   const set = { metadata: {}, spec: { template: {} }, status };
   expect(healthOf(set)).toEqual({ health: "busy", text: "1 of 2 pods ready" });

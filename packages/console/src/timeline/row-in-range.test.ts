@@ -13,7 +13,7 @@ const change = (atMs: number, rollout?: ChangeMark["rollout"]): ChangeMark => ({
   rollout,
 });
 
-it("rowInRange() drops what is over, and continues what had not ended", () => {
+it("rowInRange() drops entries before the range, and extends unfinished ones", () => {
   const row: TimelineRow = {
     type: "deployments.apps",
     kind: "Deployment",

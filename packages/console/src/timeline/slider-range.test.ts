@@ -4,13 +4,13 @@ import { positionOf, sliderRange } from "./slider-range.js";
 const MINUTE_MS = 60_000;
 const NOW_MS = 1_000 * MINUTE_MS;
 
-it("sliderRange() has a position for each second of a short history, and for each minute of a long one", () => {
+it("sliderRange() steps by seconds for a short history, and by minutes for a long one", () => {
   expect(sliderRange(NOW_MS - 30_500, NOW_MS)).toEqual({ min: -30, step: 1 });
   expect(sliderRange(NOW_MS - 100.5 * MINUTE_MS, NOW_MS)).toEqual({ min: -6_000, step: 60 });
   expect(sliderRange(NOW_MS + 500, NOW_MS)).toEqual({ min: -1, step: 1 });
 });
 
-it("positionOf() keeps the present for the present, and earlier times at the beginning", () => {
+it("positionOf() clamps past times between the start and one step before now", () => {
   const range = sliderRange(NOW_MS - 100 * MINUTE_MS, NOW_MS);
   expect(positionOf(NOW_MS - 2 * MINUTE_MS - 9_000, NOW_MS, range)).toBe(-120);
   expect(positionOf(NOW_MS - 1_000, NOW_MS, range)).toBe(-60);

@@ -62,13 +62,13 @@ describe("findPosition()", () => {
     expect(at(text)).toMatchObject({ parent: ["spec"], expects, field });
   });
 
-  it("tells where the word begins that is being typed", () => {
+  it("finds the start of the word that is being typed", () => {
     expect(at("spec:\n  - nam▮")?.from).toBe(10);
     expect(at("a:   tr▮ue")?.from).toBe(5);
     expect(at("a:  ▮")?.from).toBe(4);
   });
 
-  it("expects nothing in a text of several lines, whatever it looks like", () => {
+  it("suggests nothing inside a multi-line string", () => {
     expect(at("data:\n  run: |\n    if:\n      then: ▮\n  b: 1")).toMatchObject({
       parent: ["data", "run"],
       expects: "nothing",

@@ -7,7 +7,7 @@ const web = (replicas: number, image: string, paused?: boolean) => ({
   spec: { replicas, paused, template: { containers: [{ name: "main", image }] } },
 });
 
-it("findConflicts() finds fields that two have changed differently", () => {
+it("findConflicts() finds fields that two users have changed differently", () => {
   const before = web(1, "a");
   const conflicts = (after: KubeObject, current: KubeObject) =>
     findConflicts({ before, after, current }).map(({ field }) => field);

@@ -22,7 +22,7 @@ const changesOf = (objects: readonly KubeObject[]) =>
   });
 const RANGE = { kind: "Deployment", toMs: 60_000 };
 
-it("findRollout() finds the end of a rollout, and says why it has none", () => {
+it("findRollout() finds the end of a rollout, or explains why it is unfinished", () => {
   const changes = changesOf([web("b", 2, 0), web("b", 2, 1), web("b", 2, 2), web("c", 3, 1)]);
   expect(findRollout(changes, 0, RANGE)).toEqual({ toMs: 2_000, isDone: true, text: "complete" });
   expect(findRollout(changes, 1, RANGE)).toBeUndefined();
@@ -34,7 +34,7 @@ it("findRollout() finds the end of a rollout, and says why it has none", () => {
   expect(findRollout(changes, 3, { ...RANGE, kind: "ConfigMap" })).toBeUndefined();
 });
 
-it("findRollout() ends with the next rollout", () => {
+it("findRollout() ends a rollout when the next one starts", () => {
   const changes = changesOf([web("b", 2, 0), web("c", 3, 0)]);
   expect(findRollout(changes, 0, RANGE)).toMatchObject({ toMs: 1_000, isDone: false });
 });

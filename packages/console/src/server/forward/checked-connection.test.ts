@@ -41,7 +41,7 @@ describe("CheckedConnection", () => {
     return { status: response.statusCode, text };
   }
 
-  it("carries a large request and its answer", async () => {
+  it("forwards a large request and its response", async () => {
     const body = "0123456789".repeat(200_000);
     expect(await send(`localhost:${port}`, body)).toEqual({ status: 200, text: body });
   });
@@ -53,7 +53,7 @@ describe("CheckedConnection", () => {
     });
   });
 
-  it("joins a head that comes in parts, and keeps a half-closed connection open", async () => {
+  it("reassembles a split header, and keeps a half-closed connection open", async () => {
     const socket = connect({ port, host: "127.0.0.1", allowHalfOpen: true });
     onTestFinished(() => void socket.destroy());
     for (const part of [

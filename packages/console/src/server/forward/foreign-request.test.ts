@@ -17,20 +17,20 @@ describe("judgeConnection()", () => {
   });
 
   it.each(["GET / HTTP/1.1\r\nHost: rebound.example:41234\r\n", "GET / HTTP/1.1\nHOST:\r\n"])(
-    "refuses a foreign name: %j",
+    "rejects a foreign host: %j",
     (head) => {
       expect(judgeConnection(head)).toMatchObject({ kind: "refused" });
     },
   );
 
   it.each(["G", "GET", "GET /", "GET / HTTP/1.1\r\n", "GET / HTTP/1.1\r\nHost: localhost"])(
-    "needs more after %j",
+    "needs more input after %j",
     (head) => {
       expect(judgeConnection(head)).toEqual({ kind: "undecided" });
     },
   );
 
-  it("refuses a request whose host comes too late", () => {
+  it("rejects a request whose Host header comes too late", () => {
     const head = `GET /${"x".repeat(70_000)}`;
     expect(judgeConnection(head)).toMatchObject({ kind: "refused" });
   });

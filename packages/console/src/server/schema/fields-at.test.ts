@@ -79,14 +79,14 @@ describe("fieldsAt()", () => {
     expect(fieldsAt(DOCUMENT, KIND, ["main", "isNew"]).values).toEqual(["true", "false"]);
   });
 
-  it("describes fields whose names are free", () => {
+  it("describes fields with arbitrary names", () => {
     expect(fieldsAt(DOCUMENT, KIND, ["labels"])).toMatchObject({
       fields: [],
       anyField: { name: "", type: "string" },
     });
   });
 
-  it("knows nothing about other kinds and places", () => {
+  it("returns nothing for unknown kinds and paths", () => {
     const nothing = { fields: [], values: [] };
     expect(fieldsAt({}, KIND, [])).toEqual(nothing);
     expect(fieldsAt(DOCUMENT, { ...KIND, version: "v2" }, [])).toEqual(nothing);

@@ -18,7 +18,7 @@ function open(answer: () => Promise<unknown>) {
 }
 
 describe("TypeDocuments", () => {
-  it("keeps the types of a group and version for five minutes", async () => {
+  it("caches the types of a group and version for five minutes", async () => {
     const components = { schemas: {} };
     const { asked, clock, documents } = open(() => Promise.resolve({ paths: {}, components }));
     await Promise.all([documents.read(APPS), documents.read(APPS)]);
@@ -31,7 +31,7 @@ describe("TypeDocuments", () => {
     expect(asked).toHaveLength(3);
   });
 
-  it("is empty if the user may not read the document, and asks again after another error", async () => {
+  it("is empty if the document is forbidden, and retries after other errors", async () => {
     const { documents } = open(() => Promise.reject(new ApiError("Forbidden", "no")));
     expect(await documents.read(APPS)).toEqual({});
     const failing = open(() => Promise.reject(new Error("connection lost")));

@@ -23,7 +23,7 @@ const status = (memberId: bigint, raftIndex: number, more: Partial<StatusRespons
     ...more,
   }) as unknown as StatusResponse; // The parts that are shown.
 
-it("describeMembers() finds the leader, the lag of each member, its own alarms, and silence", () => {
+it("describeMembers() reports the leader, lag, alarms and unreachable members", () => {
   const errors = ["memberID:2 alarm:NOSPACE "];
   const told = describeMembers([
     [member(1n), status(1n, 100, { errors })],
@@ -42,13 +42,13 @@ it("describeMembers() finds the leader, the lag of each member, its own alarms, 
   ]);
 });
 
-it("describeMembers() tells a reached quota from a full disk", () => {
+it("describeMembers() distinguishes an exceeded quota from a full disk", () => {
   const full = { errors: ["memberID:1 alarm:NOSPACE "], dbSize: 99, dbSizeQuota: 100 };
   const [only] = describeMembers([[member(1n), status(1n, 100, full)]]);
   expect(only?.problems).toEqual([expect.stringContaining("have reached the quota")]);
 });
 
-it("describeMembers() gives no lag if no member knows a leader", () => {
+it("describeMembers() reports no lag if no member knows a leader", () => {
   const [only] = describeMembers([[member(1n), status(1n, 100, { leader: 0n })]]);
   expect(only).toMatchObject({ role: "follower", status: { term: 3, lag: undefined } });
 });
