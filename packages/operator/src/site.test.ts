@@ -113,7 +113,7 @@ async function createSite(title = "Docs"): Promise<void> {
   await settle();
 }
 
-it("brings about what a site says, in one run", async () => {
+it("reconciles a site in one run", async () => {
   await createSite();
   const settings = await cluster.client.get(CONFIG_MAPS, key);
   expect(settings.data).toEqual({ title: "Docs" });
@@ -125,7 +125,7 @@ it("brings about what a site says, in one run", async () => {
   expect(runs).toEqual(["docs"]);
 });
 
-it("runs again when an owned object changes, and then rests", async () => {
+it("runs again when an owned object changes, and then stays idle", async () => {
   await createSite();
   await startPods();
   expect(await readiness()).toEqual(["Ready=True: 1 of 1 pods"]);
@@ -136,7 +136,7 @@ it("runs again when an owned object changes, and then rests", async () => {
   expect(runs).toEqual(["docs", "docs", "docs"]); // Once more after the 30 s that the first run asked for.
 });
 
-it("reverts a change of an owned object by others", async () => {
+it("reverts external changes to an owned object", async () => {
   await createSite();
   const change = { data: { title: "mine" } };
   await cluster.client.patch(CONFIG_MAPS, key, change, { type: "merge" });
@@ -153,7 +153,7 @@ it("deletes an object that it no longer owns, but only after a complete run", as
   expect((await cluster.client.list(CONFIG_MAPS)).items).toHaveLength(0);
 });
 
-it("leaves an object alone that belongs to someone else, and says so", async () => {
+it("reports an object that has another owner, and does not change it", async () => {
   await cluster.client.create(CONFIG_MAPS, { metadata: key, data: { title: "mine" } });
   await createSite();
   expect((await cluster.client.get(CONFIG_MAPS, key)).data).toEqual({ title: "mine" });
@@ -165,7 +165,7 @@ it("leaves an object alone that belongs to someone else, and says so", async () 
   expect(await readiness()).toEqual(["Ready=False: 0 of 1 pods"]);
 });
 
-it("cleans up before a deleted site goes", async () => {
+it("runs its cleanup before a deleted site is removed", async () => {
   await createSite();
   expect((await cluster.client.get(Site, key)).metadata.finalizers).toEqual([
     "sites.example.com/cleanup",

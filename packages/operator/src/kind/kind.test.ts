@@ -14,7 +14,7 @@ const library = <Output>(schema: Record<string, unknown>): StandardSchema<Output
 });
 
 describe("kind()", () => {
-  it("makes types and a definition from one description", () => {
+  it("derives types and a CRD from one description", () => {
     const Site = kind({
       ...names,
       spec: {
@@ -67,7 +67,7 @@ describe("kind()", () => {
     ]);
   });
 
-  it("takes the schemas of other libraries", () => {
+  it("accepts schemas of other libraries", () => {
     const schema = library<{ title: string; size: "s" | "l" | null }>({
       $schema: "https://json-schema.org/draft/2020-12/schema",
       type: "object",
@@ -126,7 +126,7 @@ describe("kind()", () => {
     expect(() => kind({ ...names, spec: {}, ...wrong })).toThrow(message);
   });
 
-  it("knows English plurals", () => {
+  it("derives English plurals", () => {
     const plurals = ["Policy", "Box", "Key"].map((one) => kind({ ...names, kind: one, spec: {} }));
     expect(plurals.map(({ plural }) => plural)).toEqual(["policies", "boxes", "keys"]);
   });

@@ -98,7 +98,7 @@ it("runWebhooks() answers with a certificate that the API server trusts", async 
   await cluster.close();
 });
 
-it("currentCertificates() renews certificates before they expire, and keeps the authority's key", () => {
+it("currentCertificates() renews certificates before they expire, and keeps the CA key", () => {
   const clock = new VirtualClock(Date.UTC(2026, 0));
   const options = { clock, names: ["a.b.svc"] };
   const first = currentCertificates(undefined, options);
@@ -117,7 +117,7 @@ it("currentCertificates() renews certificates before they expire, and keeps the 
   ).toEqual([true, true, true]);
 });
 
-it("currentCertificates() replaces certificates that were made while the clock was ahead", () => {
+it("currentCertificates() replaces certificates issued while the clock was ahead", () => {
   const nowMs = Date.UTC(2026, 0);
   const early = currentCertificates(undefined, { clock: new VirtualClock(nowMs + 14 * DAY_MS) });
   const renewed = currentCertificates(early, { clock: new VirtualClock(nowMs) });
