@@ -35,7 +35,7 @@ describe("transportOption()", () => {
     expect(text()).toContain("Allowed choices are http2, grpc-js.");
   });
 
-  it.each(COMMANDS)("is in the help: %s", async (_name, command) => {
+  it.each(COMMANDS)("appears in the help of %s", async (_name, command) => {
     const { io, text } = capture();
     expect(await command(["--help"], io)).toBe(EXIT_OK);
     const help = text().replaceAll(/\s+/g, " "); // Line breaks depend on the terminal width.
@@ -44,7 +44,7 @@ describe("transportOption()", () => {
 });
 
 describe("shareNumber()", () => {
-  it.each(["1.1", "-1", "half"])("refuses %s, and says what it takes", async (share) => {
+  it.each(["1.1", "-1", "half"])("rejects %s, and says what it expects", async (share) => {
     const { io, text } = capture();
     const args = [`--unhealthy-zone-threshold=${share}`];
     expect(await controllerManagerCommand(args, io)).toBe(EXIT_USAGE);

@@ -24,7 +24,7 @@ it.each([
   ["data", EXEMPT.data, ESCAPED, EXACT],
   ["a log", EXEMPT.log, COLOURED, EXACT],
   ["a coloured report", EXEMPT.colours, COLOURED, COLOURED],
-  ["control of the terminal", EXEMPT.control, EXACT, EXACT],
+  ["terminal control sequences", EXEMPT.control, EXACT, EXACT],
 ])("escapedOutput() prints %s", (_what, how, inTerminal, inPipe) => {
   for (const part of [EXACT, Buffer.from(EXACT)]) {
     expect(String(printed(true, [part], how))).toBe(inTerminal);
@@ -32,7 +32,7 @@ it.each([
   }
 });
 
-it("escapedOutput() finds a control character whose bytes arrive apart", () => {
+it("escapedOutput() detects a control character that is split across writes", () => {
   const parts = [Buffer.of(0xc2), Buffer.of(0x9b, 0x9b)];
   expect(String(printed(true, parts, EXEMPT.data))).toBe("\\u009b\ufffd");
   expect(printed(false, parts, EXEMPT.data)).toEqual(Buffer.concat(parts));

@@ -7,6 +7,6 @@ it.each([
   ["statr", "start"],
   ["xyzzy", undefined],
   ["--", undefined],
-])("%s: %s", (typed, meant) => {
+])("for %s suggests %s", (typed, meant) => {
   expect(similarCommand(typed, ["get", "apply", "start", "delete"])).toBe(meant);
 });

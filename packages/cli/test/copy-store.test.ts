@@ -42,7 +42,7 @@ function copy(onProgress: (progress: CopyProgress) => void = () => {}): Promise<
   return copyStore({ from, to, call: { timeoutMs: 10_000 }, onProgress });
 }
 
-it("copyStore() copies every key with its lease, the largest and the smallest alike", async () => {
+it("copyStore() copies every key with its lease, whatever its size", async () => {
   await from.leaseGrant({ id: 7n, ttl: 600 });
   for (let i = 0; i < 230; i++) {
     await from.put({ key: encodeUtf8(`key-${i}`), value: encodeUtf8(String(i)) });

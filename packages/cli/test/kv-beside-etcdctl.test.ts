@@ -227,34 +227,37 @@ const isInstalled = [
 ].every(([program = "", word = ""]) => spawnSync(program, [word]).status === 0);
 const inCi = process.env["CI"] === "true";
 
-describe.skipIf(!isInstalled && !inCi)("beside etcdctl (skipped: needs etcd and etcdctl)", () => {
-  const stores: TestStore[] = [];
+describe.skipIf(!isInstalled && !inCi)(
+  "compared with etcdctl (skipped: needs etcd and etcdctl)",
+  () => {
+    const stores: TestStore[] = [];
 
-  beforeAll(async () => {
-    stores.push(...(await Promise.all([startMember(), startEtcd()])));
-  }, 30_000);
-  afterAll(() => Promise.all(stores.map((store) => store.close())));
+    beforeAll(async () => {
+      stores.push(...(await Promise.all([startMember(), startEtcd()])));
+    }, 30_000);
+    afterAll(() => Promise.all(stores.map((store) => store.close())));
 
-  it("refuses the same words in the same way", async () => {
-    const typist = new Typist(stores[0]?.endpoint ?? "");
-    expect(await typist.differences({ reads: REFUSED })).toEqual([]);
-  });
+    it("rejects the same arguments with the same errors", async () => {
+      const typist = new Typist(stores[0]?.endpoint ?? "");
+      expect(await typist.differences({ reads: REFUSED })).toEqual([]);
+    });
 
-  it.each(Object.entries(TABLE))(
-    "prints the same about %s, whoever is the store",
-    async (_, rows) => {
-      const found = await Promise.all(
-        stores.map(async ({ endpoint }) => {
-          const typist = new Typist(endpoint);
-          const differences: Pair[] = [];
-          for (const row of rows) differences.push(...(await typist.differences(row)));
-          return differences;
-        }),
-      );
-      expect(found.flat()).toEqual([]);
-    },
-  );
-});
+    it.each(Object.entries(TABLE))(
+      "prints the same output for %s, against either store",
+      async (_, rows) => {
+        const found = await Promise.all(
+          stores.map(async ({ endpoint }) => {
+            const typist = new Typist(endpoint);
+            const differences: Pair[] = [];
+            for (const row of rows) differences.push(...(await typist.differences(row)));
+            return differences;
+          }),
+        );
+        expect(found.flat()).toEqual([]);
+      },
+    );
+  },
+);
 
 type Shown = Outcome & { readonly line: string };
 type Pair = readonly [ours: Shown, theirs: Shown];

@@ -39,7 +39,7 @@ function sagong(args: readonly string[], options?: RunOptions): Promise<Outcome>
 describe("sagong kv", () => {
   beforeEach(putKeys);
 
-  it("put takes its value from standard input, bytes that are no text included", async () => {
+  it("put reads its value from standard input, including binary data", async () => {
     const value = new Uint8Array([0xff, 0x00, 0x0a, 0x20]);
     expect(await sagong(["put", "bin"], { input: value })).toMatchObject({ code: 0, out: "OK\n" });
     const { out } = await sagong(["get", "bin", "--print-value-only"]);
@@ -52,11 +52,11 @@ describe("sagong kv", () => {
     });
   });
 
-  it("get counts, where etcdctl 3.4 cannot", async () => {
+  it("get counts keys, which etcdctl 3.4 cannot", async () => {
     expect((await sagong(["get", "", "--from-key", "--count-only"])).out).toBe("3\n");
   });
 
-  it("table is refused before anything is written", async () => {
+  it("rejects table output before it writes anything", async () => {
     expect(await sagong(["put", "a", "2", "-w", "table"])).toEqual({
       code: 4,
       out: "",
@@ -97,7 +97,7 @@ describe("sagong kv", () => {
     });
   });
 
-  it("watch prints what happens, with a command for each event, until it is stopped", async () => {
+  it("watch prints events, and runs a command for each, until it is stopped", async () => {
     const { out } = await sagong(["put", "w", "0", "-w", "json"]);
     const revision = Number(/"revision":(\d+)/.exec(out)?.[1]);
     const script = 'echo "$ETCD_WATCH_EVENT_TYPE $ETCD_WATCH_KEY=$ETCD_WATCH_VALUE"';
@@ -114,7 +114,7 @@ describe("sagong kv", () => {
     });
   });
 
-  it("watch ends with the sentence of a command that fails, and of a compaction", async () => {
+  it("watch exits with an error if its command fails or the revision is compacted", async () => {
     expect(await sagong(["watch", "a", "--rev", "2", "--", "false"])).toMatchObject({
       code: 1,
       err: 'command ["false"] error (exit status 1)\n',
@@ -130,7 +130,7 @@ describe("sagong kv", () => {
     });
   });
 
-  it("watch -i takes watches and asks for progress, line by line", async () => {
+  it("watch -i reads watch and progress requests line by line", async () => {
     let send: (line: string | undefined) => void = () => {};
     const lines: Promise<string | undefined>[] = [];
     const next = (): void => {
@@ -167,7 +167,7 @@ describe("sagong kv", () => {
     expect(err).toMatch(/Error: Error reading watch request line: EOF\n$/);
   });
 
-  it("endpoints are asked each by itself, and what fails is named", async () => {
+  it("endpoint commands query each endpoint separately, and name those that fail", async () => {
     const gone = `127.0.0.1:${await freePort()}`;
     const env = { ETCDCTL_ENDPOINTS: `${gone},${endpoint}` };
     const flags = ["--command-timeout", "200ms"];
@@ -182,7 +182,7 @@ describe("sagong kv", () => {
     expect(all.out).toMatch(new RegExp(`^http://${endpoint}, \\d+\n$`));
   });
 
-  it("lock runs a command while nobody else has the lock, and ends as it does", async () => {
+  it("lock runs a command while it holds the lock, and returns its exit code", async () => {
     const holder = start(["lock", "deploy"]);
     await holder.wrote("deploy/");
     const script = 'echo "$ETCD_LOCK_KEY" && exit 3';
@@ -197,7 +197,7 @@ describe("sagong kv", () => {
     expect((await sagong(["get", "deploy/", "--prefix"])).out).toBe("");
   });
 
-  it("elect leads until it is stopped, and tells those who listen", async () => {
+  it("elect leads until it is stopped, and notifies observers", async () => {
     const first = start(["elect", "boss", "one"]);
     await first.wrote("\none\n");
     const listener = start(["elect", "boss", "--listen"]);
@@ -213,7 +213,7 @@ describe("sagong kv", () => {
     );
   });
 
-  it("make-mirror copies keys under another name, and then every change", async () => {
+  it("make-mirror copies keys to another prefix, and then every change", async () => {
     await sagong(["put", "from/1", "a"]);
     const flags = ["--prefix", "from/", "--dest-prefix", "to/"];
     const running = start(["make-mirror", ...flags, endpoint]);
@@ -225,7 +225,7 @@ describe("sagong kv", () => {
     expect(await running.outcome).toEqual({ code: 0, out: "", err: "" });
   });
 
-  it("passwords are typed unseen, twice where they are new", async () => {
+  it("reads passwords without echo, and new ones twice", async () => {
     const terminal = { setRaw: () => {}, onSize: () => {} };
     const add = await sagong(["user", "add", "zoe"], { input: "secret\rsecrex\x7ft\r", terminal });
     expect(add).toMatchObject({ code: 0, out: "User zoe created\n" });
@@ -236,7 +236,7 @@ describe("sagong kv", () => {
     expect(await sagong(["user", "delete", "zoe"])).toMatchObject({ out: "User zoe deleted\n" });
   });
 
-  it("check refuses to write where there are keys already", async () => {
+  it("check refuses to write if keys already exist", async () => {
     const refused = await sagong(["check", "perf", "--prefix", "fo"]);
     expect(refused).toMatchObject({ code: 3, out: "" });
     expect(refused.err).toContain('prefix "fo" has keys');
@@ -255,7 +255,7 @@ describe("sagong kv command line", () => {
     [["--cacert", "/none", "get", "a"], 1, "cannot read --cacert: ENOENT"],
     [["--max-recv-bytes=-1", "get", "a"], 128, "--max-recv-bytes is -1, expected 0 or more"],
     [["make-mirror", "a:b:1"], 128, '<endpoint> has "a:b:1", expected host:port'],
-  ])("%j is refused in one sentence", async (args, code, sentence) => {
+  ])("rejects %j with a one-sentence error", async (args, code, sentence) => {
     const outcome = await sagong(args);
     expect(outcome).toMatchObject({ code, out: "" });
     expect(outcome.err).toMatch(/^Error: [^\n]+\n$/);

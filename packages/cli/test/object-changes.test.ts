@@ -40,7 +40,7 @@ const said = (out: string): object => ({ code: 0, out, err: "" });
 const refused = (err: string): object => ({ code: 1, out: "", err: `${err}\n` });
 
 describe("sagong label", () => {
-  it("sets and removes, and overwrites only where that is asked for", async () => {
+  it("sets and removes labels, and overwrites only on request", async () => {
     const { run } = await withConfigMap();
     const label = (words: string): Promise<unknown> => run(labelCommand, words);
     expect(await label("cm a y=2")).toEqual(said("configmap/a labeled\n"));
@@ -72,7 +72,7 @@ describe("sagong label", () => {
 });
 
 describe("sagong annotate", () => {
-  it("takes values with blanks and quotes as they are", async () => {
+  it("keeps spaces and quotes in values", async () => {
     const { run, namespace } = await withConfigMap();
     const note = 'see "the wiki" = here';
     expect(await run(annotateCommand, ["cm", "a", `note=${note}`])).toEqual(
@@ -84,7 +84,7 @@ describe("sagong annotate", () => {
 });
 
 describe("sagong explain", () => {
-  it("names a field's type, what it means and what is in it", async () => {
+  it("shows a field's type, description and subfields", async () => {
     const { out } = await cluster.run(explainCommand, "pod.spec.containers.resources");
     expect(out.split("\n").slice(0, 4)).toEqual([
       "KIND:       Pod",
@@ -95,7 +95,7 @@ describe("sagong explain", () => {
     expect(out).toContain("\n  limits\t<map[string]string>\n    Maximum amount of each resource");
   });
 
-  it("shows all fields with all fields in them", async () => {
+  it("shows all fields recursively", async () => {
     const { out } = await cluster.run(explainCommand, "deployments.apps.spec --recursive");
     expect(out).toContain("\n  selector\t<LabelSelector> -required-\n    matchExpressions\t");
   });
@@ -104,13 +104,13 @@ describe("sagong explain", () => {
     ["pod.spec.foo", 'error: field "foo" does not exist'],
     ["foo", `error: the server doesn't have a resource type "foo"`],
     ["pod --api-version=v9", 'error: couldn\'t find resource for "v9, Resource=pods"'],
-  ])("says of %j what is wrong", async (words, sentence) => {
+  ])("reports an error for %j", async (words, sentence) => {
     expect(await cluster.run(explainCommand, words)).toEqual(refused(sentence));
   });
 });
 
 describe("sagong top", () => {
-  it("sets what nodes use beside what they have", async () => {
+  it("shows the usage of nodes relative to their resources", async () => {
     const measured = async (): Promise<void> =>
       expect((await cluster.run(topCommand, "nodes --no-headers")).out).toMatch(
         /^node-1 +\d+m +\d+% +\d+Mi +\d+%\n$/,
@@ -118,7 +118,7 @@ describe("sagong top", () => {
     await vi.waitFor(measured);
   });
 
-  it("says what it takes", async () => {
+  it("rejects types other than nodes and pods", async () => {
     expect(await cluster.run(topCommand, "services")).toEqual(
       refused('error: expected nodes or pods, found "services"'),
     );
@@ -147,7 +147,7 @@ describe("sagong diff", () => {
     expect(await run(diffCommand, "-f -", { stdin: manifest("1") })).toEqual(said(""));
   });
 
-  it("tells secrets apart without showing them", async () => {
+  it("shows that secrets differ without revealing their values", async () => {
     const { run } = await inNamespace();
     const secret = (value: string): string =>
       JSON.stringify({
@@ -162,7 +162,7 @@ describe("sagong diff", () => {
     expect(out).not.toMatch(/b25l|dHdv/);
   });
 
-  it("ends with more than 1 where it could not compare", async () => {
+  it("exits with a code above 1 if it cannot compare", async () => {
     const { run } = await inNamespace();
     const env = { KUBECTL_EXTERNAL_DIFF: "no-such-program" };
     expect(await run(diffCommand, "-f -", { stdin: manifest("1"), env })).toEqual({
@@ -182,7 +182,7 @@ describe("sagong edit", () => {
     return { EDITOR: `sh ${file}` };
   }
 
-  it("sends what was changed, and removes what was taken away", async () => {
+  it("sends changed fields, and removes deleted ones", async () => {
     const { run, namespace } = await withConfigMap();
     const env = editor("change", `sed -i -e 's/  k: "1"/  z: "2"/' "$1"`);
     expect(await run(editCommand, "cm a", { env })).toEqual(said("configmap/a edited\n"));
@@ -190,7 +190,7 @@ describe("sagong edit", () => {
     expect(data).toEqual({ z: "2" });
   });
 
-  it("does nothing where nothing was changed, or everything deleted", async () => {
+  it("does nothing if the file is unchanged or empty", async () => {
     const { run } = await withConfigMap();
     expect(await run(editCommand, "cm/a", { env: { EDITOR: "true" } })).toEqual({
       code: 0,
@@ -203,7 +203,7 @@ describe("sagong edit", () => {
     });
   });
 
-  it("opens again with what the server refused, and keeps the text where that stays", async () => {
+  it("reopens the editor with the server's error, and saves a copy if it persists", async () => {
     const { run } = await withConfigMap();
     const seen = join(cluster.dir, "seen");
     const env = editor("bad", `cp "$1" ${seen}; sed -i -e 's/^  k: "1"/  "a b": "1"/' "$1"`);
@@ -224,7 +224,7 @@ describe("sagong edit", () => {
 });
 
 describe("sagong create", () => {
-  it("makes objects from a few words", async () => {
+  it("creates objects from arguments", async () => {
     const { run, namespace } = await inNamespace();
     const words =
       "deployment web --image=node:20 --replicas=0 --port=80 -- node server.js --port=80";
@@ -238,7 +238,7 @@ describe("sagong create", () => {
     );
   });
 
-  it("keeps bytes that are no text apart from those that are", async () => {
+  it("stores binary data separately from text", async () => {
     const { run } = await inNamespace();
     const file = join(cluster.dir, "bytes");
     writeFileSync(file, Uint8Array.of(0xff, 0xfe));
@@ -247,7 +247,7 @@ describe("sagong create", () => {
     expect(JSON.parse(out)).toMatchObject({ data: { a: "1,2" }, binaryData: { bytes: "//4=" } });
   });
 
-  it("makes a job as a cron job would", async () => {
+  it("creates a job from a cron job", async () => {
     const { run } = await inNamespace();
     await run(createCommand, [
       "cronjob",
@@ -265,7 +265,7 @@ describe("sagong create", () => {
     );
   });
 
-  it("takes manifests, and tells of each that is there already", async () => {
+  it("accepts manifests, and reports each object that already exists", async () => {
     const { run } = await inNamespace();
     const map = (name: string): string =>
       JSON.stringify({ apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
@@ -285,7 +285,7 @@ describe("sagong create", () => {
     ["deployment d", 'error: required flag(s) "image" not set'],
     ["cm c --from-literal=a", "error: invalid literal source a, expected key=value"],
     ["service clusterip s --tcp=x", "error: invalid port x: expected PORT or PORT:TARGET"],
-  ])("says of %j what is wrong", async (words, sentence) => {
+  ])("reports an error for %j", async (words, sentence) => {
     const { code, err } = await cluster.run(createCommand, words);
     expect(err).toContain(sentence);
     expect(code).toBe(1);

@@ -54,7 +54,7 @@ spec:
 `;
 
 describe("sagong apply", () => {
-  it("creates, leaves alone, changes and removes, by what was applied last", async () => {
+  it("creates, keeps, changes and removes, based on the last applied configuration", async () => {
     const { run, namespace } = await inNamespace();
     const apply = (text: string, flags = ""): Promise<Said> =>
       run(applyCommand, `-f - ${flags}`, { stdin: text });
@@ -79,7 +79,7 @@ describe("sagong apply", () => {
     expect(await apply(map("a", { k: "2" }), "-o name")).toEqual(said("configmap/a\n"));
   });
 
-  it("warns where an object was not made by apply, and takes it over", async () => {
+  it("warns if an object was not created by apply, and adopts it", async () => {
     const { run, namespace } = await inNamespace();
     await cluster.client.create(CONFIG_MAPS, {
       metadata: { namespace, name: "a" },
@@ -90,7 +90,7 @@ describe("sagong apply", () => {
     expect(err).toMatch(/^Warning: resource configmaps\/a is missing the .* annotation/);
   });
 
-  it("applies what it can of a folder and tells the rest in one sentence each", async () => {
+  it("applies the valid manifests of a folder, and prints one error for each other", async () => {
     const { run } = await inNamespace();
     const folder = join(cluster.dir, "manifests");
     const { mkdirSync } = await import("node:fs");
@@ -122,7 +122,7 @@ describe("sagong apply", () => {
     ["apply", applyCommand],
     ["plan", planCommand],
     ["diff", diffCommand],
-  ])("%s names a field that an object which is there cannot have", async (_name, command) => {
+  ])("%s reports an unknown field for an existing object", async (_name, command) => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: map("a", { k: "v" }) });
     const typo = map("a", { k: "v" }).replace('"data"', '"dada"');
@@ -133,7 +133,7 @@ describe("sagong apply", () => {
     });
   });
 
-  it("refuses a namespace that contradicts the flag, and faults of the command line", async () => {
+  it("rejects a namespace that conflicts with the flag, and invalid arguments", async () => {
     const { run, namespace } = await inNamespace();
     const elsewhere = map("a", {}, { namespace: "elsewhere" });
     expect((await run(applyCommand, "-f -", { stdin: elsewhere })).err).toBe(
@@ -151,13 +151,13 @@ describe("sagong apply", () => {
 });
 
 describe("sagong get", () => {
-  it("says what a misspelt type may mean", async () => {
+  it("suggests corrections for a misspelt type", async () => {
     expect((await cluster.run(getCommand, "pdos")).err).toBe(
       `error: the server doesn't have a resource type "pdos" (did you mean pods?)\n`,
     );
   });
 
-  it("acts in another's name, with what is that one's right", async () => {
+  it("impersonates another user, with that user's permissions", async () => {
     const { run, namespace } = await inNamespace();
     const ask = (flags: string): Promise<Said> => run(getCommand, `configmaps ${flags}`);
     const refusal = `cannot list resource "configmaps" in API group "" in the namespace "${namespace}"`;
@@ -188,7 +188,7 @@ describe("sagong get", () => {
     );
   });
 
-  it("prints objects in every form", async () => {
+  it("prints objects in every output format", async () => {
     const { run, namespace } = await inNamespace();
     await cluster.client.create(CONFIG_MAPS, {
       metadata: { namespace, name: "a" },
@@ -210,7 +210,7 @@ describe("sagong get", () => {
     });
   });
 
-  it("shows what is there and tells what is not", async () => {
+  it("shows existing objects, and reports missing ones", async () => {
     const { run, namespace } = await inNamespace();
     await cluster.client.create(CONFIG_MAPS, { metadata: { namespace, name: "a" } });
     const { code, out, err } = await run(getCommand, "cm a b --no-headers");
@@ -226,7 +226,7 @@ describe("sagong get", () => {
     expect((await run(getCommand, "cm -o foo")).err).toMatch(/^error: unable to match a printer/);
   });
 
-  it("--watch goes on with every change until it is interrupted", async () => {
+  it("--watch prints every change until it is interrupted", async () => {
     const { run, namespace } = await inNamespace();
     const stop = new AbortController();
     await cluster.client.create(CONFIG_MAPS, { metadata: { namespace, name: "a" } });
@@ -270,7 +270,7 @@ describe("sagong delete", () => {
     );
   });
 
-  it("gives up waiting for what finalizers keep", async () => {
+  it("times out on an object that finalizers block", async () => {
     const { run, namespace } = await inNamespace();
     const metadata = { namespace, name: "kept", finalizers: ["example.com/hold"] };
     await cluster.client.create(CONFIG_MAPS, { metadata });
@@ -307,7 +307,7 @@ describe("sagong wait", () => {
     expect(await run(waitCommand, "cm/a --for=delete")).toEqual({ code: 0, out: "", err: "" });
   });
 
-  it("tells what it waited for in vain", async () => {
+  it("reports the unmet condition on a timeout", async () => {
     const { run, namespace } = await inNamespace();
     await cluster.client.create(CONFIG_MAPS, { metadata: { namespace, name: "a" } });
     const error = async (words: string): Promise<string> => (await run(waitCommand, words)).err;
@@ -387,7 +387,7 @@ describe("a deployment from the command line", () => {
     LIMIT_MS,
   );
 
-  it("is paused, resumed and restarted, each where it makes sense", async () => {
+  it("is paused, resumed and restarted, each only in a valid state", async () => {
     const { run, namespace } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment("one", 0) });
     const rollout = async (words: string): Promise<string> => {
@@ -415,7 +415,7 @@ describe("a deployment from the command line", () => {
   });
 });
 
-it("a server that is not there is told of in one sentence", async () => {
+it("an unreachable server is reported in one sentence", async () => {
   const path = join(cluster.dir, "away");
   const config = {
     "current-context": "c",

@@ -91,7 +91,7 @@ function faultsOf(one: Run, format: string, { terminal, pipe, out }: Printed): r
   ].map((line) => `${format}: ${JSON.stringify(line)}`);
 }
 
-it("every command is run, or has a reason", () => {
+it("every command is tested or has a documented exemption", () => {
   const excused = Object.values(NOT_RUN).flatMap((names) => names.split(", "));
   const paths = [...helps.keys()];
   const isRun = (path: string): boolean => RUNS.some(({ line }) => startsWith(line, path));
@@ -116,13 +116,13 @@ it.each(RUNS)("sagong $line is safe in all formats", async (one) => {
   expect(faults).toEqual([]);
 });
 
-it("edit writes no value of a secret into its comments", async () => {
+it("edit writes no secret value into its comments", async () => {
   const comments = await readFile(`${cluster.dir}/editor.sh.comments`, "utf8");
   expect(comments).toContain("cannot unmarshal number");
   expect(leaksOf(comments)).toEqual([]);
 });
 
-it("get prints exact values, and those of a secret", async () => {
+it("get prints exact values, including those of a secret", async () => {
   const get = (format: string) => run({ line: `get secret/login -o ${format}` });
   const exact = {
     metadata: { annotations: { note: EVIL } },

@@ -111,8 +111,8 @@ afterAll(async () => {
   await cluster.close();
 });
 
-describe("a team with edit in its namespace", () => {
-  it("plans changes, and is told what the plan could not see", async () => {
+describe("a team with the edit role in its namespace", () => {
+  it("plans changes, and is told what the plan could not read", async () => {
     const service = {
       apiVersion: "v1",
       kind: "Service",
@@ -185,7 +185,7 @@ describe("a team with edit in its namespace", () => {
     await blue.run(deleteCommand, "deployment far");
   });
 
-  it("is held to a quota that comes in the same set, also after its objects", async () => {
+  it("cannot exceed a quota in the same atomic apply, even one listed last", async () => {
     const quota = {
       apiVersion: "v1",
       kind: "ResourceQuota",
@@ -198,11 +198,11 @@ describe("a team with edit in its namespace", () => {
   });
 });
 
-describe("a team gets nothing of the other", () => {
+describe("a team cannot see the other team's data", () => {
   const versionsOfRed = async (): Promise<unknown> =>
     (await cluster.client.list(SECRETS, { namespace: "red" })).items;
 
-  it("by commands", async () => {
+  it("through commands", async () => {
     const before = await versionsOfRed();
     const inRed = [
       [getCommand, `secrets,pods,events --at ${then}`],
@@ -236,7 +236,7 @@ describe("a team gets nothing of the other", () => {
     expect(await versionsOfRed()).toEqual(before);
   });
 
-  it("by requests, which do not even show whether an object exists", async () => {
+  it("through API requests, which do not even reveal whether an object exists", async () => {
     const ofRed = "/api/v1/namespaces/red/secrets";
     const paths = [
       "/api/v1/secrets",
@@ -273,7 +273,7 @@ describe("a team gets nothing of the other", () => {
     );
   });
 
-  it("by the object service", async () => {
+  it("through the object service", async () => {
     const key = { namespace: "red", name: MARKER };
     const { grpc } = blue;
     for (const call of [
@@ -297,7 +297,7 @@ describe("a team gets nothing of the other", () => {
     expect((await grpc.get(SECRETS, own)).data).toEqual({ password: btoa("web") });
   });
 
-  it("by the console", async () => {
+  it("through the console", async () => {
     const before = await versionsOfRed();
     const place = { type: "secrets", namespace: "red", name: MARKER };
     const edit = {
@@ -357,7 +357,7 @@ describe("docs/operate/access.md", () => {
   });
 });
 
-describe("narrow rights", () => {
+describe("narrow permissions", () => {
   const role = (name: string, rule: object): object => ({
     apiVersion: "rbac.authorization.k8s.io/v1",
     kind: "Role",
@@ -368,7 +368,7 @@ describe("narrow rights", () => {
     ],
   });
 
-  it("show only the deletions that the selector names, and no object behind a subresource", async () => {
+  it("reveal only selected deletions, and no parent object of a subresource", async () => {
     const scale = { apiGroups: ["apps"], resources: ["deployments/scale"], verbs: ["get"] };
     await applyAsAdmin(cluster, role("narrow", scale), bindingOf("red", "guest", "Role", "narrow"));
     await red.run(applyCommand, "-f -", secret("mine", { shared: "yes" }));
@@ -389,7 +389,7 @@ describe("narrow rights", () => {
 });
 
 describe("a namespace that is deleted and created again for another team", () => {
-  it("shows its earlier past only to users with rights in the whole cluster", async () => {
+  it("shows its earlier history only to users with cluster-wide permissions", async () => {
     const beforeAny = await revisionNow();
     await addTeam(cluster, "shop", "first");
     const first = await join("shop", "first");

@@ -45,7 +45,7 @@ const deployment = (replicas: number, { image = "none:1", cpu = "1m" } = {}): st
   });
 
 it(
-  "sagong why pods tells once of pods that are in the same trouble",
+  "sagong why pods groups pods that have the same problem",
   async () => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment(3, { cpu: "1000" }) });
@@ -61,7 +61,7 @@ it(
 );
 
 it(
-  "sagong why leads from a deployment to the node that lacks what its pod asks for",
+  "sagong why follows a deployment to the node that cannot fit its pod",
   async () => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment(1, { cpu: "1000" }) });
@@ -82,7 +82,7 @@ it(
 );
 
 it(
-  "sagong plan tells fields and pods that an apply would change, and changes none",
+  "sagong plan lists the fields and pods that an apply would change, as a dry run",
   async () => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment(1) });
@@ -106,7 +106,7 @@ it(
 );
 
 it(
-  "sagong what-if gives pods that wait a node that is to come",
+  "sagong what-if schedules pending pods on a hypothetical new node",
   async () => {
     const { run } = await inNamespace();
     await run(applyCommand, "-f -", { stdin: deployment(1, { cpu: "500" }) });

@@ -32,12 +32,12 @@ it.each([
   [["--requestheader-username-headers=a,,b"], "Expected names of headers, none of them empty."],
   [["--authentication-token-webhook-config-file=/nowhere"], "/nowhere"],
   [["--authentication-token-webhook-version=v2"], 'webhook version "v2", supported versions are'],
-])("%j are refused", async (args, sentence) => {
+])("rejects the flags %j", async (args, sentence) => {
   const answer = typeCommand(readFlags, args).then(({ err }) => err, String);
   expect(await answer).toContain(sentence);
 });
 
-it("authenticationOf() makes an identity provider of flags, whose names are not the cluster's", async () => {
+it("authenticationOf() builds an OIDC provider from flags, with prefixed user names", async () => {
   const args = [
     "--oidc-issuer-url=https://a",
     "--oidc-client-id=b",

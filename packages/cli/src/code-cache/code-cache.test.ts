@@ -52,7 +52,7 @@ it.each([
   expect(run(new CodeCache(file, BUILD), "(() => 1 + 1)()")).toEqual([2, true]);
 });
 
-it("CodeCache leaves one file if two processes save, and none if it cannot complete it", () => {
+it("CodeCache leaves one file after concurrent saves, and none after a failed save", () => {
   const folder = newFolder();
   const caches = [0, 1].map(() => new CodeCache(join(folder, "cache"), BUILD));
   for (const cache of caches) run(cache, "1");

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { CodeCache } from "./code-cache.js";
 import { ScriptLoader } from "./script-loader.js";
 
-it("ScriptLoader imports packages and own modules as Node.js does", async () => {
+it("ScriptLoader imports packages and local modules as Node.js does", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-script-loader-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const answer = { text: "" };
@@ -27,7 +27,7 @@ answer.text = [name, path === again, join("a", "b") === "a" + sep + "b"].join();
   expect(answer.text).toBe("own,true,true");
 });
 
-it("ScriptLoader says what to do if a module is missing, and loads none in part", async () => {
+it("ScriptLoader reports a missing module with a hint, and loads no part of it", async () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-script-loader-"));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const main = join(folder, "main.js");

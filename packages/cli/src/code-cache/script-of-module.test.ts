@@ -28,7 +28,7 @@ it("scriptOfModule() keeps imports, exports, dynamic imports and line numbers", 
   expect(await (exports["later"] as () => unknown)()).toBe("module ./later.js");
 });
 
-it("scriptOfModule() lets a module without exports wait", async () => {
+it("scriptOfModule() supports top-level await in a module without exports", async () => {
   const order: string[] = [];
   const require = (): unknown => ({ order });
   const code = 'import { order } from "./order.js";\nawait 0;\norder.push("end");\nexport {};';
@@ -38,14 +38,14 @@ it("scriptOfModule() lets a module without exports wait", async () => {
   expect(order).toEqual(["begun", "end"]);
 });
 
-it("scriptOfModule() exports what another module has", () => {
+it("scriptOfModule() supports re-exports", () => {
   const exports = {};
   const script = scriptOfModule('export { n as name, t } from "./other.js";');
   runInThisContext(script)(exports, (id: string) => ({ n: `n of ${id}`, t: "t" }));
   expect(exports).toEqual({ name: "n of ./other.js", t: "t" });
 });
 
-it("scriptOfModule() refuses an import that it does not know", () => {
+it("scriptOfModule() rejects an unsupported import", () => {
   expect(() => scriptOfModule('import a, { b } from "./c.js";\n')).toThrow(
     'expected an import on one line, got: import a, { b } from "./c.js";',
   );

@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(dir, { recursive: true }));
 
-it("certs renew gives expired authorities ten more years, and check-expiration shows them", async () => {
+it("certs renew extends expired CAs by ten years, and check-expiration shows them", async () => {
   const list = () => typeCommand(certsCommand, ["check-expiration", place]);
   expect((await list()).out).toMatch(/^etcd\/ca +2019-12-\S+ +expired +yes$/m);
   const before = new X509Certificate(readFileSync(join(dir, "ca.crt")));
@@ -31,7 +31,7 @@ it("certs renew gives expired authorities ten more years, and check-expiration s
   expect(after.publicKey.equals(before.publicKey)).toBe(true);
 });
 
-it("certs names a folder without certificates", async () => {
+it("certs reports a folder without certificates", async () => {
   const { code, err } = await typeCommand(certsCommand, ["renew", `--cert-dir=${dir}/none`]);
   expect(code).toBe(1);
   expect(err).toContain(`--cert-dir ${dir}/none: it has no certificates`);

@@ -9,7 +9,7 @@ describe("commandFirst()", () => {
     ["--kubeconfig file get pods", "get pods --kubeconfig file"],
     ["--version", "--version"],
     ["-n", "-n"],
-  ])("%s: %s", (typed, meant) => {
+  ])("reorders %s to %s", (typed, meant) => {
     expect(commandFirst(typed.split(" "))).toEqual(meant.split(" "));
   });
 });

@@ -24,7 +24,7 @@ describe("sagong completion", () => {
     expect(found.toString().trim()).toBe(candidates);
   });
 
-  it("scripts for zsh and fish know the same words", async () => {
+  it("zsh and fish complete the same words", async () => {
     expect((await run("zsh")).out).toMatch(/\("sagong kv lease"\) commands=\(grant revoke /);
     expect((await run("fish")).out).toContain(
       `complete -c sagong -n '__sagong_at "sagong kv get"' -l prefix\n`,

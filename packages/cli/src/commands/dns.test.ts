@@ -7,13 +7,13 @@ it.each([
   [["--listen=127.0.0.1:70000"], "Expected an IP address, with or without a port"],
   [["--upstream=192.0.2.1,"], "Expected an IP address, with or without a port"],
   [["--cluster-domain=a..b"], "Expected a domain name such as cluster.local."],
-])("dnsCommand() refuses %j with what it expected", async (args, sentence) => {
+])("dnsCommand() rejects %j, and says what it expects", async (args, sentence) => {
   const { code, err } = await typeCommand(dnsCommand, args);
   expect(err).toContain(sentence);
   expect(code).toBe(2);
 });
 
-it("dnsCommand() says that there is no kubeconfig", async () => {
+it("dnsCommand() reports a missing kubeconfig", async () => {
   const { code, err } = await typeCommand(dnsCommand, [
     "--kubeconfig=/nowhere/kubeconfig",
     "--upstream=none",

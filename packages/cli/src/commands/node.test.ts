@@ -3,7 +3,7 @@ import { typeCommand } from "../testing/type-command.js";
 import { nodeCommand } from "./node.js";
 
 it.each(["10.0.0.1,10.0.0.2", "10.0.0.1,fd00::1,fd00::2"])(
-  "nodeCommand() refuses --node-ip=%s: two addresses are one of each family",
+  "nodeCommand() rejects --node-ip=%s: two addresses must differ in IP family",
   async (ips) => {
     const { code, err } = await typeCommand(nodeCommand, [`--node-ip=${ips}`]);
     expect(err).toContain("Expected an IP address, or one of IPv4 and one of IPv6.");

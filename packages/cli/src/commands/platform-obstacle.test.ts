@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { platformObstacle } from "./platform-obstacle.js";
 
-it("platformObstacle() sends users of Windows to WSL, only for commands that run pods", () => {
+it("platformObstacle() refers Windows users to WSL, only for commands that run pods", () => {
   expect(platformObstacle("start", "win32")).toContain("wsl --install");
   expect(platformObstacle("start", "win32", ["--in", "docker"])).toBeUndefined();
   expect(platformObstacle("start", "win32", ["--insecure-registry"])).toContain("--in docker");

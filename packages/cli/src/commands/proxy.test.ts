@@ -7,13 +7,13 @@ it.each([
   [["--nodeport-addresses=10.0.0.0/8,all"], 'Expected ranges such as 10.0.0.0/8, found "all".'],
   [["--table-name=a;b"], "Expected a letter, then up to 99 letters"],
   [["--healthz-bind-address=here"], "Expected an IP address, with or without a port"],
-])("proxyCommand() refuses %j with what it expected", async (args, sentence) => {
+])("proxyCommand() rejects %j, and says what it expects", async (args, sentence) => {
   const { code, err } = await typeCommand(proxyCommand, args);
   expect(err).toContain(sentence);
   expect(code).toBe(2);
 });
 
-it("proxyCommand() says that there is no kubeconfig", async () => {
+it("proxyCommand() reports a missing kubeconfig", async () => {
   const { code, err } = await typeCommand(proxyCommand, ["--kubeconfig=/nowhere/kubeconfig"]);
   expect(err).toMatch(/^sagong proxy: .*\/nowhere\/kubeconfig/);
   expect(code).toBe(1);

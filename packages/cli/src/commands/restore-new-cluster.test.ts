@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { withoutRestore } from "./restore-new-cluster.js";
 
 it.each([["--restore-from", "backup.db"], ["--restore-from=backup.db"]])(
-  "withoutRestore() leaves out the backup, which is restored only once: %s",
+  "withoutRestore() drops the restore flag, so that a backup is restored once: %s",
   (...words) => {
     const others = ["--detach", "--data-dir", "backup.db"];
     expect(withoutRestore([...words, ...others])).toEqual(others);

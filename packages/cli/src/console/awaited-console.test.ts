@@ -38,7 +38,7 @@ async function ask(address: string): Promise<[string | null, string[], number]> 
   return (await fetch(address)).json() as Promise<[string | null, string[], number]>; // The program above.
 }
 
-it("awaitConsole() starts the console at the first request, with the code of the address", async () => {
+it("awaitConsole() starts the console on the first request, with the printed code", async () => {
   const { io } = ioOf(PROGRAM);
   const awaited = await awaitConsole(PLACE, io);
   onTestFinished(() => awaited.close());
@@ -55,7 +55,7 @@ it("awaitConsole() starts the console at the first request, with the code of the
     .toEqual([null, words, expect.anything()]);
 });
 
-it("awaitConsole() takes another port if its own is in use, and ends with the program", async () => {
+it("awaitConsole() uses another port if its own is in use, and stops with the program", async () => {
   const other = createServer().listen(6440 + PLACE.portOffset, "127.0.0.1");
   onTestFinished(() => void other.close());
   await once(other, "listening");

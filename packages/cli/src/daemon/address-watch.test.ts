@@ -28,7 +28,7 @@ it.each([
   [OWN_ADDRESS, undefined, "+++++++", "no change"],
   ["203.0.113.9", HOME, "+++++++", "no change"],
 ])(
-  "awaitAddressChange() at %s after %s sees %s: %s",
+  "awaitAddressChange() at %s, previously %s, with the samples %s reports: %s",
   async (current, previous, seconds, reason) => {
     expect(await watch({ current, previous }, seconds)).toBe(reason);
   },

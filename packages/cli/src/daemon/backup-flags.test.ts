@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { scheduleOf } from "./backup-flags.js";
 
-it("scheduleOf() changes only what is given", () => {
+it("scheduleOf() changes only the given settings", () => {
   expect(scheduleOf({}, undefined)).toBeUndefined();
   const known = { dir: undefined, command: "upload", everyMs: 12 * 3_600_000, keep: 14 };
   expect(scheduleOf({ backupCommand: "upload" }, undefined)).toEqual(known);

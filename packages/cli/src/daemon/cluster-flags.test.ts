@@ -32,7 +32,7 @@ function start(...words: readonly string[]): Command {
 const ignored = (...words: readonly string[]): string | undefined =>
   flagsWithoutEffect(dataDir, clusterFlags(start(...words), true));
 
-it("names each flag that a running cluster does not have, and its value there", () => {
+it("lists each flag that differs from the running cluster, with its current value", () => {
   noteReady(dataDir, clusterFlags(start("--detach", "--runtime-config", "api/beta=true")));
   expect(
     ignored("--detach", "--single", "--members=3", "--port-offset=9000", "--container-runtime=oci"),
@@ -42,13 +42,13 @@ it("names each flag that a running cluster does not have, and its value there", 
   );
 });
 
-it("says nothing if the cluster already has them", () => {
+it("reports nothing if the flags match the running cluster", () => {
   const words = ["--single", "--members=1", "--port-offset=0", "--runtime-config=api/beta=true"];
   noteReady(dataDir, clusterFlags(start(...words)));
   expect(ignored(...words, "--container-runtime=auto", `--data-dir=${dataDir}`)).toBeUndefined();
 });
 
-it("knows the most important values of a cluster that an earlier version runs", () => {
+it("compares the main settings of a cluster that an earlier version runs", () => {
   noteReady(dataDir);
   expect(ignored("--members=1")).toBeUndefined();
   expect(ignored("--members=3")).toContain("--members 3 (it has 1)");

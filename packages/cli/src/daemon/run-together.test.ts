@@ -16,7 +16,7 @@ describe("runTogether()", () => {
       });
   }
 
-  it("stops one component after the other, and reports the first failure", async () => {
+  it("stops components in order, and reports the first failure", async () => {
     const log: string[] = [];
     const stop = new AbortController();
     const components = [0, 3, 1].map((code) => component(`${code}`, { code, log }));
@@ -26,7 +26,7 @@ describe("runTogether()", () => {
     expect(log).toEqual(["0", "3", "1"].flatMap((name) => [`${name} stops`, `${name} stopped`]));
   });
 
-  it("ends with the component that ends by itself, and leaves the others as they are", async () => {
+  it("returns when one component exits by itself, and does not stop the others", async () => {
     const log: string[] = [];
     const other = component("other", { code: 0, log });
     const exit = runTogether([other, () => Promise.resolve(1)], new AbortController().signal);

@@ -13,7 +13,7 @@ const parse = (args: readonly string[]) =>
       .opts(),
   );
 
-it("runtimeChoice() reads registries and --host-processes, and a node's process gets the same", () => {
+it("runtimeChoice() parses registry flags and --host-processes, and passes them to nodes", () => {
   const containerRuntime = parse([
     "--registry-mirror=docker.io=http://10.0.0.1:5000",
     "--registry-mirror=docker.io=mirror.example",

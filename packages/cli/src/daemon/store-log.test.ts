@@ -5,7 +5,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { openStoreLog } from "./store-log.js";
 
-it("openStoreLog() writes each line to all outputs, in etcd's JSON where it is asked for", async () => {
+it("openStoreLog() writes each line to all outputs, in etcd's JSON format on request", async () => {
   const folder = await mkdtemp(join(tmpdir(), "sagong-store-log-"));
   const path = join(folder, "store.log");
   const said: string[] = [];

@@ -12,7 +12,7 @@ it.each([
   expect(withComposeFields(text, { name: "db", hasEntrypoint: false })).toBe(expected);
 });
 
-it("withComposeFields() tells the entrypoint of a service from its command", () => {
+it("withComposeFields() distinguishes a service's entrypoint from its command", () => {
   const text = "in spec.containers[0].command or spec.containers[0].args";
   expect(withComposeFields(text, { name: "db", hasEntrypoint: true })).toBe(
     "in services.db.entrypoint or services.db.command",

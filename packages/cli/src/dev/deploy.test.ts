@@ -18,7 +18,7 @@ it("projectLabel() differs between projects, and is the same for a folder and it
   }
 });
 
-it("removeOwn() deletes the project's pods, but not their measured usage", async () => {
+it("removeOwn() deletes the project's pods, but not their metrics", async () => {
   const resource = (group: string, verbs: readonly string[]) => ({
     group,
     version: "v1",

@@ -32,18 +32,18 @@ describe("chooseNetwork()", () => {
     said = [];
   });
 
-  it("takes the machine's network for a new cluster that wants it", () => {
+  it("uses the host network for a new cluster that requests it", () => {
     expect(choose("host")).toBe("host");
     expect(said).toEqual([]);
   });
 
-  it("shares the machine's network only after it has said why", () => {
+  it("falls back to the host network only after it has said why", () => {
     const kind = choose();
     const why = /^The containers share .* Cannot give pods networks of their own/;
     expect(kind).toBe(said.some((sentence) => why.test(sentence)) ? "host" : "pods");
   });
 
-  it("keeps the kind of a cluster, and refuses another one", async () => {
+  it("keeps a cluster's network mode, and rejects a different one", async () => {
     const release = await claimDataDir({ dataDir, members: 1, networkKind: "pods" });
     noteReady(dataDir);
     expect([choose(), choose("pods")]).toEqual(["pods", "pods"]);

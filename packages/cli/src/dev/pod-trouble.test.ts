@@ -22,7 +22,7 @@ it.each([
   ["cannot pull", podIn({ waiting: { reason: "ErrImagePull" } }), "app image"],
   ["waits to pull again", podIn({ waiting: { reason: "ImagePullBackOff" } }), "app image"],
   [
-    "fits nowhere",
+    "is unschedulable",
     {
       metadata: {},
       status: {

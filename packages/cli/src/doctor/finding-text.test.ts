@@ -10,7 +10,7 @@ const FOREIGN = problem(
 const PRINTABLE = /^[\n -~]*$/;
 
 describe("findingsText()", () => {
-  it("escapes foreign text, which cannot begin a line either", () => {
+  it("escapes untrusted text, including line breaks", () => {
     const text = findingsText([FOREIGN], {});
     expect(text).toMatch(PRINTABLE);
     expect(text).toContain(String.raw`\u001b]0;title\u0007 \u009b2J \u202e ok  runtime`);
@@ -23,7 +23,7 @@ describe("findingsText()", () => {
   });
 });
 
-it("findingsJson() escapes foreign text without changing it", () => {
+it("findingsJson() escapes untrusted text without changing it", () => {
   expect(findingsJson([FOREIGN])).toMatch(PRINTABLE);
   expect(JSON.parse(findingsJson([FOREIGN]))).toEqual({ ok: false, findings: [FOREIGN] });
 });

@@ -65,7 +65,7 @@ describe("sagong image build", () => {
     expect(built.err).toContain("--image=shop:latest --image-pull-policy=IfNotPresent\n");
   });
 
-  it("ends with the exit code of the builder", async () => {
+  it("exits with the builder's exit code", async () => {
     install("podman", "echo 'no such stage' >&2; exit 125");
     expect(await type("build", dir)).toEqual({ code: 125, out: "", err: "no such stage\n" });
   });

@@ -68,7 +68,7 @@ describe("sagong image", () => {
     ],
     [["load", "/none.tar"], 1, "no such file or directory, open '/none.tar'"],
     [["run", "x"], 2, 'unknown command "run", expected one of ls, pull'],
-  ])("%j ends with %i and says why", async (words, code, reason) => {
+  ])("%j exits with %i and says why", async (words, code, reason) => {
     const typed = await machine().type(...words);
     expect(typed.code).toBe(code);
     expect(typed.err).toContain(reason);
@@ -97,7 +97,7 @@ describe("PullDisplay", () => {
     return text;
   }
 
-  it("draws a layer's bar over itself on a terminal, and writes a line elsewhere", () => {
+  it("redraws a layer's progress bar on a terminal, and prints lines otherwise", () => {
     const bar = (full: number): string =>
       `aaaaaaaaaaaa ${"█".repeat(full)}${"░".repeat(30 - full)}`;
     expect(shown(true).split("\u001b[1A")).toEqual([

@@ -5,7 +5,7 @@ const HUB = 'unqualified-search-registries = ["docker.io"]\n';
 const MIRROR = '\n[[registry]]\nprefix = "docker.io"\nlocation = "mirror.example.com"\n';
 
 describe("withDockerHub()", () => {
-  it("adds docker.io before all tables if the list is missing or a comment", () => {
+  it("adds docker.io before all tables if the list is missing or commented out", () => {
     const debian = `# unqualified-search-registries = ["example.com"]${MIRROR}`;
     expect(withDockerHub(debian)).toBe(HUB + debian);
   });

@@ -8,11 +8,11 @@ describe("splitCommand", () => {
     [`sh -c 'echo "$1" \\n' --name="a b"c ''`, ["sh", "-c", 'echo "$1" \\n', "--name=a bc", ""]],
     [String.raw`a\ b "\"\\\n" \'`, ["a b", String.raw`"\\n`, "'"]],
     ["", []],
-  ])("splitCommand() takes %s as a shell does", (text, words) => {
+  ])("splitCommand() splits %s as a shell does", (text, words) => {
     expect(splitCommand(text)).toEqual(words);
   });
 
-  it.each([`echo "a`, "echo it's", "a\\"])("splitCommand() has no words for %s", (text) => {
+  it.each([`echo "a`, "echo it's", "a\\"])("splitCommand() returns no words for %s", (text) => {
     expect(splitCommand(text)).toBeUndefined();
   });
 });

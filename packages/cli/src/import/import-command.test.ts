@@ -23,7 +23,7 @@ const COMPOSE =
   "services:\n  web:\n    image: nginx:1\n    environment:\n      A: ü\n      B: 010\n";
 
 describe("sagong import", () => {
-  it("gives what the page about it shows", async () => {
+  it("produces the output that its documentation shows", async () => {
     const page = readFileSync(
       fileURLToPath(new URL("../../../../docs/develop/import.md", import.meta.url)),
       "utf8",
@@ -39,11 +39,11 @@ describe("sagong import", () => {
 
   it.each([
     ["a byte-order mark", (text: string) => `\uFEFF${text}`, "utf8"],
-    ["Windows' line ends", (text: string) => text.replaceAll("\n", "\r\n"), "utf8"],
+    ["Windows line endings", (text: string) => text.replaceAll("\n", "\r\n"), "utf8"],
     ["UTF-16", (text: string) => `\uFEFF${text}`, "utf16le"],
     ["empty documents around it", (text: string) => `---\n---\n${text}...\n---\n# end\n`, "utf8"],
     ["tabs in comments", (text: string) => `#\tx\n${text}\t\n`, "utf8"],
-  ] as const)("reads a file with %s as the clean one", async (_name, change, encoding) => {
+  ] as const)("reads a file with %s like a clean one", async (_name, change, encoding) => {
     const { type } = project({
       "clean.yaml": COMPOSE,
       "other.yaml": Buffer.from(change(COMPOSE), encoding),
@@ -53,7 +53,7 @@ describe("sagong import", () => {
     expect(await type("other.yaml")).toEqual(clean);
   });
 
-  it("names what is wrong with a file that it cannot read", async () => {
+  it("reports why it cannot read a file", async () => {
     const { dir, type } = project({
       "latin.yaml": Buffer.from(COMPOSE, "latin1"),
       "two.yaml": "a: 1\n---\nb: 1\n",
@@ -71,7 +71,7 @@ describe("sagong import", () => {
     });
   });
 
-  it("takes a folder as docker compose does, and writes a file for each service", async () => {
+  it("accepts a folder as docker compose does, and writes a file for each service", async () => {
     const { dir, type } = project({
       "docker-compose.yml": "services: {web: {image: nginx:1}, db: {image: redis:7}}",
       "docker-compose.override.yml": "services: {web: {image: nginx:2, ulimits: {nofile: 1}}}",

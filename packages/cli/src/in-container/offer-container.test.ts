@@ -31,19 +31,19 @@ async function offer(machine: ContainerOffer, engine: string, answer?: string) {
 }
 
 describe("offerContainer()", () => {
-  it("starts a privileged container only after a yes", async () => {
+  it("starts a privileged container only after confirmation", async () => {
     expect(await offer(MACOS, "podman", "y\n")).toMatchObject({ engine: "podman" });
     expect(await offer(MACOS, "podman", "\n")).toMatchObject({ engine: undefined });
   });
 
-  it("prints the command without a terminal, or if a cluster exists", async () => {
+  it("only prints the command if there is no terminal or a cluster exists", async () => {
     const printed = { engine: undefined, text: expect.stringContaining("dev --in podman") };
     expect(await offer(MACOS, "podman")).toEqual(printed);
     expect(await offer({ ...MACOS, isNew: false }, "podman", "y\n")).toEqual(printed);
     expect((await offer(MACOS, "other", "y\n")).text).toContain("install Docker or Podman");
   });
 
-  it("says nothing on a machine that runs images", async () => {
+  it("prints nothing on a machine that can run images", async () => {
     const machine = { obstacle: undefined, isNew: true };
     expect(await offer(machine, "docker", "y\n")).toEqual({ engine: undefined, text: "" });
   });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { userFilter } from "./port-relay.js";
 
-it("userFilter() accepts the engine's forwarding, and neither pods nor other containers", () => {
+it("userFilter() accepts the engine's port forwarding, but not pods or other containers", () => {
   const isOfUser = userFilter({
     own: ["172.17.0.2/16", "fe80::1/64"],
     routes: "Iface\tDestination\tGateway\tFlags\neth0\t00000000\t010011AC\t0003\n",

@@ -17,7 +17,7 @@ function copyOf(files: Readonly<Record<string, object>>, arch?: string): Record<
 }
 
 describe("programFiles()", () => {
-  it("takes the addons for Linux from an installation on macOS", () => {
+  it("uses the Linux addons from an installation on macOS", () => {
     const copy = copyOf(
       {
         "app/package.json": { dependencies: { level: "1" } },

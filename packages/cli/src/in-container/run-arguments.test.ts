@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { canShare, containerLayout, runArguments, sharedFolders } from "./run-arguments.js";
 
 describe("runArguments()", () => {
-  it("gives folders of Windows a path of Linux", () => {
+  it("maps Windows folders to Linux paths", () => {
     const args = runArguments({
       name: "sagong-shop-1",
       image: "node",

@@ -53,7 +53,7 @@ const calls = (command: string): readonly string[] =>
     .filter((line) => line.startsWith(`${command} `));
 
 describe("sagong start --in docker", () => {
-  it("runs one container, and leads clients to its published ports", async () => {
+  it("runs one container, and points clients to its published ports", async () => {
     const started = await start("--members 1 --publish 8080:30080 --nodes 2 --single");
     expect(started).toMatchObject({ code: 0 });
     const [run = ""] = calls("run");
@@ -91,13 +91,13 @@ describe("sagong start --in docker", () => {
     expect(calls("stop")).toHaveLength(1);
   });
 
-  it("shows the words of an engine that does not answer, and leaves no folder", async () => {
+  it("shows the error of an unresponsive engine, and leaves no folder", async () => {
     writeFileSync(join(dir, "down"), "");
     expect((await start()).err).toContain("docker ps failed: Cannot connect to the Docker daemon");
     expect(existsSync(dataDir)).toBe(false);
   });
 
-  it("refuses flags and folders that do not fit", async () => {
+  it("rejects unsupported flags and folders", async () => {
     expect((await type(startCommand, "--publish 80:80")).err).toContain("expected --in docker");
     expect((await start("--publish 80")).err).toContain("Expected a form such as 8080:30080");
     expect((await start("--network host")).err).toContain("pods have networks of their own");

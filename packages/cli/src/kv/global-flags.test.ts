@@ -19,13 +19,13 @@ const normalize = (
 ): readonly string[] => normalizeArguments(program(), args, env);
 
 describe("normalizeArguments", () => {
-  it("puts the environment in front, where given flags override it", () => {
+  it("puts environment variables first, so that flags override them", () => {
     const env = { ETCDCTL_ENDPOINTS: "a:1", ETCDCTL_HEX: "true", ETCDCTL_DEBUG: "0", HOME: "/" };
     expect(normalize(["get", "x"], env)).toEqual(["--endpoints=a:1", "--hex", "get", "x"]);
     expect(normalize(["get", "--hex=false"], env)).toEqual(["--endpoints=a:1", "get"]);
   });
 
-  it("understands Go's booleans, before -- only", () => {
+  it("parses Go's boolean syntax, but only before --", () => {
     expect(normalize(["get", "--prefix=t", "--keys-only=F", "--", "--prefix=t"])).toEqual([
       "get",
       "--prefix",
@@ -39,7 +39,7 @@ describe("normalizeArguments", () => {
     );
   });
 
-  it("turns off what is on by itself", () => {
+  it("turns --flag=false into --no-flag for flags that default to true", () => {
     expect(normalize(["--insecure-transport=false", "get"])).toEqual([
       "--no-insecure-transport",
       "get",
@@ -49,7 +49,7 @@ describe("normalizeArguments", () => {
     ]);
   });
 
-  it("asks the command whether a flag has a value, and leaves values alone", () => {
+  it("asks the command whether a flag takes a value, and does not change values", () => {
     expect(normalize(["make-mirror", "--prefix=maybe"])).toEqual([
       "make-mirror",
       "--prefix",
@@ -64,7 +64,7 @@ describe("normalizeArguments", () => {
     ]);
   });
 
-  it("takes the beginning of a command's name for it, where only one has it", () => {
+  it("expands an unambiguous prefix of a command name", () => {
     expect(normalize(["mem", "l"])).toEqual(["member", "list"]);
     expect(normalize(["m", "list"])).toEqual(["m", "list"]);
     expect(normalize(["get", "mem"])).toEqual(["get", "mem"]);

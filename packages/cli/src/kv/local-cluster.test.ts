@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { clusterEnvironment, clusterHint, wholeStoreAccess } from "./local-cluster.js";
 
 describe("clusterEnvironment()", () => {
-  it("leaves endpoints that the caller names alone", () => {
+  it("does not change endpoints that the caller has set", () => {
     expect(clusterEnvironment(["get", "a"], { ETCDCTL_ENDPOINTS: "h:1" })).toBeUndefined();
     expect(clusterEnvironment(["--endpoints=h:1", "get", "a"], {})).toBeUndefined();
     expect(clusterEnvironment(["--endpoints", "h:1", "get", "a"], {})).toBeUndefined();
@@ -13,7 +13,7 @@ describe("clusterEnvironment()", () => {
 });
 
 describe("wholeStoreAccess()", () => {
-  it("finds the certificate in the folder of the cluster that the endpoints are of", () => {
+  it("finds the certificate in the folder of the cluster that owns the endpoints", () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-access-`);
     const env = { KUBECONFIG: `${dir}/kubeconfig` };
     const [own, other] = ["127.0.0.1:2379", "127.0.0.1:9"];
@@ -36,13 +36,13 @@ describe("wholeStoreAccess()", () => {
 describe("clusterHint()", () => {
   const cluster = { ETCDCTL_ENDPOINTS: "http://127.0.0.1:2379,http://127.0.0.1:2479" };
 
-  it("says how to open the control plane's keys when they were refused", () => {
+  it("says how to access the control plane's keys after access was denied", () => {
     expect(clusterHint(StatusCode.permissionDenied, cluster)).toContain(
       "--endpoints=https://127.0.0.1:2379,https://127.0.0.1:2479 --cacert=.sagong/pki/etcd/ca.crt",
     );
   });
 
-  it("asks whether the cluster runs when nobody answers, and is silent about other refusals", () => {
+  it("asks whether the cluster is running if it is unreachable, and ignores other errors", () => {
     expect(clusterHint(StatusCode.unavailable, cluster)).toContain("is its cluster running");
     expect(clusterHint(StatusCode.notFound, cluster)).toBeUndefined();
   });

@@ -7,7 +7,7 @@ async function* chunks(...texts: string[]): AsyncGenerator<Uint8Array> {
 }
 
 describe("StandardInput", () => {
-  it("readLine() finds lines across chunks, and none without an end", async () => {
+  it("readLine() joins lines across chunks, and drops an unterminated last line", async () => {
     const { signal } = new AbortController();
     const input = new StandardInput(chunks("a", "b\nc\n\nd", "", "e"), signal);
     expect(await input.readLine()).toBe("ab");
@@ -16,7 +16,7 @@ describe("StandardInput", () => {
     expect(await input.readLine()).toBeUndefined();
   });
 
-  it("readAll() gives what lines left", async () => {
+  it("readAll() returns the input that readLine() has not consumed", async () => {
     const { signal } = new AbortController();
     const input = new StandardInput(chunks("a\nb", "c\n"), signal);
     await input.readLine();

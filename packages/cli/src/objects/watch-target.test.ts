@@ -141,7 +141,7 @@ const ROUNDS = [
 ] as const;
 
 describe("watchTarget()", () => {
-  it("shows what changed meanwhile when the server has forgotten the version, then goes on", async () => {
+  it("shows missed changes when its resource version has expired, then continues", async () => {
     expect(await watched("", "new", ROUNDS)).toBe("NAME\na\nb\nb\nc\nnew\n");
     server.close();
     expect(await watched("name", "new", ROUNDS)).toBe(
@@ -149,7 +149,7 @@ describe("watchTarget()", () => {
     );
   });
 
-  it("ends with a refusal that is no lapse of memory", async () => {
+  it("fails on errors other than an expired resource version", async () => {
     const refusal = { kind: "Status", reason: "Forbidden", message: "no", code: 403 };
     server = await answeringServer((path) =>
       path.includes("watch=true")

@@ -41,13 +41,13 @@ const definition = (kind: string, name: string = "widgets.example.com"): string 
     spec: { group: "example.com", names: { kind, plural: "widgets" }, versions: [{ name }] },
   });
 
-it("types refuses a kind that contains code", async () => {
+it("types rejects a kind whose name contains code", async () => {
   const { code, out, err } = await type(definition("W {}; run(); interface X"));
   expect({ code, out }).toEqual({ code: 1, out: "" });
   expect(err).toContain('spec.names.kind is "W {}; run(); interface X", expected up to 63 letters');
 });
 
-it("types keeps names within comments and strings", async () => {
+it("types prevents names from breaking out of comments and strings", async () => {
   const { out } = await type(definition("My-Widget", 'a */ run("\n"); /*'));
   expect(out).toContain("export interface My_Widget extends");
   expect(out.replaceAll(/"(?:[^"\\\n]|\\.)*"|\/\*[^]*?\*\//g, "")).not.toContain("run");

@@ -57,7 +57,7 @@ it("installService() writes a unit that runs the same command, and starts it", a
   await expect(again).rejects.toThrow("it exists already");
 });
 
-it("writeUnit() keeps the variables for logins and authorities, and waits for the folders", () => {
+it("writeUnit() keeps credential and CA variables, and waits for the folders", () => {
   const env = {
     HOME: "/root",
     DOCKER_CONFIG: "/srv/docker",
@@ -87,7 +87,7 @@ it("installService() leaves no unit behind if systemd does not start it", async 
   expect(readdirSync(dir)).toEqual([]);
 });
 
-it("uninstallCommand() removes a service that never worked, and no folder of others", async () => {
+it("uninstallCommand() removes a broken service, and keeps unrelated folders", async () => {
   const dataDir = join(dir, "data");
   const unit = { command: [...PROGRAM, "init"], workingDir: "/", dataDir, env: {} };
   writeFileSync(join(dir, "sagong.service"), writeUnit(unit));
@@ -106,7 +106,7 @@ it("uninstallCommand() removes a service that never worked, and no folder of oth
   expect(calls).toEqual(["systemctl disable --now sagong.service", "systemctl daemon-reload"]);
 });
 
-it("inForeground() has an exit code for removed machines, which the unit does not restart", async () => {
+it("inForeground() exits with a code that prevents restarts of a removed machine", async () => {
   const place = { command: "init", dataDir: dir };
   const fail = (error: Error) => (_: readonly string[], io: Io) =>
     inForeground(place, io, () => Promise.reject(error));

@@ -22,11 +22,11 @@ describe("FilePatterns", () => {
     [String.raw`\*.js`, "*.js", true],
     ["**", "any/thing", true],
     ["/", "a", false],
-  ])("%s and %s: %s", (pattern, path, isMatch) => {
+  ])("matches %s against %s: %s", (pattern, path, isMatch) => {
     expect(new FilePatterns([pattern]).matches(path)).toBe(isMatch);
   });
 
-  it("takes the last pattern that matches", () => {
+  it("uses the last matching pattern", () => {
     const patterns = new FilePatterns(["docs", "!docs/README.md", "**/*.tmp"]);
     expect(patterns.matches("docs/a.md")).toBe(true);
     expect(patterns.matches("docs/README.md")).toBe(false);
@@ -34,7 +34,7 @@ describe("FilePatterns", () => {
     expect(new FilePatterns(["docs"]).matchesAllOf("docs/deep")).toBe(true);
   });
 
-  it("reads a file with any line ends", () => {
+  it("reads a file with any line endings", () => {
     expect(patternLines("\uFEFF# all\r\na\r\n\r\n  b  \r\n")).toEqual(["a", "b"]);
   });
 });

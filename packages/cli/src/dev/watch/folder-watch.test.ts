@@ -29,7 +29,7 @@ function watched(path: string): Set<string> {
   return seen;
 }
 
-it("FolderWatch reports files in folders that come later, also after they were replaced", async () => {
+it("FolderWatch reports files in new folders, even after those were replaced", async () => {
   mkdirSync(join(dir, "src"));
   const seen = watched("src");
   mkdirSync(join(dir, "src/a/b"), { recursive: true });
@@ -47,7 +47,7 @@ it("FolderWatch reports files in folders that come later, also after they were r
   await expect.poll(() => [...seen]).toContain("three");
 });
 
-it("FolderWatch sees a single file that an editor replaces, and none of its neighbours", async () => {
+it("FolderWatch follows a single file that an editor replaces, and no other files", async () => {
   writeFileSync(join(dir, "app.conf"), "1");
   const seen = watched("app.conf");
   for (const text of ["2", "3"]) {

@@ -73,12 +73,12 @@ describe("judgeContainers()", () => {
       { groups: { ...CONTAINERS.groups, obstacle: "forbidden" } },
       "warning: systemd-run --user --scope -p Delegate=yes sagong start",
     ],
-  ])("judges %j", (facts, expected) => {
+  ])("suggests a fix for %j", (facts, expected) => {
     expect(fixes(judgeContainers({ ...CONTAINERS, ...facts }, USER))).toEqual([expected]);
   });
 });
 
-it("judgeFirewall() believes the pod check more than its reading of the rules", () => {
+it("judgeFirewall() trusts the pod check more than its analysis of the rules", () => {
   const levels = (isOpenedByNode: boolean): readonly unknown[] =>
     [undefined, true, false].map(
       (podsWork) =>
@@ -127,7 +127,7 @@ it("judgeClock() blames the certificates if a registry confirms the clock", () =
   expect(judge(0)).toEqual([]);
 });
 
-it("judgeDisk() finds a disk with space that takes no file", () => {
+it("judgeDisk() reports a disk that has free space but cannot create files", () => {
   const disk = {
     folder: "/a/b",
     mountPoint: "/a",
@@ -153,14 +153,14 @@ describe("the rules for a cluster", () => {
     ]);
   });
 
-  it("name a node that is not ready", () => {
+  it("report a node that is not ready", () => {
     const states = [{ kind: "node", name: "b", fault: "it is gone" }] as const;
     expect(judgeCluster({ states, checks: [], unchecked: 0 }, TARGET)).toMatchObject([
       { level: "problem", message: "The node b is not ready: it is gone" },
     ]);
   });
 
-  it("give another machine's node its own fix, and skip a node of an older version", () => {
+  it("suggest a separate fix for a remote node, and skip a node of an older version", () => {
     const steps = [{ name: "pod", outcome: "failed", message: "no answer" }] as const;
     const result = { steps, causes: [{ cause: "A rule", fix: "there" }] };
     const [other, here] = [

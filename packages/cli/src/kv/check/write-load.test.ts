@@ -22,7 +22,7 @@ async function runIn<T>(clock: VirtualClock, task: Promise<T>): Promise<T> {
   return await ended;
 }
 
-it("runWriteLoad() keeps to its rate, and writes each key once", async () => {
+it("runWriteLoad() keeps its rate, and writes each key once", async () => {
   const clock = new VirtualClock();
   const keys = new Set<string>();
   const client = {
@@ -39,7 +39,7 @@ it("runWriteLoad() keeps to its rate, and writes each key once", async () => {
   expect(report).toMatchObject({ slowest: 0, deviation: 0, errors: new Map() });
 });
 
-it("runWriteLoad() counts errors by what they say, and ends after its writes", async () => {
+it("runWriteLoad() counts errors by message, and stops after its last write", async () => {
   const clock = new VirtualClock();
   const client = { put: () => Promise.reject(new Error("no space")) };
   const { signal } = new AbortController();

@@ -10,7 +10,7 @@ it.each([
   ["keepalive", 'unknown command "keepalive" for "sagong kv lease" (did you mean keep-alive?)'],
   ["bogus", 'unknown command "bogus" for "sagong kv lease"'],
   ["extend", 'unknown command "extend" for "sagong kv lease" (did you mean time extend?)'],
-])("asGroup() refuses %s with the command that is nearest", (word, sentence) => {
+])("asGroup() rejects %s, and suggests the closest command", (word, sentence) => {
   const group = asGroup(createProgram("lease", output), "sagong kv lease");
   group.command("grant");
   group.command("keep-alive");

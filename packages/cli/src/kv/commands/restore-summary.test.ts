@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { raisedText, restoreSummary } from "./restore-summary.js";
 
-it("tells the backup's own revision, as its status does, and apart from that how far it was raised", () => {
+it("reports the backup's revision as status does, and the revision bump separately", () => {
   const restored = { revision: 1_000_863, versions: 870 };
   expect(restoreSummary(restored, 1_000_000)).toBe(
     "revision 863 with 870 versions of keys (other records not counted)",
@@ -11,6 +11,6 @@ it("tells the backup's own revision, as its status does, and apart from that how
   );
 });
 
-it("says nothing of a revision that was not raised", () => {
+it("reports no bump if the revision was not raised", () => {
   expect(raisedText({ revision: 863, versions: 870 }, 0)).toBe("");
 });

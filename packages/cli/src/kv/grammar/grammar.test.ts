@@ -31,14 +31,14 @@ describe("splitWords", () => {
     ]);
   });
 
-  it("splitWords() refuses quotes that do not end", () => {
+  it("splitWords() rejects unterminated quotes", () => {
     expect(refusal(() => splitWords('put a "b'))).toBe(
       '3 invalid syntax: put a "b: expected a quoted string at column 7',
     );
     expect(refusal(() => splitWords("put 'a"))).toMatch(/^3 invalid syntax/);
   });
 
-  it("splitWords() gives back words that were joined by spaces", () => {
+  it("splitWords() round-trips words that were joined by spaces", () => {
     const word = fc.stringMatching(/^[a-z0-9/=-]+$/);
     fc.assert(
       fc.property(fc.array(word), (words) => {
@@ -57,7 +57,7 @@ describe("parseCompare", () => {
     ['c("t")  =  `1`', { target: CompareTarget.CREATE, result: CompareResult.EQUAL }],
     ['ver("t") = "1"', { target: CompareTarget.VERSION, result: CompareResult.EQUAL }],
     ['lease("t") = "1"', { target: CompareTarget.LEASE, result: CompareResult.EQUAL }],
-  ])("parseCompare() understands %s", (line, { target, result }) => {
+  ])("parseCompare() parses %s", (line, { target, result }) => {
     const compare = parseCompare(line);
     expect(compare).toMatchObject({ target, result, key: encodeUtf8("t") });
     const isBytes = target === CompareTarget.VALUE;
@@ -136,7 +136,7 @@ describe("readTransaction", () => {
     return { request, prompts };
   }
 
-  it("readTransaction() reads three parts that empty lines end", async () => {
+  it("readTransaction() reads three sections, each ended by an empty line", async () => {
     const { request, prompts } = await read('mod("a") = "1"\n\n put a 1\r\nget a\n\nget b\n\n');
     expect(request.compare).toHaveLength(1);
     expect(request.success.map((op) => op.request?.kind)).toEqual(["requestPut", "requestRange"]);

@@ -51,7 +51,7 @@ function printed<Kind extends keyof Results>(
 describe("get", () => {
   const response = RangeResponse.create({ header, kvs: [foo], count: 1 });
 
-  it("prints keys and values, only values, or how many", () => {
+  it("prints keys and values, only values, or the count", () => {
     expect(printed("get", { response })).toBe("foo\nxjson\n");
     expect(printed("get", { response, show: "values" })).toBe("xjson\n");
     expect(printed("get", { response, show: "count" })).toBe("1\n");
@@ -60,7 +60,7 @@ describe("get", () => {
     );
   });
 
-  it("prints JSON without what is empty", () => {
+  it("omits empty fields from JSON", () => {
     expect(printed("get", { response }, { format: "json" })).toBe(
       `{"header":${HEADER_JSON},"kvs":[${FOO_JSON}],"count":1}\n`,
     );
@@ -77,7 +77,7 @@ describe("get", () => {
     );
   });
 
-  it("keeps bytes that are no text", () => {
+  it("keeps binary data", () => {
     const value = new Uint8Array([0xff, 0x00]);
     const pieces = choosePrinter("get", "simple", { isHex: false })({
       response: RangeResponse.create({ kvs: [{ ...foo, value }] }),
@@ -108,11 +108,11 @@ describe("txn", () => {
     ],
   });
 
-  it("prints each answer behind an empty line", () => {
+  it("prints an empty line before each response", () => {
     expect(printed("txn", response)).toBe("SUCCESS\n\nOK\n\nfoo\nxjson\n\nFAILURE\n");
   });
 
-  it("prints JSON with Go's names for the kinds of answers", () => {
+  it("prints JSON with Go's names for the response types", () => {
     expect(printed("txn", response, { format: "json" })).toBe(
       `{"header":${HEADER_JSON},"succeeded":true,"responses":[` +
         '{"Response":{"ResponsePut":{"header":{"revision":7}}}},' +
@@ -130,7 +130,7 @@ describe("watch", () => {
   });
   const batch = { revision: 57, header, events: [deletion] };
 
-  it("prints the type, what was, what is", () => {
+  it("prints the event type, the previous entry and the current one", () => {
     expect(printed("watch", batch)).toBe("DELETE\nfoo\nxjson\nwk\n\n");
   });
 
@@ -153,7 +153,7 @@ describe("lease", () => {
     keys: [encodeUtf8("lk1"), encodeUtf8("lk2")],
   });
 
-  it("prints how long it lives, and its keys where they were asked for", () => {
+  it("prints the TTL, and the attached keys on request", () => {
     const line = "lease 0000000000001234 granted with TTL(100s), remaining(99s)";
     expect(printed("lease timetolive", { response: alive, withKeys: false })).toBe(`${line}\n`);
     expect(printed("lease timetolive", { response: alive, withKeys: true })).toBe(
@@ -164,7 +164,7 @@ describe("lease", () => {
     );
   });
 
-  it("prints JSON with the header's fields among its own", () => {
+  it("prints JSON with the header's fields inlined", () => {
     const start = HEADER_JSON.slice(0, -1);
     expect(
       printed("lease timetolive", { response: alive, withKeys: true }, { format: "json" }),
@@ -176,7 +176,7 @@ describe("lease", () => {
 });
 
 describe("alarms", () => {
-  it("prints whose they are, where they are not the whole cluster's", () => {
+  it("prints the member of an alarm that is not cluster-wide", () => {
     const alarms = [
       { memberId: 2428082293068948524n, alarm: AlarmType.NOSPACE },
       { memberId: 0n, alarm: AlarmType.CORRUPT },
@@ -188,7 +188,7 @@ describe("alarms", () => {
 });
 
 describe("tables", () => {
-  it("prints members with headings in the middle and cells to the right", () => {
+  it("prints members with centred headings and right-aligned cells", () => {
     const response = MemberListResponse.create({
       header,
       members: [
@@ -216,7 +216,7 @@ describe("tables", () => {
     );
   });
 
-  it("are refused for what is none", () => {
+  it("are rejected for commands without table output", () => {
     expect(() => choosePrinter("put", "table", { isHex: false })).toThrow(
       "table not supported as output format",
     );
@@ -229,14 +229,14 @@ describe("endpoints", () => {
     { endpoint: "b:1", isHealthy: false, tookMs: 5_000.5, error: "no <leader>" },
   ];
 
-  it("health as JSON escapes as Go does", () => {
+  it("prints health as JSON with Go's escaping", () => {
     expect(printed("endpoint health", healths, { format: "json" })).toBe(
       '[{"endpoint":"a:1","health":true,"took":"864.765µs"},' +
         '{"endpoint":"b:1","health":false,"took":"5.0005s","error":"no \\u003cleader\\u003e"}]\n',
     );
   });
 
-  it("health as lines and as fields", () => {
+  it("prints health as lines and as fields", () => {
     expect(printed("endpoint health", healths)).toBe(
       "a:1 is healthy: successfully committed proposal: took = 864.765µs\n" +
         "b:1 is unhealthy: failed to commit proposal: no <leader>\n",

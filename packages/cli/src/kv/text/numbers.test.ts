@@ -20,7 +20,7 @@ describe("durations", () => {
 });
 
 describe("integers", () => {
-  it("parseInt64() takes 64 bits with a sign, and says what is wrong as Go does", () => {
+  it("parseInt64() parses signed 64-bit integers, with Go's error messages", () => {
     expect(parseInt64("-8000000000000000", 16)).toEqual({ kind: "value", value: -(2n ** 63n) });
     expect(parseInt64("9223372036854775807", 10)).toEqual({ kind: "value", value: 2n ** 63n - 1n });
     expect(parseInt64("x", 10)).toEqual({

@@ -11,7 +11,7 @@ describe("quote", () => {
     expect(quote(bytes)).toBe(String.raw`"b\xff\x01\"\\\n\té"`);
   });
 
-  it("quote() escapes what cannot be seen, and keeps what can", () => {
+  it("quote() escapes only unprintable characters", () => {
     expect(quote(encodeUtf8("\u200b\u007f\u{e0001}\u00a0"))).toBe(
       String.raw`"\u200b\x7f\U000e0001\u00a0"`,
     );

@@ -368,14 +368,14 @@ describe("describers", () => {
     describing("secret", [describeSecret, SECRET]),
     describing("service-account", [describeServiceAccount, ACCOUNT]),
     describing("anything", [describeAnything, ANYTHING]),
-  ])("write $name", async ({ name, write, related = {}, events = [] }) => {
+  ])("describe $name", async ({ name, write, related = {}, events = [] }) => {
     const text = new DescribeText();
     write(text, { events, nowMs: NOW_MS, related });
     const golden = new URL(`../../../test/testdata/describe/${name}.txt`, import.meta.url);
     await expect(text.toString()).toMatchFileSnapshot(fileURLToPath(golden));
   });
 
-  it("leave events out where they are not asked for", () => {
+  it("omit events unless they are requested", () => {
     const text = new DescribeText();
     describeServiceAccount(text, ACCOUNT, { events: undefined, nowMs: NOW_MS, related: {} });
     expect(text.toString()).not.toContain("Events");

@@ -24,7 +24,7 @@ describe("changesText()", () => {
     expect(text.trimEnd().split("\n")).toHaveLength(2);
   });
 
-  it("says so where only times have changed", () => {
+  it("reports when only timestamps have changed", () => {
     const text = changesText([{ ...change, fields: [] }], { hasStatus: true });
     expect(text).toContain("only timestamps");
   });

@@ -39,7 +39,7 @@ function followed(answer: (path: string) => string) {
   return { follower, shown, errors };
 }
 
-it("LogFollower shows each run of a container once, also those of pods that come later", async () => {
+it("LogFollower shows each container run once, including those of new pods", async () => {
   const { follower, shown, errors } = followed((path) => `${path.split("?")[1]}\n`);
   follower.update([podWith("a", "run-1"), podWith("waiting")]);
   follower.update([podWith("a", "run-1")]);
@@ -57,7 +57,7 @@ it("LogFollower shows each run of a container once, also those of pods that come
   expect(errors).toEqual([]);
 });
 
-it("LogFollower goes on with the other logs if one cannot be read", async () => {
+it("LogFollower continues with the other logs if one cannot be read", async () => {
   const { follower, shown, errors } = followed((path) => {
     if (path.includes("/pods/a/")) throw new Error("gone");
     return "fine\n";

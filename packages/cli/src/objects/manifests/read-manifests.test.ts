@@ -36,12 +36,12 @@ const names = async (files: readonly string[], recursive = false, text = "") => 
 };
 
 describe("readManifests()", () => {
-  it("reads a folder's manifests by file name, and the folders in it when asked", async () => {
+  it("reads a folder's manifests in name order, and recursively on request", async () => {
     expect(await names([folder])).toEqual({ names: ["a", "b"], errors: [] });
     expect(await names([folder], true)).toEqual({ names: ["a", "b", "c"], errors: [] });
   });
 
-  it("reads standard input, whole characters over parts", async () => {
+  it("reads standard input, with characters split across chunks", async () => {
     const { manifests } = await readManifests(
       { files: ["-"], recursive: false },
       stdin(`${map("s")}data: {k: 뗏목}\n`),
@@ -49,7 +49,7 @@ describe("readManifests()", () => {
     expect(manifests).toMatchObject([{ source: "STDIN", object: { data: { k: "뗏목" } } }]);
   });
 
-  it("tells what is missing and reads the rest", async () => {
+  it("reports missing files, and reads the rest", async () => {
     const { names: found, errors } = await names([
       `${folder}/x.yaml`,
       `${folder}/b.yaml`,
@@ -62,7 +62,7 @@ describe("readManifests()", () => {
     ]);
   });
 
-  it("reads what a pattern in quotes matches", async () => {
+  it("expands a quoted glob pattern", async () => {
     expect(await names([`${folder}/*.yaml`])).toEqual({ names: ["b"], errors: [] });
     expect(await names([`${folder}/s*`])).toEqual({ names: ["c"], errors: [] });
     expect(await names([`${folder}/*.none`])).toEqual({
@@ -71,7 +71,7 @@ describe("readManifests()", () => {
     });
   });
 
-  it("reads the documents around a bad one, and tells of it", async () => {
+  it("reports a bad document, and reads the others", async () => {
     const { names: found, errors } = await names(
       ["-"],
       false,
@@ -81,7 +81,7 @@ describe("readManifests()", () => {
     expect(errors).toEqual([expect.stringContaining("cannot parse STDIN: document 2, line 5")]);
   });
 
-  it("says what to do with an address", async () => {
+  it("says what to do with a URL", async () => {
     const { errors } = await names(["https://example.com/x.yaml"]);
     expect(errors[0]).toContain("download it and pipe it to -f -");
   });

@@ -3,7 +3,7 @@ import { changedPairs } from "./change-metadata.js";
 import { parsePairs } from "./pair-arguments.js";
 
 describe("parsePairs", () => {
-  it("takes the first words for objects, and what has = or ends in - for changes", () => {
+  it("parses leading words as objects, and KEY=VALUE or KEY- as changes", () => {
     expect(parsePairs(["pod", "web-", "a=b=c", "d=", "e-"], "label")).toEqual({
       objects: ["pod"],
       changes: { set: { a: "b=c", d: "" }, removed: ["web", "e"] },
@@ -22,7 +22,7 @@ describe("parsePairs", () => {
 describe("changedPairs", () => {
   const present = { a: "1", b: "2" };
 
-  it("leaves out what is so already", () => {
+  it("omits values that are already set", () => {
     const changes = { set: { a: "1", c: "3" }, removed: ["b", "x"] };
     expect(changedPairs(present, changes, false)).toEqual({
       patch: { c: "3", b: null },
@@ -30,7 +30,7 @@ describe("changedPairs", () => {
     });
   });
 
-  it("overwrites only where that is said", () => {
+  it("overwrites only on request", () => {
     const changes = { set: { a: "9" }, removed: [] };
     expect(() => changedPairs(present, changes, false)).toThrow(
       "'a' already has a value (1), and --overwrite is false",

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { alignTabs, DESCRIBE_STYLE, TABLE_STYLE } from "./align-tabs.js";
 
 describe("alignTabs()", () => {
-  it("pads each column to its widest cell and leaves the last cell of a line as it is", () => {
+  it("pads each column to its widest cell, except the last cell of a line", () => {
     expect(
       alignTabs("NAME\tREADY\tAGE\nweb-1\t1/1\t5s\na-longer-name\t0/1\t10m", TABLE_STYLE),
     ).toBe(
@@ -14,11 +14,11 @@ describe("alignTabs()", () => {
     );
   });
 
-  it("gives a narrow column its least width", () => {
+  it("gives a narrow column the minimum width", () => {
     expect(alignTabs("A\tB\nx\ty", TABLE_STYLE)).toBe("A     B\nx     y");
   });
 
-  it("begins a new column where a line without it stands between", () => {
+  it("starts a new column after a line that lacks it", () => {
     const text = "Name:\tweb\nLabels:\ta=b\nTemplate:\n  Image:\tx\n  Command:\ty";
     expect(alignTabs(text, DESCRIBE_STYLE)).toBe(
       "Name:    web\nLabels:  a=b\nTemplate:\n  Image:    x\n  Command:  y",

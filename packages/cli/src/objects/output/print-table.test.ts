@@ -21,17 +21,17 @@ const text = (view: Partial<TableView>): string =>
   alignedTable(tableLines(COLUMNS, ROWS, { ...VIEW, ...view }));
 
 describe("tableLines()", () => {
-  it("shows the narrow columns in capitals, without the wide ones", () => {
+  it("shows upper-case headings, and omits wide columns", () => {
     expect(text({})).toBe("NAME        STATUS\na           Running\nlong-name   \n");
   });
 
-  it("shows wide columns, only the first line of a cell", () => {
+  it("shows wide columns, and only the first line of a cell", () => {
     expect(text({ wide: true, headers: false })).toBe(
       "a           Running   x\nlong-name             two...\n",
     );
   });
 
-  it("puts namespace, kind and labels where they are asked for", () => {
+  it("adds namespace, kind and labels on request", () => {
     expect(
       text({
         withNamespace: true,
@@ -62,7 +62,7 @@ it("StreamedTable only ever widens its columns", () => {
   expect(table.addAll([["b", "3s"]])).toBe("b             3s\n");
 });
 
-it("a cell adds no row or column, and its escapes count for the width", () => {
+it("a cell cannot add rows or columns, and its escapes count towards the width", () => {
   const rows = [
     ["a\nb\tc\u001b", "1"],
     ["d", "2"],

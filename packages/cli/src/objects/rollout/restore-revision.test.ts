@@ -37,7 +37,7 @@ const deployment = (image: string, paused = false): Deployment => ({
 const REVISIONS = [replicaSet(1, "a"), replicaSet(2, "b"), replicaSet(3, "c")];
 
 describe("planRestore()", () => {
-  it("goes back to the revision before, with its annotations and the deployment's own", () => {
+  it("rolls back to the previous revision, and merges the annotations", () => {
     expect(planRestore(deployment("c"), REVISIONS, 0).patch).toEqual([
       { op: "replace", path: "/spec/template", value: template("b") },
       {
@@ -48,17 +48,17 @@ describe("planRestore()", () => {
     ]);
   });
 
-  it("goes back to the revision that is named", () => {
+  it("rolls back to the given revision", () => {
     expect(planRestore(deployment("c"), REVISIONS, 1).patch?.[0]).toMatchObject({
       value: template("a"),
     });
   });
 
-  it("has nothing to do where the template is that one", () => {
+  it("does nothing if the template already matches", () => {
     expect(planRestore(deployment("c"), REVISIONS, 3).patch).toBeUndefined();
   });
 
-  it("refuses without history, an unknown revision, and while paused", () => {
+  it("fails without history, for an unknown revision, and while paused", () => {
     const [only] = REVISIONS;
     expect(() => planRestore(deployment("a"), only ? [only] : [], 0)).toThrow(
       'no rollout history found for deployment "web"',

@@ -49,12 +49,12 @@ describe("errorLine()", () => {
       }),
       "The connection to the server 127.0.0.1:1 was refused - did you specify the right host or port?",
     ],
-  ])("says %s", (error, line) => {
+  ])("formats %s", (error, line) => {
     expect(errorLine(error)).toBe(line);
   });
 });
 
-it("withContext() puts what was done before a refusal, but for invalid objects", () => {
+it("withContext() prefixes API errors with the action, except Invalid errors", () => {
   const refusal = withContext(new ApiError("Forbidden", "no"), "error when creating x");
   expect(errorLine(refusal)).toBe("Error from server (Forbidden): error when creating x: no");
   const fault = invalid("spec.a");

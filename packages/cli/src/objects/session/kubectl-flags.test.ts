@@ -59,6 +59,6 @@ describe("goDurationMs()", () => {
   });
 });
 
-it("collect() takes a flag several times and lists with commas", () => {
+it("collect() accepts repeated flags and comma-separated lists", () => {
   expect(collect("c,d", collect("a"))).toEqual(["a", "c", "d"]);
 });

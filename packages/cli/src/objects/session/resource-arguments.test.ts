@@ -51,7 +51,7 @@ describe("ResourceMap.find()", () => {
     ["deployments.v1beta1.apps", "apps/v1beta1/deployments"],
     ["deployments.app", "apps/v1/deployments"],
     ["pods.v1", "/v1/pods"],
-  ])("%s is %s", (word, expected) => {
+  ])("resolves %s to %s", (word, expected) => {
     expect(targets(word)).toEqual([expected]);
   });
 
@@ -61,7 +61,7 @@ describe("ResourceMap.find()", () => {
 });
 
 describe("parseTargets()", () => {
-  it("unfolds types with commas, categories and names", () => {
+  it("expands comma-separated types, categories and names", () => {
     expect(targets("po,svc")).toEqual(["/v1/pods", "/v1/services"]);
     expect(targets("all")).toEqual(["/v1/pods", "/v1/services", "apps/v1/deployments"]);
     expect(targets("po,svc", "a", "b")).toEqual([

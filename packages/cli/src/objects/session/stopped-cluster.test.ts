@@ -25,23 +25,23 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const configOf = () =>
   findKubeconfig({ kubeconfig: `${folder}/kubeconfig`, context: undefined, env: {} });
 
-it("says that the cluster of the kubeconfig's folder is not running, and what starts it", () => {
+it("reports that the kubeconfig's cluster is not running, and how to start it", () => {
   expect(errorLine(stoppedCluster(refused, configOf()))).toBe(
     `error: the cluster in ${folder} is not running: no process listens at ${server}. Start it with: sagong start --data-dir '${folder}'`,
   );
 });
 
-it("names the ports of the last start where they were moved", () => {
+it("includes the ports of the last start if they were changed", () => {
   writeFileSync(`${folder}/env`, "export ETCDCTL_ENDPOINTS='http://127.0.0.1:3379'\n");
   expect(startCommand(folder)).toBe(`sagong start --data-dir '${folder}' --port-offset 1000`);
 });
 
-it("needs no flag for the folder that sagong start takes by itself", () => {
+it("suggests no flag for the default folder of sagong start", () => {
   expect(startCommand(".sagong")).toBe("sagong start");
   expect(startCommand(resolve(".sagong"))).toBe("sagong start");
 });
 
-it("is silent about other failures, other servers and other kubeconfigs", () => {
+it("ignores other failures, other servers and other kubeconfigs", () => {
   const config = configOf();
   expect(stoppedCluster(refusal("ECONNRESET"), config)).toBeUndefined();
   expect(stoppedCluster(new Error("no"), config)).toBeUndefined();
@@ -50,7 +50,7 @@ it("is silent about other failures, other servers and other kubeconfigs", () => 
   expect(stoppedCluster(refused, config)).toBeUndefined();
 });
 
-it("is silent while a process holds the folder: the cluster starts or stops", () => {
+it("prints nothing while the cluster is starting or stopping", () => {
   const own = identifyProcess(process.pid);
   writeFileSync(`${folder}/lock`, JSON.stringify(own));
   expect(stoppedCluster(refused, configOf())).toBeUndefined();

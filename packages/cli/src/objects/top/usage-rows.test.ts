@@ -33,7 +33,7 @@ describe("podRows()", () => {
 });
 
 describe("nodeRows()", () => {
-  it("sets what is used beside what there is", () => {
+  it("shows usage relative to each node's resources", () => {
     const nodes = [{ metadata: { name: "a" }, usage: { cpu: "500m", memory: "1Gi" } }];
     const capacities = new Map([["a", { cpu: "2", memory: "4Gi" }]]);
     expect(nodeRows(nodes, { capacities, order: undefined })[1]).toEqual([

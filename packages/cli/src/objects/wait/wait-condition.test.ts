@@ -33,14 +33,14 @@ describe("isMet()", () => {
     expect(isMet(parseWaitCondition(condition), POD)).toBe(met);
   });
 
-  it("of an object that is not there only delete is", () => {
+  it("a missing object meets only the delete condition", () => {
     for (const text of ["condition=Ready", "jsonpath={.a}", "create"]) {
       expect(isMet(parseWaitCondition(text), undefined)).toBe(false);
     }
     expect(isMet(parseWaitCondition("delete"), undefined)).toBe(true);
   });
 
-  it("refuses what cannot be compared", () => {
+  it("rejects values that cannot be compared", () => {
     const ask = (text: string) => () => isMet(parseWaitCondition(text), POD);
     expect(ask("jsonpath={.status.addresses[*].ip}=1")).toThrow("more than one value");
     expect(ask("jsonpath={.status.addresses}=1")).toThrow("a list");

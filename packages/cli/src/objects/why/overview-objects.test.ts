@@ -9,7 +9,7 @@ const trouble = (about: string, ...causes: readonly Answer[]): Answer => ({
   causes,
 });
 
-it("withoutEffects() tells each trouble once", () => {
+it("withoutEffects() reports each problem once", () => {
   const pod = { ...trouble("pod/web-1"), alike: ["pod/web-2"] };
   const web = trouble("deployment/web", trouble("replicaset/web", pod));
   const lone = trouble("service/lone");
