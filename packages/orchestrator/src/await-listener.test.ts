@@ -12,7 +12,7 @@ async function refused(clock: VirtualClock): Promise<void> {
   await vi.waitFor(() => expect((clock.nextAtMs() ?? 0) - clock.monotonicMs()).toBe(50));
 }
 
-it("awaitListener() waits for a program that listens later", async () => {
+it("awaitListener() waits for a program that starts to listen later", async () => {
   const [clock, port] = [new VirtualClock(), await freePort()];
   const listening = awaitListener(`127.0.0.1:${port}`, { clock, timeoutMs: 4_000, signal });
   await refused(clock);

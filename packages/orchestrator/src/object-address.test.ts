@@ -7,7 +7,7 @@ const metadata = { name: "web", namespace: "default" };
 it.each([
   ["10.0.0.7", "10.0.0.7:8080"],
   ["fd00::7", "[fd00::7]:8080"],
-])("gives the address of a pod at %s as a URL needs it", (ip, address) => {
+])("formats the address of a pod at %s for a URL", (ip, address) => {
   const ports = [{ containerPort: 8080 }];
   const pod: Pod = {
     metadata,

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("startStore()", () => {
-  it("keeps what is in its folder, and lets others connect", async () => {
+  it("keeps the data in its folder, and accepts other clients", async () => {
     const dataDir = join(folder, "store");
     const first = await startStore({ dataDir });
     const client = connectStore({ endpoints: first.endpoints });
@@ -27,7 +27,7 @@ describe("startStore()", () => {
     expect(existsSync(dataDir)).toBe(true);
   });
 
-  it("takes every setting of `sagong store` by its flag, and names a wrong one", async () => {
+  it("accepts every flag of `sagong store` as a setting, and reports an invalid one", async () => {
     const records: LogRecord[] = [];
     const flags = { "max-txn-ops": 1 };
     const store = await startStore({ flags, onLog: (record) => records.push(record) });
@@ -40,7 +40,7 @@ describe("startStore()", () => {
     );
   });
 
-  it("stop() ends clients, and `stopped` says so", async () => {
+  it("stop() closes clients, and aborts the `stopped` signal", async () => {
     const store = await startStore();
     const client = store.client();
     const watch = await client.watch("a");

@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 describe("connectCluster()", () => {
-  it("makes, reads, changes and deletes objects by their names", async () => {
+  it("creates, reads, updates and deletes objects by name", async () => {
     const { configMaps } = client;
     const made = await configMaps.create(config("a", "1"));
     expect(made.metadata).toMatchObject({ namespace: "default", name: "a" });
@@ -40,7 +40,7 @@ describe("connectCluster()", () => {
     expect(failure).toMatchObject({ reason: "NotFound", message: 'configmaps "a" not found' });
   });
 
-  it("warns of fields that the kind does not have, as kubectl does", async () => {
+  it("warns about unknown fields, as kubectl does", async () => {
     const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
     const object = { ...config("typo", "1"), datas: {} };
     const made = await client.configMaps.create(object);
@@ -51,7 +51,7 @@ describe("connectCluster()", () => {
     warn.mockRestore();
   });
 
-  it("keeps every digit of an integer of 64 bits, also in what was", async () => {
+  it("keeps every digit of a 64-bit integer, also in history", async () => {
     const seconds = async (): Promise<string> => {
       const { spec } = await client.deployments.get("patient");
       return String(spec?.template.spec?.tolerations?.[0]?.tolerationSeconds);
@@ -78,7 +78,7 @@ describe("connectCluster()", () => {
     expect(await seconds()).toBe("9007199254740993");
   });
 
-  it("works in the namespace that it is told, and lists all where asked", async () => {
+  it("uses the given namespace, and lists all namespaces on request", async () => {
     await client.namespaces.create({ metadata: { name: "other" } });
     const other = connectCluster({ kubeconfig: cluster.kubeconfig, namespace: "other" });
     await other.configMaps.create(config("there", "1"));
@@ -92,7 +92,7 @@ describe("connectCluster()", () => {
     await other.close();
   });
 
-  it("informer() is there at once, hears of changes, and rejects what is refused", async () => {
+  it("informer() starts synced, reports changes, and rejects on API errors", async () => {
     const labels = { app: "live" };
     await client.secrets.create({ metadata: { name: "first", labels } });
     const secrets = await client.secrets.informer({ labelSelector: "app=live" });
@@ -114,7 +114,7 @@ describe("connectCluster()", () => {
     await expect(client.resource(type).informer()).rejects.toBeInstanceOf(ApiError);
   });
 
-  it("resource() works on kinds that it has no property for", async () => {
+  it("resource() works with kinds that have no typed property", async () => {
     const type = { apiVersion: "v1", kind: "Endpoints", plural: "endpoints" };
     const endpoints = client.resource<KubeObject>(type);
     await endpoints.create({ metadata: { name: "a" } });

@@ -42,7 +42,7 @@ metadata: { name: web }
 spec: { selector: { app: web }, ports: [{ port: 80, targetPort: 8080 }] }
 `;
 
-it("a cluster whose services are asked for answers at their addresses", async () => {
+it("a cluster with services enabled serves their cluster IPs", async () => {
   const cluster = await startCluster({ services: true });
   try {
     await cluster.apply(WEB.replace("port: 80,", "port: 8099,"));
@@ -71,7 +71,7 @@ const ASKING = `
 
 // Pods have file systems of their own only on Linux, for root.
 it.skipIf(process.platform !== "linux" || process.getuid?.() !== 0)(
-  "pods of a cluster with services reach them by name, and no one else's",
+  "pods resolve the services of their own cluster by name, and no others",
   async () => {
     const clusters = await Promise.all([1, 2].map(() => startCluster({ services: true })));
     try {
@@ -100,7 +100,7 @@ describe("a cluster for a test", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("runs what manifests say, and says where it answers", async () => {
+  it("runs the workloads of manifests, and returns their URLs", async () => {
     await cluster.apply(WEB.replaceAll(/^/gm, "    ")); // Indented, as in a program's source.
     await cluster.ready("deployment/web", PATIENT);
     const url = await cluster.url("service/web", PATIENT);
@@ -109,7 +109,7 @@ describe("a cluster for a test", () => {
     expect(await cluster.logs("deployment/web")).toBe("up\n");
   });
 
-  it("says what has an address when it is asked for that of something else", async () => {
+  it("url() rejects kinds without an address, and lists those that have one", async () => {
     await cluster.apply({
       apiVersion: "networking.k8s.io/v1",
       kind: "Ingress",
@@ -123,7 +123,7 @@ describe("a cluster for a test", () => {
     }
   });
 
-  it("apply() again changes what differs, in the namespace that is asked for", async () => {
+  it("apply() updates changed objects, in the requested namespace", async () => {
     const config = (value: string) => ({
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -137,7 +137,7 @@ describe("a cluster for a test", () => {
     await cluster.ready("other/configmap/settings");
   });
 
-  it("has a typed client, and the store as any client of etcd sees it", async () => {
+  it("provides a typed client, and access to the store as an etcd client", async () => {
     await cluster.client.configMaps.create({
       metadata: { name: "typed" },
       data: { color: "blue" },
@@ -193,7 +193,7 @@ describe("a cluster for a test", () => {
     );
   });
 
-  it("ready() gives up at once on a pod without a command, and says once what to do", async () => {
+  it("ready() fails immediately for a pod without a command, with a single hint", async () => {
     await cluster.apply(pod("bare", []));
     await expect(cluster.ready("pod/bare", { timeoutMs: 20_000 })).rejects.toThrow(
       /^pod\/bare is not ready: it can never start\n(?:(?!set `command`)[^])*set `command`(?:(?!set `command`)[^])*$/,
@@ -204,7 +204,7 @@ describe("a cluster for a test", () => {
     ["deployment/nobody", "deployment.apps/nobody is not ready after 1 s: it does not exist"],
     ["web", '"web" is not the name of an object: expected KIND/NAME or NAMESPACE/KIND/NAME'],
     ["ship/web", 'the server doesn\'t have a resource type "ship"'],
-  ])("ready(%j) is refused in words", async (target, sentence) => {
+  ])("ready(%j) is rejected with a clear error", async (target, sentence) => {
     await expect(cluster.ready(target, { timeoutMs: 1_000 })).rejects.toThrow(sentence);
   });
 
@@ -217,7 +217,7 @@ describe("a cluster for a test", () => {
   });
 });
 
-it("a cluster's console signs in a browser with the printed address, and ends with the cluster", async () => {
+it("the console accepts a browser at the printed address, and stops with the cluster", async () => {
   const cluster = await startCluster();
   const printed = vi.spyOn(console, "log").mockImplementation(() => {});
   try {
@@ -285,12 +285,12 @@ it("leaves nothing when the process that runs it is killed", async () => {
   expect(processesOf(folder)).toEqual([]);
 });
 
-describe("a cluster that is kept", () => {
+describe("a persistent cluster", () => {
   const dataDir = mkdtempSync(join(tmpdir(), "sagong-kept-"));
   const settings = { dataDir, portOffset: 12_400 };
   afterAll(() => rmSync(dataDir, { recursive: true, force: true }));
 
-  it("is there again with all its data, on the same ports", async () => {
+  it("restarts with all its data, on the same ports", async () => {
     const first = await startKept(settings);
     await first.apply(pod("a", ["sleep", "600"]));
     await expect(startKept(settings)).rejects.toThrow(
@@ -305,7 +305,7 @@ describe("a cluster that is kept", () => {
     await second.stop();
   });
 
-  it("refuses settings by their names", async () => {
+  it("rejects invalid settings, and names them", async () => {
     await expect(startKept({ ...settings, members: 2 })).rejects.toThrow(
       "members 2: expected 1, 3 or 5",
     );

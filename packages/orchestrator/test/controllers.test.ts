@@ -54,7 +54,7 @@ const site = (name: string, title: string): object => ({
   spec: { title },
 });
 
-it("settled() waits until the controllers have brought about what the objects say", async () => {
+it("settled() waits until the controllers have reconciled all objects", async () => {
   await cluster.apply(site("docs", "Docs"));
   await cluster.settled(PATIENT);
   const { status } = await cluster.client.resource(Site).get("docs");
@@ -69,7 +69,7 @@ it("settled() says why a controller fails", async () => {
   );
 });
 
-it("webhooks check and change objects before they are stored", async () => {
+it("webhooks validate and mutate objects before they are stored", async () => {
   await expect(cluster.apply(site("empty", " "))).rejects.toThrow(
     'admission webhook "sites.example.com" denied the request: title: expected a text',
   );

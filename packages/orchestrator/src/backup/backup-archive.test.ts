@@ -16,7 +16,7 @@ const CONTENTS: BackupContents = {
 const path = join(dir, "cluster.tar");
 
 describe("a backup", () => {
-  it("contains the record, the keys and the snapshot, only for its owner; tar reads it", async () => {
+  it("is an owner-only tar file with the record, the keys and the snapshot", async () => {
     const snapshot = Buffer.alloc(70_000, "data");
     writeFileSync(join(dir, "from.db"), snapshot);
     const size = await writeArchive(path, CONTENTS, join(dir, "from.db"));
@@ -30,7 +30,7 @@ describe("a backup", () => {
     expect(readdirSync(dir).toSorted()).toEqual(["cluster.tar", "from.db", "to.db"]);
   });
 
-  it("is refused if it is cut off or another file, with the reason", async () => {
+  it("is rejected with a reason if it is truncated or not a backup", async () => {
     const cut = join(dir, "cut.tar");
     writeFileSync(cut, readFileSync(path).subarray(0, 40_000));
     await expect(readArchive(cut, join(dir, "cut.db"))).rejects.toThrow(

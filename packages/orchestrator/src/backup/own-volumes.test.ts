@@ -88,7 +88,7 @@ function restored(volumes: OwnVolumes, writes: readonly Write[]): Map<string, Pe
   return found;
 }
 
-it("a copy of a cluster gets empty folders of its own, and says where the files are", async () => {
+it("a copy of a cluster gets its own empty folders, and says where the files are", async () => {
   const [data, logs] = [volumeOf("data"), volumeOf("logs", "node-2")];
   fill(data, "original");
   const volumes = open("second");
@@ -126,7 +126,7 @@ it("a volume keeps its path if the restore reaches the cluster's folder through 
   expect(existsSync(data.spec?.local?.path ?? "")).toBe(true);
 });
 
-it("a lost folder is made again, without a place to copy from", async () => {
+it("a lost folder is recreated empty, and no copy source is suggested", async () => {
   const data = volumeOf("data");
   const volumes = open("first");
   restored(volumes, [written(data)]);
@@ -160,7 +160,7 @@ it("a volume that was deleted before the backup gets no folder", async () => {
   expect(await volumes.makeMissing()).toEqual([]);
 });
 
-it("says which volumes it cannot read, because they are encrypted", async () => {
+it("reports volumes that it cannot read because they are encrypted", async () => {
   const volumes = open("second");
   const value = Buffer.from("k8s:enc:aesgcm:v1:key1:…");
   const contents = volumes.of(contentsOf([[`${ROOT}pvc-data`, value]]));

@@ -54,7 +54,7 @@ async function until(condition: () => void): Promise<void> {
   await expect.poll(() => check().then(() => true), { timeout: 30_000 }).toBe(true);
 }
 
-it("startBackups() makes a backup at once and in every interval, and keeps the newest ones", async () => {
+it("startBackups() backs up immediately and at each interval, and keeps the newest", async () => {
   start();
   for (const hour of ["00", "01", "02"]) {
     if (hour !== "00") await elapse(clock, HOUR_MS);
@@ -86,7 +86,7 @@ it("startBackups() reports failures in the log and the metrics, and retries them
   expect(said.at(-1)).toMatch(/^The backup works again: .*\/a-20260101T012500Z.tar$/);
 });
 
-it("startBackups() passes each backup to a command, and repeats its error output", async () => {
+it("startBackups() passes each backup to a command, and reports its stderr", async () => {
   start(
     `cat > ${dir}/copy && cat "$SAGONG_BACKUP" >> ${dir}/copy; echo no such bucket >&2; exit 3`,
   );
@@ -95,7 +95,7 @@ it("startBackups() passes each backup to a command, and repeats its error output
   expect(said[0]).toMatch(/^The backup failed; .* exit 3` ended with 3: no such bucket$/);
 });
 
-it("startBackups() ends a command with all its programs when the machine stops", async () => {
+it("startBackups() kills the command and its children when the machine stops", async () => {
   start(`cat | (sleep 60; cat) > ${dir}/copy`);
   await until(() => expect(existsSync(join(dir, "copy"))).toBe(true));
   await end();

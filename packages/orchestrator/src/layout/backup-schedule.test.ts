@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { backupName, backupsOf, readSchedule } from "./backup-schedule.js";
 
-it("backupsOf() finds the backups of one machine, the newest first, and no other files", () => {
+it("backupsOf() lists only the backups of one machine, newest first", () => {
   const times = [20, 22, 21].map((day) => Date.UTC(2026, 11, day, 1, 2, 3));
   const names = times.map((atMs) => backupName("a", atMs));
   const others = [backupName("a-b", 0), backupName("b", 0), "a-notes.tar", `${names[0]}.part`];
@@ -12,7 +12,7 @@ it("backupsOf() finds the backups of one machine, the newest first, and no other
   ]);
 });
 
-it("readSchedule() reads what a record contains, and refuses other values", () => {
+it("readSchedule() reads a record's schedule, and rejects invalid values", () => {
   const schedule = { dir: "/b", command: undefined, everyMs: 60_000, keep: 3 };
   expect(readSchedule(JSON.parse(JSON.stringify(schedule)))).toEqual(schedule);
   for (const value of [null, "daily", { ...schedule, keep: 0 }, { everyMs: 60_000 }]) {

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { checkPorts } from "./check-ports.js";
 import { HOST, passingLayout } from "./layout.js";
 
-it("checkPorts() finds that a port is taken for datagrams alone", async () => {
+it("checkPorts() detects a port that is in use only for UDP", async () => {
   const socket = createSocket("udp4");
   try {
     socket.bind(0, HOST);

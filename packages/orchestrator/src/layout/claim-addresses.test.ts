@@ -9,7 +9,7 @@ import { recordedNetwork, recordRun } from "./cluster-record.js";
 const OFFSET = 61_537;
 
 it.runIf(process.platform === "linux")(
-  "claimAddresses() keeps running clusters apart whose addresses are the same",
+  "claimAddresses() rejects a second running cluster with the same addresses",
   async () => {
     const folders = [0, 1].map(() => mkdtempSync(`${tmpdir()}/sagong-addresses-`));
     const [one = "", other = ""] = folders;

@@ -22,12 +22,12 @@ beforeEach(() => {
 afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
 describe("claimDataDir()", () => {
-  it("takes an empty folder, and again after it was given back", async () => {
+  it("claims an empty folder, and claims it again after a release", async () => {
     (await claimDataDir(options(3)))();
     (await claimDataDir(options(3)))();
   });
 
-  it("remembers where services have their addresses, whatever the ports are later", async () => {
+  it("keeps the service IP range when the ports change later", async () => {
     (await claimDataDir({ ...options(1), portOffset: 3 }))();
     mkdirSync(`${dataDir}/store-1/member/log`, { recursive: true });
     writeFileSync(`${dataDir}/store-1/member/identity.json`, identityOf(1));
@@ -39,13 +39,13 @@ describe("claimDataDir()", () => {
     expect(recordedNetwork(dataDir)).toEqual(network);
   });
 
-  it("gives services other addresses if the first start failed and the next has other ports", async () => {
+  it("picks a new service IP range if the first start failed and the ports changed", async () => {
     (await claimDataDir({ ...options(1), networkKind: "pods" }))();
     (await claimDataDir({ ...options(1), portOffset: 1_000 }))();
     expect(recordedNetwork(dataDir)).toEqual(podNetwork(1_000));
   });
 
-  it("keeps git away from a folder with keys, and leaves a person's own rules alone", async () => {
+  it("makes git ignore a folder with keys, and keeps the user's own rules", async () => {
     (await claimDataDir(options(3)))();
     expect(readFileSync(`${dataDir}/.gitignore`, "utf8")).toBe("*\n");
     writeFileSync(`${dataDir}/.gitignore`, "!kubeconfig\n");
@@ -53,14 +53,14 @@ describe("claimDataDir()", () => {
     expect(readFileSync(`${dataDir}/.gitignore`, "utf8")).toBe("!kubeconfig\n");
   });
 
-  it("refuses another number of members and says what to do", async () => {
+  it("rejects a different number of members, and says what to do", async () => {
     (await claimDataDir(options(3)))();
     await expect(claimDataDir(options(1))).rejects.toThrow(
       "it contains a cluster with --members 3; use --members 3, choose another --data-dir, or delete the folder",
     );
   });
 
-  it("keeps the kind of network that the first start chose", async () => {
+  it("keeps the network mode of the first start", async () => {
     (await claimDataDir({ ...options(1), networkKind: "pods" }))();
     expect(recordedNetwork(dataDir)).toMatchObject({
       kind: "pods",
@@ -72,7 +72,7 @@ describe("claimDataDir()", () => {
     );
   });
 
-  describe("where a member's data was removed", () => {
+  describe("when a member's data was removed", () => {
     const begin = async (members: number): Promise<void> => {
       (await claimDataDir(options(members)))();
       for (let i = 1; i <= members; i++) {
@@ -81,7 +81,7 @@ describe("claimDataDir()", () => {
       }
     };
 
-    it("refuses to start the only member empty", async () => {
+    it("refuses to start the only member without its data", async () => {
       await begin(1);
       recordRun(dataDir, 1);
       rmSync(`${dataDir}/store-1`, { recursive: true });
@@ -93,7 +93,7 @@ describe("claimDataDir()", () => {
       await expect(claimDataDir(refilled)).rejects.toThrow(sentence);
     });
 
-    it("refuses one of three, unless the others are to fill it", async () => {
+    it("refuses to start one of three members, unless it is to be refilled", async () => {
       await begin(3);
       recordRun(dataDir, 1);
       rmSync(`${dataDir}/store-2/member`, { recursive: true });
@@ -104,7 +104,7 @@ describe("claimDataDir()", () => {
       expect(JSON.parse(identity)).toEqual(JSON.parse(identityOf(2)));
     });
 
-    it("knows that a cluster of version 0.1.0 has run by what it has said", async () => {
+    it("detects from its logs that a cluster of version 0.1.0 has run", async () => {
       await begin(1);
       writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1}\n');
       rmSync(`${dataDir}/store-1`, { recursive: true });
@@ -114,14 +114,14 @@ describe("claimDataDir()", () => {
       await expect(claimDataDir(options(1))).rejects.toThrow("the data of store-1");
     });
 
-    it("starts what was interrupted before it had run", async () => {
+    it("starts a cluster whose first start was interrupted", async () => {
       await begin(3);
       rmSync(`${dataDir}/store-3`, { recursive: true });
       (await claimDataDir(options(3)))();
     });
   });
 
-  it("remembers how many nodes ran last, and none of a record without them", () => {
+  it("remembers the last number of nodes, if the record has one", () => {
     writeFileSync(`${dataDir}/cluster.json`, '{"format":1,"members":1,"hasRun":true}\n');
     expect(recordedNodes(dataDir)).toBeUndefined();
     recordRun(dataDir, 2);
@@ -132,7 +132,7 @@ describe("claimDataDir()", () => {
     expect(() => recordedNodes(dataDir)).toThrow("is not a valid cluster record of this version");
   });
 
-  it("refuses a folder with other things in it", async () => {
+  it("rejects a folder with unrelated files", async () => {
     mkdirSync(`${dataDir}/photos`);
     await expect(claimDataDir(options(3))).rejects.toThrow(
       "it contains photos but no Sagong cluster",
@@ -146,7 +146,7 @@ describe("claimDataDir()", () => {
     );
   });
 
-  it("says that a folder cannot be made where the file system does not make any", async () => {
+  it("reports a file system on which the folder cannot be created", async () => {
     await expect(claimDataDir({ ...options(3), dataDir: "/proc/sagong/x" })).rejects.toThrow(
       /^Cannot create data directory \/proc\/sagong\/x: ENOENT.*choose another with --data-dir$/,
     );

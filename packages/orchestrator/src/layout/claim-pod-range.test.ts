@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { claimPodRange, rangeOf } from "./claim-pod-range.js";
 
-it("rangeOf() has one range for each port, all below the clusters with ports of their own", () => {
+it("rangeOf() gives each port a unique range, below the ranges of fixed-port clusters", () => {
   const ports = Array.from({ length: 32_256 }, (_, i) => 33_280 + i);
   const ranges = ports.map(rangeOf);
   expect(new Set(ranges).size).toBe(ranges.length);
@@ -12,7 +12,7 @@ it("rangeOf() has one range for each port, all below the clusters with ports of 
   ]);
 });
 
-it("claimPodRange() never gives a range that somebody has", async () => {
+it("claimPodRange() never returns a range that is in use", async () => {
   const claims = await Promise.all(Array.from({ length: 100 }, () => claimPodRange()));
   expect(new Set(claims.map(({ cidr }) => cidr)).size).toBe(100);
   await Promise.all(claims.map((claim) => claim.release()));

@@ -36,7 +36,7 @@ describe("lockDataDir()", () => {
     lockDataDir(dataDir)();
   });
 
-  it("refuses a copy of a running cluster's folder, which does not belong to its process", async () => {
+  it("rejects a copy of a running cluster's folder, which that process does not own", async () => {
     const release = lockDataDir(dataDir);
     const copy = `${dataDir}-copy`;
     await cp(dataDir, copy, { recursive: true });
@@ -54,7 +54,7 @@ describe("lockDataDir()", () => {
     }
   });
 
-  it("says where the other one is leaving", () => {
+  it("reports that the lock's holder is stopping", () => {
     const release = lockDataDir(dataDir);
     expect(leavingProcess(dataDir)).toBeUndefined();
     expect(isInUse(dataDir)).toBe(true);
@@ -68,7 +68,7 @@ describe("lockDataDir()", () => {
 });
 
 describe("clusterProcess()", () => {
-  it("tells whether the cluster is starting, ready or stopping", () => {
+  it("reports whether the cluster is starting, ready or stopping", () => {
     expect(clusterProcess(dataDir)).toBeUndefined();
     expect(clusterProcess(`${dataDir}/none/deeper`)).toBeUndefined();
     const release = lockDataDir(dataDir);
@@ -84,7 +84,7 @@ describe("clusterProcess()", () => {
 });
 
 describe("noteStop()", () => {
-  it("leaves a folder alone that this process does not hold", () => {
+  it("does not change a folder that this process has not locked", () => {
     noteStop(dataDir);
     expect(readdirSync(dataDir)).toEqual([]);
   });
@@ -99,7 +99,7 @@ describe("othersLeft()", () => {
     }
   };
 
-  it("waits until the process that leaves has left", async () => {
+  it("waits until a stopping process has exited", async () => {
     const clock = new VirtualClock();
     const release = lockDataDir(dataDir);
     noteStop(dataDir);
@@ -112,7 +112,7 @@ describe("othersLeft()", () => {
     await free;
   });
 
-  it("gives up in the end, and does not wait for one that stays", async () => {
+  it("times out, and does not wait for a process that is not stopping", async () => {
     const clock = new VirtualClock();
     const release = lockDataDir(dataDir);
     await othersLeft(dataDir, { clock, signal });

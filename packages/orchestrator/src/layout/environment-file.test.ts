@@ -43,7 +43,7 @@ describe("writeEnvironmentFile()", () => {
 });
 
 describe("readEnvironmentFile()", () => {
-  it("says undefined where no cluster ever started", () => {
+  it("returns undefined if no cluster was ever started", () => {
     expect(readEnvironmentFile(`${folder}/none`)).toBeUndefined();
   });
 });

@@ -14,7 +14,7 @@ const options = {
 };
 
 describe("clusterLayout()", () => {
-  it("gives the documented default ports", () => {
+  it("uses the documented default ports", () => {
     const layout = clusterLayout(options);
     expect(layout.members.map(({ clientUrl }) => clientUrl)).toEqual([
       "http://127.0.0.1:2379",
@@ -28,13 +28,13 @@ describe("clusterLayout()", () => {
     expect(layout.kubeconfig).toBe("/d/kubeconfig");
   });
 
-  it("hands the transport to the members and the API server", () => {
+  it("passes the transport to the members and the API server", () => {
     const parts = partsOf(clusterLayout({ ...options, transport: "grpc-js" }));
     const told = parts.filter(({ args }) => args.includes("--experimental-transport=grpc-js"));
     expect(told.map(({ name }) => name)).toEqual(["store-1", "store-2", "store-3", "apiserver"]);
   });
 
-  it("runs components that may restart together in one process, and several nodes alone", () => {
+  it("groups components into shared processes, and separates multiple nodes", () => {
     const names = (nodes: number, isAlone?: (name: string) => boolean) =>
       processesOf(clusterLayout({ ...options, members: 1, nodes }), isAlone).map((part) =>
         [part, ...(part.beside ?? [])].map(({ name }) => name).join("+"),
@@ -52,7 +52,7 @@ describe("clusterLayout()", () => {
     expect(new Set(plain.map(({ port }) => port)).size).toBe(plain.length);
   });
 
-  it("gives services a range of the cluster's own, and leaves an older folder its range", () => {
+  it("gives each cluster its own service IP range, and keeps an older folder's range", () => {
     const network = hostNetwork(7);
     const layout = clusterLayout({ ...options, portOffset: 7, network });
     expect(layout.nodes[0]?.podCidr).toBe("127.71.0.0/16");
@@ -66,7 +66,7 @@ describe("clusterLayout()", () => {
     expect(partsOf(layout).some(({ args }) => args.includes(flag))).toBe(true);
   });
 
-  it("gives clusters whose offsets differ by thousands nothing in common", () => {
+  it("shares no port or range between offsets that differ by thousands", () => {
     const taken = new Set<string>();
     for (let portOffset = 0; portOffset <= 50_000; portOffset += 1_000) {
       const network = hostNetwork(portOffset);
@@ -80,7 +80,7 @@ describe("clusterLayout()", () => {
     }
   });
 
-  it("leaves a folder of an earlier release the ports that its kubeconfig names", () => {
+  it("keeps the ports in the kubeconfig of a folder from an earlier release", () => {
     const { isSpread: _isSpread, ...network } = hostNetwork(7_000);
     const [older, made] = [network, hostNetwork(7_000)].map(
       (one) => clusterLayout({ ...options, portOffset: 7_000, network: one }).apiUrl,
@@ -88,7 +88,7 @@ describe("clusterLayout()", () => {
     expect([older, made]).toEqual(["https://127.0.0.1:13443", "https://127.0.0.1:13442"]);
   });
 
-  it("gives clusters beside each other pod addresses of their own, all within 127/8", () => {
+  it("gives concurrent clusters separate pod ranges, all within 127/8", () => {
     const cidrs = (portOffset: number): string[] =>
       clusterLayout({ ...options, nodes: 100, portOffset }).nodes.map(
         ({ podCidr = "" }) => podCidr,

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { unroutedRanges } from "./machine-address.js";
 
 describe.skipIf(!canMakeNetworks())("unroutedRanges()", () => {
-  it("gives those to which a machine knows no way, of each address family", async () => {
+  it("returns the ranges to which the machine has no route, for each IP family", async () => {
     const ranges = ["10.96.0.0/16", "fd00:96::/112", "fd00:198::/112"];
     const network = await NetworkNamespace.open();
     const unrouted = (): readonly string[] => unroutedRanges(ranges, network.entrance);

@@ -6,14 +6,14 @@ const reserved = (...ips: readonly string[]): readonly string[] =>
   ips.map((ip) => `/registry/ranges/serviceips/${ip}`);
 
 describe("networkOfStore()", () => {
-  it("returns the ranges in which a cluster's services have their addresses", () => {
+  it("returns a cluster's service IP ranges", () => {
     expect(networkOfStore(reserved("127.102.128.10", "127.102.128.1", "127.102.7.1"))).toEqual(
       hostNetwork(38),
     );
     expect(networkOfStore(reserved("10.96.0.1", "10.96.31.7"))).toEqual(podNetwork(0));
   });
 
-  it("knows the networks of version 0.1.0, whose API server is at a loopback address", () => {
+  it("recognizes version 0.1.0, whose API server has a loopback address", () => {
     const older = (port: number) => [
       `/registry/masterleases/${port}/127.0.0.1`,
       ...reserved("10.96.0.1"),

@@ -6,10 +6,10 @@ const asked = (first: string, rights: string) =>
 
 it.each([
   ["an ordinary user", "1024\n", "0000000000000000", true],
-  ["a user where the ports are open", "80\n", "0000000000000000", false],
-  ["a program with the right to them", "1024\n", "0000000000000400", false],
+  ["a user who may bind low ports", "80\n", "0000000000000000", false],
+  ["a program with the capability to bind them", "1024\n", "0000000000000400", false],
   ["root", "1024\n", "000001ffffffffff", false],
-  ["another system", "", "", false],
+  ["another operating system", "", "", false],
 ])("privilegedPortCommand() of %s", (_, first, rights, isNeeded) => {
   const command = "sysctl -w net.ipv4.ip_unprivileged_port_start=80";
   expect(asked(first, rights)).toBe(isNeeded ? command : undefined);

@@ -23,7 +23,7 @@ it("removeDataDir() deletes a cluster's folder, but not while the cluster runs",
   expect(existsSync(dataDir)).toBe(false);
 });
 
-it("removeDataDir() leaves folders alone that are no cluster on one machine", async () => {
+it("removeDataDir() keeps folders that do not hold a single-machine cluster", async () => {
   mkdirSync(dataDir);
   writeFileSync(`${dataDir}/photo.jpg`, "");
   expect(() => removeDataDir(dataDir)).toThrow(
@@ -52,7 +52,7 @@ function make(...paths: readonly string[]): void {
 
 const OF_CLUSTER = ["env", "kubeconfig", "pki/ca.key", "store-1/a", "node-1/a", "log/a"];
 
-it("removeDataDir() keeps the user's files, and a new cluster can begin beside them", async () => {
+it("removeDataDir() keeps the user's files, and a new cluster can start beside them", async () => {
   (await claimDataDir({ dataDir, members: 1 }))();
   claimDevFolder(dataDir, "volumes");
   const users = [".gitignore", "app.yaml", "dev", "lock.json", "node", "snapshot.db"];
@@ -73,7 +73,7 @@ it("removeDataDir() deletes the unmarked folders that earlier versions made", as
   expect(existsSync(dataDir)).toBe(false);
 });
 
-it("removeOwnFiles() keeps what a node's folder had before it joined", () => {
+it("removeOwnFiles() keeps files that were in a node's folder before it joined", () => {
   make("images/holiday.jpg", "package.json");
   keepPresentFiles(dataDir);
   make("membership.json", "kubeconfig", "runtime/a", "volumes/pvc-1/a", "notes.txt");

@@ -11,7 +11,7 @@ const node = (status: "True" | "Unknown"): Node => ({
   status: { conditions: [{ type: "Ready", status }] },
 });
 
-it("drainNode() deletes the pods of a machine that is found to be gone while it drains", async () => {
+it("drainNode() deletes the pods of a machine that disappears during the drain", async () => {
   const clock = new VirtualClock();
   const cluster = await openMemoryCluster({ clock });
   const { client } = cluster;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { majorityText } from "./majority-watch.js";
 
-it("majorityText() names the missing machines and the way to continue without them", () => {
+it("majorityText() names the missing machines, and says how to continue without them", () => {
   const members = ["a", "b", "c"].map((name, i) => ({
     name,
     peerUrls: [`https://10.0.0.${i + 1}:2380`],

@@ -44,7 +44,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     expect(await argsWith()).toEqual([]);
   });
 
-  it("changes the address only on request, and tells the store until that has accepted it", async () => {
+  it("changes the address only on request, and announces it until the store accepts it", async () => {
     await layoutWith({});
     const machine = recordedMachine(dataDir);
     if (!machine) throw new Error("the machine is recorded");
@@ -62,7 +62,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     }
   });
 
-  it("leads other machines to the load balancer, whose name stays in the certificate", async () => {
+  it("points other machines to the load balancer, whose name stays in the certificate", async () => {
     expect(joinServerOf(await layoutWith({}))).toBe(`https://${address}:6443`);
     const layout = await layoutWith({ controlPlaneEndpoint: "[fd00::9]:443" });
     expect(joinServerOf(layout)).toBe("https://[fd00::9]:443");

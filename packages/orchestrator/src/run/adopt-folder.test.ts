@@ -81,7 +81,7 @@ it("a copied folder gets volumes of its own", async () => {
   expect(existsSync(join(from, "node-1/volumes/pvc-1/file"))).toBe(true);
 });
 
-it("a copy without the files of volumes begins with empty ones, and names their claims", async () => {
+it("a copy without volume files starts with empty volumes, and lists their claims", async () => {
   mkdirSync(to);
   expect(await moveVolumes(client, { from, to })).toEqual(["shop/orders"]);
   expect(existsSync(join(to, "node-1/volumes/pvc-1"))).toBe(true);
@@ -97,7 +97,7 @@ it("volumes in other folders, and on other machines, keep their paths", async ()
   expect(await volumePath()).toBe(elsewhere);
 });
 
-it("a copy whose volumes cannot be read is refused, because it would change the original's files", async () => {
+it("a copy with unreadable volumes is rejected, to protect the original's files", async () => {
   await cp(from, to, { recursive: true });
   await client.put({
     key: encodeUtf8(`/registry${KEY}`),
@@ -110,7 +110,7 @@ it("a copy whose volumes cannot be read is refused, because it would change the 
   expect(await moveVolumes(client, { from, to })).toEqual([]);
 });
 
-it("a folder is where it was, also by another path", () => {
+it("a folder that is reached through a symlink does not count as moved", () => {
   symlinkSync(from, to);
   expect([formerFolder(from), formerFolder(to), formerFolder(dir)]).toEqual([
     undefined,

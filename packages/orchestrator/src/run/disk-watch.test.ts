@@ -48,7 +48,7 @@ async function look(): Promise<void> {
 }
 
 describe("DiskWatch", () => {
-  it("says once that the disk is nearly full, with what happens next, and once that there is room", async () => {
+  it("reports once that the disk is nearly full, and once that it has recovered", async () => {
     state = { freeBytes: 12 * MEBIBYTE, hasSpaceAlarm: true };
     await look();
     await look();
@@ -67,7 +67,7 @@ describe("DiskWatch", () => {
     expect(watch.obstacle("store-1")).toBeUndefined();
   });
 
-  it("tells the quota from the disk", async () => {
+  it("distinguishes an exceeded quota from a full disk", async () => {
     state.hasSpaceAlarm = true;
     await look();
     expect(said).toEqual([
@@ -79,7 +79,7 @@ describe("DiskWatch", () => {
     expect(said.slice(1)).toEqual(["The store is below its limits again: it accepts writes."]);
   });
 
-  it("ends the cluster where its folder was removed", async () => {
+  it("stops the cluster if its folder was removed", async () => {
     rmSync(dataDir, { recursive: true });
     clock.advance(2_000);
     await expect(watch.lost).rejects.toThrow(`stopped because the data in ${dataDir} was deleted`);
@@ -89,7 +89,7 @@ describe("DiskWatch", () => {
     expect(watch.obstacle("store-1")).toBe(`the data in ${dataDir} was removed`);
   });
 
-  it("says what to do about a member whose folder was removed, and leaves the others alone", async () => {
+  it("suggests a fix for a member whose folder was removed, and keeps the others running", async () => {
     rmSync(join(dataDir, "store-2"), { recursive: true });
     await look();
     expect(watch.obstacle("store-1")).toBeUndefined();

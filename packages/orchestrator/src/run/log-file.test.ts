@@ -15,7 +15,7 @@ describe("LogFile", () => {
 
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("appends to what is there", async () => {
+  it("appends to an existing file", async () => {
     for (const text of ["one\n", "two\n"]) {
       const log = new LogFile(`${folder}/a.log`, reporter);
       log.write(text);
@@ -24,7 +24,7 @@ describe("LogFile", () => {
     expect(readFileSync(`${folder}/a.log`, "utf8")).toBe("one\ntwo\n");
   });
 
-  it("keeps one former file when it grows beyond its limit", async () => {
+  it("keeps one rotated file when it exceeds its size limit", async () => {
     const log = new LogFile(`${folder}/a.log`, reporter);
     const megabyte = Buffer.alloc(1024 * 1024, "x");
     for (let i = 0; i < 34; i++) log.write(megabyte);
@@ -33,7 +33,7 @@ describe("LogFile", () => {
     expect(statSync(`${folder}/a.log`).size).toBe(megabyte.length);
   });
 
-  it("says once that it cannot be written, and does not fail its writer", async () => {
+  it("reports a write error once, and does not fail its writer", async () => {
     const log = new LogFile(`${folder}/missing/a.log`, reporter);
     log.write("one");
     await vi.waitFor(() => expect(said).toHaveLength(1));
@@ -43,7 +43,7 @@ describe("LogFile", () => {
     expect(said).toHaveLength(1);
   });
 
-  it("goes on when it can be written again", async () => {
+  it("resumes when it is writable again", async () => {
     const log = new LogFile(`${folder}/late/a.log`, reporter);
     log.write("lost");
     mkdirSync(`${folder}/late`);
@@ -53,7 +53,7 @@ describe("LogFile", () => {
     expect(said).toHaveLength(1);
   });
 
-  it.runIf(process.platform === "linux")("says once that there is no room", async () => {
+  it.runIf(process.platform === "linux")("reports a full disk once", async () => {
     const log = new LogFile("/dev/full", reporter);
     for (let i = 0; i < 3; i++) {
       log.write("line");

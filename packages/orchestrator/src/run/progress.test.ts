@@ -13,7 +13,7 @@ async function saidBy(signal: AbortSignal): Promise<string> {
   return said;
 }
 
-it("a step that Ctrl-C ends is stopped, any other has failed", async () => {
+it("a step that Ctrl-C interrupts is shown as stopped, any other as failed", async () => {
   expect(await saidBy(new AbortController().signal)).toBe("Store … failed\n");
   expect(await saidBy(AbortSignal.abort())).toBe("Store … stopped\n");
 });

@@ -24,7 +24,7 @@ class Holder {
   }
 }
 
-it("renewClusterCertificates() has a cluster in one process go on for years without a start", async () => {
+it("renewClusterCertificates() keeps an in-process cluster valid for years", async () => {
   const clock = new VirtualClock();
   const layout = clusterLayout({
     dataDir,

@@ -21,7 +21,7 @@ function setup() {
 }
 
 describe("RestartBackoff", () => {
-  it("says once what goes on in the same way, and starts the part every 10 s", () => {
+  it("reports a repeating failure once, and restarts the component every 10 s", () => {
     const { clock, said, state, restarts } = setup();
     for (let i = 0; i < 10; i++) {
       restarts.ended("a ended", `\n  2026-01-01T00:00:0${i}.000Z no room`);
@@ -33,7 +33,7 @@ describe("RestartBackoff", () => {
     expect(said).toHaveLength(12);
   });
 
-  it("says each end of a part that had run well", () => {
+  it("reports each exit of a component that had been healthy", () => {
     const { clock, said, restarts } = setup();
     for (let i = 0; i < 2; i++) {
       clock.advance(60_000);
@@ -42,7 +42,7 @@ describe("RestartBackoff", () => {
     expect(said.filter((text) => text.includes("SIGKILL"))).toHaveLength(2);
   });
 
-  it("waits while a start makes no sense, says why once, and starts when it does", () => {
+  it("waits while an obstacle prevents the restart, and reports it once", () => {
     const { clock, said, state, restarts } = setup();
     state.obstacle = "the disk is full";
     restarts.ended("a ended");

@@ -48,7 +48,7 @@ describe("RestartingStore", () => {
     channel = kept.memoryChannel();
   });
 
-  it("refuses calls with the reason while its member is down, and serves them when it is back", async () => {
+  it("rejects calls with the reason while its member is down, and serves them again later", async () => {
     expect(await ask()).toBe(1n);
     fail(new Error("the disk is full"));
     await expect(ask()).rejects.toThrow("store-1 stopped because the disk is full");
@@ -63,7 +63,7 @@ describe("RestartingStore", () => {
     expect(closed).toBe(2);
   });
 
-  it("tries again, later each time, where the member refuses to start", async () => {
+  it("retries with backoff if the member fails to start", async () => {
     refusal = new Error("still full");
     fail(new Error("the disk is full"));
     clock.advance(500);

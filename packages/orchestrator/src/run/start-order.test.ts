@@ -14,13 +14,13 @@ function namesByStep(conditions: StartConditions): Readonly<Record<string, reado
 }
 
 describe("startOrder()", () => {
-  it("starts all processes together when each has a processor", () => {
+  it("starts all processes together when each has a CPU", () => {
     expect(namesByStep({ processors: 4, hasRun: false })).toEqual({
       begin: ["apiserver", "controller-manager", "dns", "node-1"],
     });
   });
 
-  it("starts first what the others wait for when processors are few", () => {
+  it("starts dependencies first when there are few CPUs", () => {
     expect(namesByStep({ processors: -1, hasRun: false })).toEqual({
       begin: ["apiserver"],
       "store-answers": ["node-1"],

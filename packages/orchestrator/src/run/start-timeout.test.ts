@@ -18,7 +18,7 @@ function setup(cores: number) {
 }
 
 describe("startTimeout()", () => {
-  it("ends after a minute on a machine that has nothing to do", () => {
+  it("expires after a minute on an idle machine", () => {
     const { limit, pass } = setup(0.1);
     pass(59);
     expect(limit.hasPassed()).toBe(false);
@@ -27,7 +27,7 @@ describe("startTimeout()", () => {
     expect(limit.signal.aborted).toBe(true);
   });
 
-  it("goes on while the machine works, and ends a minute after that", () => {
+  it("is extended while the machine is busy, and expires a minute after that", () => {
     const { limit, machine, pass } = setup(1);
     pass(300);
     machine.cores = 0;
@@ -37,7 +37,7 @@ describe("startTimeout()", () => {
     expect(limit.hasPassed()).toBe(true);
   });
 
-  it("ends after ten minutes on a machine that is always busy", () => {
+  it("expires after ten minutes on a machine that is always busy", () => {
     const { limit, pass } = setup(8);
     pass(599);
     expect(limit.hasPassed()).toBe(false);

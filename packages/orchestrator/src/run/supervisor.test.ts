@@ -59,14 +59,14 @@ describe("Supervisor", () => {
     }
   }
 
-  it("start() runs the part and writes down what it says", async () => {
+  it("start() runs the component, and logs its output", async () => {
     start("a");
     await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
     await supervisor.stop([["a"]]);
     expect(readFileSync(`${folder}/log/a.log`, "utf8")).toBe("I am a\n");
   });
 
-  it("runs a part with Node's flags that it asks for", async () => {
+  it("runs a component with the Node.js flags that it requests", async () => {
     const [name, flag] = ["flagged", "--max-semi-space-size=64"];
     supervisor.start({ name, args: [name], nodeFlags: [flag], logFile: `${folder}/log/a.log` });
     await vi.waitFor(() => expect(supervisor.lastWords(name)).toBe(`I am ${name}\n${flag}\n`));
@@ -86,7 +86,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["allocating"]]);
   });
 
-  it("runs components beside another in its process, with a log for each", async () => {
+  it("runs several components in one process, with a log for each", async () => {
     supervisor.start({ ...part("both"), beside: [part("second"), part("third")] });
     await vi.waitFor(() => expect(supervisor.lastWords("both")).toContain("3: second + third"));
     const pids = supervisor.pids();
@@ -99,7 +99,7 @@ describe("Supervisor", () => {
     expect(logs).toEqual(["I am both\n", "3: second + third\n", "4: second + third\n"]);
   });
 
-  it("runs components apart if the program does not know shared processes", async () => {
+  it("runs components separately if the program does not support shared processes", async () => {
     supervisor.start({ ...part("older"), beside: [part("second")] });
     await vi.waitFor(() => expect(supervisor.lastWords("second")).toBe("I am second\n"));
     await vi.waitFor(() => expect(supervisor.lastWords("older")).toBe("I am older\n"));
@@ -114,7 +114,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["dies"]]);
   });
 
-  it("runs a part behind the words that it needs before its command", async () => {
+  it("runs a component with its command prefix", async () => {
     const program = [process.execPath, "-e", PROGRAM] as const;
     const entrance = (part: string): readonly string[] => ["env", `NODE_OPTIONS=--title=${part}`];
     supervisor = new Supervisor({ clock, program, entrance, report: () => {} });
@@ -123,7 +123,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["titled"]]);
   });
 
-  it("asks for the arguments of a part at each start", async () => {
+  it("reads a component's arguments again at each start", async () => {
     const program = [process.execPath, "-e", PROGRAM] as const;
     let name = "old";
     supervisor = new Supervisor({ clock, program, argsOf: () => [name], report: () => {} });
@@ -135,7 +135,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["a"]]);
   });
 
-  it("reports a part that dies with its last words, and starts it again, each time slower", async () => {
+  it("reports a crashed component with its last log lines, and restarts it with backoff", async () => {
     start("dies");
     for (const delayMs of [500, 1000, 2000]) {
       reports.length = 0;
@@ -151,7 +151,7 @@ describe("Supervisor", () => {
     await supervisor.stop([["dies"]]);
   });
 
-  it("restart() starts a part after what happens meanwhile, even if that fails", async () => {
+  it("restart() starts a component again after its callback, even if that fails", async () => {
     start("a");
     await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;
@@ -165,7 +165,7 @@ describe("Supervisor", () => {
     expect(reports).toEqual([]);
   });
 
-  it("starts a part that was killed as another process", async () => {
+  it("restarts a killed component as a new process", async () => {
     start("a");
     await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;
@@ -179,7 +179,7 @@ describe("Supervisor", () => {
     expect(isAlive(second)).toBe(false);
   });
 
-  it("stop() ends one group after the other", async () => {
+  it("stop() stops the groups in order", async () => {
     start("first");
     start("second");
     await vi.waitFor(() => expect(supervisor.lastWords("second")).toBe("I am second\n"));
@@ -189,7 +189,7 @@ describe("Supervisor", () => {
     expect(reports).toEqual([]);
   });
 
-  it("stop() kills a part that does not stop in 15 s", async () => {
+  it("stop() kills a component that does not stop within 15 s", async () => {
     start("stubborn");
     await vi.waitFor(() => expect(supervisor.lastWords("stubborn")).toBe("I am stubborn\n"));
     const stopped = supervisor.stop([["stubborn"]]);

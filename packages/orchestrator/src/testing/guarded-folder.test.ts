@@ -33,7 +33,7 @@ async function startPod(folder: string): Promise<number[]> {
 }
 
 describe("openGuardedFolder()", () => {
-  it("remove() ends the processes whose roots are in the folder, and no others", async () => {
+  it("remove() kills only the processes whose roots are in the folder", async () => {
     const [one, other] = [
       await openGuardedFolder(process.env),
       await openGuardedFolder(process.env),
@@ -49,7 +49,7 @@ describe("openGuardedFolder()", () => {
     await vi.waitFor(() => expect(others.filter(isAlive)).toEqual([]));
   });
 
-  it("remove() leaves alone what is mounted in the folder", async ({ skip }) => {
+  it("remove() keeps data that is mounted in the folder", async ({ skip }) => {
     const others = mkdtempSync(join(tmpdir(), "sagong-others-"));
     onTestFinished(() => rmSync(others, { recursive: true }));
     writeFileSync(join(others, "file"), "precious");
@@ -62,7 +62,7 @@ describe("openGuardedFolder()", () => {
     expect([existsSync(folder.path), existsSync(join(others, "file"))]).toEqual([false, true]);
   });
 
-  it("leaves nothing where its process is killed", async () => {
+  it("leaves nothing behind if its process is killed", async () => {
     const module = fileURLToPath(new URL("../../dist/testing/guarded-folder.js", import.meta.url));
     const script = `
       import { openGuardedFolder } from ${JSON.stringify(module)};

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { parentLookup, ParentWatch } from "./parent-watch.js";
 
-it("ParentWatch tells once that the parent is gone, and nothing when it is closed", () => {
+it("ParentWatch reports once that the parent is gone, and nothing after it is closed", () => {
   const clock = new VirtualClock();
   let isThere = true;
   let told = 0;

@@ -20,7 +20,7 @@ function remind(): {
   return { clock, output, said, reminder };
 }
 
-it("StopReminder speaks once when no more tests finish", () => {
+it("StopReminder prints one reminder when no more tests finish", () => {
   const { clock, output, said } = remind();
   for (let finished = 0; finished < 5; finished++) {
     clock.advance(9_000);
@@ -31,7 +31,7 @@ it("StopReminder speaks once when no more tests finish", () => {
   expect(said).toEqual([expect.stringContaining("what startCluster() returned still runs")]);
 });
 
-it("StopReminder says nothing after stop()", () => {
+it("StopReminder prints nothing after stop()", () => {
   const { clock, said, reminder } = remind();
   reminder.close();
   clock.advance(60_000);

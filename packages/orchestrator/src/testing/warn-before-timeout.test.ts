@@ -23,7 +23,7 @@ function setUp(spentMs: number) {
   };
 }
 
-it("warnBeforeTimeout() says what is missing before a test that started its cluster is ended", async () => {
+it("warnBeforeTimeout() warns before a test that started its cluster times out", async () => {
   const { clock, said, telling } = setUp(2_500);
   let finish = (_: string): void => {};
   const done = warnBeforeTimeout(new Promise<string>((resolve) => (finish = resolve)), telling);
@@ -35,14 +35,14 @@ it("warnBeforeTimeout() says what is missing before a test that started its clus
   expect(await done).toBe("ready");
 });
 
-it("warnBeforeTimeout() says what is missing though a later test has spent 2 s before it waits", async () => {
+it("warnBeforeTimeout() warns in time even if a later test has already used 2 s", async () => {
   const { clock, said, telling } = setUp(60_000);
   void warnBeforeTimeout(new Promise(() => {}), telling);
   clock.advance(3_300 - 2_000 + 100);
   await vi.waitFor(() => expect(said).toEqual(["Still waiting: pod/a is not ready"]));
 });
 
-it("warnBeforeTimeout() says nothing of what is done, and of what has much more time", async () => {
+it("warnBeforeTimeout() does not warn about finished waits or much longer timeouts", async () => {
   const early = setUp(1_500);
   await expect(
     warnBeforeTimeout(Promise.reject(new Error("refused")), early.telling),

@@ -39,7 +39,7 @@ describe("StoreClient.as()", () => {
     ]);
   });
 
-  it("json() says what is no JSON", async () => {
+  it("json() reports invalid JSON", async () => {
     await store.put("text", "{");
     const users = store.as(json<User>());
     await expect(users.get("text")).rejects.toThrow("Cannot read a value as JSON");
@@ -48,7 +48,7 @@ describe("StoreClient.as()", () => {
     );
   });
 
-  it("bytes gives what is stored", async () => {
+  it("bytes returns the stored bytes", async () => {
     await store.as(bytes).put("b", Uint8Array.of(0, 255));
     expect([...((await store.as(bytes).get("b")) ?? [])]).toEqual([0, 255]);
   });

@@ -16,7 +16,7 @@ const waiting = (name: string, count: number): Promise<void> =>
   vi.waitFor(async () => expect(await store.count({ prefix: `${name}/` })).toBe(count));
 
 describe("lock()", () => {
-  it("is held by one after the other, with rising revisions", async () => {
+  it("is held by one client at a time, with increasing revisions", async () => {
     const first = await store.lock("report");
     expect(await store.tryLock("report")).toBeUndefined();
     const next = store.lock("report");
@@ -27,7 +27,7 @@ describe("lock()", () => {
     expect([first.lost.aborted, second.lost.aborted]).toEqual([true, false]);
   });
 
-  it("fences writes of who has lost it", async () => {
+  it("fences the writes of a client that has lost the lock", async () => {
     const lock = await store.lock("report");
     const write = () => store.txn({ if: [lock.isHeld], do: [{ put: "result", value: "1" }] });
     expect((await write()).succeeded).toBe(true);
@@ -36,7 +36,7 @@ describe("lock()", () => {
     await lock.unlock();
   });
 
-  it("ends waiting by the signal, and leaves the queue", async () => {
+  it("stops waiting when its signal is aborted, and leaves the queue", async () => {
     await using _held = await store.lock("report");
     const patience = new AbortController();
     const next = store.lock("report", { signal: patience.signal });
@@ -46,14 +46,14 @@ describe("lock()", () => {
     await waiting("report", 1);
   });
 
-  it("leaves a lease of one's own alone", async () => {
+  it("does not revoke a lease that the caller provided", async () => {
     await using lease = await store.lease(60);
     const lock = await store.lock("report", { lease });
     await lock.unlock();
     expect([await store.count({ prefix: "report/" }), lease.ended.aborted]).toEqual([0, false]);
   });
 
-  it("says that it is lost with its lease", async () => {
+  it("reports that it is lost when its lease ends", async () => {
     const lease = await store.lease(60);
     const lock = await store.lock("report", { lease });
     await lease.revoke();
@@ -63,7 +63,7 @@ describe("lock()", () => {
 });
 
 describe("election()", () => {
-  it("has one leader after the other, whom everybody may observe", async () => {
+  it("elects one leader at a time, which all clients can observe", async () => {
     const election = store.election("boss");
     expect(await election.leader()).toBeUndefined();
     const seen: string[] = [];
@@ -89,7 +89,7 @@ describe("election()", () => {
     await grace.resign();
   });
 
-  it("tells the value with which a lease campaigns again", async () => {
+  it("updates the leader's value when the same lease campaigns again", async () => {
     await using lease = await store.lease(60);
     const election = store.election("boss");
     await election.campaign("one", { lease });

@@ -15,7 +15,7 @@ beforeEach(async () => {
 });
 
 describe("StoreClient", () => {
-  it("scan() brings a range page by page, as it was when it began", async () => {
+  it("scan() returns a range in pages, at the revision of its first page", async () => {
     const keys: string[] = [];
     for await (const { key: name } of store.scan({ prefix: "b/" }, { pageSize: 1 })) {
       if (keys.length === 0) {
@@ -27,12 +27,12 @@ describe("StoreClient", () => {
     expect(keys).toEqual(["b/1", "b/2", "b/3"]);
   });
 
-  it("scan() refuses pages without entries", async () => {
+  it("scan() rejects a page size of zero", async () => {
     const page = store.scan("a", { pageSize: 0 })[Symbol.asyncIterator]().next();
     await expect(page).rejects.toThrow("pageSize is 0, expected 1 or more");
   });
 
-  it("keys() and count() leave the values where they are", async () => {
+  it("keys() and count() do not fetch values", async () => {
     expect(await store.keys({ prefix: "b/" })).toEqual(["b/1", "b/2", "b/3"]);
     expect(await store.count({ prefix: "" })).toBe(5);
   });
@@ -44,7 +44,7 @@ describe("StoreClient", () => {
     expect(await store.keys({ prefix: "b/" }, { descending: true })).toEqual(["b/3", "b/2", "b/1"]);
   });
 
-  it("watch() with onLost goes on behind a compaction, and says what is lost", async () => {
+  it("watch() with onLost continues after a compaction, and reports the gap", async () => {
     const first = await store.put("k", "1");
     await store.put("k", "2");
     const last = await store.put("k", "3");
@@ -58,7 +58,7 @@ describe("StoreClient", () => {
     expect(lost).toEqual([{ from: first + 1, to: last }]);
   });
 
-  it("key() says conditions as sentences", async () => {
+  it("key() builds transaction conditions", async () => {
     const entry = await store.entry("a");
     const holds = async (condition: ReturnType<ReturnType<typeof key>["exists"]>) =>
       (await store.txn({ if: [condition] })).succeeded;
@@ -77,7 +77,7 @@ describe("StoreClient", () => {
 });
 
 describe("StoreClient.namespace()", () => {
-  it("hides its prefix everywhere, and what is outside of it", async () => {
+  it("strips its prefix everywhere, and hides keys outside it", async () => {
     const inside = store.namespace("b/");
     expect(await inside.keys({ prefix: "" })).toEqual(["1", "2", "3"]);
     expect(await inside.keys({ from: "2", to: "\0" })).toEqual(["2", "3"]);
@@ -99,7 +99,7 @@ describe("StoreClient.namespace()", () => {
     expect(await store.keys({ prefix: "" })).toEqual(["a", "c"]);
   });
 
-  it("has its own locks, and its close() leaves the connection alone", async () => {
+  it("has its own locks, and its close() keeps the connection open", async () => {
     const [one, two] = [store.namespace("one/"), store.namespace("two/").namespace("deep/")];
     const locks = await Promise.all([one.tryLock("l"), two.tryLock("l")]);
     expect(locks.map((lock) => lock !== undefined)).toEqual([true, true]);

@@ -32,14 +32,14 @@ async function disturbed(isolation: Isolation, written: string): Promise<[number
 }
 
 describe("transact()", () => {
-  it("loses no increment of many at once", async () => {
+  it("loses none of many concurrent increments", async () => {
     const increment = () =>
       store.transact(async (tx) => tx.put("n", String(Number((await tx.get("n")) ?? 0) + 1)));
     await Promise.all(Array.from({ length: 10 }, increment));
     expect(await store.get("n")).toBe("10");
   });
 
-  it("sees its own writes, and gives what its code returns", async () => {
+  it("sees its own writes, and returns the callback's result", async () => {
     const result = await store.transact(async (tx) => {
       tx.put("a", "mine");
       tx.delete("b");
@@ -49,24 +49,24 @@ describe("transact()", () => {
     expect(await store.keys({ prefix: "" })).toEqual(["a"]);
   });
 
-  it("reads of one moment where it is serializable, and runs again where that has passed", async () => {
+  it("serializable: reads at one revision, and retries if a read key has changed", async () => {
     expect(await disturbed("serializable", "a")).toEqual([2, "21"]);
     expect(await disturbed("serializable-snapshot", "b")).toEqual([2, "22"]);
   });
 
-  it("keeps what others wrote to keys that it only writes, as a snapshot", async () => {
+  it("serializable-snapshot: also retries if a key that it only writes has changed", async () => {
     expect((await disturbed("serializable-snapshot", "c"))[0]).toBe(2);
     expect((await disturbed("serializable", "c"))[0]).toBe(1);
   });
 
-  it("takes others' writes as its isolation says", async () => {
+  it("sees concurrent writes according to its isolation level", async () => {
     expect(await disturbed("repeatable-reads", "b")).toEqual([1, "12"]);
     expect(await disturbed("repeatable-reads", "a")).toEqual([2, "22"]);
     await store.put("a", "1");
     expect(await disturbed("read-committed", "a")).toEqual([1, "12"]);
   });
 
-  it("gives up where others are always quicker", async () => {
+  it("gives up after repeated conflicts", async () => {
     const lost = store.transact(
       async (tx) => {
         await tx.get("a");
@@ -79,7 +79,7 @@ describe("transact()", () => {
     expect(await store.get("a")).toBe("theirs");
   });
 
-  it("writes nothing where its code throws", async () => {
+  it("writes nothing if the callback throws", async () => {
     const failed = store.transact((tx) => {
       tx.put("a", "2");
       throw new Error("no");

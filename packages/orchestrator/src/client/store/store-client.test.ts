@@ -20,7 +20,7 @@ afterAll(async () => {
 beforeEach(() => client.delete({ prefix: "" }));
 
 describe("connectStore()", () => {
-  it("takes addresses with and without a scheme, and several in one text", async () => {
+  it("accepts addresses with or without a scheme, and several in one string", async () => {
     const address = store.endpoints[0]?.replace("http://", "") ?? "";
     for (const endpoints of [address, `${address},${address}`, [address]]) {
       const other = connectStore({ endpoints });
@@ -29,20 +29,20 @@ describe("connectStore()", () => {
     }
   });
 
-  it("refuses what is no address", () => {
+  it("rejects invalid addresses", () => {
     expect(() => connectStore({ endpoints: "http://a:b" })).toThrow(
       'Cannot use the endpoint "http://a:b": expected http://host:port',
     );
   });
 
-  it("refuses certificates that are none, or not there", () => {
+  it("rejects invalid or missing certificates", () => {
     const refusal = (ca: string) => () => connectStore({ tls: { ca } });
     expect(refusal("/none/ca.crt")).toThrow('Cannot read tls.ca from "/none/ca.crt": ENOENT');
     const here = fileURLToPath(new URL("entry.ts", import.meta.url));
     expect(refusal(here)).toThrow(`Cannot use tls.ca: "${here}" holds no PEM text`);
   });
 
-  it("rejects in time where nobody listens", async () => {
+  it("fails in time if nothing listens", async () => {
     const nobody = connectStore({ endpoints: "127.0.0.1:1" });
     const failure = await nobody.get("a", { timeoutMs: 200 }).catch((error: unknown) => error);
     expect(failure).toBeInstanceOf(RpcError);
@@ -51,7 +51,7 @@ describe("connectStore()", () => {
 });
 
 describe("StoreClient", () => {
-  it("put(), get(), entry() and delete() speak text", async () => {
+  it("put(), get(), entry() and delete() work with strings", async () => {
     const revision = await client.put("greeting", "안녕");
     expect(await client.get("greeting")).toBe("안녕");
     expect(await client.entry("greeting")).toMatchObject({ version: 1, modRevision: revision });
@@ -60,12 +60,12 @@ describe("StoreClient", () => {
     expect(await client.get("greeting", { revision })).toBe("안녕");
   });
 
-  it("put() takes bytes, and entry() gives them back", async () => {
+  it("put() accepts bytes, and entry() returns them", async () => {
     await client.put("bytes", Uint8Array.of(0, 255));
     expect([...((await client.entry("bytes"))?.bytes ?? [])]).toEqual([0, 255]);
   });
 
-  it("list() gives a prefix, a part of the keys, or all", async () => {
+  it("list() returns a prefix, a range, or all keys", async () => {
     for (const key of ["a", "b/1", "b/2", "c"]) await client.put(key, key);
     const keys = async (...args: Parameters<StoreClient["list"]>): Promise<string[]> =>
       (await client.list(...args)).entries.map(({ key }) => key);
@@ -76,7 +76,7 @@ describe("StoreClient", () => {
     expect(await client.list({ prefix: "" }, { limit: 1 })).toMatchObject({ more: true });
   });
 
-  it("txn() does one branch or the other, with typed results", async () => {
+  it("txn() runs one of its two branches, with typed results", async () => {
     const take = (owner: string) =>
       client.txn({
         if: [["lock", "version", "=", 0]],
@@ -103,14 +103,14 @@ describe("StoreClient", () => {
     expect(succeeded).toBe(true);
   });
 
-  it("txn() refuses a condition that no compiler has seen", async () => {
+  it("txn() rejects a mistyped condition at run time", async () => {
     const wrong = ["a", "version", "=", "1"] as never;
     await expect(client.txn({ if: [wrong] })).rejects.toThrow(
       "Cannot compare version with 1: expected a number",
     );
   });
 
-  it("watch() sees what is put after it, with what was before", async () => {
+  it("watch() reports later puts, with the previous value", async () => {
     await client.put("k", "1");
     const watch = await client.watch("k", { previous: true });
     await client.put("k", "2");
@@ -126,7 +126,7 @@ describe("StoreClient", () => {
     ]);
   });
 
-  it("watch() goes on after what was listed, and ends when stopped", async () => {
+  it("watch() continues from a list's revision, and ends when stopped", async () => {
     const { revision } = await client.list({ prefix: "" });
     await client.put("k", "1");
     const watch = await client.watch({ prefix: "" }, { after: revision });
@@ -136,14 +136,14 @@ describe("StoreClient", () => {
     }
   });
 
-  it("watch() says that what it wants is compacted", async () => {
+  it("watch() reports that its start revision is compacted", async () => {
     await client.put("k", "1");
     await client.compact(await client.put("k", "2"));
     const watch = await client.watch("k", { after: 1 });
     await expect(watch[Symbol.asyncIterator]().next()).rejects.toBeInstanceOf(CompactedError);
   });
 
-  it("lease() ends its keys when it is revoked", async () => {
+  it("lease() deletes its keys when it is revoked", async () => {
     const lease = await client.lease(60);
     await client.put("session", "1", { lease });
     expect((await client.entry("session"))?.lease).toBe(lease.id);
@@ -152,7 +152,7 @@ describe("StoreClient", () => {
     expect(await client.get("session")).toBeUndefined();
   });
 
-  it("lease() tells who holds it that it has ended", async () => {
+  it("lease() notifies its holder when it ends", async () => {
     const lease = await client.lease(1);
     const other = createEtcdClient({ endpoints: store.endpoints }, { clock: realClock() });
     await other.leaseRevoke(lease.id);
@@ -161,7 +161,7 @@ describe("StoreClient", () => {
     await other.close();
   });
 
-  it("rejects with the store's own words and code", async () => {
+  it("rejects with the store's error message and code", async () => {
     const failure = await client.get("k", { revision: 1_000_000 }).catch((error: unknown) => error);
     expect(failure).toMatchObject({
       code: StatusCode.outOfRange,

@@ -9,7 +9,7 @@ function texts(relays: readonly WantedRelay[]): readonly string[] {
 }
 
 describe("objectRelays()", () => {
-  it("leads node ports of TCP and UDP to the node", () => {
+  it("forwards TCP and UDP node ports to the node", () => {
     const ports = [
       { port: 80, nodePort: 30_080 },
       { port: 53, nodePort: 30_053, protocol: "UDP" },
@@ -23,7 +23,7 @@ describe("objectRelays()", () => {
     ]);
   });
 
-  it("leads host ports to their pods until these have ended", () => {
+  it("forwards host ports to their pods until these have finished", () => {
     const pod = (hostPort: number, hostNetwork: boolean, phase: string): Pod => ({
       metadata: { name: "web" },
       spec: {
@@ -40,7 +40,7 @@ describe("objectRelays()", () => {
   });
 });
 
-it("machineRelays() takes TCP servers and name servers at localhost, except the cluster's own ports", () => {
+it("machineRelays() selects TCP and DNS servers on localhost, except the cluster's ports", () => {
   const listeners: readonly Listener[] = [
     { protocol: "TCP", address: "0.0.0.0", port: 5_000 },
     { protocol: "TCP", address: "127.0.0.1", port: 6_443 },

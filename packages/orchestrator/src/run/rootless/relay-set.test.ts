@@ -51,7 +51,7 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
     for (const server of servers.splice(0)) server.close();
   });
 
-  it("loses no byte when the server speaks first and the client ends its half early", async () => {
+  it("loses no byte when the server sends first and the client half-closes early", async () => {
     const to = await serve((socket) => {
       socket.allowHalfOpen = true;
       socket.write("hello");
@@ -66,7 +66,7 @@ describe.each(["inward", "outward"])("RelaySet, %s", (direction) => {
     expect(await Promise.all(clients)).toEqual([true, true, true, true]);
   });
 
-  it("closes a client's connection when nothing listens behind it, and logs this once a minute", async () => {
+  it("closes a client's connection if the target is down, and logs this once a minute", async () => {
     const place = await open({ protocol: "TCP", from: ANY, to: { host, port: 1 } });
     for (const passedMs of [0, 1_000, 60_000]) {
       clock.advance(passedMs);

@@ -14,7 +14,7 @@ afterAll(async () => {
 });
 
 describe("StoreClient.admin", () => {
-  it("says how a member stands, and who there is", async () => {
+  it("reports a member's status, and lists the members", async () => {
     const status = await store.admin.status();
     expect(status).toMatchObject({ isLeader: true, isLearner: false, errors: [] });
     const members = await store.admin.members();
@@ -36,13 +36,13 @@ describe("StoreClient.admin", () => {
     expect(await names()).not.toContain("http://127.0.0.1:2");
   });
 
-  it("snapshot() gives a database file with its checksum", async () => {
+  it("snapshot() returns a database file with its checksum", async () => {
     let size = 0;
     for await (const part of store.admin.snapshot()) size += part.length;
     expect(size % 512).toBe(32);
   });
 
-  it("users and roles open keys, and clients sign in again by themselves", async () => {
+  it("users and roles grant access to keys, and clients reauthenticate automatically", async () => {
     const { users } = store.admin;
     await users.addRole("app");
     await users.grant("app", "readwrite", { prefix: "app/" });
