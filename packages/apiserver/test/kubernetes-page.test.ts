@@ -32,7 +32,7 @@ it("lists every kind, and whether anything acts on it", () => {
   expect(shown).toEqual(listed);
 });
 
-it("may say that nothing of Kubernetes' stable API is missing", () => {
+it("is right that no resource of Kubernetes' stable API is missing", () => {
   const served = new Set(
     BUILT_IN_KINDS.flatMap((kind) => [
       pathOf(kind),

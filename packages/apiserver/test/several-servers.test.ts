@@ -26,7 +26,7 @@ function beside({ storage }: MemoryCluster): MemoryCluster {
   return { schema, storage, registry, client, close: () => registry.close() };
 }
 
-it("what one server is told of a custom resource every server serves", async () => {
+it("every server serves a custom resource that was defined through one of them", async () => {
   const one = await openMemoryCluster({ clock });
   const other = beside(one);
   for (const server of [one, other])

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { container, imported, pod } from "./testing/imported.js";
 
 describe("importFiles() of a compose file", () => {
-  it("makes of a database a StatefulSet with its claim, its password and its address", () => {
+  it("converts a database to a StatefulSet with its claim, password and service", () => {
     const { objects, losses, notes } = imported(`
 version: "3.8"
 services:
@@ -73,7 +73,7 @@ volumes: {data: }
     });
   });
 
-  it("keeps texts as they are written", () => {
+  it("keeps strings unchanged", () => {
     const { objects } = imported(`
 services:
   web:
@@ -100,7 +100,7 @@ services:
     );
   });
 
-  it("gives each service that others may address a Service with the ports that they ask at", () => {
+  it("creates a Service for each reachable service, with the ports that others use", () => {
     const { objects } = imported(`
 services:
   web: {image: web, ports: ["8080:80"], environment: {API: "http://api:3000/v1"}, depends_on: [queue]}
@@ -144,7 +144,7 @@ services:
     });
   });
 
-  it("makes of this machine's files what a person would", () => {
+  it("converts local files to suitable volumes, config maps and secrets", () => {
     const { objects, losses } = imported({
       "compose.yaml": `
 services:
@@ -197,7 +197,7 @@ secrets: {key: {file: ./key.txt}}
     expect(objects["Secret/key"]).toMatchObject({ stringData: { key: "s3cret" } });
   });
 
-  it("copies a folder with all folders in it, and says that edits are not seen", () => {
+  it("copies a folder recursively, and warns that later edits are not seen", () => {
     const { objects, notes } = imported({
       "compose.yaml": "services: {api: {image: node, volumes: ['./api:/app']}}",
       "api/main.js": "1",
@@ -218,7 +218,7 @@ secrets: {key: {file: ./key.txt}}
     ]);
   });
 
-  it("takes the image's entrypoint away where the file says so", () => {
+  it("clears the image's entrypoint if the file says so", () => {
     const { objects, losses } = imported({
       "compose.yaml": `
 services:
@@ -236,7 +236,7 @@ services:
     ]);
   });
 
-  it("reads modes, names of images and checks as the Compose specification has them", () => {
+  it("reads modes, image names and health checks by the Compose specification", () => {
     const { objects, losses, notes } = imported({
       "compose.yaml": `
 name: my_shop
@@ -278,7 +278,7 @@ secrets: {key: {file: ./key.txt}}
     expect(() => imported({ "compose.yaml": unreadable })).toThrow("octal digits such as 0440");
   });
 
-  it("leads to what exists before, in both forms, and makes it not", () => {
+  it("references external resources in both syntaxes, and does not create them", () => {
     const { objects, notes } = imported({
       "compose.yaml": `
 services:
@@ -310,7 +310,7 @@ secrets: {key: {external: true}}
     ]);
   });
 
-  it("gives a volume of several services to pods on any node, and says that it is empty", () => {
+  it("shares a volume between services on any node, and warns that it is empty", () => {
     const { objects, notes } = imported(
       "services: {php: {image: php, volumes: ['app:/app']}, web: {image: nginx, volumes: ['app:/app:ro']}}\nvolumes: {app: }",
     );

@@ -3,7 +3,7 @@ import { importFiles } from "./import-files.js";
 import { container, imported, memoryFiles } from "./testing/imported.js";
 
 describe("importFiles() of a compose project", () => {
-  it("lays files over each other, and brings in what is included and extended", () => {
+  it("merges files, and resolves include and extends", () => {
     const { objects } = imported(
       {
         "compose.yaml": `
@@ -52,7 +52,7 @@ services:
     expect(JSON.stringify(objects["Deployment/web"])).not.toContain("NET_ADMIN");
   });
 
-  it("makes Jobs of services with an end, and leaves out those of other profiles", () => {
+  it("converts one-off services to Jobs, and omits services of other profiles", () => {
     const { objects, notes } = imported(`
 services:
   migrate: {image: app, command: migrate, restart: "on-failure:3"}
@@ -67,7 +67,7 @@ services:
     expect(notes).toContain("services.debug: not converted: only with --profile dev");
   });
 
-  it("says how large, where and how anew in Kubernetes' words", () => {
+  it("converts resources, placement, security and update settings", () => {
     const { objects, losses } = imported(`
 services:
   web:
@@ -142,7 +142,7 @@ volumes: {data: }
     });
   });
 
-  it("shares files with the containers of a project that runs live, and reads its watch rules", () => {
+  it("shares files with the containers of a live project, and reads its watch rules", () => {
     const texts = {
       "compose.yaml": `
 services:
@@ -204,7 +204,7 @@ volumes: {cache: {}}
     }
   });
 
-  it("makes an Ingress where the proxies beside compose are told a host", () => {
+  it("creates an Ingress from reverse proxy labels that name a host", () => {
     const { objects } = imported(
       "services: {web: {image: web, expose: [3000], labels: ['traefik.http.routers.web.rule=Host(`shop.example`) && PathPrefix(`/api`)']}}",
     );
@@ -224,7 +224,7 @@ volumes: {cache: {}}
     });
   });
 
-  it("gives names that DNS has not another form, also where others say them", () => {
+  it("renames services that are not valid DNS names, and updates references to them", () => {
     const { objects, notes } = imported(
       "services: {My_API: {image: x, expose: [80]}, web: {image: x, environment: {A: 'http://My_API/', B_HOST: My_API, DB: My_API}}}",
     );
@@ -277,7 +277,7 @@ volumes: {cache: {}}
       "a: &a [1,1,1,1,1,1,1,1,1,1]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c,*c,*c]\ne: [*d,*d,*d,*d,*d,*d,*d,*d,*d,*d]\n",
       "Excessive alias count",
     ],
-  ])("refuses %.60s in words", (text, message) => {
+  ])("rejects %.60s with a clear error", (text, message) => {
     expect(() => imported(text)).toThrow(message);
   });
 });

@@ -35,7 +35,7 @@ async function post(url: string, path: string, body: object): Promise<unknown> {
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 
 describe("the gateway over a WebSocket", () => {
-  it("watches: each response is a message", async () => {
+  it("sends each watch response as one message", async () => {
     const url = await start();
     const socket = new WebSocket(`${url.replace("http", "ws")}/v3/watch`);
     await once(socket, "open");
@@ -55,7 +55,7 @@ describe("the gateway over a WebSocket", () => {
     await once(socket, "close");
   });
 
-  it("renews a lease each time that it is asked on one socket", async () => {
+  it("renews a lease for each request on one socket", async () => {
     const url = await start();
     await post(url, "/v3/lease/grant", { ID: "7", TTL: "100" });
     const socket = new WebSocket(`${url.replace("http", "ws")}/v3/lease/keepalive`);
@@ -70,7 +70,7 @@ describe("the gateway over a WebSocket", () => {
     socket.terminate();
   });
 
-  it("says what is wrong with a request, and ends", async () => {
+  it("reports an invalid request, and closes the socket", async () => {
     const url = await start();
     const socket = new WebSocket(`${url.replace("http", "ws")}/v3/watch`);
     await once(socket, "open");
@@ -81,7 +81,7 @@ describe("the gateway over a WebSocket", () => {
     await closed;
   });
 
-  it("is not for pages of other origins than --cors names", async () => {
+  it("rejects origins that --cors does not list", async () => {
     const url = await start("--cors=http://page.example");
     const open = (origin: string): WebSocket =>
       new WebSocket(`${url.replace("http", "ws")}/v3/watch`, { origin });

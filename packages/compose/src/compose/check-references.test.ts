@@ -22,7 +22,7 @@ it.each([
   ["{networks: [default, back]}", 'services.web.networks is "back", expected a name'],
   ["{configs: [c]}", 'services.web.configs[0] is "c", expected a name'],
   ["{secrets: [{source: s}]}", 'services.web.secrets[0] is "s", expected a name'],
-])("checkReferences() refuses %s with the name that was meant", (fields, message) => {
+])("checkReferences() rejects %s, and suggests the intended name", (fields, message) => {
   const text = `
 services:
   web: {image: x, <<: ${fields}}
@@ -55,7 +55,7 @@ it("a required service of another profile is reported", () => {
   ]);
 });
 
-it("an unknown field is reported with the name that was meant", () => {
+it("an unknown field is reported with the intended name", () => {
   const { losses } = imported("services: {web: {image: x, depend_on: [db]}, db: {image: x}}");
   expect(losses).toEqual(["services.web.depend_on: is unknown (did you mean depends_on?)"]);
 });

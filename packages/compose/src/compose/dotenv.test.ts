@@ -4,7 +4,7 @@ import { parseDotenv } from "./dotenv.js";
 const parse = (text: string) => parseDotenv(text, { source: ".env", around: { HOME: "/root" } });
 
 describe("parseDotenv()", () => {
-  it("reads what people write, with any line ends", () => {
+  it("parses common .env syntax, with any line endings", () => {
     const text = [
       "# comment",
       "",
@@ -42,7 +42,7 @@ describe("parseDotenv()", () => {
     expect(parse(`\uFEFF${text.join("\r\n")}`)).toEqual(found);
   });
 
-  it("begins a comment only after a value and a space, as Compose does", () => {
+  it("starts a comment only after a value and a space, as Compose does", () => {
     expect(parse("A=#a1\nB= # b\nC=c\t#d\nD=d #e")).toEqual({
       A: "#a1",
       B: "# b",
@@ -51,12 +51,12 @@ describe("parseDotenv()", () => {
     });
   });
 
-  it("keeps a value if its name comes again without one", () => {
+  it("keeps a value if its name is repeated without one", () => {
     expect(parse("A=1\nA\n")).toEqual({ A: "1" });
   });
 
   it.each(["$V$V", '"${V:-x}${V:?}"', "${V:+$V$V}"])(
-    "refuses values that double as %s",
+    "rejects values that grow exponentially through %s",
     (value) => {
       const lines = ["V=ab", ...Array.from({ length: 40 }, () => `V=${value}`)];
       expect(() => parse(lines.join("\n"))).toThrow(
@@ -71,11 +71,11 @@ describe("parseDotenv()", () => {
     expect(() => parse(text)).toThrow(".env: line 10 uses the variable V, which exceeds the limit");
   });
 
-  it("counts the lines of a value with several lines", () => {
+  it("counts the lines of a multi-line value", () => {
     expect(() => parse('A="1\n2"\n# comment\n=x')).toThrow(".env: line 4 ");
   });
 
-  it("names the line that is none", () => {
+  it("reports the number of an invalid line", () => {
     expect(() => parse("A=1\n\n=x\n")).toThrow(".env: line 3 is not of the form NAME=value");
     expect(() => parse("two words\n")).toThrow(".env: line 1 ");
   });

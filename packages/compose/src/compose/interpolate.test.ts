@@ -19,11 +19,11 @@ describe("interpolate()", () => {
     ["${SET:?must be set}", "a"],
     ["$$SET $${SET} $(date) 5$", "$SET ${SET} $(date) 5$"],
     ["${NONE:-a:b/c?d=e}", "a:b/c?d=e"],
-  ])("%s is %s", (text, value) => {
+  ])("expands %s to %s", (text, value) => {
     expect(fill(text)).toBe(value);
   });
 
-  it("takes one that is not set as empty, and tells of it", () => {
+  it("treats an unset variable as empty, and reports it", () => {
     missing.length = 0;
     expect(fill("[$NONE]${SET:-$OTHERS}")).toBe("[]a");
     expect(missing).toEqual(["NONE"]);
@@ -37,7 +37,7 @@ describe("interpolate()", () => {
       'services.web.image has a variable without the closing "}" (write $$ for a dollar sign)',
     ],
     ["${A:-".repeat(30), "services.web.image has variables that are nested deeper than 20"],
-  ])("refuses %s in words", (text, message) => {
+  ])("rejects %s with a clear error", (text, message) => {
     expect(() => fill(text)).toThrow(message);
   });
 });

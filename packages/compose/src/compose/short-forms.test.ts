@@ -54,7 +54,7 @@ describe("longVolume()", () => {
 });
 
 describe("shellWords()", () => {
-  it("goes by quotes and backslashes", () => {
+  it("honours quotes and backslashes", () => {
     expect(shellWords(`sh -c 'a "b"  c' "d \\"e\\" $F" g\\ h '' i"j"k`, "c")).toEqual([
       "sh",
       "-c",
@@ -82,7 +82,7 @@ describe("httpCheckOf()", () => {
     ["curl -X POST http://localhost/", undefined],
     ["curl http://db:80/", undefined],
     ["pg_isready", undefined],
-  ])("takes %s for what it is", (line, probe) => {
+  ])("recognizes whether %s is an HTTP check", (line, probe) => {
     expect(httpCheckOf(line.split(" "))).toEqual(probe);
   });
 });
@@ -95,11 +95,11 @@ describe("quantities", () => {
     ["1000", "1000"],
     ["2g", "2Gi"],
     ["much", undefined],
-  ])("%s is %s", (text, quantity) => {
+  ])("converts %s to %s", (text, quantity) => {
     expect(sizeQuantity(text)).toBe(quantity);
   });
 
-  it("CPUs are thousandths where they are no whole ones", () => {
+  it("writes fractional CPUs as millicores", () => {
     expect([0.25, 1, 1.5, 0.00001].map(cpuQuantity)).toEqual(["250m", "1", "1500m", "1m"]);
   });
 });

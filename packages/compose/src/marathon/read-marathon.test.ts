@@ -26,7 +26,7 @@ function imported(source: unknown): {
 const docker = (image: string) => ({ type: "DOCKER", docker: { image } });
 
 describe("readMarathon()", () => {
-  it("makes of an app a Deployment with its address, its host and its checks", () => {
+  it("converts an app to a Deployment with its address, host and health checks", () => {
     const { objects, losses } = imported({
       id: "/shop/basket",
       instances: 3,
@@ -97,7 +97,7 @@ describe("readMarathon()", () => {
     });
   });
 
-  it("tells an app its ports where it asks for them", () => {
+  it("passes an app its ports in the variables that it references", () => {
     const { objects } = imported({
       id: "web",
       cmd: "serve --port $PORT0",
@@ -127,7 +127,7 @@ describe("readMarathon()", () => {
     });
   });
 
-  it("names apps of groups by as much of their ids as tells them apart", () => {
+  it("names apps in groups by the shortest unique part of their IDs", () => {
     const container = docker("x");
     const { objects, losses } = imported({
       id: "/prod",
@@ -150,7 +150,7 @@ describe("readMarathon()", () => {
     expect(losses).toEqual(["groups[1].pods: are not converted: only apps are supported"]);
   });
 
-  it("gives each instance the volume that is its own, and the places that its rules say", () => {
+  it("converts persistent volumes per instance, and placement constraints", () => {
     const { objects, losses } = imported([
       {
         id: "db",
@@ -220,7 +220,7 @@ describe("readMarathon()", () => {
       'healthChecks[0].portIndex is "0", expected',
     ],
     [[1], '[0] is "1", expected an app or a group'],
-  ])("refuses %j in words", (source, message) => {
+  ])("rejects %j with a clear error", (source, message) => {
     expect(() => imported(source)).toThrow(message);
   });
 });

@@ -84,7 +84,7 @@ const ownedBy = ({ metadata, kind }: KubeObject): KubeObject["metadata"]["ownerR
   },
 ];
 
-it("what a custom resource owns goes with it, also where its definition is deleted", async () => {
+it("a custom resource's dependents are deleted with it or with its definition", async () => {
   const { client } = cluster;
   const owners = await define("owners", "Owner");
   for (const name of ["a", "b"]) {
@@ -99,7 +99,7 @@ it("what a custom resource owns goes with it, also where its definition is delet
   await goes(CONFIG_MAPS, { namespace: "default", name: "b" });
 });
 
-it("a custom resource goes with its owner and with its namespace, and quotas count it", async () => {
+it("a custom resource is deleted with its owner or namespace, and quotas count it", async () => {
   const { client } = cluster;
   const parts = await define("parts", "Part");
   const namespace = "shop";

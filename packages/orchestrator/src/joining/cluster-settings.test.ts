@@ -13,7 +13,7 @@ function written(settings: ClusterSettings, endpoint: string): ClusterSettings {
   return readSettings(kubeadm ?? { metadata: {} }, kubelet ?? { metadata: {} });
 }
 
-it("readSettings() reads what writeSettings() wrote, and tells a load balancer from a machine", () => {
+it("readSettings() round-trips, and distinguishes a load balancer from a machine", () => {
   expect(written(SETTINGS, "10.0.0.1:6443")).toEqual(SETTINGS);
   const named = { ...SETTINGS, certSans: ["api.example.com", "fd00::9"] };
   expect(written(named, "10.0.0.1:6443")).toEqual(named);

@@ -52,7 +52,7 @@ function discover(
 }
 
 describe("discoverCluster()", () => {
-  it("believes what the token has signed, and the hash is of", async () => {
+  it("trusts cluster-info that the token has signed and whose CA hash matches", async () => {
     expect(await discover({ hashes: [authorityHash(info.ca)] })).toEqual(info);
     expect(await discover()).toEqual(info);
   });
@@ -64,18 +64,18 @@ describe("discoverCluster()", () => {
       {},
       /secret of token \w+ is wrong/,
     ],
-    ["a token that has ended", { token: { ...TOKEN, id: "ghijkl" } }, {}, /has no token ghijkl/],
+    ["an expired token", { token: { ...TOKEN, id: "ghijkl" } }, {}, /has no token ghijkl/],
     ["a wrong hash", { hashes: [`sha256:${"0".repeat(64)}`] }, {}, /not the intended cluster/],
-    ["a clock that is wrong", {}, { aheadMs: 3_600_000 }, /clock is 60 minutes behind the clu/],
-    ["anonymous requests refused", {}, { status: 401 }, /refuses .*--anonymous-auth=false/],
-    ["no cluster-info", {}, { status: 404 }, /has no cluster-info/],
+    ["a wrong clock", {}, { aheadMs: 3_600_000 }, /clock is 60 minutes behind the clu/],
+    ["disabled anonymous access", {}, { status: 401 }, /refuses .*--anonymous-auth=false/],
+    ["a missing cluster-info", {}, { status: 404 }, /has no cluster-info/],
     [
-      "no way to the server",
+      "an unreachable server",
       { endpoint: "127.0.0.1:1" },
       {},
       /127.0.0.1:1: no program listens there/,
     ],
-  ])("says what is wrong with %s", async (_case, options, more, message) => {
+  ])("reports %s", async (_case, options, more, message) => {
     await expect(discover(options, more)).rejects.toThrow(message);
   });
 });

@@ -4,10 +4,10 @@ import { liveServer } from "./live-server.js";
 const LIVE = ["https://10.0.0.2:6443", "https://[fd00::3]:6443"];
 
 it.each([
-  ["keeps a machine that runs", { server: LIVE[1] }, LIVE[1]],
+  ["keeps a running machine", { server: LIVE[1] }, LIVE[1]],
   ["replaces a machine that is gone", { server: "https://10.0.0.1:6443" }, LIVE[0]],
   ["replaces an IPv6 machine that is gone", { server: "https://[fd00::1]:6443" }, LIVE[0]],
-  ["keeps a name", { server: "https://api.example.com:6443" }, "https://api.example.com:6443"],
+  ["keeps a DNS name", { server: "https://api.example.com:6443" }, "https://api.example.com:6443"],
   [
     "keeps the address of a load balancer",
     { server: "https://10.0.0.9:443", loadBalancer: "10.0.0.9:443" },

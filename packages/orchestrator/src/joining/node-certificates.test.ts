@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { writeServingPair } from "./joined-cluster.js";
 import { servingCertificate } from "./node-certificates.js";
 
-it("servingCertificate() returns no pair with an empty file, so that the node requests a new one", async () => {
+it("servingCertificate() ignores a pair with an empty file, so that it is requested again", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-serving-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const place = { address: "127.0.0.1", clock: new VirtualClock() };

@@ -18,7 +18,7 @@ afterAll(() => rmSync(dir, { recursive: true }));
 
 const HOUR_MS = 3_600_000;
 
-it("renewCertificate() renews when most of its life is over, and tries again when that fails", async () => {
+it("renewCertificate() renews after most of the lifetime, and retries on failure", async () => {
   const clock = new VirtualClock();
   const { authority } = await openPki(dir, { clock });
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
