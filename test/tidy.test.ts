@@ -129,7 +129,7 @@ const UNCLEAR_START =
 const UNCLEAR_DOC_START = /\/\*\*\s+(?:\* )?((?:where|how|when|why)\b.*)/gi;
 
 describe("tidy", () => {
-  it("time, chance and the process are parameters", () => {
+  it("clock, random numbers and the process are parameters", () => {
     const faults: string[] = [];
     for (const path of sources) {
       if (PLATFORM_FILES.some((allowed) => allowed.path.test(path))) continue;
@@ -171,7 +171,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("every exported value is named in another file", () => {
+  it("every exported value is used in another file", () => {
     /** The number of files that contain a word. */
     const counts = new Map<string, number>();
     for (const path of tracked.filter((one) => /\.(?:js|mjs|tsx?)$/.test(one)))
@@ -190,7 +190,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("what the package sagong exports is explained where an editor looks", () => {
+  it("every export of the package sagong has a doc comment", () => {
     const faults: string[] = [];
     const entries = ["orchestrator", "orchestrator/client", "orchestrator/testing", "operator"];
     for (const entry of entries) {
@@ -274,7 +274,7 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
-  it("the repository's root holds what it names, and no files of tools", () => {
+  it("the repository's root has only the listed entries, and no tool files", () => {
     const isNamed =
       /^(?:\.[a-z.]+|[A-Z]+(?:\.md)?|package(?:-lock)?\.json|tsconfig(?:\.base)?\.json|vitest\.config\.ts)$/;
     const faults = tracked.filter((path) => !path.includes("/") && !isNamed.test(path));
@@ -301,7 +301,7 @@ describe("tidy", () => {
     expect(names.filter((name) => !known.includes(`\`${name}\``))).toEqual([]);
   });
 
-  it("the package sagong installs libraries in the versions that its parts were built with", () => {
+  it("the package sagong installs the library versions that its parts were built with", () => {
     const {
       dependencies,
       peerDependencies,

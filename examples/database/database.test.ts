@@ -20,7 +20,7 @@ const database = (spec: object) => ({
 const jobs = () =>
   cluster.client.resource({ apiVersion: "batch/v1", kind: "CronJob", plural: "cronjobs" }).list();
 
-it("keeps the password of a database, and makes backups only if asked", async () => {
+it("keeps a database's password, and makes backups only on request", async () => {
   await cluster.apply(database({ backup: {} }));
   await expect.poll(async () => (await jobs()).length, PATIENT).toBe(1);
   const { data } = await cluster.client.secrets.get("shop");

@@ -10,7 +10,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true });
 });
 
-test("only an object that begins with another and goes on is written otherwise", () => {
+test("rewrites only object literals that start with a spread and have more members", () => {
   expect(withSharedShapes("f({ ...a, b: 1 })")).toBe("f({ ...undefined, ...a, b: 1 })");
   expect(withSharedShapes("x = {\n  ...a,\n  b: { ...c(), d },\n};")).toBe(
     "x = {\n  ...undefined, ...a,\n  b: { ...undefined, ...c(), d },\n};",
@@ -21,7 +21,7 @@ test("only an object that begins with another and goes on is written otherwise",
   expect(withSharedShapes(once)).toBe(once);
 });
 
-test("the bundler's code gets the same, without a parser", () => {
+test("rewrites the bundler's output in the same way, without a parser", () => {
   const code = "f({\n\t...a,\n\tb: [{\n\t\t...c,\n\t\td\n\t}]\n}, { ...e });\n";
   const better = withSharedShapesAsPrinted(code);
   expect(better).toBe(withSharedShapes(code));
@@ -40,7 +40,7 @@ test("objects that are made alike share their shape", () => {
   expect(`${stdout}${stderr}`).toBe('true {"a":1,"b":3}\n');
 });
 
-test("programs are written anew where they are young enough", () => {
+test("rewrites only recently changed programs", () => {
   const folder = mkdtempSync(join(tmpdir(), "sagong-shapes-"));
   folders.push(folder);
   const code = "({ ...a, b })";

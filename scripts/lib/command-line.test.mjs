@@ -11,7 +11,7 @@ const FLAGS = {
 };
 const parse = (...args) => parseCommandLine(FLAGS, { args, mayHaveWords: false });
 
-it("reads numbers, texts, lists and switches", () => {
+it("parses numbers, strings, lists and switches", () => {
   expect(parse()).toEqual({
     flags: {
       seeds: 5,

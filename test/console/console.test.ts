@@ -69,7 +69,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     return page;
   }
 
-  it("signs in one browser with the printed address, and its further tabs", async () => {
+  it("signs in one browser, including its other tabs, with the printed address", async () => {
     expect(new URL(context.pages()[0]?.url() ?? "").hash).toBe("#/");
     expect(await context.cookies()).toEqual([]);
     const tab = await openPage("");
@@ -104,7 +104,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await expect.poll(() => page.evaluate("document.activeElement.innerText")).toBe("web-1");
   });
 
-  it("shows markup in the texts of objects as text", async () => {
+  it("shows markup in object fields as plain text", async () => {
     const page = await openPage("events");
     await page.getByText(MARKUP).first().waitFor();
     expect(await page.locator("img").count()).toBe(0);
@@ -152,7 +152,7 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
   });
 
   it.each(["pods", "timeline", "pods/default/web-1", "nodes/-/node-1"])(
-    "has nothing at %s that a screen reader or a keyboard cannot use",
+    "is accessible by screen reader and keyboard at %s",
     async (path) => {
       const page = await openPage(path);
       await page.locator("tbody th a, .timeline, .causes li").first().waitFor();

@@ -113,7 +113,7 @@ class Console {
   }
 }
 
-describe.skipIf(findTool("chromium") === undefined)("on call with the console alone", () => {
+describe.skipIf(findTool("chromium") === undefined)("on call with only the console", () => {
   const shop = new Console(new LocalCluster(7_000, ["--members=1", "--nodes=2"]));
   const small = new Console(new LocalCluster(4_000, ["--members=1", "--single"]));
   let browser: Browser;
@@ -147,7 +147,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await Promise.all([shop.cluster.stop(), small.cluster.stop()]);
   });
 
-  it("a crash leads to the changed config map, and back", async () => {
+  it("traces a crash to the changed config map, and undoes the change", async () => {
     const { page } = shop;
     await shop.as("ann", "patch", "configmap", "settings", "-p", '{"data":{"URL":"db:5433"}}');
     await shop.as("ben", "rollout", "restart", "deployment/api");
@@ -165,7 +165,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await shop.rolledOut("api");
   });
 
-  it("a hanging rollout leads to who began it, and back", async () => {
+  it("traces a stuck rollout to its author, and rolls it back", async () => {
     const { page } = shop;
     const readinessProbe = { exec: { command: ["sh", "-c", "echo schema 7 is too old; exit 1"] } };
     const containers = [{ name: "main", image: "shop:2", readinessProbe }];
@@ -182,7 +182,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await shop.rolledOut("web");
   });
 
-  it("a rollout that a quota stops leads to who created the quota", async () => {
+  it("traces a rollout that a quota blocks to the quota's author", async () => {
     const { page } = shop;
     await shop.as("cleo", "create", "quota", "team", "--hard=pods=1");
     await shop.as("ben", "set", "image", "deployment/mail", "main=shop:2");
@@ -198,7 +198,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await shop.rolledOut("mail");
   });
 
-  it("a deleted namespace comes back with its objects, and names who deleted it", async () => {
+  it("restores a deleted namespace with its objects, and shows who deleted it", async () => {
     await shop.as("dave", "delete", "namespace", "shop");
     const deleted = await shop.overview("Deleted");
     const row = deleted.getByRole("listitem").filter({ hasText: "Namespace shop" });
@@ -215,7 +215,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await shop.rolledOut("api", "web");
   });
 
-  it("a full disk says which machine, what it stops, and when it is over", async () => {
+  it("shows which machine has a full disk, what it blocks, and when it recovers", async () => {
     if (!hasDisk) return;
     const { page, cluster } = small;
     fillDisk(cluster.dataDir, 60 * MEBIBYTE);
@@ -230,7 +230,7 @@ describe.skipIf(findTool("chromium") === undefined)("on call with the console al
     await page.getByText("1 member, healthy").waitFor();
   });
 
-  it("a missing node says since when, what happens to its pods, and what to do there", async () => {
+  it("shows since when a node is missing, what happens to its pods, and what to do", async () => {
     const { page } = shop;
     const nodes = await shop.overview("Nodes");
     await nodes.getByRole("link", { name: "node-2" }).click();

@@ -101,7 +101,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     return url;
   }
 
-  it("opens a port in a tab of its own, also after the pod was replaced", async () => {
+  it("opens a port in a new tab, even after the pod was replaced", async () => {
     await goTo("deployments.apps/default/web");
     const url = await openPort("Open 8080");
     expect(new URL(url).origin).not.toBe(new URL(page.url()).origin);
@@ -114,7 +114,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await expect(fetch(url)).rejects.toThrow("fetch failed");
   });
 
-  it("refuses another website that has pointed its name at an open port", async () => {
+  it("rejects DNS rebinding to a forwarded port", async () => {
     await goTo("services/default/web");
     const { port } = new URL(await openPort("Open 80"));
     const headers = { host: `rebound.example:${port}` };
@@ -154,7 +154,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await page.getByRole("button", { name: "End this shell" }).click();
   });
 
-  it("offers a new shell with one key after a rollout", async () => {
+  it("offers a new shell with one keystroke after a rollout", async () => {
     await goTo("pods");
     await page.getByRole("link", { name: /^web-/ }).first().click();
     await page.getByRole("button", { name: "Open a shell in main" }).click();
@@ -167,7 +167,7 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await page.getByRole("button", { name: "End this shell" }).click();
   });
 
-  it("deletes a pod by force that does not end", async () => {
+  it("force-deletes a pod that does not terminate", async () => {
     await kubectl(["apply", "-f", "-"], JSON.stringify(STUBBORN));
     await kubectl(["wait", "--for=condition=Ready", "pod/stubborn", "--timeout=60s"]);
     await goTo("pods/default/stubborn");

@@ -12,7 +12,7 @@ import { findTool, run } from "../support/tools.js";
 const TOOLS = ["chromium", "etcd", "etcdctl"] as const;
 const hasTools = TOOLS.every((name) => findTool(name) !== undefined);
 
-describe.skipIf(!hasTools)("the console's page of the store", () => {
+describe.skipIf(!hasTools)("the console's store page", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=3"]);
   const etcd = new EtcdProcess();
   const folder = mkdtempSync(`${tmpdir()}/sagong-console-store-`);
@@ -78,7 +78,7 @@ describe.skipIf(!hasTools)("the console's page of the store", () => {
     await page.getByText('"id": 12345678901234567890').waitFor();
   });
 
-  it("changes and deletes a key with the keyboard, and loses no change of others", async () => {
+  it("edits and deletes a key with the keyboard, without overwriting others' changes", async () => {
     await goTo("store?key=app/name");
     await page.getByRole("button", { name: "Edit" }).press("Enter");
     const editor = page.getByRole("textbox", { name: "Value" });
@@ -130,7 +130,7 @@ describe.skipIf(!hasTools)("the console's page of the store", () => {
     await page.locator(".keys").getByText("live/a").waitFor();
   });
 
-  it("says which flags give access to the store of another cluster", async () => {
+  it("says which flags give access to another cluster's store", async () => {
     copyFileSync(cluster.kubeconfig, `${folder}/kubeconfig`);
     const tab = await openStore(`${folder}/kubeconfig`);
     await tab.getByRole("alert").getByText("with --endpoints").first().waitFor();
@@ -163,7 +163,7 @@ describe.skipIf(!hasTools)("the console's page of the store", () => {
   });
 
   it.each(["store", "store?follow=yes", "store?key=greeting", "store?create=a"])(
-    "has nothing at %s that a screen reader or a keyboard cannot use",
+    "is accessible by screen reader and keyboard at %s",
     async (path) => {
       await goTo(path);
       await page.locator(".keys li, pre, form").first().waitFor();

@@ -38,7 +38,7 @@ const WEB = {
   },
 };
 
-describe.skipIf(findTool("chromium") === undefined)("the past in the console", () => {
+describe.skipIf(findTool("chromium") === undefined)("history in the console", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
   let console: OpenConsole;
   let browser: Browser;

@@ -23,7 +23,7 @@ it("runs every file in targets/", () => {
   );
 });
 
-it("shrinks a failing input, reports a hang with its input, and goes on", async () => {
+it("shrinks a failing input, reports a hang with its input, and continues", async () => {
   const options = { seed: 7, cases: 4, isLong: false, hangMs: 300 };
   const { cases, findings } = await runTarget(targetModule("../faulty-target"), options);
   expect(

@@ -137,7 +137,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     ...(cert && key ? { cert, key } : {}),
   });
 
-  it("has every port on which the cluster listens", async () => {
+  it("lists every port on which the cluster listens", async () => {
     const options = { endpoint: at("https", 6444), tls: { ca, ...admin } };
     const client = createGrpcObjectClient(options, { clock });
     onTestFinished(() => client.close());
@@ -185,7 +185,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     );
   });
 
-  it("is right about the API server, and has all its own routes", async () => {
+  it("is right about the API server, and lists all its custom routes", async () => {
     expect(unlisted("The API server", Object.values(OWN_PATHS))).toEqual([]);
     const wrong = await wrongCells("The API server", (name, as, row) => {
       const path = `/api/v1/namespaces/${namespaceOf(row)}/configmaps`;
@@ -200,7 +200,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(wrong).toEqual([]);
   });
 
-  it("is right about the object service, and has all its methods", async () => {
+  it("is right about the object service, and lists all its methods", async () => {
     const methods = byName(Object.values(ObjectService.methods));
     expect(new Set(namesIn("The object service"))).toEqual(new Set(methods.keys()));
     const wrong = await wrongCells("The object service", async (name, as, row) => {
@@ -225,7 +225,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(wrong).toEqual([]);
   });
 
-  it("is right about the store, and has all its methods", async () => {
+  it("is right about the store, and lists all its methods", async () => {
     const methods = byName(servedMethods());
     expect(new Set(namesIn("The store"))).toEqual(new Set(methods.keys()));
     const endpoint = at("http", 2379);
@@ -260,7 +260,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     expect(overHttp).toEqual([]);
   });
 
-  it("is right about the node agent, and has all its routes", async () => {
+  it("is right about the node agent, and lists all its routes", async () => {
     expect(unlisted("The node agent", AGENT_ROUTES)).toEqual([]);
     const agent = at("https", 10_250);
     expect(
@@ -268,7 +268,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     ).toEqual([]);
   });
 
-  it("is right about the web console, and has all its routes", async () => {
+  it("is right about the web console, and lists all its routes", async () => {
     expect(
       unlisted("The web console", [
         ...CALL_NAMES.map((name) => `/call/${name}`),
@@ -283,7 +283,7 @@ describe.skipIf(findTool("kubectl") === undefined)("docs/operate/access.md", () 
     ).toEqual([]);
   });
 
-  it("has every file of the data folder", () => {
+  it("lists every file of the data folder", () => {
     expect(readdirSync(cluster.dataDir).toSorted()).toEqual(namesIn("Files").toSorted());
   });
 

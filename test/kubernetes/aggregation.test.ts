@@ -14,7 +14,7 @@ const LIMIT_MS = 60_000;
 const SCALING_MS = 120_000;
 const API = "/apis/custom.metrics.k8s.io/v1beta1";
 
-describe.skipIf(findTool("kubectl") === undefined)("an API of another server (kubectl)", () => {
+describe.skipIf(findTool("kubectl") === undefined)("an aggregated API (kubectl)", () => {
   // Separate processes, so that the autoscaler uses the API server like any other client.
   const cluster = new LocalCluster(9_000, ["--members=1"]);
   let extension: ExtensionServer | undefined;
@@ -79,7 +79,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an API of another server (ku
     return stdout;
   };
 
-  it("is listed by kubectl, for those who may", { timeout: SCALING_MS }, async () => {
+  it("is listed by kubectl for authorized users", { timeout: SCALING_MS }, async () => {
     const { port = 0, caBundle = "" } = extension ?? {};
     const service = { name: "metrics", namespace: "default" };
     const objects = [
@@ -130,7 +130,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an API of another server (ku
     );
   });
 
-  it("loses its objects with their namespace", { timeout: LIMIT_MS }, async () => {
+  it("has its objects deleted with their namespace", { timeout: LIMIT_MS }, async () => {
     await ok(["create", "namespace", "going"]);
     await ok(["delete", "namespace", "going", "--timeout=50s"]);
     expect(left).toEqual([]);
@@ -165,7 +165,7 @@ describe.skipIf(findTool("kubectl") === undefined)("an API of another server (ku
     },
   );
 
-  it("goes with its registration", { timeout: LIMIT_MS }, async () => {
+  it("disappears when its APIService is deleted", { timeout: LIMIT_MS }, async () => {
     await ok(["delete", "apiservice", "v1beta1.custom.metrics.k8s.io"]);
     await until("an unknown type", LIMIT_MS, async () => {
       const { stderr } = await cluster.kubectl(["get", "hits.v1beta1.custom.metrics.k8s.io"]);

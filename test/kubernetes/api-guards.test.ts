@@ -19,7 +19,7 @@ const kubectl = findTool("kubectl");
 const LIMIT_MS = 100_000;
 const SECRET = "/registry/secrets/default/word";
 
-describe.skipIf(kubectl === undefined)("a guarded API server (skipped: needs kubectl)", () => {
+describe.skipIf(kubectl === undefined)("a hardened API server (skipped: needs kubectl)", () => {
   const dir = mkdtempSync(`${tmpdir()}/sagong-guards-`);
   const [encryption, policy, log] = ["encryption.yaml", "policy.yaml", "audit.log"].map((name) =>
     join(dir, name),
@@ -100,14 +100,14 @@ describe.skipIf(kubectl === undefined)("a guarded API server (skipped: needs kub
 
   const stored = (): Promise<string> => type(`sagong kv get --print-value-only ${SECRET}`);
 
-  it("keeps secrets unreadable in the store", async () => {
+  it("encrypts secrets in the store", async () => {
     await type("kubectl create secret generic word --from-literal=word=swordfish");
     const value = await stored();
     expect(value).toMatch(/^k8s:enc:aesgcm:v1:old:/);
     expect(value).not.toMatch(/swordfish|c3dvcmRmaXNo/);
   });
 
-  it("changes their key while it serves", async () => {
+  it("rotates the encryption key while it is serving", async () => {
     useKeys("new", "old");
     await until("they are written with the new key", LIMIT_MS, async () => {
       await type("kubectl get secrets -o json | kubectl replace -f -");
@@ -119,7 +119,7 @@ describe.skipIf(kubectl === undefined)("a guarded API server (skipped: needs kub
     expect(await type(word)).toBe("swordfish");
   });
 
-  it("tells afterwards who deleted a deployment", async () => {
+  it("records who deleted a deployment in the audit log", async () => {
     await type("kubectl create deployment web --image=nginx");
     await type("kubectl delete deployment web");
     await until("it is written down", LIMIT_MS, async () => {

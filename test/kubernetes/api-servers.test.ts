@@ -64,7 +64,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("go by definitions, roles, policies and webhooks that another one was told of", async () => {
+  it("apply CRDs, roles, policies and webhooks created through another server", async () => {
     const [first, ...others] = servers as [ApiServer, ...ApiServer[]]; // Three servers were started.
     const eventually = async (what: string, check: (client: ClusterClient) => Promise<void>) => {
       for (const { client } of others) await until(what, LIMIT_MS, () => check(client));
@@ -104,7 +104,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     });
   });
 
-  it("hold writes to one quota, whichever of them takes them", async () => {
+  it("enforce one quota, whichever server receives the write", async () => {
     const clients = servers.map(({ client }) => client);
     const [first] = clients as [ClusterClient, ...ClusterClient[]]; // Three servers were started.
     const place = { namespace: "narrow" };
@@ -136,7 +136,7 @@ describe.skipIf(!hasTools)("several API servers on an etcd with TLS and users", 
     expect(await first.configMaps.list(place)).toHaveLength(5);
   });
 
-  it("go on when one is killed, which comes back to what they have done", async () => {
+  it("keep serving when one is killed, which catches up after its restart", async () => {
     const [killed, second, third] = servers as [ApiServer, ApiServer, ApiServer];
     await ended(killed.process, "SIGKILL");
     const made = await second.client.resource<Note>(NOTES).create({

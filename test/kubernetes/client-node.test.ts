@@ -36,7 +36,7 @@ describe.skipIf(clientNode === undefined)("@kubernetes/client-node", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("reads, writes, patches, watches, and reaches into pods", async () => {
+  it("reads, writes, patches, watches, and connects to pods", async () => {
     const env = {
       CLIENT_NODE: clientNode ?? "",
       KUBECONFIG: cluster.kubeconfig,

@@ -30,9 +30,9 @@ afterEach(async () => {
   cluster = undefined;
 });
 
-describe.skipIf(!hasTools)("the disk below sagong start", () => {
+describe.skipIf(!hasTools)("the disk of sagong start", () => {
   it.each([[[]], [["--single"]]])(
-    "%j: says that it is full, refuses writes with the cause, and goes on by itself",
+    "%j: reports that it is full, rejects writes, and recovers automatically",
     async (args) => {
       cluster = new LocalCluster(PORT_OFFSET, args);
       if (!mountSmallDisk(cluster.dataDir)) return;
@@ -76,7 +76,7 @@ describe.skipIf(!hasTools)("the disk below sagong start", () => {
   );
 
   it.each([[[]], [["--single"]]])(
-    "%j: ends with a sentence when the folder is removed",
+    "%j: exits with a clear error when the folder is removed",
     async (args) => {
       cluster = new LocalCluster(PORT_OFFSET, args);
       await cluster.start();
@@ -88,7 +88,7 @@ describe.skipIf(!hasTools)("the disk below sagong start", () => {
     },
   );
 
-  it("loses one member's folder: says what to do, and doing so brings all back", async () => {
+  it("suggests a fix when a member's folder is lost, and the fix restores everything", async () => {
     cluster = new LocalCluster(PORT_OFFSET, ["--single"]);
     await cluster.start();
     expect((await cluster.etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
@@ -109,7 +109,7 @@ describe.skipIf(!hasTools)("the disk below sagong start", () => {
     });
   });
 
-  it("is refused with a sentence where it is read-only", async () => {
+  it("is rejected with a clear error if it is read-only", async () => {
     cluster = new LocalCluster(PORT_OFFSET, ["--single"]);
     if (!mountSmallDisk(cluster.dataDir, "ro")) return;
     await expect(cluster.start()).rejects.toThrow(

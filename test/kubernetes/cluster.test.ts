@@ -92,7 +92,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     expect(again.stdout).toBe("deployment.apps/web unchanged\nservice/web unchanged\n");
   });
 
-  it("answers describe, logs -f and get -w", async () => {
+  it("serves describe, logs -f and get -w", async () => {
     const pod = await firstPod();
     const described = await cluster.kubectl(["describe", "pod", pod]);
     expect(described.stdout).toContain("Successfully assigned default/");
@@ -127,7 +127,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     await greets("hello");
   });
 
-  it("writes on when the leader is killed, and the member comes back equal", async () => {
+  it("keeps accepting writes when the leader is killed, and the member catches up", async () => {
     const leader = await leaderIndex();
     process.kill(cluster.memberPid(leader), "SIGKILL");
     const killedMs = performance.now();
@@ -152,7 +152,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
   });
 
   it.each(["apiserver", "scheduler", "controller-manager", "node"])(
-    "converges when the %s is killed, with no process doubled or lost",
+    "converges when the %s is killed, with no process duplicated or lost",
     async (part) => {
       const before = await json(["get", "pods"]);
       process.kill(cluster.pidOf(part), "SIGKILL");
@@ -175,7 +175,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     },
   );
 
-  it("deletes, and the servers' processes end", async () => {
+  it("stops the servers' processes when their Deployment is deleted", async () => {
     await cluster.kubectl(["delete", "-f", WEB]);
     await until("no server is left", BUSY_MS, async () => {
       expect((await json(["get", "pods"])).items).toEqual([]);
@@ -183,7 +183,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     });
   });
 
-  it("stops in order on Ctrl-C, leaves no process, and finds all data again", async () => {
+  it("stops in order on Ctrl-C, leaves no process, and keeps all data", async () => {
     await cluster.kubectl(["create", "configmap", "kept", "--from-literal=a=b"]);
     await cluster.kubectl(["apply", "-f", WEB]);
     await rolledOut();
@@ -195,7 +195,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     await greets("hello");
   });
 
-  it("leaves no process when it is killed itself, and starts again on the same folder", async () => {
+  it("leaves no process when it is killed, and starts again on the same folder", async () => {
     process.kill(cluster.pid, "SIGKILL");
     await until("every part has ended", 40_000, async () => {
       expect(cluster.leftovers()).toEqual([]);
@@ -216,7 +216,7 @@ describe.skipIf(!hasTools)("sagong start", () => {
     agent.destroy();
   });
 
-  it("refuses a second start on its folder, and a taken port, with what to do", async () => {
+  it("rejects a second start on its folder and a port in use, with a hint", async () => {
     const same = await cluster.sagong(["start", `--data-dir=${cluster.dataDir}`]);
     expect(same.code).toBe(1);
     expect(same.stderr).toContain("stop that process first, or choose another --data-dir");

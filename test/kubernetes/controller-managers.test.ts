@@ -78,7 +78,7 @@ describe.skipIf(findTool("kubectl") === undefined)("three controller managers", 
     await cluster.stop();
   });
 
-  it("hands over to one that waits when the leader ends, and again after a kill -9", async () => {
+  it("fail over to a standby when the leader stops, and again after a kill -9", async () => {
     const first = await holder();
     expect(first).toBe("controller-manager-1");
     await end(first, "SIGTERM");

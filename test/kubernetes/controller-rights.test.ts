@@ -15,7 +15,7 @@ const WORK = fileURLToPath(new URL("support/controller-work.yaml", import.meta.u
 const LIMIT_MS = 60_000;
 const REFUSED = /User \\?"system:[^ ]* cannot .*/g;
 
-describe.skipIf(findTool("kubectl") === undefined)("controllers with rights of their own", () => {
+describe.skipIf(findTool("kubectl") === undefined)("controllers with their own permissions", () => {
   const cluster = new LocalCluster(5_000, ["--members=1"]);
   let manager: ChildProcess;
   let said = "";
@@ -56,7 +56,7 @@ describe.skipIf(findTool("kubectl") === undefined)("controllers with rights of t
     await cluster.stop();
   });
 
-  it("are refused nothing, and are named as those who did it", async () => {
+  it("are never denied, and act under their own names", async () => {
     expect(await cluster.kubectl(["apply", "-f", WORK])).toMatchObject({ code: 0 });
     const ready = "jsonpath={.status.readyReplicas}";
     await until("workloads are ready", LIMIT_MS, async () => {

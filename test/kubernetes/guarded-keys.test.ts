@@ -41,7 +41,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
     });
     afterAll(() => cluster.stop());
 
-    it("are refused to a plain etcdctl, which reads and deletes all others", async () => {
+    it("are denied to a plain etcdctl, which can read and delete all other keys", async () => {
       for (const args of [
         ["get", SECRET],
         ["get", "--prefix", "/registry"],
@@ -58,14 +58,14 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
       );
     });
 
-    it("are open to etcdctl with the admin's certificate", async () => {
+    it("are accessible to etcdctl with the admin's certificate", async () => {
       expect((await known("get", SECRET, "--keys-only")).stdout).toBe(`${SECRET}\n\n`);
       const status = await known("endpoint", "health");
       expect(`${status.stdout}${status.stderr}`).toContain("is healthy");
     });
 
     it(
-      "are in a backup, for which sagong kv finds the certificate in the cluster's folder",
+      "are included in a backup, for which sagong kv finds the cluster's certificate",
       async () => {
         const file = `${cluster.dataDir}/backup.db`;
         const save = (env: Readonly<Record<string, string>>): Promise<Outcome> =>
@@ -85,7 +85,7 @@ describe.skipIf(!hasTools).each([[[]], [["--single", "--members=1"]]])(
       2 * COMMAND_MS,
     );
 
-    it("are closed to a pod's process, at the clients' port and at the peers'", async () => {
+    it("are denied to a pod's process, on both the client and the peer port", async () => {
       const peer = endpoint.replace(/\d+$/, (port) => String(Number(port) + 1));
       const read = (where: string): string =>
         `${etcdctl} --command-timeout=3s --endpoints=${where} get ${SECRET}; echo "${where}: $?"`;

@@ -41,7 +41,7 @@ describe.skipIf(!hasAll)("a guestbook", () => {
   }
 
   it.skipIf(findTool("chromium") === undefined)(
-    "shows an entry that was written in the browser, after a reload too",
+    "shows an entry that was written in the browser, also after a reload",
     async () => {
       const entry = `Hello & <b>welcome</b>, ${Date.now()}`;
       const browser = await Browser.open();
@@ -65,7 +65,7 @@ describe.skipIf(!hasAll)("a guestbook", () => {
     },
   );
 
-  it("loses no request while its front gets a new version, by the ingress or the service", async () => {
+  it("loses no request during a frontend rollout, through the ingress or the service", async () => {
     const ip = await must("get", "service", "front", "-o", "jsonpath={.spec.clusterIP}");
     const places = [`${PAGE}version`, `http://${ip}/version`];
     const stop = new AbortController();

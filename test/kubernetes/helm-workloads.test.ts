@@ -25,14 +25,14 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("keeps what the database was told when its pod is replaced", async () => {
+  it("keeps the database's data when its pod is replaced", async () => {
     expect(await write("ledger-0", "one")).toBe("one\n");
     await kubectl(["delete", "pod", "ledger-0"]);
     await kubectl(["rollout", "status", "statefulset/ledger", "--timeout=60s"]);
     expect(await write("ledger-0", "two")).toBe("one\ntwo\n");
   });
 
-  it("scales the database: each pod has storage of its own, and finds it again", async () => {
+  it("scales the database: each pod has its own storage, and gets it back", async () => {
     await helm(["upgrade", "ledger", CHART, "--set=replicas=3", ...WAIT]);
     expect(await write("ledger-2", "third")).toBe("third\n");
     await helm(["upgrade", "ledger", CHART, "--set=replicas=1", ...WAIT]);
@@ -41,7 +41,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     expect(await write("ledger-2", "again")).toBe("third\nagain\n");
   });
 
-  it("makes a backup from the schedule's template", async () => {
+  it("runs a backup from the cron job's template", async () => {
     await kubectl(["create", "job", "now", "--from=cronjob/ledger-backup"]);
     await kubectl(["wait", "--for=condition=complete", "job/now", "--timeout=60s"]);
     expect(await kubectl(["logs", "job/now"])).toBe("one\ntwo\n");
@@ -56,7 +56,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     );
   });
 
-  it("gives the front more pods while it is busy", async () => {
+  it("scales up the frontend while it is busy", async () => {
     // Uses several times the requested CPU time, but leaves enough for other tests.
     const front = "--set=replicas=3,front=while :; do sleep 0.01; done";
     await helm(["upgrade", "ledger", CHART, front, ...WAIT]);
@@ -66,7 +66,7 @@ describe.skipIf(!hasTools)("a chart with workloads of every kind", () => {
     });
   });
 
-  it("is uninstalled: what the database has stored stays", async () => {
+  it("keeps the database's data after an uninstall", async () => {
     await helm(["uninstall", "ledger", ...WAIT]);
     const claims = [0, 1, 2].map((ordinal) => `persistentvolumeclaim/data-ledger-${ordinal}\n`);
     await until("nothing else is left", LIMIT_MS, async () => {

@@ -17,7 +17,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
   beforeAll(() => cluster.start());
   afterAll(() => cluster.stop());
 
-  it("installs a chart: its hook runs before the rest is made", async () => {
+  it("installs a chart, and runs its hook before creating the rest", async () => {
     expect(await helm(["install", "shop", CHART, ...WAIT])).toContain("STATUS: deployed");
     expect(await kubectl(["logs", "shop-prepare"])).toBe("prepared revision 1\n");
     expect(await deployment()).toMatchObject({
@@ -27,7 +27,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     });
   });
 
-  it("waits for the job of a hook, and makes nothing where it fails", async () => {
+  it("waits for a hook's job, and creates nothing if it fails", async () => {
     expect(await kubectl(["logs", "job/shop-migrate"])).toBe("migrated to revision 1\n");
     const install = ["install", "broken", CHART, "--set=migration=false", ...WAIT];
     const refused = await run(findTool("helm") ?? "helm", install, { env: environment() });
@@ -36,13 +36,13 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     await helm(["uninstall", "broken", ...WAIT]);
   });
 
-  it("runs the chart's tests, and tells what they say", async () => {
+  it("runs the chart's tests, and reports their results", async () => {
     const told = await helm(["test", "shop", "--logs"]);
     expect(told).toMatch(/Phase: +Succeeded/);
     expect(told).toContain("hello");
   });
 
-  it("upgrades: what the chart no longer says goes, what others wrote stays", async () => {
+  it("upgrades: removes what the chart has dropped, and keeps changes by others", async () => {
     await kubectl(["annotate", "deployment", "shop", "example.com/note=mine"]);
     const values = ["--set=replicas=2,annotated=false,greeting=bye"];
     expect(await helm(["upgrade", "shop", CHART, ...values, ...WAIT])).toContain("REVISION: 2");
@@ -55,7 +55,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     );
   });
 
-  it("refuses to upgrade over what another has set, unless it is told to", async () => {
+  it("refuses to overwrite another manager's fields unless it is forced", async () => {
     await kubectl(["scale", "deployment", "shop", "--replicas=3"]);
     const upgrade = ["upgrade", "shop", CHART, "--set=replicas=1"];
     const refused = await run(findTool("helm") ?? "helm", upgrade, { env: environment() });
@@ -78,7 +78,7 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
     );
   });
 
-  it("installs a chart that brings its own kinds, and objects of them", async () => {
+  it("installs a chart with CRDs and custom resources", async () => {
     const chart = fileURLToPath(new URL("support/charts/monitors", import.meta.url));
     await helm(["install", "mon", chart, ...WAIT]);
     expect(await kubectl(["get", "monitors"])).toMatch(/^mon +2\.1 +2 /m);
@@ -89,24 +89,21 @@ describe.skipIf(findTool("helm") === undefined || findTool("kubectl") === undefi
   });
 
   const hasHelm3 = findTool("helm-3") !== undefined;
-  it.skipIf(!hasHelm3)(
-    "does the same with helm 3, which applies on the client's side",
-    async () => {
-      const helm3 = (words: readonly string[]): Promise<string> => helm(words, "helm-3");
-      await helm3(["install", "shop", CHART, ...WAIT]);
-      await helm3(["upgrade", "shop", CHART, "--set=replicas=2,annotated=false", ...WAIT]);
-      const { metadata, spec } = await deployment();
-      expect(spec.replicas).toBe(2);
-      expect(metadata.annotations).not.toHaveProperty(["example.com/owner"]);
-      expect(await helm3(["test", "shop"])).toMatch(/Phase: +Succeeded/);
-      await helm3(["rollback", "shop", "1", ...WAIT]);
-      expect((await deployment()).spec.replicas).toBe(1);
-      await helm3(["uninstall", "shop", ...WAIT]);
-      expect(await kubectl(["get", "deployments,configmaps,secrets", "-o", "name"])).toBe(
-        "configmap/kube-root-ca.crt\n",
-      );
-    },
-  );
+  it.skipIf(!hasHelm3)("does the same with helm 3, which uses client-side apply", async () => {
+    const helm3 = (words: readonly string[]): Promise<string> => helm(words, "helm-3");
+    await helm3(["install", "shop", CHART, ...WAIT]);
+    await helm3(["upgrade", "shop", CHART, "--set=replicas=2,annotated=false", ...WAIT]);
+    const { metadata, spec } = await deployment();
+    expect(spec.replicas).toBe(2);
+    expect(metadata.annotations).not.toHaveProperty(["example.com/owner"]);
+    expect(await helm3(["test", "shop"])).toMatch(/Phase: +Succeeded/);
+    await helm3(["rollback", "shop", "1", ...WAIT]);
+    expect((await deployment()).spec.replicas).toBe(1);
+    await helm3(["uninstall", "shop", ...WAIT]);
+    expect(await kubectl(["get", "deployments,configmaps,secrets", "-o", "name"])).toBe(
+      "configmap/kube-root-ca.crt\n",
+    );
+  });
 
   /** helm's own files are stored in the cluster's folder. */
   function environment(): Readonly<Record<string, string>> {

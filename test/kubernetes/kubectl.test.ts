@@ -24,7 +24,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
   });
   afterAll(() => cluster.stop());
 
-  it("create: its generators' objects are kept as Kubernetes keeps them", async () => {
+  it("create: stores generated objects as Kubernetes does", async () => {
     await ok(["create", "deployment", "made", "--image=none:1", "--", "sleep", "1000"]);
     const { template } = (await json(["get", "deployment", "made"])).spec ?? {};
     expect(template).toEqual({
@@ -63,7 +63,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(rows).toMatch(/^noded +NodePort +127\.\S+ +<none> +80:30123\/TCP/m);
   });
 
-  it("label, annotate, patch, edit, replace: change what they say and leave the rest", async () => {
+  it("label, annotate, patch, edit, replace: change only the given fields", async () => {
     await ok(["create", "configmap", "changed", "--from-literal=a=1"]);
     await ok(["label", "configmap", "changed", "tier=front"]);
     const again = await cluster.kubectl(["label", "configmap", "changed", "tier=back"]);
@@ -117,7 +117,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(template?.spec.containers[0]).not.toHaveProperty("env");
   });
 
-  it("rollout: pauses, resumes, restarts, goes back", async () => {
+  it("rollout: pauses, resumes, restarts and rolls back", async () => {
     const deployment = "deployment/applied";
     await ok(["rollout", "pause", deployment]);
     await ok(["set", "image", deployment, "c=none:2"]);
@@ -137,7 +137,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(none.stderr).toBe("error: unable to find specified revision 99 in history\n");
   });
 
-  it("a service follows its pods by named ports, and its type by node ports", async () => {
+  it("a service resolves named ports, and its node ports follow its type", async () => {
     await ok(["expose", "deployment/applied", "--port=80", "--target-port=http"]);
     await until("the slice lists the pod", LIMIT_MS, async () => {
       const row = await ok(["get", "endpointslices", "--no-headers"]);
@@ -149,7 +149,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(await ok(["get", "service", "applied", "--no-headers"])).toMatch(/ 80\/TCP /);
   });
 
-  it("delete: orphans, waits for finalizers, and leaves what must stay", async () => {
+  it("delete: orphans dependents, waits for finalizers, and keeps protected objects", async () => {
     await ok(["delete", "deployment", "applied", "--cascade=orphan"]);
     const owned = await ok(["get", "replicasets", "-l", "app=applied", "-o", "json"]);
     expect(owned).not.toContain("ownerReferences");
@@ -200,7 +200,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     await exited;
   });
 
-  it("get pods says what each pod waits for, and describe why", async () => {
+  it("get pods shows what each pod waits for, and describe shows why", async () => {
     await until("every pod has its state", LIMIT_MS, async () => {
       const rows = await ok(["get", "pods", "--no-headers"]);
       expect(rows).toMatch(/^completed +0\/1 +Completed +0 /m);
@@ -232,7 +232,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     });
   });
 
-  it("a pod goes on once what it waits for is there", async () => {
+  it("a pod starts once its missing dependency exists", async () => {
     await ok(["create", "configmap", "late", "--from-literal=key=it"]);
     const open = '[{"op":"remove","path":"/spec/schedulingGates/0"}]';
     await ok(["patch", "pod", "gated", "--type=json", "-p", open]);
@@ -240,7 +240,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(await ok(["logs", "unconfigured"])).toBe("got it\n");
   });
 
-  it("logs: by container, before, all, with their names, a few", async () => {
+  it("logs: by container, previous, all containers, with prefix, and tail", async () => {
     expect(await ok(["logs", "crashing", "--previous"])).toBe("hello\n");
     expect(await ok(["logs", "many", "-c", "first"])).toBe("from first\n");
     expect(await ok(["logs", "many", "-c", "a", "--tail=1"])).toBe("a2\n");
@@ -254,7 +254,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(waiting.stderr).toContain('container "c" in pod "init-crashing" is waiting to start');
   });
 
-  it("taint, cordon, drain: pods leave the node that they may not be on", async () => {
+  it("taint, cordon, drain: pods leave a node on which they may no longer run", async () => {
     await ok(["taint", "node", "node-1", "why=test:NoExecute"]);
     await ok(["cordon", "node-2"]);
     expect(await ok(["get", "node", "node-2", "--no-headers"])).toMatch(/SchedulingDisabled/);
@@ -269,7 +269,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     await ok(["taint", "node", "node-1", "why-"]);
   });
 
-  it("says who one is, what one may do, and what there is", async () => {
+  it("shows the user's identity and permissions, and the available resources", async () => {
     expect(await ok(["auth", "whoami"])).toContain("kubernetes-admin");
     expect(await ok(["auth", "can-i", "create", "pods"])).toBe("yes\n");
     expect(await ok(["auth", "can-i", "--list"])).toMatch(/^\*\.\* +\[\] +\[\] +\[\*\]$/m);
@@ -284,7 +284,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     ["example.com/v1", "Widget"],
     ["extensions/v1beta1", "Ingress"],
     ["apps/v1", "Deploymnt"],
-  ])("apply says that %s has no %s", async (apiVersion, kind) => {
+  ])("apply reports that %s has no kind %s", async (apiVersion, kind) => {
     const input = JSON.stringify({ apiVersion, kind, metadata: { name: "none" } });
     const { code, stderr } = await cluster.kubectl(["apply", "-f", "-"], { input });
     expect(stderr).toBe(
@@ -293,7 +293,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
     expect(code).toBe(1);
   });
 
-  it("says what a stored guard does not guard, and to whom a token belongs", async () => {
+  it("warns about a policy that is not enforced, and reviews a token", async () => {
     const policy = {
       apiVersion: "networking.k8s.io/v1",
       kind: "NetworkPolicy",
@@ -345,7 +345,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl", () => {
       "create configmap x -n nowhere",
       /^error: failed to create configmap: namespaces "nowhere" not/,
     ],
-  ])("is told why: %s", async (words, message) => {
+  ])("gets a clear error for: %s", async (words, message) => {
     const { code, stderr } = await cluster.kubectl(words.split(" "));
     expect(stderr).toMatch(message);
     expect(code).toBe(1);

@@ -60,7 +60,7 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     });
   }
 
-  it("reaches every component with the page's configuration", async () => {
+  it("scrapes every component with the documented configuration", async () => {
     await until("all targets are up", WAIT_MS, async () => {
       const { activeTargets: targets } = await ask<Targets>("targets");
       expect(targets.length).toBeGreaterThan(0);
@@ -81,8 +81,9 @@ describe.skipIf(!prometheus || !promtool || !kubectl)("monitoring with Prometheu
     expect(names.filter((name) => !name?.includes("Disk"))).toEqual([]);
   });
 
-  it.each(Object.entries(DASHBOARD_SERIES))("has the series of dashboards: %s", (_, series) =>
-    haveValues(series),
+  it.each(Object.entries(DASHBOARD_SERIES))(
+    "has the series that dashboards need: %s",
+    (_, series) => haveValues(series),
   );
 
   it("prints rules that promtool accepts, and that fire for every problem", async () => {

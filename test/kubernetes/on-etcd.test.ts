@@ -18,7 +18,7 @@ const ETCD = "http://127.0.0.1:12379";
 const ETCD_PEER = "http://127.0.0.1:12380";
 const API_PORT = "12443";
 
-describe.skipIf(!hasTools)("daemons of ours on the original etcd", () => {
+describe.skipIf(!hasTools)("our components on the original etcd", () => {
   const dir = mkdtempSync(`${tmpdir()}/sagong-on-etcd-`);
   const kubeconfig = `${dir}/kubeconfig`;
   const started: { readonly child: ChildProcess; readonly output: () => string }[] = [];
@@ -88,7 +88,7 @@ describe.skipIf(!hasTools)("daemons of ours on the original etcd", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("run a Deployment to the end", async () => {
+  it("roll out a Deployment completely", async () => {
     const applied = await kubectl("apply", "-f", WEB);
     expect(applied.stderr).toBe("");
     await until("the rollout ends", 60_000, async () => {
@@ -102,7 +102,7 @@ describe.skipIf(!hasTools)("daemons of ours on the original etcd", () => {
     expect(node.stdout).toBe("by-hand by-hand by-hand");
   });
 
-  it("follow when etcd is asked by another client too", async () => {
+  it("scale down and delete the Deployment", async () => {
     expect((await kubectl("scale", "deploy/web", "--replicas=1")).code).toBe(0);
     await until("two are gone", 30_000, async () => {
       const pods = await kubectl("get", "pods", "--no-headers");
@@ -114,14 +114,14 @@ describe.skipIf(!hasTools)("daemons of ours on the original etcd", () => {
     });
   });
 
-  it("end and say why where their port is taken", async () => {
+  it("exit with the reason if their port is in use", async () => {
     const port = `--port=${API_PORT}`;
     const flags = ["--node-name=late", `--kubeconfig=${kubeconfig}`, `--data-dir=${dir}/late`];
     const late = await run(process.execPath, [SAGONG, "node", port, ...flags], {});
     expect([late.code, late.stderr]).toEqual([1, expect.stringContaining("EADDRINUSE")]);
   });
 
-  it("none has ended by itself", () => {
+  it("have not exited unexpectedly", () => {
     const ended = started.filter(({ child }) => child.exitCode !== null);
     expect(ended.map(({ output }) => output())).toEqual([]);
   });

@@ -45,14 +45,14 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
   beforeAll(() => cluster.start());
   afterAll(() => cluster.stop());
 
-  it("is installed by its manifests, with no more than they say", async () => {
+  it("is installed from its manifests alone", async () => {
     const installed = await kubectl("apply --server-side -f -", await manifests());
     expect(installed).toContain("websites serverside-applied");
     const rollout = "-n sites-system rollout status deploy/operator";
     expect(await kubectl(`${rollout} ${PATIENCE}`)).toContain("successfully rolled out");
   });
 
-  it("brings about what a site says, in either version of it", async () => {
+  it("reconciles a site in either API version", async () => {
     expect(await kubectl("apply -f -", site("home", "hello"))).toContain("home created");
     expect(await kubectl(`wait site/home --for=condition=Ready ${PATIENCE}`)).toContain("met");
     const spec = (version: string): Promise<string> =>
@@ -68,13 +68,13 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     );
   });
 
-  it("has its webhook judge a site in the version that the webhook knows", async () => {
+  it("has its webhook validate a site in the version that the webhook supports", async () => {
     expect(await kubectl("apply -f -", site("rude", "damn"))).toContain(
       'admission webhook "pages.sites.example.com" denied the request: page index is rude',
     );
   });
 
-  it("may do what its roles say, and nothing else", async () => {
+  it("has only the permissions of its roles", async () => {
     const account = "system:serviceaccount:sites-system:operator";
     expect(await kubectl(`get websites -o name --as=${account}`)).toBe(
       "website.sites.example.com/home\n",
@@ -87,7 +87,7 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     );
   });
 
-  it("goes on by its other replica when the leader goes", async () => {
+  it("fails over to its other replica when the leader is deleted", async () => {
     const first = await leader();
     await kubectl(`-n sites-system delete pod ${first} --wait=false`);
     await until("another replica leads", LIMIT_MS, async () =>
@@ -99,7 +99,7 @@ describe.skipIf(!hasTools)("an operator on @kubernetes/client-node", () => {
     expect(await kubectl(`wait site/second --for=condition=Ready ${PATIENCE}`)).toContain("met");
   });
 
-  it("cleans up behind a site before the site goes, and what belonged to it goes too", async () => {
+  it("cleans up before a site is deleted, and the site's dependents are deleted too", async () => {
     const listed = (): Promise<string> =>
       kubectl("-n sites-system get configmap sites -o jsonpath={.data}");
     expect(await listed()).toBe('{"default.home":"en","default.second":"en"}');

@@ -168,7 +168,7 @@ describe.skipIf(!hasPrograms)("kube-controller-manager and kube-scheduler", () =
     });
   });
 
-  it("delete what depended on a deleted object", async () => {
+  it("delete the dependents of a deleted object", async () => {
     expect((await kubectl(["delete", "deployment/web", "job/keep"])).code).toBe(0);
     await until("the pods are deleted", LIMIT_MS, async () => {
       expect((await kubectl(["get", "pods", "-o", "name"])).stdout).toBe("");

@@ -26,7 +26,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
   const managers = (name: string): Promise<string> =>
     ok(["get", name, "-o", "jsonpath={range .metadata.managedFields[*]}{.manager} {end}"]);
 
-  it("makes, shows what would change, and takes away what the manifest no longer has", async () => {
+  it("creates, shows a diff, and removes what the manifest no longer has", async () => {
     const applied =
       "configmap/applied serverside-applied\ndeployment.apps/applied serverside-applied\n";
     expect(await ok(APPLY, BEFORE)).toBe(applied);
@@ -43,7 +43,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
     expect(await ok(template)).toBe('{"labels":{"app":"applied"}}');
   });
 
-  it("tells whose field it would change, and changes it when it is told to", async () => {
+  it("reports the manager of a conflicting field, and overwrites it when forced", async () => {
     await ok(["label", "deployment", "applied", "app=other", "--overwrite"]);
     const refused = await cluster.kubectl(APPLY, { input: AFTER });
     expect(refused.code).toBe(1);
@@ -59,7 +59,7 @@ describe.skipIf(findTool("kubectl") === undefined)("kubectl apply --server-side"
     expect(await ok(shown)).toContain("manager: kubectl\n    operation: Apply\n");
   });
 
-  it("takes over from client-side apply without a conflict, and gives back", async () => {
+  it("migrates from client-side apply and back without a conflict", async () => {
     const manifest = BEFORE.replaceAll("applied", "moved");
     await ok(["apply", "-f", "-"], manifest);
     expect(await managers("configmap/moved")).toBe("kubectl-client-side-apply ");

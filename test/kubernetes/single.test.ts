@@ -40,7 +40,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     ]);
   });
 
-  it("stops its pods and itself on Ctrl-C, and finds all data again", async () => {
+  it("stops its pods and itself on Ctrl-C, and keeps all data", async () => {
     expect(await cluster.interrupt()).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
@@ -48,14 +48,14 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     await podsRun();
   });
 
-  it("ends its pods when the terminal closes", async () => {
+  it("stops its pods when the terminal closes", async () => {
     expect(await cluster.interrupt("SIGHUP")).toBe(0);
     expect(cluster.leftovers()).toEqual([]);
     await cluster.start();
     await podsRun();
   });
 
-  it("finds its pods' processes again after it was killed, and ends them when it stops", async () => {
+  it("adopts its pods' processes after it was killed, and stops them when it stops", async () => {
     const before = servers();
     await cluster.interrupt("SIGKILL");
     expect(servers()).toEqual(before);
@@ -73,7 +73,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     await podsRun();
   });
 
-  it("keeps the number of store members that it was started with first", async () => {
+  it("keeps the number of store members of its first start", async () => {
     const other = new LocalCluster(2_000, ["--single"]);
     try {
       await other.start(["--members=1"]);
@@ -87,7 +87,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     }
   });
 
-  it("is the cluster that sagong kv and a shell beside its folder talk to", async () => {
+  it("is the default cluster of sagong kv and of a shell beside its folder", async () => {
     const home = mkdtempSync(`${tmpdir()}/sagong-beside-`);
     try {
       symlinkSync(cluster.dataDir, `${home}/.sagong`);
@@ -107,7 +107,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     }
   });
 
-  it("is brought back whole from a backup, as it was then", async () => {
+  it("is fully restored from a backup", async () => {
     const home = mkdtempSync(`${tmpdir()}/sagong-backup-`);
     const kv = async (...args: string[]): Promise<Outcome> =>
       cluster.sagong(["kv", "snapshot", ...args], {
@@ -150,7 +150,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
     [["--nodes=x"], "Expected a whole number."],
     [["--port-offset=60000"], "--port-offset 60000: expected a whole number from 0 to 50000"],
     [["--unknown"], "unknown option '--unknown'"],
-  ])("refuses %j with a sentence and exit code 2", async (args, sentence) => {
+  ])("rejects %j with a clear error and exit code 2", async (args, sentence) => {
     const outcome = await cluster.sagong(["start", ...args]);
     expect(outcome.stderr).toContain(sentence);
     expect(outcome.code).toBe(2);

@@ -57,7 +57,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     const exec = (words: readonly string[], input?: string): Promise<Outcome> =>
       cluster.kubectl(["exec", ...words], input === undefined ? { env } : { env, input });
 
-    it("exec runs a command as the container runs, with its exit code", async () => {
+    it("exec runs a command in the container's environment, and returns its exit code", async () => {
       const script = 'echo "$FROM_SPEC"; cat volume/file; echo wrong >&2; exit 7';
       const done = await exec(["inside", "-c", "main", "--", "sh", "-c", script]);
       expect(done.stdout).toBe("spec's\nfilled\n");
@@ -65,7 +65,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       expect(done.code).toBe(7);
     });
 
-    it("exec -i gives all input, and its end", async () => {
+    it("exec -i forwards all input, and EOF", async () => {
       const input = "line\n".repeat(100_000);
       const done = await exec(
         ["-i", "inside", "-c", "main", "--", "sh", "-c", "cat /dev/stdin | wc -l"],
@@ -74,7 +74,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       expect(done).toMatchObject({ code: 0, stdout: "100000\n", stderr: "" });
     });
 
-    it("exec says in Kubernetes' words what is not there", async () => {
+    it("exec reports a missing target with Kubernetes' messages", async () => {
       expect(await exec(["inside", "-c", "main", "--", "nothing"])).toMatchObject({
         code: 1,
         stderr:
@@ -84,7 +84,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       expect(stderr).toContain("container other is not valid for pod inside");
     });
 
-    it("port-forward carries many connections to several ports, half-closed ones too", async () => {
+    it("port-forward handles many connections to several ports, and half-close", async () => {
       const ports = ["22570", "22571"];
       const words = ["pod/inside", ...ports.map((port) => `:${port}`)];
       const forward = await startForward(words, env, [findTool("kubectl") ?? "", "-v=4"]);
@@ -96,7 +96,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
       await forward.stop();
     });
 
-    it("port-forward says what went wrong at the pod", async () => {
+    it("port-forward reports errors at the pod", async () => {
       const forward = await startForward(["service/inside", ":80"], env);
       expect(await sendTo(forward.ports[0] ?? 0, 1)).toBe("1 bytes");
       await forward.stop();
@@ -127,7 +127,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     script,
   ];
 
-  it("attach shows what a container writes until it ends", async () => {
+  it("attach shows a container's output until it exits", async () => {
     const script = "until [ -e go ]; do sleep 0.1; done; echo said; echo wrong >&2; exit 3";
     await cluster.kubectl(run("talks", "--quiet", script));
     await cluster.kubectl(["wait", "--for=condition=Ready", "pod/talks", "--timeout=40s"]);
@@ -147,7 +147,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(said.stderr).toContain("wrong\n");
   });
 
-  it("run -i gives a container its input, and the end of it", async () => {
+  it("run -i forwards input and EOF to a container", async () => {
     const input = "line\n".repeat(20_000);
     const script = "sleep 1; wc -l; exit 4";
     const done = await cluster.kubectl(run("reads", "-i --rm --quiet", script), { input });
@@ -155,7 +155,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(done.code).toBe(4);
   });
 
-  it("debug looks into a pod, a copy of it, and its node", async () => {
+  it("debug inspects a pod, a copy of it, and its node", async () => {
     const words = "debug inside -i --image=tools --target=main -q -- sh -c".split(" ");
     const done = await cluster.kubectl([...words, "read a; echo got $a"], { input: "it\n" });
     expect(done).toMatchObject({ code: 0, stdout: "got it\n" });
@@ -169,7 +169,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(await cluster.kubectl(node)).toMatchObject({ stdout: "host/proc/1/comm\n" });
   });
 
-  it("logs has every option of kubectl", async () => {
+  it("logs supports every option of kubectl", async () => {
     const log = (...words: string[]): Promise<Outcome> => cluster.kubectl(["logs", ...words]);
     await cluster.kubectl(["apply", "-f", "-"], { input: TALKER });
     await cluster.kubectl(["wait", "--for=condition=Ready", "pod/talker", "--timeout=40s"]);
@@ -203,7 +203,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect((await followed).stdout).toBe("one\ntwo\nthree\nlast\n");
   });
 
-  it("top tells what nodes and pods use", async () => {
+  it("top reports the usage of nodes and pods", async () => {
     const script = "while :; do :; done";
     await cluster.kubectl(["run", "busy", "--image=none", "--command", "--", "sh", "-c", script]);
     await until("it is busy", LIMIT_MS, async () => {
@@ -215,7 +215,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     await cluster.kubectl(["delete", "pod", "busy", "--grace-period=0", "--force"]);
   });
 
-  it("port-forward gives JavaScript's client two channels a port", async () => {
+  it("port-forward gives the JavaScript client two channels per port", async () => {
     const { server, caData, certData, keyData } = findKubeconfig({
       kubeconfig: cluster.kubeconfig,
       context: undefined,
@@ -234,7 +234,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     socket.terminate();
   });
 
-  it("proxy leads to a pod's and a service's server, and a browser finds its way there", async () => {
+  it("proxy reaches the server of a pod and of a service, also from a browser", async () => {
     const page = "<a href=/next>there</a>";
     const answer = `(ask, answer) => answer.setHeader("content-type", "text/html").end(ask.url + "${page}")`;
     const script = `require("node:http").createServer(${answer}).listen(22573, process.env.POD_IP)`;
@@ -260,7 +260,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     child.kill();
   });
 
-  it("a command ends with its client", async () => {
+  it("a command is stopped when its client disconnects", async () => {
     const isRunning = (): boolean =>
       processes().some(({ command }) => command.startsWith("sleep\u000054321"));
     const child = spawn(
@@ -299,7 +299,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(readFileSync(`${folder}/back/sub/bytes`).equals(bytes)).toBe(true);
   });
 
-  it("sagong exec does as kubectl exec", async () => {
+  it("sagong exec works like kubectl exec", async () => {
     const script = "wc -l; echo wrong >&2; exit 7";
     const words = ["exec", "-i", "inside", "-c", "main", "--", "sh", "-c", script];
     expect(await cluster.sagong(words, { input: "a\nb\n" })).toEqual({
@@ -330,7 +330,7 @@ describe.skipIf(findTool("kubectl") === undefined)("streams into pods", () => {
     expect(readFileSync(`${folder}/whole/file`, "utf8")).toBe("filled\n");
   });
 
-  it("sagong port-forward leads to a service's pod, and ends with Ctrl-C", async () => {
+  it("sagong port-forward reaches a service's pod, and stops on Ctrl-C", async () => {
     const forward = await startForward(["service/inside", ":80", "22572:80"], {}, [
       process.execPath,
       fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url)),

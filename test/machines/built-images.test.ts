@@ -52,7 +52,7 @@ it.skipIf(!canRun)(
   },
 );
 
-it.skipIf(!canRun || !hasMachines())("buildah takes FROM golang from docker.io", async () => {
+it.skipIf(!canRun || !hasMachines())("buildah resolves FROM golang to docker.io", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-short-names-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const machine = await Machine.open("builder");

@@ -58,146 +58,149 @@ const DEPLOYMENT = {
   },
 };
 
-describe.skipIf(!hasMachines() || kubectlPath === undefined)("a control plane on machines", () => {
-  let plane: ControlPlane;
-  const machine = (name: Name): Machine => plane.machine(name);
-  const folder = (name: Name): string => plane.folder(name);
-  const start = (name: Name, line: string): Promise<string> => plane.start(name, line);
-  const kubectl = (name: Name, words: string, input?: string): Promise<string> =>
-    plane.kubectl(name, words, input);
+describe.skipIf(!hasMachines() || kubectlPath === undefined)(
+  "a control plane on several machines",
+  () => {
+    let plane: ControlPlane;
+    const machine = (name: Name): Machine => plane.machine(name);
+    const folder = (name: Name): string => plane.folder(name);
+    const start = (name: Name, line: string): Promise<string> => plane.start(name, line);
+    const kubectl = (name: Name, words: string, input?: string): Promise<string> =>
+      plane.kubectl(name, words, input);
 
-  /** HTTP status of the store on machine a at its new address; 000 if it refuses the connection. */
-  async function curl(
-    name: Name,
-    { pki, port }: { readonly pki: string; readonly port: number },
-  ): Promise<string> {
-    const files = `--cacert ${pki}/ca.crt --cert ${pki}/member.crt --key ${pki}/member.key`;
-    const words = `curl -sS -m5 -o /dev/null -w '%{http_code}' ${files} https://${NEW_ADDRESS}:${port}/none`;
-    return (await machine(name).run(["sh", "-c", words])).stdout;
-  }
-  const ready = (name: Name, nodes: string): Promise<string> =>
-    until(`${nodes} ready`, WAIT_MS, () =>
-      kubectl(name, `wait --for=condition=Ready ${nodes} --timeout=20s`),
+    /** HTTP status of the store on machine a at its new address; 000 if it refuses the connection. */
+    async function curl(
+      name: Name,
+      { pki, port }: { readonly pki: string; readonly port: number },
+    ): Promise<string> {
+      const files = `--cacert ${pki}/ca.crt --cert ${pki}/member.crt --key ${pki}/member.key`;
+      const words = `curl -sS -m5 -o /dev/null -w '%{http_code}' ${files} https://${NEW_ADDRESS}:${port}/none`;
+      return (await machine(name).run(["sh", "-c", words])).stdout;
+    }
+    const ready = (name: Name, nodes: string): Promise<string> =>
+      until(`${nodes} ready`, WAIT_MS, () =>
+        kubectl(name, `wait --for=condition=Ready ${nodes} --timeout=20s`),
+      );
+
+    beforeAll(async () => {
+      plane = await ControlPlane.open({ a: "10.30.0.1", b: "10.30.0.2", c: "10.30.0.3" });
+    }, TEST_MS);
+    afterAll(() => plane.close(), TEST_MS);
+
+    it(
+      "starts on one machine, which prints the join commands",
+      async () => {
+        const said = await start("a", "init --node-name a");
+        const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
+        await start("b", `${join} --node-name b`);
+        await start("c", `${await plane.joinWords("b")} --node-name c`);
+        await ready("c", "node/a node/b node/c");
+        const members = await machine("c").must(`${SAGONG} kv member list`);
+        expect(members.split("\n").map((line) => line.split(", ").slice(1, 3))).toEqual(
+          expect.arrayContaining(NAMES.map((name) => ["started", name])),
+        );
+        const words = `. ${folder("a")}/env && ${SAGONG} kv endpoint health --cluster`;
+        const health = await machine("a").must(words);
+        expect(health.match(/ is healthy/g)).toHaveLength(NAMES.length);
+      },
+      TEST_MS,
     );
 
-  beforeAll(async () => {
-    plane = await ControlPlane.open({ a: "10.30.0.1", b: "10.30.0.2", c: "10.30.0.3" });
-  }, TEST_MS);
-  afterAll(() => plane.close(), TEST_MS);
+    it("serves the metrics of all components to a Prometheus on another machine", async () => {
+      for (const [place, text] of [
+        ["http://10.30.0.1:2381/metrics", "etcd_server_has_leader 1"],
+        ["http://10.30.0.1:9153/metrics", "coredns_dns_request_duration_seconds"],
+        ["http://10.30.0.1:10249/metrics", "kubeproxy_sync_proxy_rules_duration_seconds"],
+        // The metrics of these two need a token.
+        ["https://10.30.0.1:10257/healthz", "ok"],
+        ["https://10.30.0.1:10259/healthz", "ok"],
+      ])
+        expect(await machine("b").must(`curl -sSfk ${place}`)).toContain(text);
+    });
 
-  it(
-    "begins on one machine, which prints the commands for others",
-    async () => {
-      const said = await start("a", "init --node-name a");
-      const [, join = ""] = /sagong (join .* --control-plane .*)/.exec(said) ?? [];
-      await start("b", `${join} --node-name b`);
-      await start("c", `${await plane.joinWords("b")} --node-name c`);
-      await ready("c", "node/a node/b node/c");
-      const members = await machine("c").must(`${SAGONG} kv member list`);
-      expect(members.split("\n").map((line) => line.split(", ").slice(1, 3))).toEqual(
-        expect.arrayContaining(NAMES.map((name) => ["started", name])),
-      );
-      const words = `. ${folder("a")}/env && ${SAGONG} kv endpoint health --cluster`;
-      const health = await machine("a").must(words);
-      expect(health.match(/ is healthy/g)).toHaveLength(NAMES.length);
-    },
-    TEST_MS,
-  );
+    it(
+      "keeps working when the first machine is partitioned and killed",
+      async () => {
+        await until("a write is acknowledged", WAIT_MS, () =>
+          kubectl("a", "apply -f -", JSON.stringify(KEPT)),
+        );
+        await plane.lan.router.must("ip link set to-a down");
+        await plane.kill("a");
+        await until("what was acknowledged is there", WAIT_MS, async () =>
+          expect(await kubectl("b", "get configmap kept -o jsonpath={.data.by}")).toBe("a"),
+        );
+        await until("others take writes", WAIT_MS, () =>
+          kubectl("c", "apply -f -", JSON.stringify(DEPLOYMENT)),
+        );
+        await until("new pods run", WAIT_MS, () =>
+          kubectl("b", "wait --for=condition=Available deployment/web --timeout=20s"),
+        );
+        await until("new machines are not sent to the one that is gone", WAIT_MS, async () =>
+          expect(await plane.joinWords("b")).toMatch(/^join 10\.30\.0\.[23]:6443 /),
+        );
+      },
+      TEST_MS,
+    );
 
-  it("serves the metrics of all components to a Prometheus on another machine", async () => {
-    for (const [place, text] of [
-      ["http://10.30.0.1:2381/metrics", "etcd_server_has_leader 1"],
-      ["http://10.30.0.1:9153/metrics", "coredns_dns_request_duration_seconds"],
-      ["http://10.30.0.1:10249/metrics", "kubeproxy_sync_proxy_rules_duration_seconds"],
-      // The metrics of these two need a token.
-      ["https://10.30.0.1:10257/healthz", "ok"],
-      ["https://10.30.0.1:10259/healthz", "ok"],
-    ])
-      expect(await machine("b").must(`curl -sSfk ${place}`)).toContain(text);
-  });
+    it(
+      "lets the first machine rejoin at another address, and catch up",
+      async () => {
+        await plane.lan.router.must("ip link set to-a up");
+        await machine("a").must(
+          `ip address delete 10.30.0.1/24 dev eth0 && ip address add ${NEW_ADDRESS}/24 dev eth0 && ip route add default via 10.30.0.254`,
+        );
+        await start("a", `init --advertise-address ${NEW_ADDRESS}`);
+        const own = `--kubeconfig=${folder("a")}/pki/apiserver.kubeconfig`;
+        expect(await kubectl("a", `get deployment web -o name ${own}`)).toBe("deployment.apps/web");
+        await ready("a", "node/a");
+        expect(await machine("b").must(`${SAGONG} kv member list`)).toContain(
+          `started, a, https://${NEW_ADDRESS}:2380`,
+        );
+      },
+      TEST_MS,
+    );
 
-  it(
-    "goes on when the first machine is cut off and killed",
-    async () => {
-      await until("a write is acknowledged", WAIT_MS, () =>
-        kubectl("a", "apply -f -", JSON.stringify(KEPT)),
-      );
-      await plane.lan.router.must("ip link set to-a down");
-      await plane.kill("a");
-      await until("what was acknowledged is there", WAIT_MS, async () =>
-        expect(await kubectl("b", "get configmap kept -o jsonpath={.data.by}")).toBe("a"),
-      );
-      await until("others take writes", WAIT_MS, () =>
-        kubectl("c", "apply -f -", JSON.stringify(DEPLOYMENT)),
-      );
-      await until("new pods run", WAIT_MS, () =>
-        kubectl("b", "wait --for=condition=Available deployment/web --timeout=20s"),
-      );
-      await until("new machines are not sent to the one that is gone", WAIT_MS, async () =>
-        expect(await plane.joinWords("b")).toMatch(/^join 10\.30\.0\.[23]:6443 /),
-      );
-    },
-    TEST_MS,
-  );
-
-  it(
-    "has the first machine again when that comes back at another address, with what was written meanwhile",
-    async () => {
-      await plane.lan.router.must("ip link set to-a up");
-      await machine("a").must(
-        `ip address delete 10.30.0.1/24 dev eth0 && ip address add ${NEW_ADDRESS}/24 dev eth0 && ip route add default via 10.30.0.254`,
-      );
-      await start("a", `init --advertise-address ${NEW_ADDRESS}`);
-      const own = `--kubeconfig=${folder("a")}/pki/apiserver.kubeconfig`;
-      expect(await kubectl("a", `get deployment web -o name ${own}`)).toBe("deployment.apps/web");
-      await ready("a", "node/a");
-      expect(await machine("b").must(`${SAGONG} kv member list`)).toContain(
-        `started, a, https://${NEW_ADDRESS}:2380`,
-      );
-    },
-    TEST_MS,
-  );
-
-  it(
-    "replaces a machine: it is removed, says so and stops, and joins anew",
-    async () => {
-      await until("c is removed", WAIT_MS, async () => {
-        const words = `${SAGONG} node remove c --data-dir ${folder("a")}`;
-        const { stdout, stderr } = await machine("a").run(["sh", "-c", words], TOOL);
-        // The second message appears if the first answer was lost and the command was repeated.
-        expect(stdout + stderr).toMatch(/c was removed|There is no machine c/);
-      });
-      const removed = plane.running.get("c");
-      if (removed?.child.exitCode === null) await once(removed.child, "exit");
-      expect(removed?.output).toContain("machine c was removed from the cluster");
-      expect(removed?.child.exitCode).toBe(3); // systemd does not restart it then.
-      const old = `${folder("c")}.old`;
-      renameSync(folder("c"), old);
-      await until("the API server refuses what c had", WAIT_MS, async () => {
-        const asked = `${kubectlPath} --kubeconfig=${old}/kubeconfig --server=https://${NEW_ADDRESS}:6443 get nodes`;
-        const { stderr } = await machine("c").run(["sh", "-c", asked]);
-        expect(stderr).toContain("the certificate was revoked: its machine was removed");
-      });
-      for (const port of [2379, 2380]) {
-        await until(`port ${port} refuses what c had`, WAIT_MS, async () => {
-          expect(await curl("b", { pki: `${folder("b")}/pki/etcd`, port })).toMatch(/^40/);
-          expect(await curl("c", { pki: `${old}/pki/etcd`, port })).toBe("000");
+    it(
+      "replaces a machine: it is removed, reports that and stops, and joins again",
+      async () => {
+        await until("c is removed", WAIT_MS, async () => {
+          const words = `${SAGONG} node remove c --data-dir ${folder("a")}`;
+          const { stdout, stderr } = await machine("a").run(["sh", "-c", words], TOOL);
+          // The second message appears if the first answer was lost and the command was repeated.
+          expect(stdout + stderr).toMatch(/c was removed|There is no machine c/);
         });
-      }
-      await start("c", `${await plane.joinWords("a")} --node-name c`);
-      await ready("b", "node/c");
-    },
-    TEST_MS,
-  );
+        const removed = plane.running.get("c");
+        if (removed?.child.exitCode === null) await once(removed.child, "exit");
+        expect(removed?.output).toContain("machine c was removed from the cluster");
+        expect(removed?.child.exitCode).toBe(3); // systemd does not restart it then.
+        const old = `${folder("c")}.old`;
+        renameSync(folder("c"), old);
+        await until("the API server refuses what c had", WAIT_MS, async () => {
+          const asked = `${kubectlPath} --kubeconfig=${old}/kubeconfig --server=https://${NEW_ADDRESS}:6443 get nodes`;
+          const { stderr } = await machine("c").run(["sh", "-c", asked]);
+          expect(stderr).toContain("the certificate was revoked: its machine was removed");
+        });
+        for (const port of [2379, 2380]) {
+          await until(`port ${port} refuses what c had`, WAIT_MS, async () => {
+            expect(await curl("b", { pki: `${folder("b")}/pki/etcd`, port })).toMatch(/^40/);
+            expect(await curl("c", { pki: `${old}/pki/etcd`, port })).toBe("000");
+          });
+        }
+        await start("c", `${await plane.joinWords("a")} --node-name c`);
+        await ready("b", "node/c");
+      },
+      TEST_MS,
+    );
 
-  it("does not start machines anew that are one process each, and says what helps", async () => {
-    const words = ["sh", "-c", `${SAGONG} upgrade --data-dir ${folder("b")}`];
-    const { code, stderr } = await machine("b").run(words);
-    expect([code, stderr]).toEqual([
-      1,
-      expect.stringMatching(
-        /Stopped at [abc]: it runs in one process \(--single\): stop it, and start it again/,
-      ),
-    ]);
-  });
-});
+    it("does not restart --single machines in an upgrade, and says what to do", async () => {
+      const words = ["sh", "-c", `${SAGONG} upgrade --data-dir ${folder("b")}`];
+      const { code, stderr } = await machine("b").run(words);
+      expect([code, stderr]).toEqual([
+        1,
+        expect.stringMatching(
+          /Stopped at [abc]: it runs in one process \(--single\): stop it, and start it again/,
+        ),
+      ]);
+    });
+  },
+);

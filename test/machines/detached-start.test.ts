@@ -64,7 +64,7 @@ it("a detached start that fails says why, and leaves no process", async () => {
   });
 });
 
-it("a backup starts as a new cluster after the folder is lost, whose pods find services", async () => {
+it("a backup of a lost folder starts as a new cluster, whose pods resolve services", async () => {
   await sagong(...START);
   await sagong("create", "configmap", "kept");
   expect(await sagong("kv", "snapshot", "save", "backup.db")).toMatchObject({ code: 0 });

@@ -110,7 +110,7 @@ services:
     });
   });
 
-  it("brings a saved file into the running container, and nothing that is ignored", async () => {
+  it("syncs a saved file into the running container, but no ignored files", async () => {
     const site = join(app, "web/site");
     // Editors save a file by replacing it.
     write("web/site/index.html.new", "second");

@@ -186,7 +186,7 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
       }),
   );
 
-  it("names forbidden user namespaces to an ordinary user, and says what it could not check", () =>
+  it("reports forbidden user namespaces to a non-root user, and lists skipped checks", () =>
     withMachine(async ({ machine }) => {
       const user = await OrdinaryUser.add(machine);
       onTestFinished(() => user.remove());
@@ -223,7 +223,7 @@ describe.skipIf(!hasMachines())("sagong doctor", () => {
       expect(readdirSync(user.home)).toEqual([]);
     }));
 
-  it("follows the error of a failed start, without a request to another machine", () =>
+  it("runs after a failed start, without contacting another machine", () =>
     withMachine(async (machine) => {
       await machine.must(`${HIDE_RUNC}
         echo nameserver ${SILENT_ADDRESS} >/etc/resolv.conf

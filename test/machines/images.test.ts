@@ -56,7 +56,7 @@ function succeeded(outcome: Outcome): Outcome {
 }
 
 describe("sagong image and sagong registry", () => {
-  it("an image goes from a folder through the registry into a folder", async () => {
+  it("an image round-trips from a folder through the registry to a folder", async () => {
     const name = `${host}/site:1`;
     await image("one", "build-from-folder", join(dir, "site"), name, "--at", "/srv");
     await image("one", "push", name);
@@ -72,38 +72,41 @@ describe("sagong image and sagong registry", () => {
     expect((await image("two", "ls", "--json")).stdout).toBe("");
   });
 
-  it.skipIf(!findTool("skopeo"))("skopeo pushes and pulls, in every form that it has", async () => {
-    const name = `${host}/forms:1`;
-    await image("one", "build-from-folder", join(dir, "site"), name);
-    await image("one", "save", name, "--output", join(dir, "site.tar"));
-    const skopeo = async (...args: string[]): Promise<Outcome> =>
-      succeeded(await run("skopeo", args));
-    const [source, push] = [
-      `docker-archive:${join(dir, "site.tar")}`,
-      ["copy", "--dest-tls-verify=false"],
-    ];
-    const forms = {
-      docker: ["--format", "v2s2"],
-      zstd: ["--format", "oci", "--dest-compress-format", "zstd"],
-    };
-    for (const [form, flags] of Object.entries(forms)) {
-      const target = `${host}/forms:${form}`;
-      await skopeo(...push, ...flags, source, `docker://${target}`);
-      await image("three", "pull", target);
-      await image("three", "unpack", target, join(dir, form));
-      expect(readFileSync(join(dir, form, "index.html"), "utf8")).toHaveLength(14_000);
-    }
-    const copied = join(dir, "copied.tar");
-    await skopeo(
-      "copy",
-      "--src-tls-verify=false",
-      `docker://${host}/forms:docker`,
-      `docker-archive:${copied}:copied:1`,
-    );
-    expect((await image("four", "load", copied)).stdout).toBe("Loaded image: copied:1\n");
-    const listed = await skopeo("list-tags", "--tls-verify=false", `docker://${host}/forms`);
-    expect(JSON.parse(listed.stdout)).toMatchObject({ Tags: ["docker", "zstd"] });
-  });
+  it.skipIf(!findTool("skopeo"))(
+    "skopeo pushes and pulls in every format that it supports",
+    async () => {
+      const name = `${host}/forms:1`;
+      await image("one", "build-from-folder", join(dir, "site"), name);
+      await image("one", "save", name, "--output", join(dir, "site.tar"));
+      const skopeo = async (...args: string[]): Promise<Outcome> =>
+        succeeded(await run("skopeo", args));
+      const [source, push] = [
+        `docker-archive:${join(dir, "site.tar")}`,
+        ["copy", "--dest-tls-verify=false"],
+      ];
+      const forms = {
+        docker: ["--format", "v2s2"],
+        zstd: ["--format", "oci", "--dest-compress-format", "zstd"],
+      };
+      for (const [form, flags] of Object.entries(forms)) {
+        const target = `${host}/forms:${form}`;
+        await skopeo(...push, ...flags, source, `docker://${target}`);
+        await image("three", "pull", target);
+        await image("three", "unpack", target, join(dir, form));
+        expect(readFileSync(join(dir, form, "index.html"), "utf8")).toHaveLength(14_000);
+      }
+      const copied = join(dir, "copied.tar");
+      await skopeo(
+        "copy",
+        "--src-tls-verify=false",
+        `docker://${host}/forms:docker`,
+        `docker-archive:${copied}:copied:1`,
+      );
+      expect((await image("four", "load", copied)).stdout).toBe("Loaded image: copied:1\n");
+      const listed = await skopeo("list-tags", "--tls-verify=false", `docker://${host}/forms`);
+      expect(JSON.parse(listed.stdout)).toMatchObject({ Tags: ["docker", "zstd"] });
+    },
+  );
 
   for (const builder of ["buildah", "podman"] as const) {
     it.skipIf(!findTool(builder))(`${builder} builds a Dockerfile for our store`, async () => {

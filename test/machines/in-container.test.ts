@@ -54,7 +54,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     rmSync(dir, { recursive: true, force: true });
   }, LIMIT_MS);
 
-  it("sagong start serves the store and the API outside, until Ctrl-C", async () => {
+  it("sagong start exposes the store and the API to the host, until Ctrl-C", async () => {
     const flags = `--in podman --base-image ${BASE_IMAGE} --single --members 1 --port-offset 1000`;
     const [enter = "", ...words] = podman.machine.prefix;
     const start = spawn(
@@ -80,7 +80,7 @@ describe.skipIf(!canRun)("--in podman", { timeout: LIMIT_MS }, () => {
     expect(await type("podman ps --all --quiet")).toBe("");
   });
 
-  it("sagong dev goes on with its data, and gives pods images, folders and volumes", async () => {
+  it("sagong dev keeps its data, and gives pods images, folders and volumes", async () => {
     const test = [
       "curl -sS localhost:8000",
       `${SAGONG} exec deployment/web -- cat /home/web/seed`,

@@ -76,7 +76,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("makes another machine a node whose pods answer at a service's address everywhere", async () => {
+  it("adds a machine as a node, whose pods are reachable by a service from everywhere", async () => {
     node = startB();
     await ready("node/b");
     const container = { name: "c", image: "host", command: ["node", "-e", SERVER] };
@@ -93,7 +93,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     }
   });
 
-  it("gives it a certificate by which kubectl logs and exec reach it", async () => {
+  it("gives the node a certificate, so that kubectl logs and exec work", async () => {
     await until("the pod's log", WAIT_MS, async () => expect(await kubectl("logs web")).toBe("up"));
     expect(await kubectl("exec web -- hostname")).toBe("web");
   });
@@ -108,7 +108,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     });
   });
 
-  it("shows callers without a certificate where the cluster is, and nothing else", async () => {
+  it("shows anonymous callers only the cluster's address", async () => {
     const get = (path: string): Promise<string> =>
       b.must(`curl -ksS -m5 -o /dev/null -w '%{http_code}' https://${A}:6443${path}`);
     const maps = "/api/v1/namespaces/kube-public/configmaps";
@@ -118,7 +118,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     }
   });
 
-  it("takes no machine that means another cluster, or has another one's name", async () => {
+  it("rejects a machine with the wrong CA hash or a duplicate name", async () => {
     const other = join.replace(/sha256:\w+/, `sha256:${"0".repeat(64)}`);
     const outcomes = await Promise.all(
       [other, `${join} --node-name=node-1`].map((words) =>
@@ -131,7 +131,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     expect(named).toContain(`the machine at ${A} has this name; choose another with --node-name`);
   });
 
-  it("leaves the services when it stops, and returns without a token", async () => {
+  it("removes its pods from services when it stops, and rejoins without a token", async () => {
     await stop(node);
     const reason = `'jsonpath={.status.conditions[?(@.type=="Ready")].message}'`;
     expect(await kubectl(`get node b -o ${reason}`)).toBe("node is shutting down");
@@ -153,7 +153,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined)("sagong join", () =
     expect([code, stderr]).toEqual([1, expect.stringContaining("stop that process first")]);
   });
 
-  it("does not become another node with the certificate of one that was deleted", async () => {
+  it("cannot use a deleted node's certificate to become another node", async () => {
     await stop(node);
     await kubectl("delete node b");
     const { code, stderr } = await asB(`join --node-name=c --data-dir=${dir}/b`);

@@ -79,7 +79,7 @@ while :; do sleep 0.1; done
     rmSync(dir, { recursive: true, force: true });
   }, LIMIT_MS);
 
-  it("kubectl run starts what the image says, as its user, isolated from the machine", async () => {
+  it("kubectl run starts the image's command as its user, isolated from the machine", async () => {
     await kubectl("run", "web", `--image=${image}`);
     await kubectl("wait", "--for=condition=Ready", "pod/web", "--timeout=100s");
     expect(await kubectl("logs", "web")).toBe("hello from web, who is web\n");
@@ -102,7 +102,7 @@ while :; do sleep 0.1; done
     });
   });
 
-  it("an image that is not there is told as Kubernetes tells it", async () => {
+  it("a missing image is reported as in Kubernetes", async () => {
     const none = image.replace("shell:1", "none:1");
     await kubectl("run", "lost", `--image=${none}`);
     const waiting = "jsonpath={.status.containerStatuses[0].state.waiting.reason}";
@@ -119,7 +119,7 @@ while :; do sleep 0.1; done
     await kubectl("delete", "pod", "lost", "--now");
   });
 
-  it("users of a pod's own are others on the machine, and its volumes are theirs", async () => {
+  it("a pod's user namespace maps to other host users, and the pod owns its volumes", async () => {
     const volumes = [
       { name: "shared", emptyDir: {} },
       { name: "memory", emptyDir: { medium: "Memory" } },
@@ -203,22 +203,22 @@ while :; do sleep 0.1; done
   });
 
   // Kubernetes: Containers should be able to override the image's default arguments (container cmd)
-  it("a container's args take the place of the image's command", async () => {
+  it("a container's args replace the image's command", async () => {
     expect(await outputOf({ args: ["args"] })).toBe("entrypoint args\n");
   });
 
   // Kubernetes: Containers should be able to override the image's default command (container entrypoint)
-  it("a container's command takes the place of the image's entrypoint and command", async () => {
+  it("a container's command replaces the image's entrypoint and command", async () => {
     expect(await outputOf({ command: ["echo", "command"] })).toBe("command\n");
   });
 
   // Kubernetes: Containers should be able to override the image's default command and arguments
-  it("a container's command and args take the place of all that the image says", async () => {
+  it("a container's command and args replace the image's entrypoint and command", async () => {
     expect(await outputOf({ command: ["echo", "command"], args: ["args"] })).toBe("command args\n");
   });
 
   // Kubernetes: Sysctls [LinuxOnly]  should support sysctls [Environment:NotInUserNS]
-  it("a pod has settings of the kernel of its own", async () => {
+  it("a pod has its own sysctls", async () => {
     const name = "kernel.shm_rmid_forced";
     const securityContext = { sysctls: [{ name, value: "1" }] };
     expect(await outputOf({ command: ["sysctl", name] }, { securityContext })).toBe(

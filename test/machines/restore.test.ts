@@ -73,7 +73,7 @@ describe.skipIf(!hasMachines() || findTool("kubectl") === undefined)("a lost con
   afterAll(() => plane.close(), TEST_MS);
 
   it(
-    "continues on the last machine, which says for which others it waits",
+    "continues on the last machine, which lists the machines that it waits for",
     async () => {
       await plane.destroy("a");
       await plane.destroy("b");

@@ -43,7 +43,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong init --service"
     machine.must("nft list tables; ip -brief link; ip route; ls /run/netns");
 
   it(
-    "writes a unit whose command runs the machine; uninstall removes what a crash has left",
+    "writes a unit that runs the machine, and uninstall cleans up after a crash",
     async () => {
       const before = await traces();
       await sagong(`init --service --single --advertise-address 10.40.0.1 --data-dir ${dataDir}`);

@@ -31,7 +31,7 @@ const canRun =
   missingForImages(process.env) === undefined &&
   kubectlPath !== undefined;
 
-describe.skipIf(!canRun)("a shop of Debian's programs", { timeout: TEST_MS }, () => {
+describe.skipIf(!canRun)("a shop built from Debian's programs", { timeout: TEST_MS }, () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-shop-"));
   const daemons: ChildProcess[] = [];
   let lan: Lan;
@@ -111,7 +111,7 @@ describe.skipIf(!canRun)("a shop of Debian's programs", { timeout: TEST_MS }, ()
     expect(await kubectl("logs deployment/web")).toContain('"GET / HTTP/1.1" 200');
   });
 
-  it("keeps a row though the database's pod is deleted and made anew", async () => {
+  it("keeps a row when the database's pod is deleted and recreated", async () => {
     await waitFor("rollout status statefulset/db");
     await sql("create table orders as select 'tea' as what");
     const uid = "get pod db-0 -o jsonpath={.metadata.uid}";
@@ -122,12 +122,12 @@ describe.skipIf(!canRun)("a shop of Debian's programs", { timeout: TEST_MS }, ()
     expect(await sql("select what from orders")).toBe("tea");
   });
 
-  it("lets nobody else at the database", async () => {
+  it("denies other pods access to the database", async () => {
     const ask = "exec deployment/web -- nc -w 2 db 5432";
     await expect(kubectl(ask)).rejects.toThrow("timed out");
   });
 
-  it("says of a job that took too much memory that this ended it", async () => {
+  it("reports that a job was killed for exceeding its memory limit", async () => {
     await waitFor("wait --for=condition=Failed job/greedy");
     expect(await kubectl("get pods --selector=job-name=greedy --no-headers")).toContain(
       "OOMKilled",

@@ -117,7 +117,7 @@ describe.skipIf(!hasMachines() || kubectl === undefined)("sagong upgrade", () =>
   }
 
   it(
-    "loses and refuses no write, answers each request, and keeps all pods",
+    "loses and rejects no write, answers every request, and keeps all pods",
     async () => {
       const pods = (): Promise<string> =>
         plane.kubectl(

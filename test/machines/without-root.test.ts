@@ -56,7 +56,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     rmSync(home, { recursive: true, force: true });
   }, LIMIT_MS);
 
-  it("start says what images lack, and a pod runs from its image", async () => {
+  it("start reports what image support is missing, and a pod runs from its image", async () => {
     expect(cluster.said).toContain("Without root: no limits of CPU and memory, no ports below");
     await kubectl("run", "shell", "--image=shell:1");
     await kubectl("wait", "--for=condition=Ready", "pod/shell", "--timeout=100s");
@@ -64,7 +64,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     expect(await kubectl("exec", "shell", "--", "sh", "-c", look)).toBe("0\nshell\nsleep 1000 ");
   });
 
-  it("a pod that asks for users of its own is refused, as by any node that has none to give", async () => {
+  it("a pod that requests a user namespace is rejected, as on any node without support", async () => {
     const overrides = JSON.stringify({ spec: { hostUsers: false } });
     await kubectl("run", "own-users", "--image=shell:1", `--overrides=${overrides}`);
     await expect
@@ -73,7 +73,7 @@ describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout:
     await kubectl("delete", "pod", "own-users", "--now");
   });
 
-  it("the next agent enters the containers of one that was killed, and ends them", async () => {
+  it("a new agent can enter and stop the containers of a killed agent", async () => {
     const killed = cluster.pidOf("node\0");
     process.kill(killed, "SIGKILL");
     await expect.poll(() => cluster.said, { timeout: LIMIT_MS }).toContain("node-1 restarted");

@@ -33,7 +33,7 @@ describe("the rows of the matrix", () => {
     return lines.map((line) => line.match(/[^|`\s][^|`]*(?<! )/g) ?? []);
   }
 
-  it("have each value", () => {
+  it("cover every value of every dimension", () => {
     expect(new Set(ROWS.flatMap(valuesOf))).toEqual(new Set(Object.values(DIMENSIONS).flat()));
   });
 

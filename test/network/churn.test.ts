@@ -8,8 +8,8 @@ import { run } from "../support/tools.js";
 /** Timeout for one whole cluster per proxy on a busy machine. */
 const TIMEOUT_MS = 300_000;
 
-describe.skipIf(!canMakeNetworks())("endpoints that come and go", () => {
-  it("cost no connection, by either proxy", { timeout: TIMEOUT_MS }, async () => {
+describe.skipIf(!canMakeNetworks())("endpoints that are added and removed", () => {
+  it("cause no failed connection, with either proxy", { timeout: TIMEOUT_MS }, async () => {
     const program = join(repositoryRoot(), "scripts/bench/network.mjs");
     const words = [program, "--churn", "--seconds=4", "--no-build"];
     const { code, stdout, stderr } = await run(process.execPath, words, { timeoutMs: TIMEOUT_MS });

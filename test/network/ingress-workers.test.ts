@@ -28,7 +28,7 @@ const CLIENTS = 4;
 
 const PORT_OFFSET = 4_000;
 
-describe.skipIf(process.platform !== "linux")("an ingress with much work", () => {
+describe.skipIf(process.platform !== "linux")("an ingress under load", () => {
   const cluster = new LocalCluster(PORT_OFFSET, ["--single", "--members=1"]);
   /** Responses of `/stream`, which never end by themselves. */
   const streams = new Set<{ write(text: string): void }>();
@@ -88,7 +88,7 @@ describe.skipIf(process.platform !== "linux")("an ingress with much work", () =>
     await cluster.stop();
   });
 
-  it("gets another process, which ends when it is not needed, and loses no request", async () => {
+  it("adds a worker process, removes it when idle, and loses no request", async () => {
     const clients = new KeptClients(port);
     ingress.kill("SIGUSR2"); // Busy.
     const worker = await until("a worker answers", WAIT_MS, workerListens);

@@ -15,7 +15,7 @@ const MANIFEST = fileURLToPath(new URL("support/localhost-only.yaml", import.met
 const kubectlPath = findTool("kubectl");
 
 describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)(
-  "a machine with 127.0.0.1 alone",
+  "a machine with only 127.0.0.1",
   () => {
     let network: NetworkNamespace;
     let cluster: LocalCluster;

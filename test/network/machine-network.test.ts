@@ -56,7 +56,7 @@ describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)("a laptop", () 
     expect(await askService()).toBe("hello");
   });
 
-  it("has DNS, exec and logs again after its address has changed", async () => {
+  it("recovers DNS, exec and logs after its address has changed", async () => {
     await type(`
       ip address flush dev wifi
       ip address add 203.0.113.9/24 dev wifi
@@ -67,7 +67,7 @@ describe.skipIf(!canMakeNetworks() || kubectlPath === undefined)("a laptop", () 
     expect(await kubectl("logs", "web")).toBe("up\n");
   });
 
-  it("has its firewall as before when the cluster has stopped", async () => {
+  it("gets its original firewall back when the cluster stops", async () => {
     await cluster.stop();
     expect(await type("iptables -S")).toBe(firewall);
   });

@@ -54,7 +54,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     await machine.close();
   });
 
-  it("says so in its log and in sagong why, with the rule and its fix", async () => {
+  it("reports it in its log and in sagong why, with the rule and its fix", async () => {
     await expect.poll(log, WAIT).toContain("The cluster runs, but its pod check has failed:");
     expect(log()).toMatch(/^problem +pods +node-1: A pod cannot reach another pod/m);
     expect(log()).toContain(RULE);
@@ -74,7 +74,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     await expect.poll(log, WAIT).toContain("Pods work now.");
   });
 
-  it("passes the doctor's check then, which leaves no object or event", async () => {
+  it("passes the doctor's check after the fix, which leaves no object or event", async () => {
     const { findings } = await machine.doctor("--container-runtime=process");
     expect(findings.filter(({ check }) => check === "pods")).toEqual(ALL_PASSED);
     const { stdout } = await machine.sagong("get", "nodes,pods,events", "-A", "-o", "json");
@@ -82,7 +82,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
     expect(stdout).not.toMatch(/PodCheckFailed|sagong\.check|"probe"/);
   });
 
-  it("stops in the middle of a check, and leaves nothing of it", async () => {
+  it("can stop during a check, and leaves nothing behind", async () => {
     await dev.stop();
     await machine.must("iptables -I FORWARD -j DROP");
     const folder = join(machine.project, ".sagong/node-1/pod-check");

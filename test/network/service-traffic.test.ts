@@ -86,7 +86,7 @@ interface ServiceView {
 describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
   ["nftables", "the kernel"],
   ["userspace", "a process"],
-])("services of pods with networks of their own, by %s", (mode) => {
+])("services of pods with their own networks, with the %s proxy", (mode) => {
   const dir = mkdtempSync(`${tmpdir()}/sagong-service-traffic-`);
   const daemons: ChildProcess[] = [];
   let lan: Lan;
@@ -257,7 +257,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     return JSON.parse(await asked[client]()) as Readonly<Record<string, string>>;
   }
 
-  it.each(CLIENTS)("bring %s to the pods that are to answer", async (client) => {
+  it.each(CLIENTS)("route traffic from %s to the expected pods", async (client) => {
     const wanted: Record<string, string> = {};
     const places: Record<string, object> = {};
     for (const [way, answers] of Object.entries(TABLE)) {
@@ -282,7 +282,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     });
   });
 
-  it("tell load balancers how many pods a machine has, whichever of its nodes they are on", async () => {
+  it("tell load balancers how many pods a machine has, across all its nodes", async () => {
     const port = services.get("outside-local")?.spec.healthCheckNodePort;
     for (const [{ 4: host }, count] of [[HOSTS.one, 2] as const, [HOSTS.two, 1] as const]) {
       const answer = await outside.must(`curl -sS -m5 http://${host}:${port}`);
@@ -290,7 +290,7 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     }
   });
 
-  it("bring pods to the API server", async () => {
+  it("route pods to the API server", async () => {
     const url = "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/version";
     for (const node of NODES) {
       expect(await kubectl(`exec on-${node} -- sh -c 'curl -ksS -m5 ${url}'`)).toContain("gitV");

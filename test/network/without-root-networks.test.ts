@@ -183,7 +183,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     user.remove();
   }, LIMIT_MS);
 
-  it("dev runs a database, a migration, an API and nginx, and names the port that stands for 80", async () => {
+  it("dev runs a database, a migration, an API and nginx, and reports the port that replaces 80", async () => {
     expect(said).toContain("web: port 80 needs root; it answers at port 28080 instead");
     await expect.poll(() => curl("localhost:28080"), PATIENT).toBe("1");
   });
@@ -229,7 +229,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     expect(await sagong(`get pods -l app=db -o '${restarts}'`)).toBe("0");
   });
 
-  it("--reset ends the containers of a killed cluster, and dev says what a machine lacks", async () => {
+  it("--reset stops a killed cluster's containers, and dev reports what a machine lacks", async () => {
     killCluster();
     expect(ofUser().filter(({ command }) => command.startsWith("postgres"))).not.toEqual([]);
     await user.replaceFile("/usr/sbin/nft", "");

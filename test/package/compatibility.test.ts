@@ -43,7 +43,7 @@ describe.runIf(process.platform === "linux")("ports, routes and exit codes", () 
   });
 });
 
-it("finds what ade8ad53 has broken", () => {
+it("detects the breaking changes of ade8ad53", () => {
   const [old, later] = [readRecord("9b27a4f2"), readRecord("ade8ad53")];
   expect(brokenTypes(old.types, later.types)).toEqual(
     expect.arrayContaining([

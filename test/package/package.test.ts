@@ -46,7 +46,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("npm pack", () => {
-  it("gives what runs, its types and licences, and nothing else", () => {
+  it("contains only the runtime code, its types and licences", () => {
     const { files, size, unpackedSize } = packed;
     for (const { path, size: bytes } of files) console.log(`${String(bytes).padStart(8)} ${path}`);
     console.log(`${files.length} files, ${unpackedSize} bytes, ${size} packed`);
@@ -54,13 +54,13 @@ describe("npm pack", () => {
     expect(size).toBeLessThan(PACKED_BYTES_MAX);
   });
 
-  it("has modules that export the same as scripts, for the cache of compiled code", async () => {
+  it("has cacheable scripts with the same exports as their modules", async () => {
     const modules = readdirSync(join(root, "dist/chunks")).map((name) => `./chunks/${name}`);
     expect(modules.length).toBeGreaterThan(100);
     expect(await differencesAsScripts(join(root, "dist"), modules)).toEqual([]);
   });
 
-  it("has objects that share their shape, and no changes elsewhere", async () => {
+  it("applies the shared-shapes rewrite to object spreads, and nowhere else", async () => {
     const script = join(root, "scripts/build/shared-shapes.mjs"); // Scripts have no declarations.
     const { withSharedShapes } = (await import(script)) as {
       readonly withSharedShapes: (code: string) => string;
@@ -72,7 +72,7 @@ describe("npm pack", () => {
     expect(others).toEqual([]);
   });
 
-  it("has no code of libraries that only build or test", () => {
+  it("contains no code of build or test libraries", () => {
     const text = readFileSync(join(root, "dist/LICENCES.txt"), "utf8");
     const inside = [...text.matchAll(/^(\S+) \d+\.\d+\.\d+$/gm)].map(([, name = ""]) => name);
     expect(inside).toContain("yaml");
@@ -82,7 +82,7 @@ describe("npm pack", () => {
 });
 
 describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
-  it("from a tarball: runs a deployment, and its types suit a strict compiler", async () => {
+  it("from a tarball: runs a deployment, and its types pass a strict compiler", async () => {
     const user = new Stranger();
     try {
       await user.install(join(folder, packed.filename));
@@ -93,7 +93,7 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
     }
   });
 
-  it("from a tarball: tests of every runner start clusters, and leave nothing", async () => {
+  it("from a tarball: every test runner starts clusters, and leaves nothing behind", async () => {
     const user = new Stranger();
     try {
       await user.install(join(folder, packed.filename));
@@ -120,7 +120,7 @@ describe.skipIf(findTool("kubectl") === undefined)("npm install sagong", () => {
 });
 
 describe.skipIf(!hasBareRoots())("npm run release", () => {
-  it("gives an archive that runs a cluster on a machine without Node", async () => {
+  it("produces an archive that runs a cluster on a machine without Node", async () => {
     const machine = new BareRoot(join(folder, "bare"));
     const out = join(machine.folder, "release");
     const script = join(root, "scripts/build/release.mjs");

@@ -120,7 +120,7 @@ const numbers = (count: number): string[] =>
   Array.from({ length: count }, (_, i) => decodeUtf8(keyOf(i)));
 
 describe("a data directory", () => {
-  it("of another cluster, of another member, or in use is refused, and stays as it is", async () => {
+  it("is rejected and unchanged if it is in use or of another cluster or member", async () => {
     const member = await oneMember(join(root, "owned"));
     await writeAndKill(member, 3);
     const as = (name: string, flags: Readonly<Record<string, string>>): StoreProcess =>
@@ -150,7 +150,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose log is damaged in the middle is refused, with the place", async () => {
+  it("whose log is corrupt in the middle is rejected, with the position", async () => {
     const member = await oneMember(join(root, "damaged"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
@@ -170,7 +170,7 @@ describe("a data directory", () => {
     expect(readFileSync(segment).equals(bytes)).toBe(true);
   });
 
-  it("whose log ends in half a record is accepted: nobody was told of it", async () => {
+  it("whose log ends in a torn record is accepted, as that was never acknowledged", async () => {
     const member = await oneMember(join(root, "torn"));
     const [segment = ""] = await writeAndKill(member, 30);
     const bytes = readFileSync(segment);
@@ -186,7 +186,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose log lost its last records is accepted, and goes on from what is left", async () => {
+  it("whose log lost its last records is accepted, and continues from the rest", async () => {
     const member = await oneMember(join(root, "cut"));
     const [segment = ""] = await writeAndKill(member, 30);
     truncateSync(segment, endOfRecords(readFileSync(segment)) - 500);
@@ -202,7 +202,7 @@ describe("a data directory", () => {
     expect(await member.end("SIGTERM")).toBe(0);
   });
 
-  it("whose database lost a part of its own log has it from raft's, and no holes", async () => {
+  it("whose database lost part of its log recovers without gaps from the Raft log", async () => {
     const member = await oneMember(join(root, "holes"));
     await writeAndKill(member, 300);
     const store = join(member.dataDir, "member", "store");
@@ -218,7 +218,7 @@ describe("a data directory", () => {
 });
 
 describe("an emptied data directory", () => {
-  it("is refused with a sentence, and doing what that says fills it again", async () => {
+  it("is rejected with instructions that refill it", async () => {
     const members = await storeCluster(join(root, "emptied"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map((member) => member.start()));
@@ -256,7 +256,7 @@ describe("an emptied data directory", () => {
 });
 
 describe("a store at its quota", () => {
-  it("refuses what needs space, before it has an effect, and recovers without an operator", async () => {
+  it("rejects writes that need space before they take effect, and recovers automatically", async () => {
     const flags = { "quota-backend-bytes": 4 * MEBIBYTE };
     const member = await oneMember(join(root, "quota"), flags);
     await member.start();
@@ -287,7 +287,7 @@ describe("a store at its quota", () => {
 });
 
 describe("a full disk", () => {
-  it("refuses writes, serves reads, and takes writes again when there is room", async ({
+  it("rejects writes, serves reads, and accepts writes again when there is space", async ({
     skip,
   }) => {
     const disk = mountSmallDisk();
@@ -349,7 +349,7 @@ describe("a full disk", () => {
 
 describe("a disk that the store's own data has filled", () => {
   it.for([1, 3])(
-    "takes writes again after each deletion, with %i members",
+    "accepts writes again after each deletion, with %i members",
     async (count, { skip }) => {
       const disk = mountSmallDisk(`own-${count}`, `size=${count * 16}m`);
       if (disk === undefined) return skip("needs root");
@@ -399,7 +399,7 @@ describe("a disk that the store's own data has filled", () => {
 });
 
 describe("a data directory that is removed under a running member", () => {
-  it("stops it with a sentence, and takes no more writes that nobody finds again", async () => {
+  it("stops the member with a clear error, so that no write is lost silently", async () => {
     const member = await oneMember(join(root, "removed"));
     await member.start();
     rmSync(member.dataDir, { recursive: true });

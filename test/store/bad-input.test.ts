@@ -33,7 +33,7 @@ async function oneMember(
   return member;
 }
 
-describe("sagong store, told what makes no sense", () => {
+describe("sagong store with invalid arguments", () => {
   let member: StoreProcess;
   beforeAll(async () => {
     member = await oneMember("flags");
@@ -69,7 +69,7 @@ describe("sagong store, told what makes no sense", () => {
 describe.each([
   { name: "sagong store", isOurs: true },
   { name: "etcd (skipped: needs etcd)", isOurs: false },
-])("$name, asked for what cannot be", ({ isOurs }) => {
+])("$name with invalid requests", ({ isOurs }) => {
   // Tests without their server are skipped one by one, so that the report counts them.
   const can = isOurs || etcd !== undefined;
   const original = new EtcdProcess();
@@ -106,7 +106,7 @@ describe.each([
     expect(refusal).toMatchObject({ code, ...(message === undefined ? {} : { message }) });
   });
 
-  it.skipIf(!can)("goes on afterwards, and no refusal had an effect", async () => {
+  it.skipIf(!can)("keeps working afterwards, and no rejected request had an effect", async () => {
     const everything = RangeRequest.create({ key: encodeUtf8("\0"), rangeEnd: encodeUtf8("\0") });
     const { kvs, header } = await server.channel.unary(kv.range, everything, OPTIONS);
     expect(kvs.map(({ version }) => version)).toEqual([3]);

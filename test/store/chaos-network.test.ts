@@ -58,7 +58,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     return { ...outcome, summary };
   }
 
-  it("finds nothing that clients were told untruly, and progress during and after faults", async () => {
+  it("finds no incorrect response, and sees progress during and after faults", async () => {
     const { code, summary } = await chaos(FAULTS);
     expect(summary.violations).toEqual([]);
     expect(code).toBe(0);
@@ -68,7 +68,7 @@ describe.skipIf(!isChaosPossible())("npm run verify -- chaos", { timeout: LIMIT_
     expect(summary.eventsWatched).toBeGreaterThan(100);
   });
 
-  it("notices writes that were acknowledged and are lost, where all disks lie and lose power", async () => {
+  it("detects lost acknowledged writes when all disks ignore fsync and lose power", async () => {
     const { code, stdout, summary } = await chaos(["lying-sync-everywhere"]);
     expect(code).toBe(1);
     const violated = new Set(summary.violations.map(({ guarantee }) => guarantee));

@@ -44,7 +44,7 @@ const FLAGS = { "snapshot-count": 200, "snapshot-catchup-entries": 50, "log-leve
 
 const seed = Number(process.env["SAGONG_CHAOS_SEED"] ?? Date.now() % 1_000_000);
 
-describe("a store whose leader is killed again and again", () => {
+describe("a store whose leader is killed repeatedly", () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
   let imageCount = 0;
   let members: readonly StoreProcess[];
@@ -64,7 +64,7 @@ describe("a store whose leader is killed again and again", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("told its clients nothing untrue, and went on within seconds", async () => {
+  it("returns no incorrect response, and recovers within seconds", async () => {
     console.log(`chaos: seed ${seed} (SAGONG_CHAOS_SEED)`);
     const recorder = new HistoryRecorder();
     const watches = stores.map((store) => new EventCollector(store, "chaos/"));

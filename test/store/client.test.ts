@@ -36,11 +36,11 @@ describe("connectStore()", () => {
   });
   afterAll(() => Promise.all([member?.end("SIGTERM"), original.stop()]));
 
-  it("does its everyday work at our store", async () => {
+  it("performs common operations on our store", async () => {
     expect(await everyday(member?.endpoint ?? "")).toEqual(SEEN);
   });
 
-  it.skipIf(program === undefined)("sees the same at etcd", async () => {
+  it.skipIf(program === undefined)("gets the same results from etcd", async () => {
     expect(await everyday(original.endpoint)).toEqual(SEEN);
   });
 });
@@ -66,7 +66,7 @@ describe("connectStore() with three members", () => {
   });
   afterAll(() => Promise.all(members.map((member) => member.stop())));
 
-  it("finds the others, and goes on with them when its own is gone", async () => {
+  it("discovers the other members, and fails over when its own is gone", async () => {
     const [first] = members;
     await using store = connectStore({ endpoints: first?.endpoints });
     await until("members say where they are", 30_000, async () =>

@@ -115,7 +115,7 @@ const programs = [findTool("etcd"), process.env["SAGONG_ETCD"]].filter(
 );
 
 describe.skipIf(programs.length === 0)("the original etcd (skipped: needs etcd)", () => {
-  it.each(programs)("%s answers as we do", async (program) => {
+  it.each(programs)("%s responds as Sagong does", async (program) => {
     const dir = mkdtempSync(join(tmpdir(), "sagong-compared-"));
     const original = new EtcdProcess();
     const [member] = await storeCluster(dir, { count: 1 });

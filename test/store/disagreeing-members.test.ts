@@ -69,8 +69,8 @@ async function keysIn(snapshot: string): Promise<string> {
   return await keysOf(member);
 }
 
-describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded wrongly", () => {
-  it("are right again after the upgrade, also in a snapshot of that release", async () => {
+describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded incorrectly", () => {
+  it("are correct after the upgrade, also in a snapshot of that release", async () => {
     const member = await startAndChangeKeysTwice(1);
     await restart(member, RELEASE);
     expect(await keysOf(member)).toBe("c deleted");
@@ -83,7 +83,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded
     expect(await keysIn(snapshot)).toBe("b new");
   });
 
-  it("are found and repaired without any flag, if one member has written on top of them", async () => {
+  it("are detected and repaired by default if one member has overwritten them", async () => {
     const wrong = await startAndChangeKeysTwice(3);
     await restart(wrong, RELEASE);
     // Only the member that has restarted has a key to delete, so it gets a revision of its own.
@@ -101,7 +101,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 has loaded
     expect(await Promise.all(members.map(keysOf))).toEqual(["b newer", "b newer", "b newer"]);
   });
 
-  it("stay in a snapshot of the one right member, if a wrong majority replaces its data", async () => {
+  it("are saved in a snapshot when a wrong majority replaces the correct member's data", async () => {
     const right = await startAndChangeKeysTwice(3);
     for (const member of members.slice(1)) await restart(member, RELEASE);
     await etcdctl(right, ["put", "d", "later"]);

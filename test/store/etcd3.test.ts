@@ -40,7 +40,7 @@ describe.skipIf(etcd3 === undefined)("etcd3", () => {
     rmSync(dir, { recursive: true, force: true });
   });
 
-  it("does its everyday work", async () => {
+  it("performs common operations", async () => {
     const [plain, secure] = members;
     const env = {
       ETCD3: etcd3 ?? "",

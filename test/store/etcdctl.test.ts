@@ -153,7 +153,7 @@ const programs = [
 
 describe.skipIf(programs.length === 0)("etcdctl (skipped: needs etcd and etcdctl)", () => {
   it.each(programs)(
-    "prints the same of our store as of $etcd",
+    "prints the same output for our store as for $etcd",
     async ({ etcd, formats }) => {
       const dir = mkdtempSync(join(tmpdir(), "sagong-etcdctl-"));
       const original = new EtcdProcess();

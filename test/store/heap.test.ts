@@ -30,7 +30,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("refuses long keys before the heap is full, and is not alarmed by garbage", async () => {
+it("rejects long keys before the heap is full, and raises no alarm for garbage", async () => {
   await start(1);
   const [client] = clients as [EtcdClient];
   // Together, the rounds write nine times the limit.

@@ -125,7 +125,7 @@ describe.skipIf(ETCDCTL === undefined)("etcdctl member", () => {
   );
 
   it(
-    "replaces all members one after the other under load, and no acknowledged write is lost",
+    "replaces all members one by one under load, and loses no acknowledged write",
     async () => {
       let members = await startCluster(3);
       const load = new WriteLoad(members.map((member) => member.endpoint));

@@ -29,7 +29,7 @@ describe.each(RELEASES)("a store with members of this version and of %s", (commi
   });
 
   it.skipIf(release === "")(
-    "loses and refuses no write while it is upgraded, and back again",
+    "loses and rejects no write during an upgrade and a downgrade",
     async () => {
       root = mkdtempSync(join(tmpdir(), "sagong-versions-"));
       members = await storeCluster(root, { count: 3, flags: COMPARES });

@@ -23,16 +23,19 @@ describe.skipIf(etcd === undefined)("the original etcd (skipped: needs etcd)", (
   });
 
   // Programs 2n and 2n + 1, of which the second has the nth kind of rebuild.
-  it.each(REBUILDS)("answers as we do, also after our rebuild by %s", async (how) => {
-    if (!pair) throw new Error("the servers have not started");
-    const first = 2 * REBUILDS.indexOf(how);
-    const choice = { seed: 1, first, programs: 2, rebuildEvery: 2, shorteningMs: 0 };
-    const { difference, totals } = await compareServers([pair], choice);
-    expect(difference).toBeUndefined();
-    expect([...totals.rebuilds]).toEqual([[how, 1]]);
-  });
+  it.each(REBUILDS)(
+    "responds as Sagong does, also after our state is rebuilt by %s",
+    async (how) => {
+      if (!pair) throw new Error("the servers have not started");
+      const first = 2 * REBUILDS.indexOf(how);
+      const choice = { seed: 1, first, programs: 2, rebuildEvery: 2, shorteningMs: 0 };
+      const { difference, totals } = await compareServers([pair], choice);
+      expect(difference).toBeUndefined();
+      expect([...totals.rebuilds]).toEqual([[how, 1]]);
+    },
+  );
 
-  it("shows a mistake in the loader that only a rebuild reveals", async () => {
+  it("reveals a loader bug that appears only after a rebuild", async () => {
     const mutated = await startPair(etcd ?? "", "restart-orders-by-main-revision");
     onTestFinished(() => mutated.stop());
     // Program 1 has found the mutant before.

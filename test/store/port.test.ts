@@ -45,22 +45,22 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it("answers bad messages to every method by name", async () => {
+it("answers bad messages to every method with a specific error", async () => {
   expect(port.methods.length).toBeGreaterThan(50);
   expect(await askBadly({ endpoint, port, seed: SEED, count: MESSAGES_OF_METHOD })).toEqual([]);
 });
 
-it("answers bad JSON to every method of the gateway by name", async () => {
+it("answers bad JSON to every gateway method with a specific error", async () => {
   expect(await askBadlyInJson({ endpoint, port })).toEqual([]);
 });
 
-it("refuses a gigabyte of JSON by name when the first megabytes have come", async () => {
+it("rejects a gigabyte of JSON with a specific error after the first megabytes", async () => {
   const { status, sentBytes } = await sendLargeJson(endpoint, LARGE_BYTES);
   expect(status).toBe(429);
   expect(sentBytes).toBeLessThan(LARGE_BYTES / 10);
 });
 
-it("ends a connection that floods it with frames, and lets the next client in", async () => {
+it("closes a connection that floods it with frames, and accepts the next client", async () => {
   const ends = Object.values(FRAME_FLOODS).map((flooding) =>
     floodWithFrames(endpoint, flooding, FRAMES_MAX),
   );
@@ -73,7 +73,7 @@ it("ends a connection that floods it with frames, and lets the next client in", 
   silent.close();
 });
 
-it("holds the same data as its peers afterwards, and has met nothing unforeseen", async () => {
+it("has the same data as its peers afterwards, and logs no unexpected error", async () => {
   await until("all members hold the same", SAME_DATA_MS, async () => {
     const { hashKv } = MaintenanceService.methods;
     const answers = channels.map((channel) => channel.unary(hashKv, HashKVRequest.create()));

@@ -49,7 +49,7 @@ afterAll(async () => {
 });
 
 describe("a snapshot file", () => {
-  it("becomes three members with all that it holds; one goes on alone when two are lost", async () => {
+  it("restores three members with all data, and one continues after two are lost", async () => {
     const members = await storeCluster(join(dir, "restored"), { count: 3 });
     running.push(...members);
     await Promise.all(members.map(restore));
@@ -78,7 +78,7 @@ describe("a snapshot file", () => {
 
   const [etcd, etcdctl] = [findTool("etcd"), findTool("etcdctl")];
   it.skipIf(!etcd || !etcdctl)(
-    "is one of etcd's: its tools read it, and it starts from it",
+    "is compatible with etcd: its tools read it, and etcd starts from it",
     async () => {
       const env = { ETCDCTL_API: "3" };
       const theirs = await run(etcdctl ?? "", ["snapshot", "status", file, "-w", "json"], { env });

@@ -99,64 +99,67 @@ function run(program: string, args: readonly string[]): Promise<string> {
 const ofPerson = (name: string): readonly string[] =>
   name === "" ? [] : [`--cert=${path(`${name}.pem`)}`, `--key=${path(`${name}-key.pem`)}`];
 
-describe.skipIf(etcd === "" || etcdctl === "")("an operator's TLS (skipped: needs etcd)", () => {
-  it("lets in whom the original lets in: with etcdctl, sagong kv and curl", async () => {
-    const [first = "", second = ""] = await startMembers(OPERATORS_FLAGS);
-    await original.start(etcd, (endpoint) => [
-      `--listen-client-urls=http://${endpoint},https://${endpoint}`,
-      ...Object.entries(OPERATORS_FLAGS).map(([flag, value]) => `--${flag}=${value}`),
-    ]);
-    const theirs = `https://${original.endpoint}`;
-    const at = (url: string, person: string): readonly string[] => [
-      `--endpoints=${url}`,
-      `--cacert=${path("ca.pem")}`,
-      ...ofPerson(person),
-    ];
-    for (const url of [first, theirs]) {
-      const put = [...at(url, "alice"), "--command-timeout=20s", "put", "greeting", "hello"];
-      expect(await run(etcdctl, put)).toBe("OK");
-    }
-    const get = ["--command-timeout=3s", "get", "greeting", "--print-value-only"];
-    const seen = await Promise.all(
-      ["bob", "revoked", "stranger", ""].map(async (person) => [
-        await run(etcdctl, [...at(theirs, person), ...get]),
-        await run(etcdctl, [...at(first, person), ...get]),
-      ]),
-    );
-    expect(seen).toEqual(Array.from({ length: 4 }, () => ["refused", "refused"]));
-    const patient = ["--command-timeout=20s", "get", "greeting", "--print-value-only"];
-    const unverified = [
-      `--endpoints=${second}`,
-      ...ofPerson("alice"),
-      "--insecure-skip-tls-verify",
-    ];
-    for (const args of [at(second, "alice"), unverified]) {
-      expect(await run(etcdctl, [...args, ...patient])).toBe("hello");
-      expect(await run(process.execPath, [SAGONG, "kv", ...args, ...patient])).toBe("hello");
-    }
-    const curl = ["--silent", "--fail", "--cacert", path("ca.pem"), `${first}/health`];
-    const alice = ["--cert", path("alice.pem"), "--key", path("alice-key.pem")];
-    expect(await run("curl", [...curl, ...alice])).toContain('"health":"true"');
-    expect(await run("curl", curl)).toBe("refused");
-  });
-
-  it("makes certificates for clients and peers where it is told so", async () => {
-    const [first = "", second = ""] = await startMembers({
-      "auto-tls": "true",
-      "peer-auto-tls": "true",
+describe.skipIf(etcd === "" || etcdctl === "")(
+  "TLS with the operator's certificates (skipped: needs etcd)",
+  () => {
+    it("admits the same clients as etcd: with etcdctl, sagong kv and curl", async () => {
+      const [first = "", second = ""] = await startMembers(OPERATORS_FLAGS);
+      await original.start(etcd, (endpoint) => [
+        `--listen-client-urls=http://${endpoint},https://${endpoint}`,
+        ...Object.entries(OPERATORS_FLAGS).map(([flag, value]) => `--${flag}=${value}`),
+      ]);
+      const theirs = `https://${original.endpoint}`;
+      const at = (url: string, person: string): readonly string[] => [
+        `--endpoints=${url}`,
+        `--cacert=${path("ca.pem")}`,
+        ...ofPerson(person),
+      ];
+      for (const url of [first, theirs]) {
+        const put = [...at(url, "alice"), "--command-timeout=20s", "put", "greeting", "hello"];
+        expect(await run(etcdctl, put)).toBe("OK");
+      }
+      const get = ["--command-timeout=3s", "get", "greeting", "--print-value-only"];
+      const seen = await Promise.all(
+        ["bob", "revoked", "stranger", ""].map(async (person) => [
+          await run(etcdctl, [...at(theirs, person), ...get]),
+          await run(etcdctl, [...at(first, person), ...get]),
+        ]),
+      );
+      expect(seen).toEqual(Array.from({ length: 4 }, () => ["refused", "refused"]));
+      const patient = ["--command-timeout=20s", "get", "greeting", "--print-value-only"];
+      const unverified = [
+        `--endpoints=${second}`,
+        ...ofPerson("alice"),
+        "--insecure-skip-tls-verify",
+      ];
+      for (const args of [at(second, "alice"), unverified]) {
+        expect(await run(etcdctl, [...args, ...patient])).toBe("hello");
+        expect(await run(process.execPath, [SAGONG, "kv", ...args, ...patient])).toBe("hello");
+      }
+      const curl = ["--silent", "--fail", "--cacert", path("ca.pem"), `${first}/health`];
+      const alice = ["--cert", path("alice.pem"), "--key", path("alice-key.pem")];
+      expect(await run("curl", [...curl, ...alice])).toContain('"health":"true"');
+      expect(await run("curl", curl)).toBe("refused");
     });
-    const to = (url: string): readonly string[] => [
-      `--endpoints=${url}`,
-      "--insecure-skip-tls-verify",
-      "--insecure-transport=false", // etcdctl 3.4 needs this flag to skip the verification.
-      "--command-timeout=20s",
-    ];
-    expect(await run(etcdctl, [...to(first), "put", "greeting", "hello"])).toBe("OK");
-    expect(await run(etcdctl, [...to(second), "get", "greeting", "--print-value-only"])).toBe(
-      "hello",
-    );
-    const made = started.find(({ endpoint }) => endpoint === first)?.dataDir ?? "";
-    const known = ["--cacert", join(made, "fixtures/client/cert.pem"), `${first}/version`];
-    expect(await run("curl", ["--silent", "--fail", ...known])).toContain("etcdserver");
-  });
-});
+
+    it("generates client and peer certificates on request", async () => {
+      const [first = "", second = ""] = await startMembers({
+        "auto-tls": "true",
+        "peer-auto-tls": "true",
+      });
+      const to = (url: string): readonly string[] => [
+        `--endpoints=${url}`,
+        "--insecure-skip-tls-verify",
+        "--insecure-transport=false", // etcdctl 3.4 needs this flag to skip the verification.
+        "--command-timeout=20s",
+      ];
+      expect(await run(etcdctl, [...to(first), "put", "greeting", "hello"])).toBe("OK");
+      expect(await run(etcdctl, [...to(second), "get", "greeting", "--print-value-only"])).toBe(
+        "hello",
+      );
+      const made = started.find(({ endpoint }) => endpoint === first)?.dataDir ?? "";
+      const known = ["--cacert", join(made, "fixtures/client/cert.pem"), `${first}/version`];
+      expect(await run("curl", ["--silent", "--fail", ...known])).toContain("etcdserver");
+    });
+  },
+);

@@ -42,7 +42,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
     return ours;
   }
 
-  it("are made and given roles", async () => {
+  it("are created and granted roles", async () => {
     // Permissions have no effect before authentication is enabled.
     expect(await both("auth enable")).toContain("root user does not exist");
     for (const command of [
@@ -83,7 +83,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
     }
   });
 
-  it("may do what their roles say", async () => {
+  it("have the permissions of their roles", async () => {
     expect(await both("get /a/1")).toContain("user name is empty");
     expect(await both("put /a/1 x")).toContain("user name is empty");
     expect(await both(`get /a/1 ${ALICE}`)).toContain("one");
@@ -125,7 +125,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
     expect(await run(member?.endpoint ?? "", `compact 1 ${ALICE}`)).toContain("permission denied");
   });
 
-  it("are changed by root alone, from that moment on", async () => {
+  it("can be changed only by root, with immediate effect", async () => {
     for (const command of [
       "user delete root",
       "user revoke-role root root",
@@ -144,7 +144,7 @@ describe.skipIf(program === undefined || etcdctl === "")("users (skipped: needs 
     expect(await both("put /w/1 x --user=alice:other")).toContain("permission denied");
   });
 
-  it("are known after a restart", async () => {
+  it("survive a restart", async () => {
     await member?.end("SIGTERM");
     await member?.start();
     expect(await both("get /a/1")).toContain("user name is empty");

@@ -4,7 +4,7 @@ import { DeliveryTimes, stampedData } from "./delivery-times.mjs";
 const line = () =>
   `${JSON.stringify({ type: "ADDED", object: { kind: "ConfigMap", data: stampedData("x") } })}\n`;
 
-it("DeliveryTimes tells how old events are, also where a part ends within one", () => {
+it("DeliveryTimes measures the age of events, even if a chunk ends within one", () => {
   const times = new DeliveryTimes(10);
   const read = times.reader();
   const text = Buffer.from(line() + line() + line());
@@ -18,7 +18,7 @@ it("DeliveryTimes tells how old events are, also where a part ends within one", 
   expect(times.quantile(0.5)).toBeNaN();
 });
 
-it("DeliveryTimes refuses events that do not say when they were written", () => {
+it("DeliveryTimes rejects events without a timestamp", () => {
   const read = new DeliveryTimes(1).reader();
   expect(() => read(Buffer.from(`${JSON.stringify({ a: "b".repeat(40) })}\n`))).toThrow("no time");
 });

@@ -5,7 +5,7 @@ import { Histogram } from "../store/load/histogram.mjs";
 import { median, quantile, ratioOf } from "./statistics.mjs";
 
 describe("median()", () => {
-  it("is the middle, or between the two in the middle, of what is known", () => {
+  it("returns the middle known value, or the mean of the two middle ones", () => {
     expect(median([3, 1, 2])).toBe(2);
     expect(median([4, 1, 3, 2])).toBe(2.5);
     expect(median([Number.NaN, 7])).toBe(7);
@@ -14,7 +14,7 @@ describe("median()", () => {
 });
 
 describe("quantile()", () => {
-  it("is the least value that so large a share does not exceed", () => {
+  it("returns the smallest value that the given fraction does not exceed", () => {
     const values = Array.from({ length: 100 }, (_, i) => 100 - i);
     expect(quantile(values, 0.5)).toBe(50);
     expect(quantile(values, 0.99)).toBe(99);
@@ -24,14 +24,14 @@ describe("quantile()", () => {
 });
 
 describe("ratioOf()", () => {
-  it("is above 1 where ours is better, whichever way a figure counts", () => {
+  it("is above 1 if ours is better, whether higher or lower is better", () => {
     expect(ratioOf(300, 100, "more")).toBe(3);
     expect(ratioOf(5, 10, "less")).toBe(2);
   });
 });
 
 describe("Histogram", () => {
-  it("quantile() is within 1 % of the sorted values'", () => {
+  it("quantile() is within 1 % of the exact value", () => {
     const times = fc.array(fc.double({ min: 0.002, max: 100_000, noNaN: true }), { minLength: 1 });
     fc.assert(
       fc.property(times, fc.constantFrom(0.01, 0.5, 0.9, 0.99, 1), (values, share) => {
@@ -43,7 +43,7 @@ describe("Histogram", () => {
     );
   });
 
-  it("summary() keeps mean and maximum as they are, and nothing of nothing", () => {
+  it("summary() has the exact mean and maximum, and NaN without values", () => {
     const histogram = new Histogram();
     expect(histogram.summary().p99Ms).toBeNaN();
     histogram.record(1);

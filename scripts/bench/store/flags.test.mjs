@@ -16,7 +16,7 @@ describe("readFlags()", () => {
     });
   });
 
-  it("--quick changes what is not said otherwise", () => {
+  it("--quick changes only the defaults", () => {
     expect(readFlags(["--quick"])).toMatchObject({ members: [3], rounds: 1, warmUp: 5 });
     expect(readFlags(["--quick", "--rounds=4", "--members=1,3"])).toMatchObject({
       members: [1, 3],
@@ -25,7 +25,7 @@ describe("readFlags()", () => {
     });
   });
 
-  it("--only takes words that follow it, commas, and repetition", () => {
+  it("--only accepts following words, commas, and repetition", () => {
     const only = ["put@1", "put@100", "range linearizable@100", "txn"];
     expect(readFlags(["--only", "put@1", "put@100", "range linearizable@100,txn"]).only).toEqual(
       only,

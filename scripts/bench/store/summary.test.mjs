@@ -72,13 +72,13 @@ describe("summarize()", () => {
     });
   });
 
-  it("has goals for three members, and for one where a load runs on no others", () => {
+  it("sets goals for three members, and for one if a load runs only with one", () => {
     const results = [run("sagong", 1, 1, { perSecond: 9 }), run("etcd", 1, 1, { perSecond: 1 })];
     expect(summarize(results, [load({})])[0]).toMatchObject({ goal: undefined });
     expect(summarize(results, [load({ members: [1] })])[0]).toMatchObject({ isReached: true });
   });
 
-  it("holds a limit against our own value, with or without etcd", () => {
+  it("checks a limit against our own value, with or without etcd", () => {
     /** @type {import("./loads/load.mjs").Figure} */
     const figure = { key: "loopP99Ms", title: "p99", unit: "ms", better: "less", limit: 20 };
     const rows = summarize(
@@ -89,14 +89,14 @@ describe("summarize()", () => {
     expect(rows[0]?.ratios["etcd"]).toBeNaN();
   });
 
-  it("says neither yes nor no where there is no etcd", () => {
+  it("gives no verdict without etcd", () => {
     const rows = summarize([run("sagong", 3, 1, { perSecond: 9 })], [load({})]);
     expect(rows[0]).toMatchObject({ goal: 3, isReached: undefined, ratios: {} });
   });
 });
 
 describe("compareGenerators()", () => {
-  it("gives the median agreement by load, size and product", () => {
+  it("returns the median agreement by load, size and product", () => {
     const results = [1.1, 0.9, 1].map((agreement, i) =>
       run("etcd", 3, i + 1, { agreement }, "generator put@100"),
     );
@@ -126,7 +126,7 @@ describe("reportText()", () => {
 });
 
 describe("readRecord()", () => {
-  it("gives back what recordText() wrote, unknown figures too", () => {
+  it("round-trips with recordText(), including unknown figures", () => {
     const folder = mkdtempSync(`${tmpdir()}/sagong-record-`);
     try {
       const rows = summarize([run("sagong", 3, 1, { perSecond: Number.NaN })], [load({})]);
@@ -148,7 +148,7 @@ describe("chartSvg()", () => {
     ([, x, width, fill]) => ({ x: Number(x), width: Number(width), fill }),
   );
 
-  it("draws better to the right of even, worse to its left, twice as far for the square", () => {
+  it("draws better results to the right and worse to the left, on a log scale", () => {
     expect(bars).toHaveLength(2);
     const [three, one] = bars;
     // The row for three members is first. On the logarithmic scale, 1/100 is log 100 / log 2.47
@@ -165,7 +165,7 @@ describe("chartSvg()", () => {
     expect(svg).not.toMatch(/NaN|undefined/);
   });
 
-  it("ratioText() has two digits that matter", () => {
+  it("ratioText() has two significant digits", () => {
     expect([0.479, 1, 3.14, 14.2].map(ratioText)).toEqual(["0.48×", "1.0×", "3.1×", "14×"]);
   });
 });

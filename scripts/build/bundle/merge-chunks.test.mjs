@@ -32,7 +32,7 @@ it("mergeChunks() merges small chunks and those that the same entries load", () 
   expect(merged(chunks)).toHaveLength(1);
 });
 
-it("mergeChunks() keeps large code apart that only some entries load, directly or through others", () => {
+it("mergeChunks() does not merge large code that only some entries load, even indirectly", () => {
   const chunks = [
     chunk("get", { isEntry: true, imports: ["bytes"] }),
     chunk("apply", { isEntry: true, imports: ["bytes", "patch"] }),
@@ -43,7 +43,7 @@ it("mergeChunks() keeps large code apart that only some entries load, directly o
   expect(merged(chunks)).toEqual(["/bytes.ts", "/patch.ts /kinds.ts"]);
 });
 
-it("mergeChunks() makes no file that imports itself through another one", () => {
+it("mergeChunks() creates no import cycle", () => {
   const chunks = [
     chunk("get", { isEntry: true, imports: ["first"] }),
     chunk("first", { imports: ["apply"] }),

@@ -35,7 +35,7 @@ function writeNode(libraries, major = 24) {
 }
 
 describe("inspectNode()", () => {
-  it("reads a Node for another processor", () => {
+  it("reads a Node binary for another architecture", () => {
     const node = writeNode(["libc.so.6", "libstdc++.so.6", "ld-linux-aarch64.so.1"]);
     expect(inspectNode(node)).toMatchObject({ arch: OTHER.arch, version: "24.1.2" });
   });
@@ -45,7 +45,7 @@ describe("inspectNode()", () => {
     expect(() => inspectNode(node)).toThrow("needs libnode.so.115, libatomic.so.1, which a bare");
   });
 
-  it("refuses an old Node, one without a licence, and other files", () => {
+  it("rejects an old Node, one without a licence, and other files", () => {
     expect(() => inspectNode(writeNode([], 18))).toThrow("version 18.1.2, expected 20 or later");
     const node = writeNode([]);
     expect(() => inspectNode(join(node, "../../LICENSE"))).toThrow("no program for Linux");

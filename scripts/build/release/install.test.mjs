@@ -60,7 +60,7 @@ async function startProcess() {
 }
 
 describe.skipIf(process.platform !== "linux")("install.sh", () => {
-  it("can be repeated, and removes all that it has installed", () => {
+  it("can be repeated, and uninstalls everything that it installed", () => {
     writeRelease("1.0.0");
     expect(install("1.0.0")).toMatchObject({ status: 0, stderr: "" });
     expect(install("1.0.0").stdout).toContain(`Add ${prefix}/bin to PATH`);
@@ -72,7 +72,7 @@ describe.skipIf(process.platform !== "linux")("install.sh", () => {
     ]);
   });
 
-  it("keeps the previous version and those that run", async () => {
+  it("keeps the previous version and running versions", async () => {
     for (const version of ["1", "2", "3", "4", "5"]) writeRelease(version);
     install("1");
     const end = await startProcess();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { EXCEPTIONS } from "./exceptions.mjs";
 
-it("the exceptions stand in the docs as in the report", () => {
+it("the docs list the same exceptions as the report", () => {
   const page = readFileSync(
     new URL("../../../docs/reference/conformance.md", import.meta.url),
     "utf8",

@@ -46,7 +46,7 @@ describe("readJUnit()", () => {
     ]);
   });
 
-  it("gives the message of an unexpected error, not its Go value", () => {
+  it("returns the message of an unexpected error, not its Go value", () => {
     const text = `/go/d.go:1
 Dec  2 03:44:57.016: Unexpected error:
     <*errors.errorString | 0xc0033aefb0>: {

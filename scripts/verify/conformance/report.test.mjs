@@ -19,7 +19,7 @@ const exceptions = new Map([
 ]);
 
 describe("formatTable()", () => {
-  it("gives each selected test with its reason, what needs attention last, and the totals", () => {
+  it("lists each selected test with its reason, problems last, and the totals", () => {
     expect(formatTable(judge(["b", "c", "d", "e", "f", "a"], results, exceptions))).toBe(
       `passed       1 s  a
 skipped      0 s  d

@@ -7,12 +7,12 @@ const TAINTS = "[sig-node] NoExecuteTaintManager [Serial] evicts pods [Disruptiv
 const NAMESPACES = "[sig-api-machinery] Namespaces [Serial] should be gone [Conformance]";
 
 describe("selectTests()", () => {
-  it("has tests that disturb others run alone", () => {
+  it("runs disruptive tests alone", () => {
     const serial = [TAINTS, NAMESPACES];
     expect(selectTests([PODS, ...serial])).toEqual({ parallel: [PODS], serial });
   });
 
-  it("takes those that the focus matches", () => {
+  it("selects the tests that match the focus", () => {
     expect(selectTests([PODS, TAINTS, NAMESPACES], /sig-node/)).toEqual({
       parallel: [PODS],
       serial: [TAINTS],
@@ -21,7 +21,7 @@ describe("selectTests()", () => {
 });
 
 describe("focusExpression()", () => {
-  it("matches each name as it is, and no other", () => {
+  it("matches each name literally, and no other", () => {
     const expression = new RegExp(focusExpression([PODS, TAINTS]));
     expect([PODS, TAINTS, NAMESPACES].map((name) => expression.test(name))).toEqual([
       true,

@@ -23,7 +23,7 @@ describe("mutantProcesses()", () => {
   const run = mutantProcesses();
 
   it.each(FAST)(
-    "has runs in which %s is caught, and the code as it is is not",
+    "catches the mutant %s, but not the original code",
     async (name) => {
       const mutant = mutantNamed(name);
 
@@ -34,7 +34,7 @@ describe("mutantProcesses()", () => {
     TIMEOUT_MS,
   );
 
-  it("rejects where a mutant cannot be put in", async () => {
+  it("rejects if a mutant cannot be applied", async () => {
     const request = {
       mutant: "no-such",
       simulation: "store",

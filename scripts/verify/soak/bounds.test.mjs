@@ -34,7 +34,7 @@ describe("judge", () => {
     expect(verdict).toMatchObject({ learned: 100, end: 100, hasGrown: false });
   });
 
-  it("leaves out a process that ended or came later", () => {
+  it("omits a process that exited or started later", () => {
     const samples = run(() => 1).map(({ minute }) => ({
       minute,
       values: { [minute < 70 ? "early" : "late"]: 5 },

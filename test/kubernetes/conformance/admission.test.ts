@@ -69,7 +69,7 @@ describe.concurrent("admission", () => {
   }
 
   // Kubernetes: ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should validate against a Deployment
-  it("a policy refuses deployments, and lets other kinds pass", async () => {
+  it("a policy rejects deployments, and admits other kinds", async () => {
     const path = await bindPolicy("replicated", policySpec("object.spec.replicas > 1"));
     await cluster.api.create(path, deployment(2));
     await cluster.api.create(path.replace("deployments", "replicasets"), deployment(1));
@@ -86,7 +86,7 @@ describe.concurrent("admission", () => {
   });
 
   // Kubernetes: ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicy API operations
-  it("policies have every verb, and a status", async () => {
+  it("policies support every verb, and have a status", async () => {
     const path = `${GROUP}/validatingadmissionpolicies`;
     const sample = { spec: policySpec("object.spec.replicas > 1") };
     await expectLifecycle(cluster.api, {
@@ -109,7 +109,7 @@ describe.concurrent("admission", () => {
   });
 
   // Kubernetes: ValidatingAdmissionPolicy [Privileged:ClusterAdmin] should support ValidatingAdmissionPolicyBinding API operations
-  it("bindings of policies have every verb", async () => {
+  it("bindings of policies support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: `${GROUP}/validatingadmissionpolicybindings`,
       sample: { spec: { policyName: "none", validationActions: ["Deny"] } },
@@ -172,7 +172,7 @@ describe.concurrent("admission", () => {
   });
 
   // Kubernetes: MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicy API operations
-  it("mutating policies have every verb", async () => {
+  it("mutating policies support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: `${GROUP}/mutatingadmissionpolicies`,
       sample: { spec: mutatingSpec("Object{spec: Object.spec{replicas: 7}}") },
@@ -181,7 +181,7 @@ describe.concurrent("admission", () => {
   });
 
   // Kubernetes: MutatingAdmissionPolicy [Privileged:ClusterAdmin] should support MutatingAdmissionPolicyBinding API operations
-  it("bindings of mutating policies have every verb", async () => {
+  it("bindings of mutating policies support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: `${GROUP}/mutatingadmissionpolicybindings`,
       sample: { spec: { policyName: "none" } },
@@ -208,7 +208,7 @@ describe.concurrent("admission", () => {
   });
 
   // Kubernetes: AdmissionWebhook [Privileged:ClusterAdmin] should mutate everything except 'skip-me' configmaps
-  it("a webhook is asked only about objects that meet its conditions", async () => {
+  it("a webhook is called only for objects that meet its match conditions", async () => {
     const { api } = cluster;
     const { path } = await api.namespace({ webhook: "marking" });
     await api.create(

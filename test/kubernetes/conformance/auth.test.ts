@@ -22,7 +22,7 @@ describe.concurrent("service accounts and reviews", () => {
   }
 
   // Kubernetes: ServiceAccounts should create a serviceAccountToken and ensure a successful TokenReview
-  it("a review knows the account of a token", async () => {
+  it("a token review returns the token's service account", async () => {
     const { token, user } = await newToken();
     const reviews = "/apis/authentication.k8s.io/v1/tokenreviews";
     const { status } = await cluster.api.create<Review>(reviews, { spec: { token } });
@@ -30,7 +30,7 @@ describe.concurrent("service accounts and reviews", () => {
   });
 
   // Kubernetes: ServiceAccounts ServiceAccountIssuerDiscovery should support OIDC discovery of service account issuer
-  it("the issuer of tokens can be discovered, and its keys prove them", async () => {
+  it("the token issuer can be discovered, and its keys verify tokens", async () => {
     const { token } = await newToken();
     const issuer = await cluster.api.get<Readonly<Record<string, string>>>(
       "/.well-known/openid-configuration",
@@ -53,7 +53,7 @@ describe.concurrent("service accounts and reviews", () => {
   });
 
   // Kubernetes: ServiceAccounts should guarantee kube-root-ca.crt exist in any namespace
-  it("every namespace has the cluster's certificate authority, whatever happens to it", async () => {
+  it("every namespace has kube-root-ca.crt, which is restored after deletion or edits", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     const map = `${path}/configmaps/kube-root-ca.crt`;
@@ -84,7 +84,7 @@ describe.concurrent("service accounts and reviews", () => {
   });
 
   // Kubernetes: SubjectReview should support SubjectReview API operations
-  it("reviews tell what a subject may do, everywhere and in a namespace", async () => {
+  it("access reviews report a subject's permissions, cluster-wide and in a namespace", async () => {
     const { api } = cluster;
     const { name, path } = await api.namespace();
     const user = `system:serviceaccount:${name}:default`;

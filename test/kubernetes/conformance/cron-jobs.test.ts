@@ -67,7 +67,7 @@ describe.concurrent("cron jobs", () => {
   }
 
   // Kubernetes: CronJob should schedule multiple jobs concurrently
-  it("jobs run beside each other where that is allowed", async () => {
+  it("jobs run concurrently with the policy Allow", async () => {
     const cron = await createCron("Allow");
     await cron.resume();
     await cron.jobs(2);
@@ -77,7 +77,7 @@ describe.concurrent("cron jobs", () => {
   });
 
   // Kubernetes: CronJob should not schedule jobs when suspended [Slow]
-  it("a suspended cron job starts nothing until it goes on", async () => {
+  it("a suspended cron job starts no job until it is resumed", async () => {
     const suspended = await createCron("Allow");
     const other = await createCron("Allow");
     await other.resume();
@@ -88,7 +88,7 @@ describe.concurrent("cron jobs", () => {
   });
 
   // Kubernetes: CronJob should not schedule new jobs when ForbidConcurrent [Slow]
-  it("no job starts beside another where that is forbidden", async () => {
+  it("jobs do not run concurrently with the policy Forbid", async () => {
     const cron = await createCron("Forbid");
     await cron.resume();
     const namespace = cron.path.split("/")[5];
@@ -100,7 +100,7 @@ describe.concurrent("cron jobs", () => {
   });
 
   // Kubernetes: CronJob should replace jobs when ReplaceConcurrent
-  it("a new job takes the place of the old one where that is asked for", async () => {
+  it("a new job replaces the old one with the policy Replace", async () => {
     const cron = await createCron("Replace");
     await cron.resume();
     await cluster.api.gone(cron.path.replace("cronjobs/often", "jobs/first"));
@@ -108,7 +108,7 @@ describe.concurrent("cron jobs", () => {
   });
 
   // Kubernetes: CronJob should support CronJob API operations
-  it("cron jobs have every verb, and a status", async () => {
+  it("cron jobs support every verb, and have a status", async () => {
     const { name } = await cluster.api.namespace();
     const path = `/apis/batch/v1/namespaces/${name}/cronjobs`;
     await expectLifecycle(cluster.api, {

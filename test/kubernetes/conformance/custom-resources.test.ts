@@ -41,7 +41,7 @@ describe.concurrent("custom resources", () => {
   });
 
   // Kubernetes: CustomResourceFieldSelectors [Privileged:ClusterAdmin] CustomResourceFieldSelectors MUST list and watch custom resources matching the field selector
-  it("lists and watches select by fields of the version that is asked for", async () => {
+  it("lists and watches select by the fields of the requested version", async () => {
     const { api } = cluster;
     const { name: namespace } = await api.namespace();
     const kind = await defineKind(api, {
@@ -113,13 +113,13 @@ ${lines}
   };
 
   // Kubernetes: FieldValidation should create/apply a CR with unknown fields for CRD with no validation schema
-  it("a kind without a schema takes every field", async () => {
+  it("a kind without a schema accepts any field", async () => {
     const kind = await defineKind(cluster.api);
     expect(await apply(kind, "spec: { anything: 1 }")).toMatchObject({ code: 201 });
   });
 
   // Kubernetes: FieldValidation should create/apply a valid CR for CRD with validation schema
-  it("a kind with a schema takes its fields", async () => {
+  it("a kind with a schema accepts its fields", async () => {
     const kind = await defineKind(cluster.api, {
       schema: { type: "object", properties: { spec: SPEC } },
     });
@@ -137,7 +137,7 @@ ${lines}
   });
 
   // Kubernetes: FieldValidation should detect unknown metadata fields in both the root and embedded object of a CR
-  it("metadata of an object, and of one inside of it, has no other fields", async () => {
+  it("unknown metadata fields are rejected, also in embedded objects", async () => {
     const embedded = {
       type: "object",
       "x-kubernetes-embedded-resource": true,
@@ -158,7 +158,7 @@ ${lines}
   });
 
   // Kubernetes: FieldValidation should detect duplicates in a CR when preserving unknown fields
-  it("a field that is given twice is refused, known or not", async () => {
+  it("a duplicate field is rejected, whether it is known or not", async () => {
     const kind = await defineKind(cluster.api);
     const answer = await apply(kind, "spec:\n  odd: 1\n  odd: 2");
     expect(answer.code).toBe(400);

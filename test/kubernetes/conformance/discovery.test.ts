@@ -60,12 +60,12 @@ describe.concurrent("discovery", () => {
   }
 
   // Kubernetes: AggregatedDiscovery should support raw aggregated discovery endpoint Accept headers
-  it("aggregated discovery names the built-in resources", async () => {
+  it("aggregated discovery lists the built-in resources", async () => {
     expect(await discovered()).toEqual(expect.arrayContaining(BUILT_IN));
   });
 
   // Kubernetes: AggregatedDiscovery should support raw aggregated discovery request for CRDs
-  it("aggregated discovery names custom resources once they are defined", async () => {
+  it("aggregated discovery lists custom resources once they are defined", async () => {
     const { group, plural } = await defineKind(cluster.api);
     await until("the custom resource is discovered", WAIT_MS, async () => {
       expect(await discovered()).toContain(`${group}/v1/${plural}`);
@@ -141,7 +141,7 @@ describe.concurrent("discovery", () => {
     items.map(({ metadata }) => metadata.name ?? "");
 
   // Kubernetes: Servers with support for API chunking should return chunks of results for list calls
-  it("a list comes in parts of one version", async () => {
+  it("a list is returned in chunks of one version", async () => {
     const path = await createParts();
     const first = await cluster.api.get<Part & AnyObject>(path);
     expect(first.metadata).toMatchObject({ continue: expect.any(String), remainingItemCount: 15 });
@@ -155,7 +155,7 @@ describe.concurrent("discovery", () => {
   });
 
   // Kubernetes: Servers with support for API chunking should support continue listing from the last key if the original version has been compacted away, though the list is inconsistent [Slow]
-  it("a list whose version is compacted goes on behind its last name", async () => {
+  it("a list whose version is compacted can continue after its last key", async () => {
     const path = await createParts();
     const first = await cluster.api.get<Part>(path);
     const revision = await cluster.store.put("later", "x");

@@ -33,7 +33,7 @@ describe.concurrent("disruption budgets", () => {
   }
 
   // Kubernetes: DisruptionController Listing PodDisruptionBudgets for all namespaces should list and delete a collection of PodDisruptionBudgets
-  it("budgets have every verb", async () => {
+  it("budgets support every verb", async () => {
     const { name } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: budgets(name),
@@ -61,7 +61,7 @@ describe.concurrent("disruption budgets", () => {
   });
 
   // Kubernetes: DisruptionController should observe PodDisruptionBudget status updated
-  it("a budget tells how many of its pods may be disrupted", async () => {
+  it("a budget reports how many of its pods may be disrupted", async () => {
     const [budget] = await guardPods(3, 1);
     expect((await cluster.api.get(budget)).status).toMatchObject({
       disruptionsAllowed: 2,
@@ -71,7 +71,7 @@ describe.concurrent("disruption budgets", () => {
   });
 
   // Kubernetes: DisruptionController should update/patch PodDisruptionBudget status
-  it("a budget's status takes an update and a patch", async () => {
+  it("a budget's status can be updated and patched", async () => {
     const { api } = cluster;
     const [budget, namespace] = await guardPods(1, 1);
     const [pod] = await api.items(`${namespace}/pods`);

@@ -10,7 +10,7 @@ describe.concurrent("dynamic resources", () => {
   const cluster = testCluster();
 
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 DeviceClass
-  it("device classes have every verb", () => {
+  it("device classes support every verb", () => {
     const selecting = (driver: string): object => ({
       spec: { selectors: [{ cel: { expression: `device.driver == "${driver}"` } }] },
     });
@@ -22,7 +22,7 @@ describe.concurrent("dynamic resources", () => {
   });
 
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaim
-  it("resource claims have every verb, and a status", async () => {
+  it("resource claims support every verb, and have a status", async () => {
     const { name } = await cluster.api.namespace();
     const path = `${GROUP}/namespaces/${name}/resourceclaims`;
     await expectLifecycle(cluster.api, { path, sample: { spec: { devices } } });
@@ -35,7 +35,7 @@ describe.concurrent("dynamic resources", () => {
   });
 
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 ResourceClaimTemplate
-  it("templates of resource claims have every verb", async () => {
+  it("templates of resource claims support every verb", async () => {
     const { name } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `${GROUP}/namespaces/${name}/resourceclaimtemplates`,
@@ -44,7 +44,7 @@ describe.concurrent("dynamic resources", () => {
   });
 
   // Kubernetes: [DRA] CRUD Tests resource.k8s.io/v1 ResourceSlice
-  it("resource slices have every verb", () =>
+  it("resource slices support every verb", () =>
     expectLifecycle(cluster.api, {
       path: `${GROUP}/resourceslices`,
       sample: {

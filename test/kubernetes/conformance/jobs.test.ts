@@ -53,7 +53,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should manage the lifecycle of a job
-  it("jobs have every verb", async () => {
+  it("jobs support every verb", async () => {
     const { name } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `/apis/batch/v1/namespaces/${name}/jobs`,
@@ -63,7 +63,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should apply changes to a job status
-  it("a job's status takes a patch and an update", async () => {
+  it("a job's status can be patched and updated", async () => {
     const path = await createJob(jobSpec("exec sleep infinity"));
     await cluster.api.when(path, ({ status }) => {
       expect(status).toMatchObject({ ready: 1 });
@@ -76,7 +76,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should create pods for an Indexed job with completion indexes and specified hostname
-  it("each pod of an indexed job has its index and a host name with it", async () => {
+  it("each pod of an indexed job has its index, and a hostname that contains it", async () => {
     const path = await createJob(jobSpec("true", indexed(3)));
     expect(await ended(path, "Complete", "CompletionsReached")).toMatchObject({
       succeeded: 3,
@@ -92,7 +92,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should allow to use the pod failure policy on exit code to fail the job early
-  it("a rule about exit codes fails a job before its backoff limit", async () => {
+  it("an exit code rule fails a job before its backoff limit", async () => {
     const onExitCodes = { operator: "In", values: [42] };
     const podFailurePolicy = { rules: [{ action: "FailJob", onExitCodes }] };
     const path = await createJob(jobSpec("exit 42", { backoffLimit: 6, podFailurePolicy }));
@@ -100,7 +100,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should allow to use a pod failure policy to ignore failure matching on DisruptionTarget condition
-  it("evicted pods do not count as failures where a rule says so", async () => {
+  it("evicted pods do not count as failures if a rule ignores them", async () => {
     const onPodConditions = [{ type: "DisruptionTarget", status: "True" }];
     const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions }] };
     // The first pod runs until it is evicted, the second one finds the folder and succeeds.
@@ -117,7 +117,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should execute all indexes despite some failing when using backoffLimitPerIndex
-  it("with a backoff limit for each index, all are tried although some fail", async () => {
+  it("with backoffLimitPerIndex, all indexes run although some fail", async () => {
     const path = await createJob(jobSpec(FAIL_ODD, indexed(4, { backoffLimitPerIndex: 1 })));
     expect(await ended(path, "Failed", "FailedIndexes")).toMatchObject({
       completedIndexes: "0,2",
@@ -141,7 +141,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job should terminate job execution when the number of failed indexes exceeds maxFailedIndexes
-  it("a job ends with more failed indexes than it may have", async () => {
+  it("a job fails when it exceeds maxFailedIndexes", async () => {
     const limits = { parallelism: 1, backoffLimitPerIndex: 0, maxFailedIndexes: 0 };
     const path = await createJob(jobSpec("exit 1", indexed(3, limits)));
     expect(await ended(path, "Failed", "MaxFailedIndexesExceeded")).toMatchObject({
@@ -164,7 +164,7 @@ describe.concurrent("jobs", () => {
   const ONLY_FIRST = "test $JOB_COMPLETION_INDEX = 0 || exec sleep infinity";
 
   // Kubernetes: Job with successPolicy succeededIndexes rule should succeeded even when some indexes remain pending
-  it("a job ends as soon as the wanted indexes have succeeded", async () => {
+  it("a job succeeds as soon as the listed indexes have succeeded", async () => {
     const successPolicy = { rules: [{ succeededIndexes: "0" }] };
     const path = await createJob(jobSpec(ONLY_FIRST, indexed(3, { successPolicy })));
     const status = await ended(path, "Complete", "SuccessPolicy");
@@ -172,7 +172,7 @@ describe.concurrent("jobs", () => {
   });
 
   // Kubernetes: Job with successPolicy succeededCount rule should succeeded even when some indexes remain pending
-  it("a job ends as soon as enough indexes have succeeded", async () => {
+  it("a job succeeds as soon as enough indexes have succeeded", async () => {
     const successPolicy = { rules: [{ succeededCount: 1 }] };
     const path = await createJob(jobSpec(ONLY_FIRST, indexed(3, { successPolicy })));
     const status = await ended(path, "Complete", "SuccessPolicy");

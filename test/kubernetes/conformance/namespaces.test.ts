@@ -8,7 +8,7 @@ describe.concurrent("namespaces and their limits", () => {
   const cluster = testCluster();
 
   // Kubernetes: Namespaces [Serial] should apply a finalizer to a Namespace
-  it("a namespace takes and loses a finalizer at its own endpoint", async () => {
+  it("a namespace's finalizers can be added and removed through its subresource", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     const finalizers = ["kubernetes", "example.com/wait"];
@@ -25,14 +25,14 @@ describe.concurrent("namespaces and their limits", () => {
   });
 
   // Kubernetes: Namespaces [Serial] should apply an update to a Namespace
-  it("a namespace takes an update", async () => {
+  it("a namespace can be updated", async () => {
     const { path } = await cluster.api.namespace();
     const updated = await replaceCurrent(cluster.api, path, { labels: { team: "east" } });
     expect(updated.metadata.labels).toMatchObject({ team: "east" });
   });
 
   // Kubernetes: Namespaces [Serial] should apply changes to a namespace status
-  it("a namespace's status takes a patch and an update", async () => {
+  it("a namespace's status can be patched and updated", async () => {
     const { path } = await cluster.api.namespace();
     const condition = { type: "Checked", status: "True", reason: "Test", message: "by a test" };
     await expectStatusEndpoint(cluster.api, path, {
@@ -71,7 +71,7 @@ describe.concurrent("namespaces and their limits", () => {
   });
 
   // Kubernetes: ResourceQuota should manage the lifecycle of a ResourceQuota
-  it("resource quotas have every verb", async () => {
+  it("resource quotas support every verb", async () => {
     const { path } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `${path}/resourcequotas`,
@@ -81,7 +81,7 @@ describe.concurrent("namespaces and their limits", () => {
   });
 
   // Kubernetes: ResourceQuota should apply changes to a resourcequota status
-  it("a resource quota's status takes a patch and an update, and becomes true again", async () => {
+  it("a resource quota's status can be patched and updated, and is then corrected", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     const quota = `${path}/resourcequotas/small`;
@@ -100,7 +100,7 @@ describe.concurrent("namespaces and their limits", () => {
   });
 
   // Kubernetes: LimitRange should list, patch and delete a LimitRange by collection
-  it("limit ranges have every verb", async () => {
+  it("limit ranges support every verb", async () => {
     const { path } = await cluster.api.namespace();
     const limits = (cpu: string): object => ({
       spec: { limits: [{ type: "Container", max: { cpu } }] },

@@ -73,7 +73,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: API Server should have Endpoints and EndpointSlices pointing to API Server
-  it("endpoints and slices lead to the API server", async () => {
+  it("endpoints and slices point to the API server", async () => {
     const endpoints = await cluster.api.get<Endpoints>(
       "/api/v1/namespaces/default/endpoints/kubernetes",
     );
@@ -98,7 +98,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service
-  it("a service's slices have its pods, with the ports that each names", async () => {
+  it("a service's slices list its pods, each with its own named ports", async () => {
     const ports = [{ name: "named", port: 80, targetPort: "other" }];
     await createService("slices", { selector: { app: "web" }, ports });
     await cluster.api.when<List<EndpointSlice>>(slicesOf("slices"), ({ items }) => {
@@ -142,7 +142,7 @@ describe.concurrent("services and their endpoints", () => {
   }
 
   // Kubernetes: EndpointSlice should support a Service with multiple endpoint IPs specified in multiple EndpointSlices
-  it("a service leads to the addresses of all its slices", async () => {
+  it("a service routes to the addresses of all its slices", async () => {
     const { spec } = await createService("addresses", {});
     for (const [i, address] of addresses().entries()) {
       await createSlice("addresses", `address-${i}`, {
@@ -154,7 +154,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointSlice should support a Service with multiple ports specified in multiple EndpointSlices
-  it("a service leads to the ports of all its slices", async () => {
+  it("a service routes to the ports of all its slices", async () => {
     const ports = [
       { name: "main", port: 80 },
       { name: "other", port: 81 },
@@ -205,7 +205,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointSliceMirroring should mirror a custom Endpoints resource through create update and delete
-  it("endpoints made by hand are mirrored in slices", async () => {
+  it("manually created endpoints are mirrored in slices", async () => {
     await createService("mirrored", {});
     const subsets = (ip: string): object => ({
       subsets: [{ addresses: [{ ip }], ports: [{ port: 80 }] }],
@@ -229,7 +229,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: Endpoints should test the lifecycle of an Endpoint
-  it("endpoints have every verb", async () => {
+  it("endpoints support every verb", async () => {
     const { path } = await cluster.api.namespace();
     const subsets = (port: number): object => ({
       subsets: [{ addresses: [{ ip: "10.0.0.24" }], ports: [{ name: "http", port }] }],
@@ -242,7 +242,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointSlice should support creating EndpointSlice API operations
-  it("endpoint slices have every verb", async () => {
+  it("endpoint slices support every verb", async () => {
     const { name } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `/apis/discovery.k8s.io/v1/namespaces/${name}/endpointslices`,
@@ -252,7 +252,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: Services should delete a collection of services
-  it("services have every verb", async () => {
+  it("services support every verb", async () => {
     const { path } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `${path}/services`,
@@ -262,7 +262,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: Services should complete a service status lifecycle
-  it("a service's status takes a patch and an update", async () => {
+  it("a service's status can be patched and updated", async () => {
     await createService("status", {});
     const condition = {
       type: "Checked",
@@ -278,7 +278,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: ServiceCIDR and IPAddress API should support ServiceCIDR API operations
-  it("ranges of service addresses have every verb, and there is a default one", async () => {
+  it("ServiceCIDRs support every verb, and a default one exists", async () => {
     const path = `${NETWORKING}/servicecidrs`;
     const standard = await cluster.api.get(`${path}/kubernetes`);
     expect(standard.spec?.["cidrs"]).toEqual([expect.stringMatching(/^[\d.]+\/\d+$/)]);
@@ -290,7 +290,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: ServiceCIDR and IPAddress API should support IPAddress API operations
-  it("service addresses have every verb", () => {
+  it("IPAddresses support every verb", () => {
     const parentRef = { group: "example.com", resource: "things", namespace: "none", name: "a" };
     return expectLifecycle(cluster.api, {
       path: `${NETWORKING}/ipaddresses`,
@@ -323,7 +323,7 @@ describe.concurrent("services and their endpoints", () => {
   const CHANGES = ["DELETE", "OPTIONS", "PATCH", "POST", "PUT"] as const;
 
   // Kubernetes: Proxy version v1 A set of valid responses are returned for both pod and service Proxy
-  it("the API server passes requests on to a pod and a service, and reading ones to their root", async () => {
+  it("the API server proxies to a pod and a service, and redirects reads of their root", async () => {
     for (const proxy of await expectProxies("plain", "?with=query", CHANGES)) {
       for (const method of ["GET", "HEAD"] as const) {
         expect(await cluster.api.ask(`${proxy}?with=query`, { method })).toMatchObject({
@@ -334,7 +334,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: Proxy version v1 A set of valid responses are returned for both pod and service ProxyWithPath
-  it("the API server passes the path and the query on", async () => {
+  it("the API server's proxy forwards the path and the query", async () => {
     await expectProxies("deep", "/some/path?with=query", ["GET", "HEAD", ...CHANGES]);
   });
 });

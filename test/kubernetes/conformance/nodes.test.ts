@@ -14,7 +14,7 @@ describe.concurrent("nodes and scheduling", () => {
   const cluster = testCluster({ nodes: 2 });
 
   // Kubernetes: Conformance Tests should have at least two untainted nodes
-  it("a cluster of two nodes has two that take any pod", async () => {
+  it("a cluster of two nodes has two untainted nodes", async () => {
     // A controller removes the taint of a new node a moment after the node is ready.
     const open = await until("the taints are removed", WAIT_MS, async () => {
       const nodes = await cluster.api.items<Node>(`${NODES}?labelSelector=kubernetes.io/os`);
@@ -30,7 +30,7 @@ describe.concurrent("nodes and scheduling", () => {
   });
 
   // Kubernetes: Node Lifecycle should run through the lifecycle of a node
-  it("nodes have every verb, and a status", async () => {
+  it("nodes support every verb, and have a status", async () => {
     const sample = { spec: { providerID: "test://none" } };
     const change = { spec: { unschedulable: true } };
     await expectLifecycle(cluster.api, { path: NODES, sample, change });
@@ -43,7 +43,7 @@ describe.concurrent("nodes and scheduling", () => {
   });
 
   // Kubernetes: SchedulerPreemption [Serial] validates pod disruption condition is added to the preempted pod
-  it("a pod that makes room for a more important one says so", async () => {
+  it("a preempted pod has the DisruptionTarget condition", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     await api.patch(`${NODES}/node-1/status`, { status: { capacity: { [THING]: "1" } } });

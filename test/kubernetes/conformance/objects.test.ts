@@ -15,11 +15,11 @@ const statusOf = {
   update: { conditions: [{ ...condition, status: "False" }] },
 };
 
-describe.concurrent("objects that configure others", () => {
+describe.concurrent("configuration objects", () => {
   const cluster = testCluster();
 
   // Kubernetes: API priority and fairness should support FlowSchema API operations
-  it("flow schemas have every verb, and a status", async () => {
+  it("flow schemas support every verb, and have a status", async () => {
     const path = `${FLOW_CONTROL}/flowschemas`;
     const sample = {
       spec: {
@@ -35,7 +35,7 @@ describe.concurrent("objects that configure others", () => {
   });
 
   // Kubernetes: API priority and fairness should support PriorityLevelConfiguration API operations
-  it("priority levels have every verb, and a status", async () => {
+  it("priority levels support every verb, and have a status", async () => {
     const path = `${FLOW_CONTROL}/prioritylevelconfigurations`;
     const limited = { nominalConcurrencyShares: 2, limitResponse: { type: "Reject" } };
     const sample = { spec: { type: "Limited", limited } };
@@ -46,7 +46,7 @@ describe.concurrent("objects that configure others", () => {
   });
 
   // Kubernetes: Events should manage the lifecycle of an event
-  it("events have every verb, and take another message", async () => {
+  it("events support every verb, and their message can be changed", async () => {
     const { name, path } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `${path}/events`,

@@ -66,7 +66,7 @@ describe.concurrent("pods that are resized", () => {
   }
 
   // Kubernetes: Pod InPlace Resize Container guaranteed pods with multiple containers 3 containers - increase: CPU (c1,c3), memory (c2, c3) ; decrease: CPU (c2) [MinimumKubeletVersion:1.34]
-  it("each container of a guaranteed pod becomes smaller or larger by itself", () =>
+  it("each container of a guaranteed pod can shrink or grow independently", () =>
     expectResize(
       [both("20m", "20Mi"), both("22m", "22Mi"), both("24m", "24Mi")],
       [both("25m", "20Mi"), both("17m", "27Mi"), both("29m", "29Mi")],
@@ -87,7 +87,7 @@ describe.concurrent("pods that are resized", () => {
     ));
 
   // Kubernetes: Pod InPlace Resize Container burstable pods - extended 6 containers - various operations performed (including adding limits and requests) [MinimumKubeletVersion:1.34]
-  it("containers of a burstable pod get requests and limits that they had not", () =>
+  it("containers of a burstable pod get new requests and limits", () =>
     expectResize(
       [
         {},
@@ -108,7 +108,7 @@ describe.concurrent("pods that are resized", () => {
     ));
 
   // Kubernetes: Pod InPlace Resize Container burstable pods - extended resize with equivalents [MinimumKubeletVersion:1.34]
-  it("amounts below what the kernel can tell apart are taken as they are", () =>
+  it("amounts below the kernel's resolution are accepted unchanged", () =>
     expectResize(
       [{ requests: { cpu: "2m" }, limits: { cpu: "10m" } }],
       [{ requests: { cpu: "1m" }, limits: { cpu: "5m" } }],

@@ -73,7 +73,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Pods Extended (pod generation) Pod Generation custom-set generation on new pods and graceful delete
-  it("a new pod has the generation 1 whatever it says, and its deletion is a change", async () => {
+  it("a new pod always has generation 1, and its deletion increments it", async () => {
     const command = ["sh", "-c", "trap '' TERM; while :; do sleep 0.1; done"];
     const path = await createPod(podSpec(command), { generation: 100 });
     expect((await cluster.api.get(path)).metadata.generation).toBe(1);
@@ -97,7 +97,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Pods should patch a pod status
-  it("a pod's status takes a patch", async () => {
+  it("a pod's status can be patched", async () => {
     const path = await createPod(podSpec(undefined, { nodeSelector: { runs: "nowhere" } }));
     const status = { message: "by a test", reason: "Test" };
     await cluster.api.patch(`${path}/status`, { status }, "strategic-merge-patch");
@@ -124,7 +124,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Ephemeral Containers  should update the ephemeral containers in an existing pod
-  it("a pod's ephemeral containers are replaced by more of them", async () => {
+  it("a pod's list of ephemeral containers can be extended by an update", async () => {
     const path = await createPod(podSpec());
     await inPhase(path, "Running");
     const spec = { ephemeralContainers: [ephemeral("first")] };
@@ -153,7 +153,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Probing container should *not* be restarted with a GRPC liveness probe
-  it("a container whose server is well by gRPC goes on", async () => {
+  it("a container that passes its gRPC probe is not restarted", async () => {
     const path = await createPod(podSpec([], probed("good")));
     await until("it is asked three times", WAIT_MS, async () => {
       expect(await logOf(path)).toMatch(/(?:asked\n){3}/);
@@ -163,7 +163,7 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Probing container should be restarted with a GRPC liveness probe
-  it("a container whose server is not well by gRPC is restarted", async () => {
+  it("a container that fails its gRPC probe is restarted", async () => {
     const path = await createPod(podSpec([], probed("bad")));
     await cluster.api.when<Pod>(path, ({ status }) => {
       expect(status?.containerStatuses?.[0]?.restartCount).toBeGreaterThan(0);
@@ -204,13 +204,13 @@ describe.concurrent("pods", () => {
   }
 
   // Kubernetes: ConfigMap should be consumable as environment variable names with various prefixes
-  it("variables from a config map have any prefix", () => expectPrefixes("configMap"));
+  it("variables from a config map can have any prefix", () => expectPrefixes("configMap"));
 
   // Kubernetes: Secrets should be consumable as environment variable names variable names with various prefixes
-  it("variables from a secret have any prefix", () => expectPrefixes("secret"));
+  it("variables from a secret can have any prefix", () => expectPrefixes("secret"));
 
   // Kubernetes: Kubelet when scheduling an agnhost Pod with hostAliases should write entries to /etc/hosts
-  it.skipIf(!isRoot)("a pod's aliases stand in its hosts file", async () => {
+  it.skipIf(!isRoot)("a pod's host aliases appear in its hosts file", async () => {
     const hostAliases = [{ ip: "192.0.2.9", hostnames: ["old-db", "older-db"] }];
     const hosts = await outputOf(["cat", "/etc/hosts"], {}, { hostAliases });
     expect(hosts).toMatch(/^192\.0\.2\.9\s+old-db\s+older-db$/m);
@@ -225,14 +225,14 @@ describe.concurrent("pods", () => {
   });
 
   // Kubernetes: Security Context should support container.SecurityContext.RunAsUser And container.SecurityContext.RunAsGroup [LinuxOnly]
-  it.skipIf(!isRoot)("a container's own user and group go before the pod's", async () => {
+  it.skipIf(!isRoot)("a container's user and group override the pod's", async () => {
     const own = { securityContext: { runAsUser: 1003, runAsGroup: 2004 } };
     const securityContext = { runAsUser: 1001, runAsGroup: 2002 };
     expect(await outputOf(whoAmI, own, { securityContext })).toBe("1003 2004\n");
   });
 
   // Kubernetes: Sysctls [LinuxOnly]  should reject invalid sysctls
-  it("invalid sysctls are refused, each by its name", async () => {
+  it("invalid sysctls are rejected, and each is named", async () => {
     const names = ["foo-", "kernel.shmmax", "safe-and-unsafe", "bar.."];
     const sysctls = names.map((name) => ({ name, value: "1" }));
     const refusal = await createPod(podSpec(undefined, { securityContext: { sysctls } })).then(

@@ -36,7 +36,7 @@ describe.concurrent("storage", () => {
   const cluster = testCluster();
 
   // Kubernetes: CSIInlineVolumes should run through the lifecycle of a CSIDriver
-  it("drivers have every verb", () =>
+  it("CSI drivers support every verb", () =>
     expectLifecycle(cluster.api, {
       path: `${GROUP}/csidrivers`,
       sample: { spec: { attachRequired: false, volumeLifecycleModes: ["Ephemeral"] } },
@@ -44,7 +44,7 @@ describe.concurrent("storage", () => {
     }));
 
   // Kubernetes: CSIInlineVolumes should support CSIVolumeSource in Pod API
-  it("a pod keeps its inline volume of a driver", async () => {
+  it("a pod's spec keeps its inline CSI volume", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     const csi = { driver: DRIVER, readOnly: true, volumeAttributes: { size: "1" } };
@@ -68,14 +68,14 @@ describe.concurrent("storage", () => {
   });
 
   // Kubernetes: CSINodes CSI Conformance should run through the lifecycle of a csinode
-  it("nodes of drivers have every verb", () =>
+  it("CSI nodes support every verb", () =>
     expectLifecycle(cluster.api, {
       path: `${GROUP}/csinodes`,
       sample: { spec: { drivers: [{ name: DRIVER, nodeID: "a", topologyKeys: ["zone"] }] } },
     }));
 
   // Kubernetes: CSIStorageCapacity should support CSIStorageCapacities API operations
-  it("storage capacities have every verb", async () => {
+  it("storage capacities support every verb", async () => {
     const { name } = await cluster.api.namespace();
     await expectLifecycle(cluster.api, {
       path: `${GROUP}/namespaces/${name}/csistoragecapacities`,
@@ -85,7 +85,7 @@ describe.concurrent("storage", () => {
   });
 
   // Kubernetes: PersistentVolumes CSI Conformance should run through the lifecycle of a PV and a PVC
-  it("volumes and claims have every verb", async () => {
+  it("volumes and claims support every verb", async () => {
     const { path } = await cluster.api.namespace();
     await Promise.all([
       expectLifecycle(cluster.api, {
@@ -98,7 +98,7 @@ describe.concurrent("storage", () => {
   });
 
   // Kubernetes: PersistentVolumes CSI Conformance should apply changes to a pv/pvc status
-  it("the status of a volume and of a claim takes a patch and an update", async () => {
+  it("the status of a volume and of a claim can be patched and updated", async () => {
     const { api } = cluster;
     const { path } = await api.namespace();
     await api.create("/api/v1/persistentvolumes", { metadata: { name: "status" }, ...volume });
@@ -114,7 +114,7 @@ describe.concurrent("storage", () => {
   });
 
   // Kubernetes: StorageClasses CSI Conformance should run through the lifecycle of a StorageClass
-  it("storage classes have every verb", () =>
+  it("storage classes support every verb", () =>
     expectLifecycle(cluster.api, {
       path: `${GROUP}/storageclasses`,
       sample: { provisioner: DRIVER, reclaimPolicy: "Delete" },
@@ -122,11 +122,11 @@ describe.concurrent("storage", () => {
     }));
 
   // Kubernetes: VolumeAttachment Conformance should run through the lifecycle of a VolumeAttachment
-  it("volume attachments have every verb", () =>
+  it("volume attachments support every verb", () =>
     expectLifecycle(cluster.api, { path: `${GROUP}/volumeattachments`, sample: attachment }));
 
   // Kubernetes: VolumeAttachment Conformance should apply changes to a volumeattachment status
-  it("a volume attachment's status takes a patch and an update", async () => {
+  it("a volume attachment's status can be patched and updated", async () => {
     const path = `${GROUP}/volumeattachments`;
     await cluster.api.create(path, { metadata: { name: "status" }, ...attachment });
     await expectStatusEndpoint(cluster.api, `${path}/status`, {
@@ -136,7 +136,7 @@ describe.concurrent("storage", () => {
   });
 
   // Kubernetes: VolumeAttributesClass [FeatureGate:VolumeAttributesClass] should run through the lifecycle of a VolumeAttributesClass
-  it("volume attributes classes have every verb", () =>
+  it("volume attributes classes support every verb", () =>
     expectLifecycle(cluster.api, {
       path: `${GROUP}/volumeattributesclasses`,
       sample: { driverName: DRIVER, parameters: { iops: "100" } },

@@ -29,7 +29,7 @@ describe.concurrent("workloads", () => {
   }
 
   // Kubernetes: ControllerRevision [Serial] should manage the lifecycle of a ControllerRevision
-  it("controller revisions have every verb, and a daemon set has one of its own", async () => {
+  it("controller revisions support every verb, and a daemon set owns one", async () => {
     const { api } = cluster;
     const path = await collection("controllerrevisions");
     await expectLifecycle(api, {
@@ -49,7 +49,7 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: Daemon set [Serial] should list and delete a collection of DaemonSets
-  it("daemon sets have every verb", async () => {
+  it("daemon sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("daemonsets"),
       sample: { spec: selecting("web") },
@@ -58,28 +58,28 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: Daemon set [Serial] should verify changes to a daemon set status
-  it("a daemon set's status takes a patch and an update", async () => {
+  it("a daemon set's status can be patched and updated", async () => {
     const path = await collection("daemonsets");
     const set = await createReady(path, selecting("web"), "numberReady");
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
   // Kubernetes: Deployment should validate Deployment Status endpoints
-  it("a deployment's status takes a patch and an update", async () => {
+  it("a deployment's status can be patched and updated", async () => {
     const path = await collection("deployments");
     const deployment = await createReady(path, selecting("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, deployment, statusOf);
   });
 
   // Kubernetes: ReplicaSet should validate Replicaset Status endpoints
-  it("a replica set's status takes a patch and an update", async () => {
+  it("a replica set's status can be patched and updated", async () => {
     const path = await collection("replicasets");
     const set = await createReady(path, selecting("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, set, statusOf);
   });
 
   // Kubernetes: StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should validate Statefulset Status endpoints
-  it("a stateful set's status takes a patch and an update", async () => {
+  it("a stateful set's status can be patched and updated", async () => {
     const path = await collection("statefulsets");
     const set = await createReady(path, selecting("web"), "readyReplicas");
     await expectStatusEndpoint(cluster.api, set, statusOf);
@@ -106,19 +106,19 @@ describe.concurrent("workloads", () => {
   }
 
   // Kubernetes: Deployment Deployment should have a working scale subresource
-  it("a deployment is scaled at its own endpoint", async () => {
+  it("a deployment is scaled through its scale subresource", async () => {
     const path = await collection("deployments");
     await expectScale(cluster.api, await createReady(path, selecting("web"), "replicas"));
   });
 
   // Kubernetes: ReplicaSet Replicaset should have a working scale subresource
-  it("a replica set is scaled at its own endpoint", async () => {
+  it("a replica set is scaled through its scale subresource", async () => {
     const path = await collection("replicasets");
     await expectScale(cluster.api, await createReady(path, selecting("web"), "replicas"));
   });
 
   // Kubernetes: ReplicationController should get and update a ReplicationController scale
-  it("a replication controller is scaled at its own endpoint", async () => {
+  it("a replication controller is scaled through its scale subresource", async () => {
     const { path } = await cluster.api.namespace();
     const labels = { app: "web" };
     const spec = { selector: labels, template: { metadata: { labels }, spec: podSpec() } };
@@ -127,7 +127,7 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: ReplicaSet should list and delete a collection of ReplicaSets
-  it("replica sets have every verb", async () => {
+  it("replica sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("replicasets"),
       sample: { spec: selecting("web") },
@@ -136,7 +136,7 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: ReplicaSet Replace and Patch tests
-  it("a replica set that is scaled and patched has pods as it says", async () => {
+  it("a replica set's pods follow a scale and a patch", async () => {
     const { api } = cluster;
     const path = await collection("replicasets");
     const set = await createReady(path, selecting("web"), "readyReplicas");
@@ -158,7 +158,7 @@ describe.concurrent("workloads", () => {
   });
 
   // Kubernetes: StatefulSet Basic StatefulSet functionality [StatefulSetBasic] should list, patch and delete a collection of StatefulSets
-  it("stateful sets have every verb", async () => {
+  it("stateful sets support every verb", async () => {
     await expectLifecycle(cluster.api, {
       path: await collection("statefulsets"),
       sample: { spec: selecting("web") },

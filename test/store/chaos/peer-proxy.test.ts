@@ -63,7 +63,7 @@ function closeOf(socket: Socket): Promise<void> {
 }
 
 describe("PeerProxy", () => {
-  it("passes bytes on, from the address of whoever called", async () => {
+  it("forwards bytes from the caller's address", async () => {
     const { caller, called } = await connected();
     caller.write("there");
     expect(await textOf(called, 5)).toBe("there");
@@ -72,7 +72,7 @@ describe("PeerProxy", () => {
     expect(called.remoteAddress).toBe("127.0.0.12");
   });
 
-  it("delays one direction, in order, also when the delay ends meanwhile", async () => {
+  it("delays one direction, and keeps the order when the delay is removed", async () => {
     const { proxy, caller, called } = await connected();
     proxy.setLink("a", "b", { delayMs: DELAY_MS });
     const startedMs = performance.now();
@@ -84,7 +84,7 @@ describe("PeerProxy", () => {
     expect(performance.now() - startedMs).toBeGreaterThanOrEqual(DELAY_MS - 5);
   });
 
-  it("lets a narrow link carry so many bytes a second", async () => {
+  it("limits the bandwidth of a link", async () => {
     const { proxy, caller, called } = await connected();
     proxy.setLink("a", "b", { bytesPerSecond: 10_000 });
     const startedMs = performance.now();
@@ -93,7 +93,7 @@ describe("PeerProxy", () => {
     expect(performance.now() - startedMs).toBeGreaterThanOrEqual(150);
   });
 
-  it("holds back what is stalled until it is healed", async () => {
+  it("buffers data on a stalled link until it is healed", async () => {
     const { proxy, caller, called } = await connected();
     proxy.setLink("a", "b", { isStalled: true });
     caller.write("late");
@@ -111,7 +111,7 @@ describe("PeerProxy", () => {
     await closed;
   });
 
-  it("leaves the caller of a half-open connection without a word", async () => {
+  it("does not notify the caller when a connection becomes half-open", async () => {
     const { proxy, caller, called } = await connected();
     const closed = closeOf(called);
     expect(proxy.halfOpen("a", "b")).toBe(1);

@@ -27,7 +27,7 @@ describe("streamProgress()", () => {
     expect(file.text).toBe("    1.2 s  3 members serve\n");
   });
 
-  it("shows on a terminal what happens now, and takes it back", () => {
+  it("shows a status line on a terminal, and clears it", () => {
     const terminal = written(true, 20);
     const progress = streamProgress(terminal.stream, () => 0);
     progress.status("process/kill-leader");
@@ -36,7 +36,7 @@ describe("streamProgress()", () => {
     expect(terminal.text.endsWith("\r\x1b[K    0.0 s  done\n")).toBe(true);
   });
 
-  it("shows it whole on a terminal that does not know its width", () => {
+  it("does not truncate the status line if the terminal's width is unknown", () => {
     const terminal = written(true, 0);
     streamProgress(terminal.stream, () => 0).status("process/kill-leader");
     expect(terminal.text).toBe("\r\x1b[K    0.0 s  process/kill-leader");

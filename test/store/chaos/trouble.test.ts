@@ -18,33 +18,33 @@ function failing(healedMs?: number): Trouble {
 }
 
 describe("excuseOf()", () => {
-  it("excuses a member that stops itself by what its disk does to it", () => {
+  it("excuses a member that stops itself because of a disk fault", () => {
     const trouble = failing();
     expect(excuseOf(END, [trouble])).toBe(trouble);
   });
 
-  it("excuses the same where it closes behind the heal, and not for ever", () => {
+  it("excuses such a stop only for a short time after the fault is healed", () => {
     expect(excuseOf(END, [failing(1_000)])).toBeDefined();
     expect(excuseOf({ ...END, endedMs: 1_001 + CLOSING_MS }, [failing(1_000)])).toBeUndefined();
   });
 
-  it("excuses no process that was started behind the heal", () => {
+  it("does not excuse a process that started after the fault was healed", () => {
     expect(excuseOf(END, [failing(99)])).toBeUndefined();
   });
 
-  it("excuses nothing where no fault gave the cause that is named", () => {
+  it("does not excuse an exit whose cause no fault explains", () => {
     expect(excuseOf(END, [])).toBeUndefined();
     expect(excuseOf(END, [{ cause: "its disk is full", healedMs: undefined }])).toBeUndefined();
   });
 
-  it("excuses neither crashes nor exceptions that nobody caught", () => {
+  it("does not excuse crashes or uncaught exceptions", () => {
     expect(excuseOf({ ...END, how: "SIGABRT" }, [failing()])).toBeUndefined();
     expect(excuseOf({ ...END, how: 97 }, [failing()])).toBeUndefined();
     const output = "Error: EIO: i/o error, write\n    at file.js:1\n";
     expect(excuseOf({ ...END, output }, [failing()])).toBeUndefined();
   });
 
-  it("excuses a SIGKILL where memory was short and the kernel says that it was for that", () => {
+  it("excuses a SIGKILL under memory pressure if the kernel reports an OOM kill", () => {
     const short: Trouble = { cause: "its memory is short", healedMs: undefined };
     const killed: MemberEnd = { ...END, how: "SIGKILL", output: "", isOutOfMemory: true };
     expect(excuseOf(killed, [failing(), short])).toBe(short);
@@ -53,7 +53,7 @@ describe("excuseOf()", () => {
     expect(excuseOf({ ...killed, how: "SIGSEGV" }, [short])).toBeUndefined();
   });
 
-  it("finds the trouble that is named among several", () => {
+  it("finds the matching fault among several", () => {
     const full: Trouble = { cause: "its disk is full", healedMs: undefined };
     const sentence = "Cannot open the database in /m1: IO error: 7.log: No space left on device";
     const end = { ...END, output: `sagong store: ${sentence}\n` };
@@ -62,7 +62,7 @@ describe("excuseOf()", () => {
 });
 
 describe("lastSentence()", () => {
-  it("gives the last words of the member itself, whatever is said behind them", () => {
+  it("returns the member's last message, and ignores later output", () => {
     const output = "sagong store: one\nsagong store: two\n(node:1) Warning: something\n";
     expect(lastSentence(output)).toBe("sagong store: two");
     expect(lastSentence("it was killed in the middle of a")).toBeUndefined();

@@ -25,7 +25,7 @@ const CORRUPT = "15 etcdserver: corrupt cluster";
 const NO_SPACE = "8 etcdserver: mvcc: database space exceeded";
 const { ACTIVATE, DEACTIVATE } = AlarmAction;
 
-describe("two alarms", () => {
+describe("alarms", () => {
   const put = callStep(KvService.methods.put, {});
   const done = { header: { revision: 2 } };
   const bugAfter = (
@@ -39,7 +39,7 @@ describe("two alarms", () => {
     return knownBugOf(minor, { step: put, ours, theirs, alarms });
   };
 
-  it("excuse an etcd that goes by the last one alone", () => {
+  it("excuse an etcd that honours only the last of two alarms", () => {
     const both = [
       [ACTIVATE, AlarmType.CORRUPT],
       [ACTIVATE, AlarmType.NOSPACE],
@@ -51,7 +51,7 @@ describe("two alarms", () => {
     expect(bugAfter(both, CORRUPT, NO_SPACE, 6)).toBeUndefined();
   });
 
-  it("excuse an etcd that goes by neither when one has ended", () => {
+  it("excuse an etcd that ignores both alarms after one is cleared", () => {
     const left = [
       [ACTIVATE, AlarmType.CORRUPT],
       [ACTIVATE, AlarmType.NOSPACE],
@@ -61,7 +61,7 @@ describe("two alarms", () => {
     expect(bugAfter(left, NO_SPACE, done)).toBeUndefined();
   });
 
-  it("or one of them excuse an etcd that holds users to no rights", () => {
+  it("excuse an etcd that skips permission checks during an alarm", () => {
     const denied = "7 etcdserver: permission denied";
     const on = [ACTIVATE, AlarmType.NOSPACE] as const;
     const off = [DEACTIVATE, AlarmType.NOSPACE] as const;
@@ -72,14 +72,14 @@ describe("two alarms", () => {
     expect(bugAfter([], denied, done)).toBeUndefined();
   });
 
-  it("excuse nothing where there is one", () => {
+  it("do not excuse ignoring a single alarm", () => {
     expect(bugAfter([[ACTIVATE, AlarmType.CORRUPT]], CORRUPT, done)).toBeUndefined();
     expect(bugAfter([[ACTIVATE, AlarmType.NOSPACE]], NO_SPACE, done)).toBeUndefined();
     expect(bugAfter([], NO_SPACE, done)).toBeUndefined();
   });
 });
 
-describe("a transaction where no space is left", () => {
+describe("a transaction during a NOSPACE alarm", () => {
   const put: RequestOp = { request: { kind: "requestPut", value: PutRequest.create() } };
   const within: RequestOp = {
     request: { kind: "requestTxn", value: TxnRequest.create({ failure: [put] }) },
@@ -89,7 +89,7 @@ describe("a transaction where no space is left", () => {
     return knownBugOf(MINOR, { step, ours: NO_SPACE, theirs });
   };
 
-  it("may put by one within it, and not by itself", () => {
+  it("may succeed in etcd with a nested put, but not with a direct one", () => {
     expect(bugOf([within], { succeeded: true })).toMatch(/no space left/);
     expect(bugOf([within, put], { succeeded: true })).toBeUndefined();
     expect(bugOf([within], CORRUPT)).toBeUndefined();
@@ -103,11 +103,11 @@ describe("a learner whose URLs are updated", () => {
   const bugOf = (theirs: unknown): string | undefined =>
     knownBugOf(MINOR, { step: update, ours: { members: [learner, voter] }, theirs });
 
-  it("may be a voter in etcd's answer", () => {
+  it("may be a voter in etcd's response", () => {
     expect(bugOf({ members: [{ ...learner, isLearner: false }, voter] })).toMatch(/learner/);
   });
 
-  it("must be the only difference", () => {
+  it("is excused only if nothing else differs", () => {
     const moved = { ...learner, isLearner: false, peerUrls: ["http://second"] };
     expect(bugOf({ members: [moved, voter] })).toBeUndefined();
     expect(bugOf({ members: [learner] })).toBeUndefined();
@@ -118,7 +118,7 @@ describe("a learner whose URLs are updated", () => {
 
 type Answers = Pick<Answered, "ours" | "theirs">;
 
-describe("who has waited for a lock or the lead", () => {
+describe("a client that waits for a lock or an election", () => {
   const contest: Contest = { service: "election", first: 1n, second: 2n, ending: "second ends" };
   const left = { header: { revision: 5 }, deleted: 1 };
   const ours = { held: {}, ended: {}, left, gained: "2 election: not leader" };
@@ -129,11 +129,11 @@ describe("who has waited for a lock or the lead", () => {
   ): string | undefined =>
     knownBugOf(MINOR, { step: contestStep({ ...contest, ...fields }), ...answers });
 
-  it("may be given it by etcd although the lease has ended", () => {
+  it("may win in etcd although its lease has expired", () => {
     expect(bugOf({})).toMatch(/its lease has ended/);
   });
 
-  it("is not excused where the lease goes on, nor for another difference", () => {
+  it("is not excused if its lease is alive, or for another difference", () => {
     expect(bugOf({ ending: "first leaves" })).toBeUndefined();
     expect(bugOf({ second: 1n })).toBeUndefined();
     const other = { ...theirs, left: { ...left, deleted: 0 } };
@@ -172,7 +172,7 @@ describe("a watch from the compacted revision", () => {
   });
 });
 
-describe("who may not call a method", () => {
+describe("a client without permission for a method", () => {
   const DENIED = "7 etcdserver: permission denied";
   const { defragment, hashKv, moveLeader, status } = MaintenanceService.methods;
   const bugOf = <Request, Response>(
@@ -181,7 +181,7 @@ describe("who may not call a method", () => {
     minor = MINOR,
   ): string | undefined => knownBugOf(minor, { step: callStep(method, {}), ...answers });
 
-  it("may be told so by an etcd before 3.6 as of an unknown error, at some methods", () => {
+  it("may get the code Unknown from some methods of etcd before 3.6", () => {
     const untranslated = { ours: DENIED, theirs: "2 auth: permission denied" };
     expect(bugOf(hashKv, untranslated)).toMatch(/unknown error/);
     expect(bugOf(defragment, untranslated)).toMatch(/unknown error/);
@@ -191,7 +191,7 @@ describe("who may not call a method", () => {
     expect(bugOf(hashKv, { ...untranslated, ours: { hash: 1 } })).toBeUndefined();
   });
 
-  it("may be told the status by ours, and not by an etcd before 3.7", () => {
+  it("may get the status from Sagong, but not from etcd before 3.7", () => {
     const told = { errors: [], isLearner: false };
     expect(bugOf(status, { ours: told, theirs: DENIED })).toMatch(/role root/);
     expect(bugOf(status, { ours: told, theirs: DENIED }, 7)).toBeUndefined();
@@ -199,7 +199,7 @@ describe("who may not call a method", () => {
     expect(bugOf(hashKv, { ours: told, theirs: DENIED })).toBeUndefined();
   });
 
-  it("may be told by etcd first what is wrong with a new member's URLs", () => {
+  it("may get etcd's error about a new member's URLs before the denial", () => {
     const { memberAdd, memberUpdate } = ClusterService.methods;
     const theirs = "3 etcdserver: given member URLs are invalid";
     expect(bugOf(memberAdd, { ours: DENIED, theirs })).toMatch(/URLs of a member/);
@@ -208,7 +208,7 @@ describe("who may not call a method", () => {
     expect(bugOf(memberUpdate, { ours: DENIED, theirs })).toBeUndefined();
   });
 
-  it("may see the stream of an election's leaders end without a word", () => {
+  it("may see etcd end an Observe stream without an error", () => {
     const observation = { name: new Uint8Array(), lease: 1n, values: [] };
     const theirs = { answers: [DENIED], told: [], refusal: undefined };
     const bugAt = (ours: unknown): string | undefined =>
@@ -236,13 +236,13 @@ describe("the hash at a compacted revision", () => {
   });
 });
 
-describe("a permission that is granted again", () => {
+describe("a permission that is granted twice", () => {
   const stateWith = (...perm: string[]) => ({ revision: 1, roles: { reader: { perm } } });
   const ours = stateWith('["a", ""]: 0');
   const bugOf = (theirs: unknown): string | undefined =>
     knownBugOf(MINOR, { step: undefined, ours, theirs });
 
-  it("may stay beside the old one in etcd, if nothing else differs", () => {
+  it("may be duplicated in etcd, if nothing else differs", () => {
     const twice = stateWith('["a", ""]: 0', '["a", ""]: 1');
     expect(bugOf(twice)).toMatch(/old permission/);
     expect(bugOf({ ...twice, revision: 2 })).toBeUndefined();

@@ -67,7 +67,7 @@ function call(framed) {
 }
 
 describe("Connection", () => {
-  it("call() sends what it is given and gives the answer and the status", async () => {
+  it("call() sends the request, and returns the response and the status", async () => {
     answer = (stream, body) => respond(stream, [body], { "grpc-status": "0" });
     const requests = Array.from({ length: 50 }, (_, i) => Buffer.from(`request ${i}`));
     const answers = await Promise.all(requests.map((message) => call(withHead(message))));
@@ -76,7 +76,7 @@ describe("Connection", () => {
     );
   });
 
-  it("call() waits for the server's windows, and takes answers larger than any frame", async () => {
+  it("call() respects flow control, and accepts responses larger than a frame", async () => {
     answer = (stream, body) => respond(stream, [body, body], { "grpc-status": "0" });
     const large = withHead(Buffer.alloc(1_000_000, "large "));
     const answers = await Promise.all([call(large), call(large)]);
@@ -86,7 +86,7 @@ describe("Connection", () => {
     }
   });
 
-  it("a refusal has its status and its text, decoded", async () => {
+  it("decodes the status and message of an error", async () => {
     answer = (stream) =>
       stream.respond(
         { ":status": 200, "grpc-status": "9", "grpc-message": "lease%20already exists" },
@@ -99,7 +99,7 @@ describe("Connection", () => {
     });
   });
 
-  it("no status, a cut message and a reset are no answer", async () => {
+  it("treats a missing status, a truncated message and a reset as failures", async () => {
     answer = (stream) => respond(stream, [], {});
     expect(await call(withHead(Buffer.of(1)))).toMatchObject({ status: -1 });
     answer = (stream) => respond(stream, [Buffer.of(0, 0, 0)], { "grpc-status": "0" });
@@ -108,7 +108,7 @@ describe("Connection", () => {
     expect(await call(withHead(Buffer.of(1)))).toMatchObject({ text: "stream reset with 2" });
   });
 
-  it("cancel() ends a call at the server, and its handler hears nothing", async () => {
+  it("cancel() ends a call on the server, and does not call its handler", async () => {
     const closed = new Promise((resolve) => {
       answer = (stream) => {
         stream.once("close", () => resolve(stream.rstCode));
@@ -122,7 +122,7 @@ describe("Connection", () => {
     expect(await closed).toBe(8);
   });
 
-  it("a connection that the server drops ends its calls", async () => {
+  it("fails its calls when the server drops the connection", async () => {
     answer = (stream) => stream.session?.destroy();
     expect(await call(withHead(Buffer.of(1)))).toMatchObject({ status: -1 });
     expect(connection.failure).toBeInstanceOf(Error);
@@ -144,7 +144,7 @@ describe("runCalls()", () => {
   /** A PutResponse with a header. */
   const right = withHead(Buffer.of(0x0a, 0x02, 0x18, 0x01));
 
-  it("counts what was answered with ok and the right answer, and nothing else", async () => {
+  it("counts only correct responses with the status OK", async () => {
     let calls = 0;
     answer = (stream) => {
       const turn = calls++ % 4;
@@ -163,7 +163,7 @@ describe("runCalls()", () => {
     });
   });
 
-  it("rejects where the connection ends", async () => {
+  it("rejects if the connection closes", async () => {
     answer = (stream) => stream.session?.destroy();
     await expect(runCalls({ ...job, endpoints: [endpoint] })).rejects.toThrow(/GOAWAY|closed/);
   });

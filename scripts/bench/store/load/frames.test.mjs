@@ -18,7 +18,7 @@ function* pieces(bytes, sizes) {
 const SIZES = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1, maxLength: 5 });
 
 describe("FrameReader", () => {
-  it("finds the frames that FrameWriter wrote, however they are cut", () => {
+  it("reads the frames that FrameWriter wrote, however they are split", () => {
     const frame = fc.record({
       type: fc.nat(9),
       flags: fc.nat(255),
@@ -46,7 +46,7 @@ describe("FrameReader", () => {
 });
 
 describe("FrameWriter", () => {
-  it("grows beyond its first size, and begins anew", () => {
+  it("grows beyond its initial size, and can be reset", () => {
     const writer = new FrameWriter();
     const payload = new Uint8Array(50_000).fill(7);
     for (let i = 0; i < 5; i++) writer.frame(0, 0, 1, payload);
@@ -59,7 +59,7 @@ describe("FrameWriter", () => {
 });
 
 describe("MessageCutter", () => {
-  it("finds the messages, however the stream is cut", () => {
+  it("finds the messages, however the stream is split", () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 80 }));
     fc.assert(
       fc.property(messages, SIZES, (sent, sizes) => {
@@ -79,7 +79,7 @@ describe("MessageCutter", () => {
     );
   });
 
-  it("refuses compressed messages, and knows a message that is cut off", () => {
+  it("rejects compressed messages, and detects a truncated message", () => {
     const handler = { onMessage: () => {} };
     const compressed = Buffer.of(1, 0, 0, 0, 0);
     expect(() => new MessageCutter().cut(compressed, 0, 5, handler)).toThrow("flag 1, 0 bytes");
@@ -90,7 +90,7 @@ describe("MessageCutter", () => {
 });
 
 describe("RequestFields", () => {
-  it("block() is what a decoder reads it as, whatever was asked for before", () => {
+  it("block() decodes correctly, regardless of earlier requests", () => {
     const paths = ["/kv/Put", "/kv/Range", "/watch/Watch"];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...paths)), (asked) => {
@@ -112,7 +112,7 @@ describe("RequestFields", () => {
     );
   });
 
-  it("block() is a byte a field once the server knows them", () => {
+  it("block() uses one byte per field once the fields are indexed", () => {
     const fields = new RequestFields("127.0.0.1:2379");
     fields.block("/kv/Put");
     expect(fields.block("/kv/Put")).toHaveLength(7);

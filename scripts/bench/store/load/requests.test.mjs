@@ -34,7 +34,7 @@ describe("Puts", () => {
 });
 
 describe("Ranges", () => {
-  it("isAnswer() asks for one key", () => {
+  it("isAnswer() accepts only a response with exactly one key", () => {
     const ranges = new Ranges(KEYS, { serializable: true });
     const request = RangeRequest.decode(messageOf(ranges.next(7)));
     expect(text(request.key)).toBe("k/000007");
@@ -51,7 +51,7 @@ describe("Ranges", () => {
 });
 
 describe("LargeRanges", () => {
-  it("asks for exactly the keys, and takes no fewer", () => {
+  it("requests exactly the keys, and rejects a response with fewer", () => {
     const ranges = new LargeRanges(KEYS, { count: 3 });
     const { key, rangeEnd } = RangeRequest.decode(messageOf(ranges.next()));
     expect([text(key), text(rangeEnd)]).toEqual(["k/000000", "k/000003"]);
@@ -63,7 +63,7 @@ describe("LargeRanges", () => {
 });
 
 describe("Txns", () => {
-  it("compares with the revision of the answer before, from 0 on", () => {
+  it("compares with the revision of the previous response, starting at 0", () => {
     const txns = new Txns(KEYS, 10);
     const compared = () => TxnRequest.decode(messageOf(txns.next(5))).compare[0]?.targetUnion;
     expect(compared()).toEqual({ kind: "modRevision", value: 0 });

@@ -7,12 +7,12 @@ const FLAGS = { only: [], stalls: false, checkGenerator: false };
 const names = (flags) => chooseLoads(ALL_LOADS, { ...FLAGS, ...flags }).map(({ name }) => name);
 
 describe("chooseLoads()", () => {
-  it("takes all but the stalls, which --stalls adds", () => {
+  it("selects all loads except the stalls, which --stalls adds", () => {
     expect(names({}).filter((name) => name.startsWith("stalls"))).toEqual([]);
     expect(names({ stalls: true })).toEqual(ALL_LOADS.map(({ name }) => name));
   });
 
-  it("a word that is a whole name means that load, else every name that it is in", () => {
+  it("matches a full name exactly, and any other word as a substring", () => {
     expect(names({ only: ["put@1"] })).toEqual(["put@1"]);
     expect(names({ only: ["serializable", "txn"] })).toEqual([
       "range serializable@100",
@@ -22,7 +22,7 @@ describe("chooseLoads()", () => {
     expect(() => names({ only: ["putt"] })).toThrow("--only putt: expected part of a load's name");
   });
 
-  it("every name is there once, and generator checks come alone", () => {
+  it("has unique names, and selects generator checks separately", () => {
     const all = ALL_LOADS.map(({ name }) => name);
     expect(new Set(all).size).toBe(all.length);
     expect(names({ checkGenerator: true }).every((name) => name.startsWith("generator "))).toBe(

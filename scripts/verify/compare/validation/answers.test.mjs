@@ -25,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => server.close());
 
 test.each(SAMPLES.map((sample) => [nameOf(sample), sample]))(
-  "%s: an odd field is judged as by kube-apiserver",
+  "%s: an invalid field gets the same verdict as from kube-apiserver",
   async (name, sample) => {
     const all = casesOf(sample);
     const right = recall(answers[name]);

@@ -17,7 +17,7 @@ function drawRounds(seed: number, rounds: number): readonly (readonly string[])[
 }
 
 describe("Deck", () => {
-  it("draws each fault once a round", () => {
+  it("draws each fault once per round", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const names = drawRounds(seed, 3).flat();
       expect(names).toHaveLength(3 * FAULTS.length);
@@ -27,7 +27,7 @@ describe("Deck", () => {
     }
   });
 
-  it("gives some company, and none to those that strike alone", () => {
+  it("combines some faults, but never those that must run alone", () => {
     const pairs = Array.from({ length: 50 }, (_, seed) => drawRounds(seed, 2))
       .flat()
       .filter(({ length }) => length > 1);
@@ -35,12 +35,12 @@ describe("Deck", () => {
     expect(pairs.flat()).not.toContain("a");
   });
 
-  it("draws the same for the same seed", () => {
+  it("draws the same faults for the same seed", () => {
     expect(drawRounds(7, 5)).toEqual(drawRounds(7, 5));
     expect(drawRounds(7, 5)).not.toEqual(drawRounds(8, 5));
   });
 
-  it("refuses to choose from nothing", () => {
+  it("rejects an empty list of faults", () => {
     expect(() => new Deck(seededRandom(1), [])).toThrow("there is none to choose from");
   });
 });

@@ -28,7 +28,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     return stdout.trim();
   }
 
-  it("sees what Node writes, and what it makes durable", async () => {
+  it("records Node's writes and syncs", async () => {
     await node(`
       const fs = require("node:fs"), root = process.argv[1];
       fs.writeFileSync(root + "/lost", "lost");
@@ -42,7 +42,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(inodes).toEqual([statSync(join(root, "lost"), { bigint: true }).ino]);
   });
 
-  it("takes no connection for the file whose number it has", async () => {
+  it("does not mistake a socket for the file whose descriptor it reuses", async () => {
     surroundings.clearJournal();
     await node(`
       const fs = require("node:fs/promises"), net = require("node:net"), path = process.argv[1] + "/synced";
@@ -59,7 +59,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(unsyncedFiles(readFileSync(surroundings.journal))).toEqual(new Map());
   });
 
-  it("sees what LevelDB writes, and what it makes durable", async () => {
+  it("records LevelDB's writes and syncs", async () => {
     surroundings.clearJournal();
     const level = JSON.stringify(join(repositoryRoot(), "node_modules/classic-level"));
     await node(`
@@ -76,7 +76,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(bytes).toBeLessThan(Number(log.size));
   });
 
-  it("fails syncs and durable writes while it is told to", async () => {
+  it("fails syncs and durable writes on request", async () => {
     surroundings.set("syncErrno", EIO);
     const codes = await node(`
       const fs = require("node:fs"), root = process.argv[1];
@@ -93,7 +93,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(codes).toBe("EIO,EIO,none");
   });
 
-  it("delays syncs while it is told to", async () => {
+  it("delays syncs on request", async () => {
     const syncMs = (): Promise<string> =>
       node(`
         const fs = require("node:fs"), file = fs.openSync(process.argv[1] + "/slow", "w");
@@ -112,7 +112,7 @@ describe.skipIf(!isPossible)("surroundings.c", () => {
     expect(surroundings.count("delays")).toBe(1);
   });
 
-  it("lies about syncs while it is told to", async () => {
+  it("fakes syncs on request", async () => {
     surroundings.clearJournal();
     surroundings.set("isLying", 1);
     await node(`

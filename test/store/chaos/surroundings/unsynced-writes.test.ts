@@ -104,7 +104,7 @@ function afterLoss(
 }
 
 describe("withoutUnsynced()", () => {
-  it("gives the file as it was at the last sync, where nothing is kept", () => {
+  it("returns the file as of the last sync if no write survives", () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(write, truncate, sync), { maxLength: 20 }), (steps) => {
         const file = fileAfter(steps);
@@ -113,7 +113,7 @@ describe("withoutUnsynced()", () => {
     );
   });
 
-  it("gives the file as it was after the writes that are kept", () => {
+  it("returns the file with the surviving writes applied", () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(write, truncate, sync), { maxLength: 20 }),
@@ -128,7 +128,7 @@ describe("withoutUnsynced()", () => {
     );
   });
 
-  it("loses no byte that a write of its own made durable, whatever else is lost", () => {
+  it("keeps the bytes of durable writes when other writes are lost", () => {
     fc.assert(
       fc.property(
         fc.array(fc.oneof(write, durableWrite, sync), { maxLength: 20 }),
@@ -155,7 +155,7 @@ describe("withoutUnsynced()", () => {
 });
 
 describe("unsyncedFiles()", () => {
-  it("takes a journal that was cut off in its last record", () => {
+  it("accepts a journal whose last record is truncated", () => {
     const { journal } = fileAfter([
       { kind: "write", offset: 0, bytes: [1, 2, 3] },
       { kind: "sync" },
