@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { BusyMap } from "./busy-map.js";
 import { randomBelow, seededRandom } from "./random.js";
 
-test("it answers as a map does, however much comes and goes", () => {
+test("BusyMap behaves like a Map through many random sets and deletes", () => {
   const random = seededRandom(7);
   const [busy, plain] = [new BusyMap(), new Map()];
   for (let step = 0; step < 20_000; step++) {
@@ -22,7 +22,7 @@ test("it answers as a map does, however much comes and goes", () => {
   expect([busy.size, [...busy]]).toEqual([0, []]);
 });
 
-test("entries can be removed while they are read", () => {
+test("entries can be removed during iteration", () => {
   const busy = new BusyMap();
   for (let i = 0; i < 5_000; i++) busy.set(i, i);
   for (const [key] of busy) busy.delete(key);

@@ -33,7 +33,7 @@ describe("bytes", () => {
     expect(buffer.toString()).toBe("ab");
   });
 
-  it("toHex() and fromHex() are inverse, and fromHex() refuses the rest", () => {
+  it("toHex() and fromHex() are inverses, and fromHex() rejects invalid input", () => {
     fc.assert(
       fc.property(fc.uint8Array(), (value) => {
         expect(fromHex(toHex(value))).toEqual(Uint8Array.from(value));
@@ -43,7 +43,7 @@ describe("bytes", () => {
     expect(fromHex("zz")).toBeUndefined();
   });
 
-  it("encodeUtf8() writes what Buffer does, also for lone surrogates", () => {
+  it("encodeUtf8() matches Buffer, including for lone surrogates", () => {
     fc.assert(
       fc.property(fc.string({ unit: "binary" }), (text) => {
         expect(encodeUtf8(text)).toEqual(Uint8Array.from(Buffer.from(text)));
@@ -68,7 +68,7 @@ describe("bytes", () => {
     expect(startsWithBytes(bytes(1), bytes(1, 2))).toBe(false);
   });
 
-  it("uninitializedBytes() gives a plain array of its own memory, of any length", () => {
+  it("uninitializedBytes() returns a plain array with its own buffer, for any length", () => {
     for (const length of [0, 5, 4_095, 4_096, 100_000]) {
       const bytes = uninitializedBytes(length);
       expect(bytes.constructor).toBe(Uint8Array);

@@ -7,7 +7,7 @@ import { causeLines } from "./cause-lines.js";
  */
 const CRASHES: readonly (readonly [string, string, readonly string[]])[] = [
   [
-    "the module of Node.js that is not there, and who asks for it",
+    "a missing Node.js module and the file that requires it",
     `node:internal/modules/cjs/loader:1210
   throw err;
   ^
@@ -47,7 +47,7 @@ Node.js v20.20.2`,
     ["Error: Cannot find module './m8.cjs'", "Require stack:", "- /app/m7.cjs"],
   ],
   [
-    "the program of Node.js that is not there",
+    "a missing Node.js program",
     `
 > shop@1.0.0 start
 > node /app/db.js
@@ -69,7 +69,7 @@ Node.js v20.20.2`,
     ["Error: Cannot find module '/app/db.js'"],
   ],
   [
-    "the port that is taken",
+    "a port that is in use",
     `node:events:502
       throw er; // Unhandled 'error' event
       ^
@@ -93,7 +93,7 @@ Node.js v20.20.2`,
     ["Error: listen EADDRINUSE: address already in use 127.0.0.1:44107"],
   ],
   [
-    "a syntax error of Node.js with its place",
+    "a Node.js syntax error with its position",
     `/app/syntax.cjs:1
 const a = {;
            ^
@@ -111,7 +111,7 @@ Node.js v20.20.2`,
     ["/app/syntax.cjs:1", "const a = {;", "           ^", "SyntaxError: Unexpected token ';'"],
   ],
   [
-    "an error of JSON.parse() without the text, which is no source",
+    "a JSON.parse() error without the parsed text",
     `<anonymous_script>:1
 undefined
 ^
@@ -125,7 +125,7 @@ Node.js v20.20.2`,
     ['SyntaxError: "undefined" is not valid JSON'],
   ],
   [
-    "an error of Node.js with what has caused it",
+    "a Node.js error with its cause",
     `warming up
 file:///app/reject.mjs:2
 Promise.reject(new Error("connect to database failed", {cause: new TypeError("bad url")}));
@@ -179,7 +179,7 @@ ModuleNotFoundError: No module named 'nosuch'`,
     ["ModuleNotFoundError: No module named 'nosuch'"],
   ],
   [
-    "a Python error with what has caused it",
+    "a Python error with its cause",
     `hello
 Traceback (most recent call last):
   File "/app/p1.py", line 5, in <module>
@@ -201,7 +201,7 @@ RuntimeError: cannot start`,
     ],
   ],
   [
-    "a syntax error of Python with its place",
+    "a Python syntax error with its position",
     `  File "/app/p3.py", line 1
     x = (1,
         ^
@@ -214,7 +214,7 @@ SyntaxError: '(' was never closed`,
     ],
   ],
   [
-    "an exception of Java with what has caused it",
+    "a Java exception with its cause",
     `up
 Exception in thread "main" java.lang.IllegalStateException: cannot read PORT
 \tat Main.main(Main.java:1)
@@ -236,7 +236,7 @@ Caused by: java.lang.NumberFormatException: For input string: "x"
     ],
   ],
   [
-    "a panic of Go",
+    "a Go panic",
     `listening
 panic: runtime error: invalid memory address or nil pointer dereference
 [signal SIGSEGV: segmentation violation code=0x1 addr=0x0 pc=0x47d0a6]
@@ -250,7 +250,7 @@ exit status 2`,
       "[signal SIGSEGV: segmentation violation code=0x1 addr=0x0 pc=0x47d0a6]",
     ],
   ],
-  ["what a shell says", `sh: 1: nosuchprog: not found`, ["sh: 1: nosuchprog: not found"]],
+  ["a shell's error message", `sh: 1: nosuchprog: not found`, ["sh: 1: nosuchprog: not found"]],
 ];
 
 describe("causeLines()", () => {
@@ -258,12 +258,12 @@ describe("causeLines()", () => {
     expect(causeLines(log.split("\n"))).toEqual(lines);
   });
 
-  it("shows the last lines where none names an error", () => {
+  it("shows the last lines if no line names an error", () => {
     const log = Array.from({ length: 9 }, (_, i) => `line ${i}`);
     expect(causeLines([...log, ""])).toEqual(log.slice(4));
   });
 
-  it("does not go back to an error after which the program has worked on", () => {
+  it("ignores an earlier error if the program kept running after it", () => {
     const log = ["Error: refused", "    at connect (/app/db.js:1:2)", "a", "b", "c", "d", "e"];
     expect(causeLines(log)).toEqual(["a", "b", "c", "d", "e"]);
   });

@@ -3,7 +3,7 @@ import { joinComponents, splitComponents } from "./component-arguments.js";
 
 describe("splitComponents()", () => {
   it.each([[[["dns", "--a=+"]]], [[["dns", "--a"], ["ingress"], ["proxy", "--b", "c"]]]])(
-    "returns the components %j that were joined",
+    "recovers the components %j after they were joined",
     (components) => expect(splitComponents(joinComponents(components))).toEqual(components),
   );
 });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { encodeUtf8 } from "./bytes.js";
 import { crc32c, crc32cOfParts } from "./crc32c.js";
 
-it("crc32c() gives the check value of the standard", () => {
+it("crc32c() returns the standard check value", () => {
   expect(crc32c(encodeUtf8("123456789"))).toBe(0xe3069283);
   expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa); // RFC 3720 B.4
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
@@ -19,7 +19,7 @@ it("crc32c() continues from a seed", () => {
   );
 });
 
-it("crc32c() is the same of short and long inputs, wherever they are parted", () => {
+it("crc32c() is correct for short and long inputs, however they are split", () => {
   // Far more than WebAssembly is given at once.
   const bytes = Uint8Array.from({ length: 300_000 }, (_, i) => Math.imul(i, 0x9e3779b1) >>> 24);
   let bitwise = -1;
@@ -41,7 +41,7 @@ it("crc32c() is the same of short and long inputs, wherever they are parted", ()
   );
 });
 
-it("crc32cOfParts() gives the checksum of each part, however long they are", () => {
+it("crc32cOfParts() returns the checksum of each part, for any length", () => {
   const bytes = Uint8Array.from({ length: 200_000 }, (_, i) => Math.imul(i, 0x9e3779b1) >>> 24);
   fc.assert(
     fc.property(fc.array(fc.nat(bytes.length), { minLength: 1 }), (places) => {

@@ -11,7 +11,7 @@ function consumer(): Consumer<string> & { readonly told: string[] } {
 }
 
 describe("Deferred", () => {
-  it("resolve() and reject() tell the consumer at once, and only the first counts", () => {
+  it("resolve() and reject() notify the consumer at once, and only the first call counts", () => {
     for (const [settle, told] of [
       [(deferred: Deferred<string>) => deferred.resolve("a"), "a"],
       [(deferred: Deferred<string>) => deferred.reject("no"), "refused: no"],
@@ -27,7 +27,7 @@ describe("Deferred", () => {
     }
   });
 
-  it("consume() tells what has come before", () => {
+  it("consume() delivers a result that was settled earlier", () => {
     const one = consumer();
     const deferred = new Deferred<string>();
     deferred.resolve("a");
@@ -35,7 +35,7 @@ describe("Deferred", () => {
     expect(one.told).toEqual(["a"]);
   });
 
-  it("tap() sees the end first and may change the error, before or after it came", () => {
+  it("tap() sees the result before the consumer and can replace the error", () => {
     const seen: string[] = [];
     const tap = {
       resolved: (context: number) => void seen.push(`resolved ${context}`),
@@ -60,7 +60,7 @@ describe("Deferred", () => {
     expect(one.told).toEqual(["refused: mapped a", "refused: mapped b"]);
   });
 
-  it("is awaited like a promise", async () => {
+  it("can be awaited like a promise", async () => {
     const deferred = new Deferred<string>();
     const waiting = (async () => await deferred)();
     deferred.resolve("a");

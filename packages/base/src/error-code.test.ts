@@ -3,7 +3,7 @@ import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import { hasCode } from "./error-code.js";
 
-it("hasCode() knows a system error wherever it comes from", () => {
+it("hasCode() recognizes a system error from any source", () => {
   const caught = runInNewContext("try { read('/none'); } catch (error) { error }", {
     read: (path: string) => readFileSync(path),
   }) as unknown;

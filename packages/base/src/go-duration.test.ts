@@ -15,7 +15,7 @@ describe("parseDurationMs()", () => {
     ["1s2", undefined],
     ["", undefined],
     ["s", undefined],
-  ])("of %j is %s", (text, durationMs) => {
+  ])("parses %j as %s", (text, durationMs) => {
     expect(parseDurationMs(text)).toBe(durationMs);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { KeyMutex } from "./key-mutex.js";
 
-it("KeyMutex lets work on one thing wait for what came before, also where that failed", async () => {
+it("KeyMutex runs tasks with the same key in order, even after a failure", async () => {
   const mutex = new KeyMutex();
   const order: string[] = [];
   let end = (): void => {};

@@ -16,7 +16,7 @@ class Counter {
   }
 }
 
-it("measureCalls() reports calls, and leaves everything else as it is", async () => {
+it("measureCalls() reports calls and changes no other behaviour", async () => {
   const calls: unknown[] = [];
   const clock = new VirtualClock();
   const counter = measureCalls(

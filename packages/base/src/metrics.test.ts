@@ -32,7 +32,7 @@ describe("MetricsRegistry", () => {
     );
   });
 
-  it("counter() gives the same child for the same labels", () => {
+  it("counter() returns the same child for the same labels", () => {
     const registry = new MetricsRegistry();
     const options = { name: "a_total", help: "" };
     registry.counter(options, { x: "1", y: "2" }).increment();
@@ -40,7 +40,7 @@ describe("MetricsRegistry", () => {
     expect(registry.render()).toContain('a_total{x="1",y="2"} 2');
   });
 
-  it("readEach() asks for all label values when the text is made", () => {
+  it("readEach() collects all label values at render time", () => {
     const registry = new MetricsRegistry();
     const peers = new Map([["1", 5]]);
     registry.readEach({ name: "sent", help: "", kind: "counter" }, () =>
@@ -50,7 +50,7 @@ describe("MetricsRegistry", () => {
     expect(registry.render()).toContain('sent{To="1"} 5\nsent{To="2"} 7\n');
   });
 
-  it("append() adds text that is read each time", () => {
+  it("append() adds text that is read on every render", () => {
     const registry = new MetricsRegistry();
     let value = 1;
     registry.append(() => `a ${value}\n`);
@@ -59,7 +59,7 @@ describe("MetricsRegistry", () => {
     expect(registry.render()).toBe("a 2\n");
   });
 
-  it("refuses a second kind under one name", () => {
+  it("rejects a second metric type with the same name", () => {
     const registry = new MetricsRegistry();
     registry.counter({ name: "a", help: "" });
     expect(() => registry.gauge({ name: "a", help: "" }, { x: "1" })).toThrow("it is a counter");
@@ -67,7 +67,7 @@ describe("MetricsRegistry", () => {
 });
 
 describe("exponentialBuckets()", () => {
-  it("gives etcd's fsync bounds", () => {
+  it("returns etcd's fsync buckets", () => {
     expect(exponentialBuckets(0.001, 2, 4)).toEqual([0.001, 0.002, 0.004, 0.008]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Mutex } from "./mutex.js";
 
-it("Mutex runs work one after the other, also behind one that failed", async () => {
+it("Mutex runs tasks one at a time, even after a failure", async () => {
   const mutex = new Mutex();
   const seen: string[] = [];
   const failed = mutex.run(async () => {

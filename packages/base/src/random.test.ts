@@ -12,7 +12,7 @@ describe("seededRandom()", () => {
     expect(draw(1)).not.toEqual(draw(2 ** 32 + 1));
   });
 
-  it("randomBelow() covers its range and stays inside", () => {
+  it("randomBelow() returns every value in its range and none outside it", () => {
     const random = seededRandom(1);
     const seen = new Set(Array.from({ length: 1000 }, () => randomBelow(random, 10)));
     expect([...seen].sort((a, b) => a - b)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8, 9]);

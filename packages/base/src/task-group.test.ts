@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { TaskGroup } from "./task-group.js";
 
-it("TaskGroup.settled() waits for tasks that tasks start, and reports failures by name", async () => {
+it("TaskGroup.settled() waits for nested tasks, and reports failures by name", async () => {
   const failures: string[] = [];
   const seen: string[] = [];
   const group = new TaskGroup((error, name) => failures.push(`${name}: ${String(error)}`));

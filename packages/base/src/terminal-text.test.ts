@@ -11,7 +11,7 @@ it("escapeText() escapes control characters, and keeps tabs, line ends and lette
   expect(escapeText(harmless)).toBe(harmless);
 });
 
-it("escapeText() keeps the meaning of JSON", () => {
+it("escapeText() does not change the value that JSON text parses to", () => {
   const all = Array.from({ length: 0x2100 }, (_, code) => `\\${String.fromCharCode(code)}`);
   expect(JSON.parse(escapeText(JSON.stringify(all, undefined, 2)))).toEqual(all);
 });
@@ -20,7 +20,7 @@ it("escapeLine() also escapes tabs and line ends", () => {
   expect(escapeLine(`a\tb\r\n${ESC}`)).toBe(String.raw`a\tb\r\n\u001b`);
 });
 
-it("escapeKeepingColours() keeps colours, and ends them with the text", () => {
+it("escapeKeepingColours() keeps colours, and resets them at the end of the text", () => {
   const closed = `${ESC}[01;31m${ESC}[Kred${ESC}[m ${ESC}[38;5;8mgrey${ESC}[0m\n`;
   expect(escapeKeepingColours(closed)).toBe(closed);
   expect(escapeKeepingColours(`${ESC}[32mopen\r\n`)).toBe(`${ESC}[32mopen${ESC}[0m\r\n`);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
 
-describe("refusals of websites", () => {
-  it("accepts only origins of this machine", () => {
+describe("rejecting requests from websites", () => {
+  it("accepts only local origins", () => {
     const own = [undefined, "http://localhost:3000", "https://127.0.0.1", "http://[::1]:80"];
     const foreign = ["null", "", "https://example.com", "http://localhost.example.com"];
     expect(own.filter((origin) => originRefusal(origin))).toEqual([]);
@@ -16,7 +16,7 @@ describe("refusals of websites", () => {
     expect(foreign.filter((host) => hostRefusal(host))).toEqual(foreign);
   });
 
-  it("accepts any host on an address that other machines reach", () => {
+  it("accepts any host when listening on an externally reachable address", () => {
     const at = (localAddress: string) =>
       websiteRefusal({ headers: { host: "example.com" }, socket: { localAddress } });
     expect(at("192.0.2.1")).toBeUndefined();

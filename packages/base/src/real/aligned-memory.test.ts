@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { alignedZeros, CHUNK_BYTES, giveBackChunk, lendChunk } from "./aligned-memory.js";
 
 describe("lendChunk()", () => {
-  it("lends each chunk to one at a time, and only so many", () => {
+  it("lends each chunk to one borrower at a time, up to a limit", () => {
     const lent: Uint8Array[] = [];
     for (let chunk = lendChunk(); chunk; chunk = lendChunk()) lent.push(chunk);
     expect(lent).toHaveLength(16);
@@ -17,7 +17,7 @@ describe("lendChunk()", () => {
     for (const chunk of lent) giveBackChunk(chunk);
   });
 
-  it("zeros are lent to nobody", () => {
+  it("never lends the shared chunk of zeros", () => {
     const zeros = alignedZeros();
     expect(zeros).toHaveLength(CHUNK_BYTES);
     const lent: Uint8Array[] = [];

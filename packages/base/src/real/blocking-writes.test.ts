@@ -13,19 +13,19 @@ function blocked(writes: BlockingWrites, ms: number, count: number): number {
 }
 
 describe("BlockingWrites", () => {
-  it("lets every write to a fast disk block", () => {
+  it("allows blocking writes on a fast disk", () => {
     expect(blocked(new BlockingWrites(), 0.2, 10_000)).toBe(10_000);
   });
 
-  it("lets no write block while its owner forbids it", () => {
+  it("allows no blocking write while its owner forbids it", () => {
     expect(blocked(new BlockingWrites(() => false), 0.2, 100)).toBe(0);
   });
 
-  it("lets few writes to a slow disk block", () => {
+  it("allows only a few blocking writes on a slow disk", () => {
     expect(blocked(new BlockingWrites(), 5, 10_160)).toBe(160);
   });
 
-  it("lets writes block although some of them had to wait for the processor", () => {
+  it("allows blocking writes even if some were delayed by CPU contention", () => {
     const writes = new BlockingWrites();
     for (let i = 0; i < 100; i++) {
       expect(blocked(writes, 3, 10)).toBe(10);
@@ -33,7 +33,7 @@ describe("BlockingWrites", () => {
     }
   });
 
-  it("lets writes block again after a disk has stalled", () => {
+  it("allows blocking writes again after a disk stall", () => {
     const writes = new BlockingWrites();
     expect(blocked(writes, 0.1, 100)).toBe(100);
     expect(blocked(writes, 2_000, 1_001)).toBe(1);

@@ -48,7 +48,7 @@ const length = fc.oneof(
 
 describe.skipIf(!hasDirectDisk())("DirectFile", () => {
   it.each([true, false])(
-    "has each write behind the one before and zeros up to a block's end, also when it was opened anew (durable: %s)",
+    "appends writes and zero-pads the last block, even after a reopen (durable: %s)",
     async (isDurable) => {
       const runs = fc.array(fc.array(length, { maxLength: 12 }), { minLength: 1, maxLength: 3 });
       await fc.assert(
@@ -78,7 +78,7 @@ describe.skipIf(!hasDirectDisk())("DirectFile", () => {
     },
   );
 
-  it("leaves nothing in the kernel's cache, and no reader with what was there before", async () => {
+  it("bypasses the page cache, and readers never see stale data", async () => {
     const file = await openDirect({ isDurable: true });
     expect(await file.writeZeros(0, 4 * CHUNK_BYTES)).toBe(true);
     expect(await file.write([patternBytes(1, CHUNK_BYTES)], 0)).toBe(true);
@@ -96,7 +96,7 @@ describe.skipIf(!hasDirectDisk())("DirectFile", () => {
     await file.close();
   });
 
-  it("says that the system refuses what is not of its blocks, and goes on saying so", async () => {
+  it("returns false for a misaligned write and for all later writes", async () => {
     // Disks write 512 bytes or more at once.
     const file = await openDirect({ isDurable: false, blockBytes: 8 });
     expect(await file.write([patternBytes(1, 12)], 0)).toBe(false);
@@ -106,11 +106,11 @@ describe.skipIf(!hasDirectDisk())("DirectFile", () => {
     expect(readFileSync(path)).toHaveLength(0);
   });
 
-  it("is not where the file's system has no such writes", async () => {
+  it("open() returns undefined if the file system does not support direct I/O", async () => {
     expect(await DirectFile.open("/proc/self/comm", { isDurable: false })).toBeUndefined();
   });
 
-  it("rejects with the system's error for another failure", async () => {
+  it("rejects with the system error for any other failure", async () => {
     await expect(DirectFile.open(`${dir}/none`, { isDurable: true })).rejects.toThrow("ENOENT");
   });
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { findExecutable, toolFolders } from "./find-executable.js";
 
-it("finds the first file that can be run, and neither folders nor other files", () => {
+it("finds the first executable file, and skips folders and other files", () => {
   const root = mkdtempSync(join(tmpdir(), "sagong-executable-"));
   const [text, folder, program] = ["a", "b", "c"].map((name) => join(root, name)) as [
     string,
@@ -20,7 +20,7 @@ it("finds the first file that can be run, and neither folders nor other files", 
   rmSync(root, { recursive: true });
 });
 
-it("toolFolders() has the absolute folders of the PATH first, and always those of the system", () => {
+it("toolFolders() lists absolute PATH folders first, then the system folders", () => {
   const folders = toolFolders("/opt/conda/bin::.:bin:/usr/bin");
   expect(folders.slice(0, 2)).toEqual(["/opt/conda/bin", "/usr/bin"]);
   expect(folders.slice(2)).toEqual([

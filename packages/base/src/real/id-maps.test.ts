@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hasId, parseIdMap } from "./id-maps.js";
 
 describe("parseIdMap()", () => {
-  it("reads the ranges that a user has by newuidmap", () => {
+  it("parses the ID ranges that newuidmap assigns to a user", () => {
     const map = parseIdMap("         0       1000          1\n         1     100000      65536\n");
     expect(map).toEqual([
       { first: 0, count: 1 },
@@ -11,7 +11,7 @@ describe("parseIdMap()", () => {
     expect([0, 1, 65_536, 65_537].map((id) => hasId(map, id))).toEqual([true, true, true, false]);
   });
 
-  it("finds no id in a namespace that nobody has given any", () => {
+  it("finds no ID in a namespace without mappings", () => {
     expect(hasId(parseIdMap(""), 0)).toBe(false);
   });
 });

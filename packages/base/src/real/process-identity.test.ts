@@ -11,13 +11,13 @@ describe("signalProcess()", () => {
     });
   }
 
-  it("tells by 0 that another user's process is there, and refuses to signal it", () => {
+  it("detects another user's process with signal 0, but refuses to signal it", () => {
     refuse("EPERM");
     expect(signalProcess(1, 0)).toBe(true);
     expect(() => signalProcess(1, "SIGTERM")).toThrow("kill EPERM");
   });
 
-  it("tells that a process is gone", () => {
+  it("reports that a process has exited", () => {
     refuse("ESRCH");
     expect([signalProcess(1, 0), signalProcess(1, "SIGTERM")]).toEqual([false, false]);
   });

@@ -10,7 +10,7 @@ describe.each([
   ["realClock()", realClock],
   ["backgroundClock()", backgroundClock],
 ])("%s", (_name, open) => {
-  it("waits for a month where it is told to, not for a moment", () => {
+  it("fires a 31-day timer on time, not immediately", () => {
     const fired = vi.fn<() => void>();
     open().schedule(31 * DAY_MS, fired);
     vi.advanceTimersByTime(31 * DAY_MS - 1);

@@ -31,7 +31,7 @@ function open(rotation?: Partial<LogFileRotation>) {
 }
 
 describe("RotatingLogFile", () => {
-  it("goes on at the end of a log that is there", async () => {
+  it("appends to an existing log", async () => {
     const first = open();
     first.file.write("one\n");
     await first.file.close();
@@ -41,7 +41,7 @@ describe("RotatingLogFile", () => {
     expect(String(await second.read("store.log"))).toBe("one\ntwo\n");
   });
 
-  it("puts a full file aside under its time, and keeps the newest", async () => {
+  it("rotates a full file to a timestamped name, and keeps the newest files", async () => {
     const { clock, errors, file, read } = open({});
     for (const line of ["first one\n", "second\n", "third\n", "fourth\n"]) {
       file.write(line);
@@ -72,7 +72,7 @@ describe("RotatingLogFile", () => {
     expect(String(gunzipSync(await read(kept)))).toBe("second one\n");
   });
 
-  it("tells once that it cannot be written, and goes on", async () => {
+  it("reports a write failure once and continues", async () => {
     const { errors, file } = open({});
     await rm(join(folder, "logs"), { recursive: true });
     file.write("first one\n");

@@ -19,19 +19,19 @@ async function open() {
 }
 
 describe("shareReadBuffer()", () => {
-  it("changes accepted and connected sockets in this version of Node.js, and each only once", async () => {
+  it("patches accepted and connected sockets once each in this version of Node.js", async () => {
     const { accepted, client } = await open();
     expect([shareReadBuffer(accepted), shareReadBuffer(client)]).toEqual([true, true]);
     expect(shareReadBuffer(accepted)).toBe(false);
   });
 
-  it("leaves sockets with TLS and closed sockets as they are", async () => {
+  it("leaves TLS sockets and closed sockets unchanged", async () => {
     const { accepted, client } = await open();
     expect(shareReadBuffer(new TLSSocket(accepted))).toBe(false);
     expect(shareReadBuffer(client.destroy())).toBe(false);
   });
 
-  it("gives bytes that later reads of any socket do not change", async () => {
+  it("delivers bytes that later reads on any socket do not overwrite", async () => {
     const { accepted, client } = await open();
     for (const socket of [accepted, client]) shareReadBuffer(socket);
     client.write("first");
@@ -68,7 +68,7 @@ describe("shareReadBuffer()", () => {
     expect((await buffer(slow)).equals(MANY)).toBe(true);
   });
 
-  it("keeps bytes for a reader that comes later", async () => {
+  it("buffers bytes until a reader is attached", async () => {
     const { accepted, client } = await open();
     shareReadBuffer(accepted);
     client.end(MANY);

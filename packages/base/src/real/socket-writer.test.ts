@@ -20,7 +20,7 @@ async function open() {
 }
 
 describe("SocketWriter", () => {
-  it("writes past the stream, and counts these bytes", async () => {
+  it("bypasses the stream when writing, and counts those bytes", async () => {
     const { socket, client, writer } = await open();
     writer.writeLatin1("caf\xe9");
     writer.write([Uint8Array.of(1), Uint8Array.of(2, 3)]);
@@ -32,7 +32,7 @@ describe("SocketWriter", () => {
 
   it.each<[string, (writer: SocketWriter) => void]>([
     ["one part", (writer) => writer.write([MANY])],
-    ["a text", (writer) => writer.writeLatin1(MANY.toString("latin1"))],
+    ["a string", (writer) => writer.writeLatin1(MANY.toString("latin1"))],
     [
       "several parts",
       (writer) => writer.write([MANY.subarray(0, 5), MANY.subarray(5, -9), MANY.subarray(-9)]),
@@ -78,7 +78,7 @@ describe("SocketWriter", () => {
     expect(await failed).toMatchObject([{ code: expect.stringMatching(/^(?:ECONNRESET|EPIPE)$/) }]);
   });
 
-  it("does not write to a file that got the number of the closed socket", async () => {
+  it("does not write to a file that reuses the closed socket's descriptor", async () => {
     const { socket, writer } = await open();
     const folder = mkdtempSync(`${tmpdir()}/sagong-writer-`);
     writer.writeLatin1("a");

@@ -19,6 +19,6 @@ it.each(["console", "json"] as const)(
   },
 );
 
-it("a record in JSON keeps its exact texts", () => {
+it("a JSON record keeps its strings unchanged", () => {
   expect(JSON.parse(logged("json"))).toMatchObject({ msg: TEXT, [TEXT]: TEXT });
 });

@@ -7,14 +7,14 @@ const hostOf = (url: string, env: Readonly<Record<string, string>>): string | un
   proxyChoice(env)(new URL(url))?.host;
 
 describe("proxyChoice()", () => {
-  it("takes the variable of the protocol, in upper and lower case", () => {
+  it("reads the protocol's proxy variable, in upper or lower case", () => {
     expect(hostOf("http://x.io", PROXIES)).toBe("plain:3128");
     expect(hostOf("https://x.io", PROXIES)).toBe("secure");
     expect(hostOf("https://x.io", { https_proxy: "lower:1" })).toBe("lower:1");
     expect(hostOf("https://x.io", { HTTP_PROXY: "plain" })).toBeUndefined();
   });
 
-  it("never sends requests to this machine to a proxy", () => {
+  it("never uses a proxy for requests to the local machine", () => {
     const own = ["https://localhost:5000", "https://127.0.0.2", "https://[::1]:1"];
     expect(own.map((url) => hostOf(url, PROXIES))).toEqual(own.map(() => undefined));
   });
@@ -34,7 +34,7 @@ describe("proxyChoice()", () => {
     expect(used).toEqual(others);
   });
 
-  it("refuses what is no HTTP proxy", () => {
+  it("rejects a value that is not an HTTP proxy", () => {
     expect(() => proxyChoice({ HTTPS_PROXY: "socks5://x" })).toThrow(
       'HTTPS_PROXY is "socks5://x", expected the address of an HTTP proxy such as http://proxy:3128',
     );

@@ -6,7 +6,7 @@ import { freePorts } from "./free-ports.js";
 /** First port that Linux gives to outgoing connections by default. */
 const FIRST_OUTGOING_PORT = 32_768;
 
-it("freePorts() returns different ports that are free, and that no outgoing connection takes", async () => {
+it("freePorts() returns distinct free ports that outgoing connections do not use", async () => {
   const ports = await freePorts(20);
   expect(new Set(ports).size).toBe(20);
   expect(Math.max(...ports)).toBeLessThan(FIRST_OUTGOING_PORT);
