@@ -10,12 +10,12 @@ describe("createHealthService()", () => {
   const clock = realClock();
   const channel = createMemoryChannel([createHealthService(() => true, { clock })], { clock });
 
-  it("answers for the server as a whole", async () => {
+  it("reports the health of the whole server", async () => {
     const { status } = await channel.unary(check, HealthCheckRequest.create());
     expect(status).toBe(ServingStatus.SERVING);
   });
 
-  it("knows no single service, as the protocol wants it said", async () => {
+  it("reports a named service as unknown, as the health protocol requires", async () => {
     const unknown = HealthCheckRequest.create({ service: "nobody's" });
     await expect(channel.unary(check, unknown)).rejects.toThrow("unknown service");
     for await (const { status } of channel.serverStream(watch, unknown)) {

@@ -4,14 +4,14 @@ import { Interruption } from "./interruption.js";
 const never = new Promise<never>(() => {});
 
 describe("Interruption", () => {
-  it("until() gives the promise's own outcome", async () => {
+  it("until() settles with the outcome of the promise", async () => {
     const interruption = new Interruption();
     expect(await interruption.until(Promise.resolve(1))).toBe(1);
     await expect(interruption.until(Promise.reject(new Error("broken")))).rejects.toThrow("broken");
     expect(await interruption.until(Promise.resolve(2))).toBe(2);
   });
 
-  it("until() rejects with the reason, in the present wait and in all later ones", async () => {
+  it("until() rejects the current wait and all later waits with the reason", async () => {
     const interruption = new Interruption();
     const present = interruption.until(never);
     interruption.interrupt(new Error("stop"));

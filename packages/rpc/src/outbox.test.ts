@@ -23,7 +23,7 @@ class Port implements OutboxPort {
 }
 
 describe("Outbox", () => {
-  it("keeps what is sent before a transport is there, and hands it over at once", () => {
+  it("buffers messages until a port is attached, and then delivers them at once", () => {
     const [outbox, port] = [new Outbox<number>(), new Port()];
     outbox.send([1, 2]);
     outbox.send([3]);
@@ -35,7 +35,7 @@ describe("Outbox", () => {
     expect([outbox.waitingCount, outbox.waitingBytes]).toEqual([0, 0]);
   });
 
-  it("waits while the port is behind, and says when there is room", () => {
+  it("waits while the port is blocked, and reports when there is room again", () => {
     let rooms = 0;
     const [outbox, port] = [new Outbox<number>({ onRoom: () => rooms++ }), new Port()];
     outbox.attach(port);
@@ -55,7 +55,7 @@ describe("Outbox", () => {
     expect(rooms).toBe(1); // No call of `onRoom` when the outbox ends.
   });
 
-  it("hands much over in portions, no more than the port takes", () => {
+  it("delivers a large backlog in portions that the port can accept", () => {
     const [outbox, port] = [new Outbox<EncodedMessage>(), new Port()];
     outbox.attach(port);
     port.room = 1;
@@ -74,7 +74,7 @@ describe("Outbox", () => {
     expect([outbox.waitingCount, outbox.waitingBytes]).toEqual([0, 0]);
   });
 
-  it("abandon() overtakes what waits; nothing is sent after an end", () => {
+  it("abandon() skips queued messages, and nothing is sent after the end", () => {
     const [outbox, port] = [new Outbox<number>(), new Port()];
     outbox.attach(port);
     port.room = 1;
@@ -86,7 +86,7 @@ describe("Outbox", () => {
     expect(port.seen).toEqual([1, "enough"]);
   });
 
-  it("tells its handler once that the call is over, and its observer how", () => {
+  it("notifies its handler once when the call ends, and gives its observer the outcome", () => {
     for (const how of ["end", "fail", "close"] as const) {
       const log: string[] = [];
       const outbox = new Outbox<number>({ onClosed: () => log.push("closed") });
@@ -107,7 +107,7 @@ describe("Outbox", () => {
     }
   });
 
-  it("iterated, gives one for each that is asked for, and closes when it is left", async () => {
+  it("yields one message per next(), and closes when the iteration stops", async () => {
     let isClosed = false;
     const outbox = new Outbox<number>({
       onClosed: () => {

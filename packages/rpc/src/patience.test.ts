@@ -77,7 +77,7 @@ async function channelOver(
 }
 
 describe.each(TRANSPORTS)("a channel over %s", (transport) => {
-  it("gives a silent connection up as soon as it is told to, and the call that waits", async () => {
+  it("drops a silent connection and fails its call after the configured timeout", async () => {
     const { relay, channel } = await channelOver(transport);
     const watch = channel.serverStream(HealthService.methods.watch, HealthCheckRequest.create({}));
     const answers = watch[Symbol.asyncIterator]();
@@ -89,7 +89,7 @@ describe.each(TRANSPORTS)("a channel over %s", (transport) => {
     expect(performance.now() - startedMs).toBeLessThan(8_000);
   });
 
-  it("gives up a connection that is made and never answered, and makes another", async () => {
+  it("drops a connection that never responds, and reconnects", async () => {
     const { relay, channel } = await channelOver(transport);
     relay.swallow(true);
     const check = (): Promise<unknown> =>

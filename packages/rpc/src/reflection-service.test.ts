@@ -26,7 +26,7 @@ const file = FileDescriptorProto.create({
 });
 const encoded = [imported, file].map((one) => FileDescriptorProto.encode(one));
 
-it("createReflectionServices() tells of services, and of files with all that they import", async () => {
+it("createReflectionServices() lists services, and files with all their imports", async () => {
   const services = createReflectionServices(encoded);
   expect(services.map(({ descriptor }) => descriptor.name)).toEqual([
     "grpc.reflection.v1.ServerReflection",

@@ -22,7 +22,7 @@ describe("createGrpcJsServer()", () => {
     await server.close(10);
   });
 
-  it("refuses a request over its limit with resourceExhausted", async () => {
+  it("rejects an oversized request with resourceExhausted", async () => {
     const service = implement(HealthService, { check: () => ({ status: 1 }) });
     const server = createGrpcJsServer({ services: [service], maxRequestBytes: 1000 });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -35,7 +35,7 @@ describe("createGrpcJsServer()", () => {
     await server.close(10);
   });
 
-  it("says what is wrong with a message that it cannot decode, in every kind of call", async () => {
+  it("explains why a message cannot be decoded, for every call type", async () => {
     const service = implement(HealthService, {
       check: () => ({ status: 1 }),
       watch: async function* () {
@@ -61,7 +61,7 @@ describe("createGrpcJsServer()", () => {
     await server.close(10);
   });
 
-  it("listen() rejects with the system's error where the port is taken", async () => {
+  it("listen() rejects with the system error if the port is in use", async () => {
     const first = createGrpcJsServer({ services: [] });
     const { port } = await first.listen({ host: "127.0.0.1", port: 0 });
     const second = createGrpcJsServer({ services: [] });

@@ -33,7 +33,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
   };
   const send = http === 1 ? sendHttp1 : sendHttp2;
 
-  it("carries method, path, headers and body, and the answer's", async () => {
+  it("carries the method, path, headers and body of a request, and the response", async () => {
     const port = await serve((request, response) => {
       void (async () => {
         const parts: Uint8Array[] = [];
@@ -69,7 +69,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     expect(await send(port, { path: "/304" })).toMatchObject({ status: 304, text: "" });
   });
 
-  it("setHeader() refuses what would be no header", async () => {
+  it("setHeader() rejects an invalid header", async () => {
     const port = await serve((_request, response) => {
       let refused = 0;
       for (const [name, value] of [
@@ -87,7 +87,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     expect(await send(port, { path: "/" })).toMatchObject({ text: "2" });
   });
 
-  it("an answer before the body's end is whole, and the body is not waited for", async () => {
+  it("sends a complete early response without waiting for the request body", async () => {
     const bodyFailed = vi.fn<(error: unknown) => void>();
     const port = await serve((request, response) => {
       void (async () => {
@@ -105,7 +105,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     await vi.waitFor(() => expect(bodyFailed).toHaveBeenCalledTimes(1));
   });
 
-  it("write() says when the client does not read, and drained() when it does or leaves", async () => {
+  it("write() signals backpressure, and drained() resolves on read or disconnect", async () => {
     const seen = { bytes: 0, isBehind: false, isOver: false };
     const port = await serve((request, response) => {
       request.signal.addEventListener("abort", () => {
@@ -124,7 +124,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     await vi.waitFor(() => expect(seen.isOver).toBe(true));
   });
 
-  it("signal is aborted when the client leaves, and the body throws", async () => {
+  it("aborts the signal and fails the body when the client disconnects", async () => {
     const over = vi.fn<(error: unknown) => void>();
     const begun = vi.fn<() => void>();
     const port = await serve((request, response) => {
@@ -139,7 +139,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     await vi.waitFor(() => expect(over).toHaveBeenCalledTimes(1));
   });
 
-  it("destroy() leaves no answer that a client takes for a whole one", async () => {
+  it("destroy() makes the client see the response as incomplete", async () => {
     const port = await serve((_request, response) => {
       response.write(Buffer.from("half"));
       response.destroy();
@@ -147,7 +147,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
     await expect(send(port, { path: "/" })).rejects.toThrow(/./);
   });
 
-  it("close() lets an answer end", async () => {
+  it("close() lets a response in progress finish", async () => {
     let response: HttpResponse | undefined;
     const port = await serve((_request, given) => {
       response = given;
@@ -162,7 +162,7 @@ describe.each(VARIANTS)("createHttpServer() over $transport, HTTP/$http", (varia
 });
 
 describe("createHttpServer()", () => {
-  it("takes a request whose first segment is one letter for HTTP/1.1", async () => {
+  it("detects HTTP/1.1 when the first TCP segment holds only one letter", async () => {
     const server = createHttpServer({ handler: (_request, response) => response.end() });
     open.push(server);
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -268,7 +268,7 @@ describe.each(TRANSPORTS)("createHttpServer() with upgrades over %s", (transport
     return socket;
   };
 
-  it("gives a handler the connection, with what the client sent after its request", async () => {
+  it("passes the connection to the handler, with any bytes sent after the request", async () => {
     const over = vi.fn<() => void>();
     const port = await serve((request) => {
       request.signal.addEventListener("abort", over);
@@ -289,7 +289,7 @@ describe.each(TRANSPORTS)("createHttpServer() with upgrades over %s", (transport
     await vi.waitFor(() => expect(over).toHaveBeenCalledTimes(1));
   });
 
-  it("answers whole, and ends the connection, where the handler does not take it", async () => {
+  it("sends a full response and closes the connection if the handler does not upgrade", async () => {
     const port = await serve((_request, response) => {
       response.statusCode = 403;
       void flood(response, { bytes: 0, isBehind: false });

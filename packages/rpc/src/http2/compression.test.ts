@@ -104,7 +104,7 @@ const GZIP = { "grpc-encoding": "gzip" };
 const TEXT = "x".repeat(50_000);
 
 describe("requests compressed by gzip", () => {
-  it("are inflated, beside others that are not", async () => {
+  it("are decompressed, and can be mixed with uncompressed ones", async () => {
     for (const content of [compressed(encoded(TEXT)), prefixMessage(encoded(TEXT))]) {
       const answer = await call(path, content, GZIP);
       expect(answer.trailers["grpc-status"]).toBe("0");
@@ -112,7 +112,7 @@ describe("requests compressed by gzip", () => {
     }
   });
 
-  it("are refused where they inflate beyond the limit of a request", async () => {
+  it("are rejected if they decompress to more than the request limit", async () => {
     const bomb = compressed(new Uint8Array(20_000_000));
     expect(bomb.length).toBeLessThan(MAX_REQUEST_BYTES);
     const { head } = await call(path, bomb, GZIP);
@@ -120,7 +120,7 @@ describe("requests compressed by gzip", () => {
     expect(head["grpc-message"]).toContain(`larger than ${MAX_REQUEST_BYTES}`);
   });
 
-  it("are refused where they are no gzip, or no encoding was named", async () => {
+  it("are rejected if they are not valid gzip or no encoding is declared", async () => {
     const wrong = prefixMessage(Uint8Array.of(1, 2, 3));
     wrong[0] = 1;
     const broken = await call(path, wrong, GZIP);
@@ -129,7 +129,7 @@ describe("requests compressed by gzip", () => {
     expect(unnamed.head["grpc-status"]).not.toBe("0");
   });
 
-  it("other encodings are refused, with what is accepted", async () => {
+  it("other encodings are rejected with the list of accepted ones", async () => {
     const { head } = await call(path, prefixMessage(encoded("a")), { "grpc-encoding": "br" });
     expect(head["grpc-status"]).toBe(String(StatusCode.unimplemented));
     expect(head["grpc-accept-encoding"]).toBe("identity,gzip");
@@ -139,13 +139,13 @@ describe("requests compressed by gzip", () => {
 describe("responses", () => {
   const ACCEPT = { "grpc-accept-encoding": "deflate, gzip" };
 
-  it("are not compressed unless the server's options say so", async () => {
+  it("are not compressed unless the server option is set", async () => {
     const { head, content } = await call(path, prefixMessage(encoded(TEXT)), ACCEPT);
     expect(head["grpc-encoding"]).toBeUndefined();
     expect(content[0]).toBe(0);
   });
 
-  it("are compressed where they are large and the client takes it, in every kind of call", async () => {
+  it("are compressed if they are large and the client accepts it, for every call type", async () => {
     session.destroy();
     await server.close(0);
     await open("gzip");

@@ -17,7 +17,7 @@ class Holder extends DeadlineHolder {
 }
 
 describe("DeadlineTimer", () => {
-  it("fall due in order, never early and at most a slot late, unless removed", () => {
+  it("fires deadlines in order, never early and at most one slot late, unless removed", () => {
     const step = fc.record({
       delayMs: fc.nat(500),
       waitMs: fc.nat(40),
@@ -53,7 +53,7 @@ describe("DeadlineTimer", () => {
     );
   });
 
-  it("an expired one may set another; stop() ends them all", () => {
+  it("lets an expired deadline set another, and stop() cancels all of them", () => {
     const clock = new VirtualClock();
     const deadlines = new DeadlineTimer(clock);
     let expired = 0;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { Fifo } from "./fifo.js";
 
 describe("Fifo", () => {
-  it("is what an array is by push() and shift()", () => {
+  it("behaves like an array under push() and shift()", () => {
     const steps = fc.array(fc.tuple(fc.nat(600), fc.nat(600)), { maxLength: 20 });
     fc.assert(
       fc.property(steps, (list) => {

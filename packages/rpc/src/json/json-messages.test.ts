@@ -43,7 +43,7 @@ const type = new JsonMessages(new MessageSchemas([file])).type(".t.All");
 const again = (json: JsonObject) => type.decode(type.encode(json));
 
 describe("JsonMessages", () => {
-  it("gives back each value as ProtoJSON writes it", () => {
+  it("round-trips each value in ProtoJSON format", () => {
     const json = {
       some_text: "a",
       some_bytes: "/+8=",
@@ -61,7 +61,7 @@ describe("JsonMessages", () => {
     expect(again(json)).toEqual(json);
   });
 
-  it("takes camel case, numbers for text, either base64, null, and fields that it does not know", () => {
+  it("accepts camel case, numbers for strings, both base64 forms, null and unknown fields", () => {
     expect(again({ someBytes: "_-8", signed: 5, color: 1, small: null, nobody: { a: 1 } })).toEqual(
       {
         some_bytes: "/+8=",
@@ -71,7 +71,7 @@ describe("JsonMessages", () => {
     );
   });
 
-  it("refuses what a field cannot hold, and names both", () => {
+  it("rejects an invalid value, and names the field and the value", () => {
     const refusal = (json: JsonObject) => () => type.encode(json);
     expect(refusal({ some_bytes: "a" })).toThrow('invalid value for bytes field some_bytes: "a"');
     expect(refusal({ signed: 1.5 })).toThrow("invalid value for int64 field signed: 1.5");

@@ -17,7 +17,7 @@ async function read(text: string, { partBytes = 1_000, maxBytes = 100 } = {}) {
 }
 
 describe("jsonObjects()", () => {
-  it("finds each object, however the body is cut", async () => {
+  it("finds each object, however the body is split", async () => {
     const text = ' {"a":"}{\\\\\\"","b":[{}]}{"c":"뗏목"}\n{}\n';
     for (let partBytes = 1; partBytes < 20; partBytes++) {
       expect(await read(text, { partBytes })).toEqual([{ a: '}{\\"', b: [{}] }, { c: "뗏목" }, {}]);
@@ -32,7 +32,7 @@ describe("jsonObjects()", () => {
     ]);
   });
 
-  it("refuses what is no object, has no end or is too large", async () => {
+  it("rejects input that is not an object, is unterminated or is too large", async () => {
     expect(await read("[]")).toEqual(["RpcError: proto: syntax error: unexpected token ["]);
     expect(await read('{"a":')).toEqual(["RpcError: proto: unexpected EOF"]);
     expect(await read("{a}")).toEqual([expect.stringContaining("RpcError: proto: ")]);

@@ -32,7 +32,7 @@ function inRecords(bytes: Buffer, size: number): Buffer {
 it.each([
   ["web.test", true],
   ["", false],
-])("a hello for %j names a server: %s", async (name, isNamed) => {
+])("detects whether a ClientHello for %j has a server name: %s", async (name, isNamed) => {
   const bytes = await hello(name);
   for (const form of [bytes, inRecords(bytes, 50)]) {
     expect(namesServer(form)).toBe(isNamed);
@@ -42,7 +42,7 @@ it.each([
   }
 });
 
-it("what is no hello names none, and is not waited for", () => {
+it("returns false at once for bytes that are not a valid ClientHello", () => {
   expect(namesServer(Buffer.from("GET / HTTP/1.1\r\n"))).toBe(false);
   expect(namesServer(Buffer.of(0x16, 3, 1, 0, 1, 2))).toBe(false);
   expect(namesServer(Buffer.of(0x16, 3, 1, 0, 6, 1, 0, 0, 2, 3, 3))).toBe(false);

@@ -86,7 +86,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     return (await call).status;
   };
 
-  it("speaks HTTP/2 where ALPN says h2, before the client has said anything", async () => {
+  it("speaks HTTP/2 before the client sends anything if ALPN selects h2", async () => {
     const { port } = await serve(SERVER_TLS);
     const socket = await secure(port, { ALPNProtocols: ["h2", "http/1.1"] });
     expect(socket.alpnProtocol).toBe("h2");
@@ -95,7 +95,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     socket.destroy();
   });
 
-  it("speaks HTTP/1.1 where ALPN says so, and tells by the bytes where there is none", async () => {
+  it("speaks HTTP/1.1 if ALPN selects it, and detects the protocol without ALPN", async () => {
     const { port } = await serve(SERVER_TLS);
     for (const ALPNProtocols of [["http/1.1"], undefined]) {
       const socket = await secure(port, ALPNProtocols ? { ALPNProtocols } : {});
@@ -114,7 +114,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   });
 
   it.each(["tls", "either"] as const)(
-    "shows the certificate of a name alone, whatever kind of key it and the server's own have: %s",
+    "serves only the certificate that SNI selects, for any key type: %s",
     async (security) => {
       for (const own of [RSA, OURS]) {
         let named = STRANGER;
@@ -138,12 +138,12 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     },
   );
 
-  it("refuses a client that speaks neither, in its handshake", async () => {
+  it("rejects a client during the handshake if it offers neither protocol", async () => {
     const { port } = await serve(SERVER_TLS);
     await expect(secure(port, { ALPNProtocols: ["spdy/3"] })).rejects.toThrow(/./);
   });
 
-  it("lets nobody in without a certificate where one is required, nor with a stranger's", async () => {
+  it("rejects a missing or untrusted client certificate if one is required", async () => {
     const { port, identity } = await serve({ ...SERVER_TLS, clientCa: OURS.cert });
     await expect(check(port)).rejects.toMatchObject({ name: "RpcError" });
     await expect(check(port, STRANGER)).rejects.toMatchObject({ name: "RpcError" });
@@ -152,7 +152,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     expect(identity()).toMatchObject({ commonName: "localhost" });
   });
 
-  it("lets everybody in where it is optional, and believes only what its CA has signed", async () => {
+  it("accepts every client if certificates are optional, but trusts only its CA", async () => {
     const tls = { ...SERVER_TLS, clientCa: OURS.cert, clientCertificate: "optional" as const };
     const { port, identity } = await serve(tls);
     expect(await check(port)).toBe(1);
@@ -183,7 +183,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     socket.destroy();
   });
 
-  it("shakes hands also where the handshake comes in pieces", async () => {
+  it("completes a TLS handshake that arrives in pieces", async () => {
     const { port } = await serve(SERVER_TLS, { security: "either" });
     const raw = connectTcp({ host: "127.0.0.1", port, noDelay: true });
     await once(raw, "connect");
@@ -201,7 +201,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     raw.destroy();
   });
 
-  it("hears by what certificate a client is known when it connects, each time anew", async () => {
+  it("uses the client's current certificate for each new connection", async () => {
     if (transport === "grpc-js") return; // Its credentials are those that it was made with.
     let current = OURS;
     const tls = { ...SERVER_TLS, clientCa: `${OURS.cert}${STRANGER.cert}` };
@@ -225,7 +225,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     );
   });
 
-  it("close() does not wait for those that never shake hands or say what they speak", async () => {
+  it("close() does not wait for clients that never start a handshake or a request", async () => {
     const secured = await serve(SERVER_TLS);
     const plain = await serve();
     const either = await serve(SERVER_TLS, { security: "either" });
@@ -244,7 +244,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     await Promise.all(closed.map((wait) => wait()));
   });
 
-  it("serves the next client when the others have taken all places and say nothing", async () => {
+  it("serves a new client when silent clients hold all connection slots", async () => {
     const full: number[] = [];
     const server = createServer({
       transport,
@@ -270,7 +270,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     for (const socket of silent) socket.destroy();
   });
 
-  it("refuses a client when all places are taken by others who are served", async () => {
+  it("rejects a new client when active clients hold all connection slots", async () => {
     const server = createServer({ transport, services: [], connectionsMax: 1 });
     open.servers.push(server);
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -284,7 +284,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     served.destroy();
   });
 
-  it("close() lets an HTTP/1.1 answer end, and then its connection", async () => {
+  it("close() lets an HTTP/1.1 response finish, and then closes its connection", async () => {
     let finish: () => void = () => {};
     const begun = new Promise<void>((resolve) => {
       const server = createServer({
@@ -312,7 +312,7 @@ describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
     await closed;
   });
 
-  it("close() still answers a client that sends one request after the other", async () => {
+  it("close() still answers a client that sends requests back to back", async () => {
     const server = createServer({
       transport,
       services: [],

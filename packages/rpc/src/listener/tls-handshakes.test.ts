@@ -67,14 +67,14 @@ function connect(port: number, client: ConnectionOptions): TLSSocket {
 }
 
 describe("createHandshake()", () => {
-  it("GHSA-6vch-q96h-7gc3: ends a connection on which nobody shakes hands", async () => {
+  it("GHSA-6vch-q96h-7gc3: closes a connection that never starts a handshake", async () => {
     const { port, refused } = await serve({}, { timeoutMs: 20 });
     const silent = connectTcp(port, "127.0.0.1");
     await once(silent, "close");
     expect(refused).toEqual([{ address: "127.0.0.1", reason: "TLS handshake timeout" }]);
   });
 
-  it("says why it lets a client not in, and nothing of one that goes without a word", async () => {
+  it("reports why it rejects a client, but not a client that disconnects silently", async () => {
     const { greet, port, refused } = await serve();
     expect(await greet()).toBe("in");
     const check = connectTcp(port, "127.0.0.1");
@@ -90,7 +90,7 @@ describe("createHandshake()", () => {
   });
 
   it.each(["at once", "later"])(
-    "asks who else knows about a client, and is told %s",
+    "rejects a client by the result of refusalOf(), which answers %s",
     async (when) => {
       const judge = ({ certificate }: { certificate: { subject: string } }) =>
         certificate.subject === "CN=alice" ? "not she" : undefined;
@@ -106,7 +106,7 @@ describe("createHandshake()", () => {
     },
   );
 
-  it("does not wait for ever for what is said of a client, nor let it in where that fails", async () => {
+  it("rejects the client if refusalOf() times out or fails", async () => {
     const never = await serve({ refusalOf: () => new Promise(() => {}) }, { timeoutMs: 200 });
     expect(await never.greet()).toBe("");
     const failing = await serve({ refusalOf: () => Promise.reject(new Error("no answer")) });
@@ -114,7 +114,7 @@ describe("createHandshake()", () => {
     expect(failing.refused).toMatchObject([{ reason: "no answer" }]);
   });
 
-  it("trusts another authority from the next connection on, also where a session could go on", async () => {
+  it("applies a replaced CA to the next connection, even to a resumed session", async () => {
     let current: TlsMaterial = { ...SERVER, ca: AUTHORITY.ca };
     const { greet, port } = await serve({ current: () => current });
     const first = connect(port, { ...ALICE, maxVersion: "TLSv1.2" });
@@ -130,7 +130,7 @@ describe("createHandshake()", () => {
 
   // A server that cannot use the client's first key share asks for a second ClientHello.
   it.each(["P-384:X25519:P-256", "ffdhe8192:P-256"])(
-    "agrees on HTTP/2 with a client that names a server and offers %s",
+    "negotiates HTTP/2 with a client that sends SNI and offers %s",
     async (ecdhCurve) => {
       const named = createSecureContext(SERVER);
       const { port } = await serve({
@@ -148,7 +148,7 @@ describe("createHandshake()", () => {
     },
   );
 
-  it("speaks the versions and ciphers that it is told", async () => {
+  it("uses the configured TLS versions and ciphers", async () => {
     const ciphers = "ECDHE-ECDSA-AES256-GCM-SHA384";
     const { port } = await serve({ protocol: { maxVersion: "TLSv1.2", ciphers } });
     const socket = connect(port, ALICE);

@@ -14,7 +14,7 @@ channelSuite("createSwitchedChannel()", async (services) => {
 });
 
 describe("createSwitchedChannel()", () => {
-  it("fails calls of every kind with the reason while nothing is behind it", async () => {
+  it("fails every call type with the given reason while it has no target channel", async () => {
     const reason = new RpcError(StatusCode.unavailable, "it has stopped");
     const channel: Channel = createSwitchedChannel(() => reason);
     const request = HealthCheckRequest.create({ service: "a" });

@@ -13,7 +13,7 @@ const bigs = fc.oneof(
 );
 
 describe("uint64Big()", () => {
-  it("reads what was written, whatever came before", () => {
+  it("reads the written value, regardless of earlier values", () => {
     fc.assert(
       fc.property(fc.array(bigs, { minLength: 1, maxLength: 64 }), (values) => {
         const writer = new Writer();

@@ -68,7 +68,7 @@ function faultOf(action: () => void): unknown {
 }
 
 describe("messageType()", () => {
-  it("decode() inverts encode(), whatever the nesting and the lengths", () => {
+  it("decode() inverts encode() for any nesting and lengths", () => {
     fc.assert(
       fc.property(node, (message) => {
         expect(Node.decode(Node.encode(message))).toEqual(message);
@@ -77,7 +77,7 @@ describe("messageType()", () => {
     );
   });
 
-  it("decode() refuses or accepts any bytes, but never hangs or breaks otherwise", () => {
+  it("decode() accepts or rejects arbitrary bytes without hanging or crashing", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
         expect([undefined, MessageDecodeError]).toContain(faultOf(() => Node.decode(bytes)));
@@ -92,7 +92,7 @@ describe("messageType()", () => {
     expect(() => Node.decode(new Uint8Array(11).fill(0xff))).toThrow("more than ten bytes");
   });
 
-  it("decode() refuses nesting that would use up the stack", () => {
+  it("decode() rejects nesting that would overflow the stack", () => {
     let message = Node.create();
     for (let i = 0; i < 101; i++) message = Node.create({ child: message });
     expect(() => Node.decode(Node.encode(message))).toThrow("nested more than 100 deep");

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { Reader } from "./reader.js";
 import { Writer } from "./writer.js";
 
-it("Writer keeps nested messages whole, wherever its slab ends", () => {
+it("Writer keeps nested messages intact across slab boundaries", () => {
   const lengths = fc.array(fc.nat({ max: 20_000 }), { minLength: 1, maxLength: 40 });
   fc.assert(
     fc.property(lengths, (all) => {
@@ -26,14 +26,14 @@ it("Writer keeps nested messages whole, wherever its slab ends", () => {
   );
 });
 
-it("Writer writes the largest uint64 again after Reader has rounded it", () => {
+it("Writer restores the largest uint64 after Reader has rounded it", () => {
   const largest = Uint8Array.of(...Array.from({ length: 9 }, () => 0xff), 1);
   const writer = new Writer();
   writer.uint64(new Reader(largest).uint64());
   expect([...writer.finish()]).toEqual([...largest]);
 });
 
-it("Reader does not cut a length or a tag to 32 bits", () => {
+it("Reader does not truncate a length or a tag to 32 bits", () => {
   const long = Uint8Array.of(0x88, 0x80, 0x80, 0x80, 0x10, ...new Uint8Array(8));
   expect(() => new Reader(long).bytes()).toThrow("more than 32 bits");
   expect(() => new Reader(long).tag()).toThrow("more than 32 bits");

@@ -83,7 +83,7 @@ function unaryTests(withChannel: WithChannel): void {
       expect(await channel.unary(unary, ask("four"))).toMatchObject({ status: 4 });
     }));
 
-  it("unary() carries metadata, of bytes as base64", () =>
+  it("unary() carries metadata, with binary values as base64", () =>
     withChannel(async (channel, { seen }) => {
       const metadata = { token: "x", "sagong-empty": "", "trace-bin": "3q2+7w==" };
       await channel.unary(unary, ask("four"), { metadata, timeoutMs: 60_000 });
@@ -98,7 +98,7 @@ function unaryTests(withChannel: WithChannel): void {
       expect(service.length).toBe(1_000_000);
     }));
 
-  it("messages may be encoded already, both ways, small and large", () =>
+  it("accepts pre-encoded messages of any size in both directions", () =>
     withChannel(async (channel) => {
       for (const length of [7, 100_000]) {
         const bytes = HealthCheckRequest.encode(ask("encoded".padEnd(length)));
@@ -130,7 +130,7 @@ function unaryTests(withChannel: WithChannel): void {
       });
     }));
 
-  it("hundreds of calls of all kinds at once do not disturb each other", () =>
+  it("hundreds of concurrent calls of all types do not interfere", () =>
     withChannel(async (channel) => {
       const calls = Array.from({ length: 300 }, async (_, i) => {
         expect((await channel.unary(unary, ask("x".repeat(i)))).status).toBe(i);
@@ -148,7 +148,7 @@ function unaryTests(withChannel: WithChannel): void {
 
 /** Calls that are not ended by their handler: deadlines, signals, a closed channel. */
 function endTests(withChannel: WithChannel): void {
-  it("unary() ends at its deadline, and the handler is told", () =>
+  it("unary() ends at its deadline, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       // Connects first, so that the timeout only covers the call.
       await channel.unary(unary, ask(""));
@@ -158,7 +158,7 @@ function endTests(withChannel: WithChannel): void {
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
     }));
 
-  it("streams end at their deadlines, and the handlers are told", () =>
+  it("streams end at their deadlines, and notify their handlers", () =>
     withChannel(async (channel, { seen }) => {
       // Connects first, so that the timeout only covers the calls.
       await channel.unary(unary, ask(""));
@@ -177,7 +177,7 @@ function endTests(withChannel: WithChannel): void {
       await vi.waitFor(() => expect(seen.ended).toBe(2));
     }));
 
-  it("unary() ends when its signal is aborted, and the handler is told", () =>
+  it("unary() ends when its signal is aborted, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       const controller = new AbortController();
       const call = channel.unary(unary, ask("hang"), { signal: controller.signal });
@@ -187,7 +187,7 @@ function endTests(withChannel: WithChannel): void {
       await vi.waitFor(() => expect(seen.aborted).toBe(true));
     }));
 
-  it("streams end when their signals are aborted, from inside the iteration too", () =>
+  it("streams end when their signals are aborted, even during iteration", () =>
     withChannel(async (channel, { seen }) => {
       const cancelled = { name: "RpcError", code: StatusCode.cancelled };
       const controller = new AbortController();
@@ -214,7 +214,7 @@ function endTests(withChannel: WithChannel): void {
       leaveThem();
     }));
 
-  it("any number of calls may end with one signal, without a warning of Node's", () =>
+  it("many calls can share one signal without a Node.js warning", () =>
     withChannel(async (channel, { seen }) => {
       const warned = vi.fn<(warning: Error) => void>();
       process.on("warning", warned);
@@ -232,7 +232,7 @@ function endTests(withChannel: WithChannel): void {
       expect(warned).not.toHaveBeenCalled();
     }));
 
-  it("calls whose signal is aborted already are not made", () =>
+  it("does not start a call whose signal is already aborted", () =>
     withChannel(async (channel, { seen }) => {
       const options = { signal: AbortSignal.abort() };
       const call = channel.duplex(duplex, options);
@@ -249,7 +249,7 @@ function endTests(withChannel: WithChannel): void {
       expect(seen).toMatchObject({ calls: 0, read: 0, ended: 0 });
     }));
 
-  it("close() ends open calls as unavailable, and later ones", () =>
+  it("close() fails open and later calls as unavailable", () =>
     withChannel(async (channel, { seen }) => {
       const call = channel.duplex(duplex);
       await call.send(ask("a"));
@@ -301,7 +301,7 @@ function serverStreamTests(withChannel: WithChannel): void {
       expect(await statusesOf(channel.serverStream(stream, ask("0")))).toEqual([]);
     }));
 
-  it("serverStream() gives what came before the handler failed, and then its error", () =>
+  it("serverStream() delivers earlier messages before the handler's error", () =>
     withChannel(async (channel) => {
       const statuses: number[] = [];
       const reading = (async () => {
@@ -316,7 +316,7 @@ function serverStreamTests(withChannel: WithChannel): void {
       expect(statuses).toEqual([0, 1, 2]);
     }));
 
-  it("serverStream() does not run far ahead of a slow reader, and stops when it leaves", () =>
+  it("serverStream() throttles for a slow reader, and stops when the reader disconnects", () =>
     withChannel(async (channel, { seen }) => {
       for await (const { status } of channel.serverStream(stream, ask("10000000"))) {
         if (status === 10) break;
@@ -325,7 +325,7 @@ function serverStreamTests(withChannel: WithChannel): void {
       expect(seen.produced).toBeLessThan(1_000_000);
     }));
 
-  it("an outbox's messages come in order, and its end or failure behind them", () =>
+  it("an outbox delivers its messages in order, followed by its end or failure", () =>
     withChannel(async (channel, { seen }) => {
       let outcome: unknown;
       const read = async (service: string): Promise<number[]> => {
@@ -349,7 +349,7 @@ function serverStreamTests(withChannel: WithChannel): void {
       expect(await read("3000")).toEqual(Array.from({ length: 3_000 }, (_, i) => i));
     }));
 
-  it("an outbox is blocked by a slow reader, and closed when it leaves", () =>
+  it("an outbox blocks for a slow reader, and closes when the reader disconnects", () =>
     withChannel(async (channel, { seen }) => {
       for await (const { status } of channel.serverStream(pushed, ask("30000000"))) {
         if (status === 10) break;
@@ -360,14 +360,14 @@ function serverStreamTests(withChannel: WithChannel): void {
 }
 
 function clientStreamTests(withChannel: WithChannel): void {
-  it("clientStream() carries many requests, large ones too, and one response", () =>
+  it("clientStream() carries many requests, including large ones, and one response", () =>
     withChannel(async (channel) => {
       const texts = ["a", "bb", "x".repeat(700_000), "", "ccc"];
       expect((await channel.clientStream(collect, askAll(...texts))).status).toBe(700_006);
       expect((await channel.clientStream(collect, askAll())).status).toBe(0);
     }));
 
-  it("clientStream() ends with the handler's error while requests go on, and leaves them", () =>
+  it("clientStream() rejects with the handler's error, and closes the request iterator", () =>
     withChannel(async (channel) => {
       let isLeft = false;
       async function* requests(): AsyncGenerator<HealthCheckRequest> {
@@ -387,7 +387,7 @@ function clientStreamTests(withChannel: WithChannel): void {
       await vi.waitFor(() => expect(isLeft).toBe(true));
     }));
 
-  it("clientStream() rejects with what its requests throw, and the handler is told", () =>
+  it("clientStream() rejects with the request iterator's error, and notifies the handler", () =>
     withChannel(async (channel, { seen }) => {
       async function* requests(): AsyncGenerator<HealthCheckRequest> {
         yield ask("a");
@@ -403,7 +403,7 @@ function clientStreamTests(withChannel: WithChannel): void {
 }
 
 function duplexTests(withChannel: WithChannel): void {
-  it("duplex() answers in turn and sees the half-close", () =>
+  it("duplex() answers each request and sees the half-close", () =>
     withChannel(async (channel) => {
       const call = channel.duplex(duplex);
       const statuses = statusesOf(call.responses);
@@ -439,7 +439,7 @@ function duplexTests(withChannel: WithChannel): void {
       await vi.waitFor(() => expect(seen.ended).toBe(1));
     }));
 
-  it("duplex() ends well where the handler leaves first, and sends no more", () =>
+  it("duplex() ends cleanly if the handler returns first, and rejects later sends", () =>
     withChannel(async (channel) => {
       const call = channel.duplex(leave);
       await call.send(ask("four"));
@@ -469,7 +469,7 @@ function backpressureTests(withChannel: WithChannel): void {
       expect(await statuses).toEqual([6_000_000]);
     }));
 
-  it("a reader that is slow does not hold up other calls", () =>
+  it("a slow reader does not block other calls", () =>
     withChannel(async (channel) => {
       const streams = Array.from({ length: 20 }, () =>
         channel.serverStream(blocks, ask("20000"))[Symbol.asyncIterator](),

@@ -52,7 +52,7 @@ export function transportSuite(client: Transport): void {
     });
 
     describe(pair, () => {
-      it("finds a server at a Unix socket", async () => {
+      it("connects to a server on a Unix socket", async () => {
         const folder = mkdtempSync(join(tmpdir(), "sagong-socket-"));
         const path = join(folder, "a b.sock");
         const server = createServer({ services: [healthService], transport });
@@ -64,13 +64,13 @@ export function transportSuite(client: Transport): void {
         rmSync(folder, { recursive: true });
       });
 
-      it("fails as unavailable while there is no server, and works once there is", () =>
+      it("fails as unavailable without a server, and recovers when one starts", () =>
         comesBack(client, transport));
     });
   }
 
   describe(`a channel over ${client}`, () => {
-    it("refuses an endpoint that is no URL of http or https", () => {
+    it("rejects an endpoint that is not an http or https URL", () => {
       expect(() => createChannel({ endpoint: "ftp://a:1", transport: client })).toThrow(TypeError);
     });
 

@@ -14,7 +14,7 @@ function certificateFor(names: readonly string[], addresses: readonly string[]):
 }
 
 describe("namesOf()", () => {
-  it("gives each name as it stands in the certificate, whatever it holds", () => {
+  it("returns each name exactly as it is in the certificate", () => {
     const sly = "a.example, DNS:b.example";
     expect(namesOf(certificateFor([sly, "*.c.example"], ["10.0.0.7", "::1"]))).toEqual({
       dnsNames: [sly, "*.c.example"],
@@ -30,7 +30,7 @@ describe("areNamesOf()", () => {
   );
 
   it.each(["m1.example", "M1.Example.", "a.pods.example", "m1.local", "10.0.0.7", "[fe80:0::1]"])(
-    "is true of %s",
+    "is true for %s",
     (host) => expect(areNamesOf(names, host)).toBe(true),
   );
 
@@ -42,5 +42,5 @@ describe("areNamesOf()", () => {
     "10.0.0.8",
     "::1",
     "",
-  ])("is false of %j", (host) => expect(areNamesOf(names, host)).toBe(false));
+  ])("is false for %j", (host) => expect(areNamesOf(names, host)).toBe(false));
 });

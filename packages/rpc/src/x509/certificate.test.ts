@@ -36,7 +36,7 @@ function write(content: Partial<CertificateContent> = {}): X509Certificate {
 }
 
 describe("writeCertificate()", () => {
-  it("says what it was given, and is signed", () => {
+  it("writes a signed certificate with the given fields", () => {
     const certificate = write();
     expect(certificate.subject).toBe("O=system:nodes\nCN=뗏목");
     expect(certificate.issuer).toBe("CN=ca");
@@ -48,7 +48,7 @@ describe("writeCertificate()", () => {
     expect(write({ isAuthority: true }).ca).toBe(true);
   });
 
-  it("no two have one serial number", () => {
+  it("gives each certificate a unique serial number", () => {
     const numbers = Array.from({ length: 20 }, () => write().serialNumber);
     expect(new Set(numbers).size).toBe(20);
     for (const number of numbers) expect(number).toMatch(/^[4-7][0-9A-F]{31}$/);
@@ -60,7 +60,7 @@ describe("writeCertificate()", () => {
   });
 
   it.each(["10.96.0.1", "::1", "::", "fe80::1:2", "2001:db8:1:2:3:4:5:6", "::ffff:10.0.0.1"])(
-    "holds the address %s",
+    "includes the address %s",
     (address) => {
       const certificate = write({ names: ["node-1"], addresses: [address] });
       expect(certificate.checkIP(address)).toBe(address);

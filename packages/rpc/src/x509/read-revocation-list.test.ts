@@ -22,7 +22,7 @@ hDxaNzwSUZLiu89OwDShVO/yFXWGK5vi
 const serials = (text: string): string[] => [...readRevokedSerials(Buffer.from(text))];
 
 describe("readRevokedSerials()", () => {
-  it("reads lists of openssl, one or several, in PEM and DER", () => {
+  it("reads one or several OpenSSL CRLs, in PEM and DER", () => {
     expect(serials(OF_OPENSSL)).toEqual(["0A"]);
     expect(serials(EMPTY)).toEqual([]);
     expect(serials(`${EMPTY}\n${OF_OPENSSL}`)).toEqual(["0A"]);
@@ -30,7 +30,7 @@ describe("readRevokedSerials()", () => {
     expect([...readRevokedSerials(der)]).toEqual(["0A"]);
   });
 
-  it("writes numbers as Node does", () => {
+  it("formats serial numbers as Node.js does", () => {
     const authority = testAuthority();
     const certificates = Array.from({ length: 5 }, () => authority.issue({}));
     const numbers = certificates.map(({ cert }) => new X509Certificate(cert).serialNumber);
@@ -41,7 +41,7 @@ describe("readRevokedSerials()", () => {
     expect(() => serials(text)).toThrow("it is not a certificate revocation list");
   });
 
-  it("refuses a certificate in DER, which is no such list", () => {
+  it("rejects a DER certificate, which is not a CRL", () => {
     expect(() => readRevokedSerials(new X509Certificate(testAuthority().ca).raw)).toThrow(
       "it is not a certificate revocation list",
     );

@@ -63,11 +63,11 @@ function noise(dice: Dice): Uint8Array {
   });
 }
 
-describe("any bytes", () => {
+describe("arbitrary bytes", () => {
   it.each([
     ["server", server, encodeUtf8(CLIENT_PREFACE)],
     ["client", client, new Uint8Array(0)],
-  ] as const)("a %s never throws, and keeps to its limits", (_, make, preface) => {
+  ] as const)("a %s never throws, and stays within its limits", (_, make, preface) => {
     forSeeds(150, (dice) => {
       const connection = make();
       if (!dice.oneIn(10)) connection.receive(preface);
@@ -162,17 +162,17 @@ function course(chunks: readonly Uint8Array[]): { events: Told[]; output: number
   return { events: joined(events), output };
 }
 
-describe("bytes cut anywhere", () => {
+describe("input split at any position", () => {
   const whole = concatBytes([encodeUtf8(CLIENT_PREFACE), ...CONVERSATION]);
   const byFrame = [encodeUtf8(CLIENT_PREFACE), ...CONVERSATION];
   const expected = course(byFrame);
 
-  it("the conversation has everything in it", () => {
+  it("the sample input produces request, data, trailers, reset and closed events", () => {
     const kinds = expected.events.map(({ kind }) => kind);
     expect(new Set(kinds)).toEqual(new Set(["request", "data", "trailers", "reset", "closed"]));
   });
 
-  it("in two at every byte: the same events, the same bytes", () => {
+  it("produces the same events and output when split in two at any byte", () => {
     for (let place = 0; place <= whole.length; place++) {
       // Input in one chunk is answered together: the events are the same, and so is the total
       // output.
@@ -181,13 +181,13 @@ describe("bytes cut anywhere", () => {
     }
   });
 
-  it("byte by byte: the same events, the same bytes", () => {
+  it("produces the same events and output when fed byte by byte", () => {
     const cut = course(Array.from(whole, (byte) => Uint8Array.of(byte)));
     expect(cut.events).toEqual(expected.events);
     expect(cut.output).toEqual(expected.output);
   });
 
-  it("anywhere, by seed, within frames: the same bytes too", () => {
+  it("produces the same events and output when each frame is split at random", () => {
     forSeeds(30, (dice) => {
       const chunks = byFrame.flatMap((bytes) => {
         const place = dice.below(bytes.length + 1);
@@ -197,7 +197,7 @@ describe("bytes cut anywhere", () => {
     });
   });
 
-  it("a client's side: in two at every byte, the same events", () => {
+  it("a client produces the same events when its input is split in two at any byte", () => {
     const frames = [
       settings([4, 100], [3, 2]),
       SETTINGS_ACK,

@@ -293,21 +293,27 @@ function converse(role: "server" | "client", dice: Dice, faultOneIn: number): Ru
 }
 
 describe("sequences of frames", () => {
-  it.each(["server", "client"] as const)("a %s keeps every rule, faults aside", (role) => {
-    let [runs, frames, sentBytes, receivedBytes] = [0, 0, 0, 0];
-    forSeeds(60, (dice) => {
-      const run = converse(role, dice, Number.MAX_SAFE_INTEGER);
-      runs++;
-      frames += run.frames;
-      sentBytes += run.auditor.sentBytes;
-      receivedBytes += run.auditor.receivedBytes;
-    });
-    // Else the runs would end too soon to prove anything.
-    expect(frames / runs).toBeGreaterThan(40);
-    expect(Math.min(sentBytes, receivedBytes) / runs).toBeGreaterThan(500);
-  });
+  it.each(["server", "client"] as const)(
+    "a %s follows every rule when almost no faults are injected",
+    (role) => {
+      let [runs, frames, sentBytes, receivedBytes] = [0, 0, 0, 0];
+      forSeeds(60, (dice) => {
+        const run = converse(role, dice, Number.MAX_SAFE_INTEGER);
+        runs++;
+        frames += run.frames;
+        sentBytes += run.auditor.sentBytes;
+        receivedBytes += run.auditor.receivedBytes;
+      });
+      // Else the runs would end too soon to prove anything.
+      expect(frames / runs).toBeGreaterThan(40);
+      expect(Math.min(sentBytes, receivedBytes) / runs).toBeGreaterThan(500);
+    },
+  );
 
-  it.each(["server", "client"] as const)("a %s keeps every rule, whatever is wrong", (role) => {
-    forSeeds(120, (dice) => converse(role, dice, dice.pick([8, 30])));
-  });
+  it.each(["server", "client"] as const)(
+    "a %s follows every rule when faults are injected",
+    (role) => {
+      forSeeds(120, (dice) => converse(role, dice, dice.pick([8, 30])));
+    },
+  );
 });

@@ -51,7 +51,7 @@ function decode(decoder: HpackDecoder, block: readonly number[]): Line[] | undef
 }
 
 describe("HPACK", () => {
-  it("gives back what was encoded, and both tables are alike after each block", () => {
+  it("round-trips, and both tables match after each block", () => {
     forSeeds(60, (dice) => {
       const encoder = new HpackEncoder();
       const decoder = new HpackDecoder({ listBytesMax: 1_000_000 });
@@ -66,7 +66,7 @@ describe("HPACK", () => {
     });
   });
 
-  it("is decoded as a naive decoder does it, mutated or not", () => {
+  it("decodes valid and mutated blocks like a naive decoder", () => {
     let [taken, refused] = [0, 0];
     forSeeds(150, (dice) => {
       const encoder = new HpackEncoder();
@@ -92,7 +92,7 @@ describe("HPACK", () => {
     expect(Math.min(taken, refused)).toBeGreaterThan(0);
   });
 
-  it("makes of random octets what a naive decoder makes of them", () => {
+  it("decodes random octets like a naive decoder", () => {
     forSeeds(400, (dice) => {
       const decoder = new HpackDecoder({ listBytesMax: 1_000_000 });
       const naive = new NaiveDecoder();
@@ -107,7 +107,7 @@ describe("HPACK", () => {
     });
   });
 
-  it("a size update in a block that comes again is applied again", () => {
+  it("applies the size update of a repeated block again", () => {
     forSeeds(100, (dice) => {
       const decoder = new HpackDecoder({ listBytesMax: 1_000_000 });
       const naive = new NaiveDecoder();

@@ -280,7 +280,7 @@ function requireWhole({ received, total }: Direction): void {
 }
 
 describe("a client and a server", () => {
-  it("lose nothing, leak nothing and break no rule, whatever their windows", () => {
+  it("lose no data, leak nothing and break no rule, for any window sizes", () => {
     let [whole, reset] = [0, 0];
     forSeeds(10, (dice) => {
       const conversation = new Conversation(dice);

@@ -73,7 +73,7 @@ describe("gRPC over HTTP/2, as a client", () => {
   };
 
   describe("Request", () => {
-    it("Request-Headers are those that it has to send, in order", async () => {
+    it("sends the required Request-Headers in order", async () => {
       let seen: IncomingHttpHeaders = {};
       let body = Buffer.alloc(0);
       answer = (stream, headers) => {
@@ -116,7 +116,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(seen["grpc-timeout"]).toMatch(/^[0-9]{1,8}[HMSmun]$/);
     });
 
-    it("metadata that is no field is refused before it breaks the connection", async () => {
+    it("invalid metadata is rejected before it can break the connection", async () => {
       for (const metadata of [
         { "a b": "x" },
         { A: "x" },
@@ -128,7 +128,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       }
     });
 
-    it("a call that is cancelled, or late, resets its stream with CANCEL", async () => {
+    it("a cancelled or timed-out call resets its stream with CANCEL", async () => {
       const codes: number[] = [];
       const reset = new Promise<void>((resolve) => {
         answer = (stream) => {
@@ -150,12 +150,12 @@ describe("gRPC over HTTP/2, as a client", () => {
   });
 
   describe("Response", () => {
-    it("headers, a message, trailers", async () => {
+    it("reads headers, a message and trailers", async () => {
       play({ body: OK_MESSAGE, trailers: { "grpc-status": "0" } });
       expect(await call()).toMatchObject({ status: 7 });
     });
 
-    it("a message cut byte by byte", async () => {
+    it("reads a message that arrives byte by byte", async () => {
       answer = (stream) => {
         stream.respond(HEAD, { waitForTrailers: true });
         stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
@@ -170,7 +170,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       await expect(call()).rejects.toMatchObject({ code: 5, message: "not ∂ here!" });
     });
 
-    it("a grpc-message that is encoded wrongly is shown, and no error", async () => {
+    it("a badly encoded grpc-message is shown without a decoding error", async () => {
       for (const text of ["100%", "%zz", "%", "%E2%88", "%41%4"]) {
         play({ head: { ...HEAD, "grpc-status": "5", "grpc-message": text } });
         const error: RpcError = await call().then(
@@ -182,20 +182,20 @@ describe("gRPC over HTTP/2, as a client", () => {
       }
     });
 
-    it("a status that is no code is UNKNOWN", async () => {
+    it("an invalid status code is UNKNOWN", async () => {
       for (const status of ["99", "x", "-1", "1.5", "0x5"]) {
         const head = { ...HEAD, "grpc-status": status };
         expect([status, await codeOf({ head })]).toEqual([status, StatusCode.unknown]);
       }
     });
 
-    it("without a status: UNKNOWN or INTERNAL, never ok", async () => {
+    it("a missing status is UNKNOWN or INTERNAL, never OK", async () => {
       expect([2, 13]).toContain(await codeOf({ body: OK_MESSAGE }));
       expect([2, 13]).toContain(await codeOf({ body: OK_MESSAGE, trailers: { a: "b" } }));
       expect([2, 13]).toContain(await codeOf({ head: HEAD }));
     });
 
-    it("ok without a message, or with two, is an error of a unary call", async () => {
+    it("OK with zero or two messages fails a unary call", async () => {
       const trailers = { "grpc-status": "0" };
       const two = Buffer.concat([OK_MESSAGE, OK_MESSAGE]);
       for (const body of [undefined, new Uint8Array(0), two]) {
@@ -204,12 +204,12 @@ describe("gRPC over HTTP/2, as a client", () => {
       }
     });
 
-    it("ok within a message is an error", async () => {
+    it("OK after a partial message is an error", async () => {
       const script = { body: OK_MESSAGE.subarray(0, 6), trailers: { "grpc-status": "0" } };
       expect(await codeOf(script)).toBe(StatusCode.internal);
     });
 
-    it("an error's status wins over the message before it", async () => {
+    it("an error status overrides an earlier message", async () => {
       expect(await codeOf({ body: OK_MESSAGE, trailers: { "grpc-status": "9" } })).toBe(9);
     });
 
@@ -226,7 +226,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       );
     });
 
-    it("a stream gives what came before its status", async () => {
+    it("a stream delivers the messages that precede its status", async () => {
       play({ body: Buffer.concat([OK_MESSAGE, OK_MESSAGE]), trailers: { "grpc-status": "10" } });
       const statuses: number[] = [];
       const reading = (async () => {
@@ -239,7 +239,7 @@ describe("gRPC over HTTP/2, as a client", () => {
     });
   });
 
-  describe("HTTP to gRPC Status Code Mapping, where there is no grpc-status", () => {
+  describe("HTTP to gRPC Status Code Mapping without grpc-status", () => {
     const { internal, permissionDenied, unauthenticated, unavailable, unimplemented, unknown } =
       StatusCode;
     it.each([
@@ -254,7 +254,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       [418, unknown],
       [500, unknown],
       [302, unknown],
-    ])("%i is %i", async (http, code) => {
+    ])("maps HTTP status %i to gRPC status %i", async (http, code) => {
       const head = { ":status": http, "content-type": "text/html" };
       expect(await codeOf({ head })).toBe(code);
       expect(await codeOf({ head, body: Buffer.from("<html>") })).toBe(code);
@@ -266,7 +266,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect([unknown, internal]).toContain(await codeOf({ head }));
     });
 
-    it("a status of gRPC's own goes before HTTP's", async () => {
+    it("grpc-status takes precedence over the HTTP status", async () => {
       expect(await codeOf({ head: { ...HEAD, ":status": 503, "grpc-status": "7" } })).toBe(7);
     });
   });
@@ -287,16 +287,16 @@ describe("gRPC over HTTP/2, as a client", () => {
       [11, resourceExhausted],
       [12, permissionDenied],
       [0xdeadbeef, internal],
-    ])("the code %i is %i", (reset, code) => {
+    ])("maps error code %i to gRPC status %i", (reset, code) => {
       expect(errorOfReset(reset).code).toBe(code);
     });
 
-    it("ends a call before its answer and within it", async () => {
+    it("ends a call both before and during its response", async () => {
       expect(await codeOf({ reset: 8 })).toBe(cancelled);
       expect(await codeOf({ body: OK_MESSAGE.subarray(0, 6), reset: 2 })).toBe(internal);
     });
 
-    it("REFUSED_STREAM is tried once more, as it was not processed", async () => {
+    it("REFUSED_STREAM is retried once, because the call was not processed", async () => {
       let calls = 0;
       answer = (stream) => {
         if (calls++ === 0) return stream.close(7);
@@ -308,7 +308,7 @@ describe("gRPC over HTTP/2, as a client", () => {
       expect(calls).toBe(2);
     });
 
-    it("REFUSED_STREAM again and again is UNAVAILABLE, after few tries", async () => {
+    it("repeated REFUSED_STREAM ends as UNAVAILABLE after a few attempts", async () => {
       let calls = 0;
       answer = (stream) => {
         calls++;

@@ -79,7 +79,7 @@ describe("gRPC over HTTP/2, as a server", () => {
   };
 
   describe("Response", () => {
-    it("Response-Headers, Length-Prefixed-Message, Trailers", async () => {
+    it("sends Response-Headers, a Length-Prefixed-Message and Trailers", async () => {
       const answer = await caller.call(path, prefixed(message("four")));
       expect(answer.status).toBe(200);
       expect(answer.headers["content-type"]).toBe("application/grpc");
@@ -88,26 +88,26 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect(answer.trailers?.["grpc-status"]).toBe("0");
     });
 
-    it("Trailers-Only where there is no message: status 200, content-type and grpc-status", async () => {
+    it("sends Trailers-Only without a message: status 200, content-type and grpc-status", async () => {
       const answer = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
       expect(answer.status).toBe(200);
       expect(answer.headers["content-type"]).toBe("application/grpc");
       expect([answer.trailers, answer.body.length]).toEqual([undefined, 0]);
     });
 
-    it("grpc-message is percent-encoded: UTF-8, %, controls, white space around", async () => {
+    it("grpc-message percent-encodes UTF-8, %, controls and surrounding white space", async () => {
       const answer = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
       expect(answer.headers["grpc-message"]).toMatch(/^[\x20-\x7e]*$/);
       expect(statusOf(answer)).toEqual([StatusCode.failedPrecondition, TEXT]);
     });
 
-    it("Custom-Metadata of an error stands beside its status", async () => {
+    it("an error's Custom-Metadata is sent with its status", async () => {
       const { headers } = await caller.call({ ":path": "/test.Raw/fail" }, prefixed(message("")));
       expect(headers).toMatchObject({ "x-text": "a" });
       expect(String(headers["x-data-bin"]).replaceAll("=", "")).toBe("AAEC");
     });
 
-    it("a method that is not there is UNIMPLEMENTED, whatever the path", async () => {
+    it("an unknown method is UNIMPLEMENTED, for any path", async () => {
       for (const path of ["/test.Raw/none", "/none", "/", "/test.Raw/length/", "/a/b?c"]) {
         const answer = await caller.call({ ":path": path }, prefixed(message("")));
         expect([answer.status, statusOf(answer)[0]]).toEqual([200, unimplemented]);
@@ -116,19 +116,19 @@ describe("gRPC over HTTP/2, as a server", () => {
   });
 
   describe("Request-Headers", () => {
-    it("a method other than POST is no gRPC: 405", async () => {
+    it("a method other than POST gets 405", async () => {
       const answer = await caller.call({ ...path, ":method": "PUT" }, prefixed(message("")));
       expect([answer.status, answer.trailers]).toEqual([405, undefined]);
     });
 
-    it("Content-Type other than application/grpc is no gRPC: 415", async () => {
+    it("a Content-Type other than application/grpc gets 415", async () => {
       for (const type of [undefined, "text/plain", "application/grpc-web", "application/grpcx"]) {
         const answer = await caller.call({ ...path, "content-type": type }, prefixed(message("")));
         expect([type, answer.status]).toEqual([type, 415]);
       }
     });
 
-    it("Content-Type may name the codec, and parameters", async () => {
+    it("Content-Type may include a codec and parameters", async () => {
       for (const type of ["application/grpc+proto", "application/grpc;charset=utf-8"]) {
         const answer = await caller.call(
           { ...path, "content-type": type },
@@ -138,7 +138,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       }
     });
 
-    it("Timeout in every unit ends a call that hangs; without one it would", async () => {
+    it("a Timeout ends a hanging call with DEADLINE_EXCEEDED, in any notation", async () => {
       const hang = { ":path": "/test.Raw/hang" };
       for (const timeout of ["0n", "1n", "1u", "20m", "00000020m"]) {
         const headers = { ...hang, "grpc-timeout": timeout };
@@ -189,7 +189,7 @@ describe("gRPC over HTTP/2, as a server", () => {
   });
 
   describe("Length-Prefixed-Message", () => {
-    it("may be cut anywhere: byte by byte, and within its prefix", async () => {
+    it("may be split anywhere, even byte by byte or within its prefix", async () => {
       const whole = prefixed(message("x".repeat(300)));
       const bytes = Array.from(whole, (byte) => Uint8Array.of(byte));
       expect(statuses((await caller.call(path, ...bytes)).body)).toEqual([300]);
@@ -199,7 +199,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       }
     });
 
-    it("many may come in one DATA frame, empty ones too, and END_STREAM alone", async () => {
+    it("a DATA frame may hold many messages, empty messages or only END_STREAM", async () => {
       const many = Buffer.concat(["", "a", "", "bb"].map((text) => prefixed(message(text))));
       const empty = prefixed(new Uint8Array(0));
       const answer = await caller.call({ ":path": "/test.Raw/lengths" }, many, empty, many);
@@ -207,7 +207,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect(statusOf(answer)[0]).toBe(ok);
     });
 
-    it("one that is cut short, or missing, is an INTERNAL error", async () => {
+    it("a truncated or missing message is an INTERNAL error", async () => {
       const whole = prefixed(message("abc"));
       for (const part of [whole.subarray(0, 3), whole.subarray(0, 6), new Uint8Array(0)]) {
         expect(statusOf(await caller.call(path, part))[0]).toBe(internal);
@@ -220,19 +220,19 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect(statusOf(stream)[0]).toBe(internal);
     });
 
-    it("two of them to a unary method are refused", async () => {
+    it("two messages to a unary method are rejected", async () => {
       const answer = await caller.call(path, prefixed(message("a")), prefixed(message("b")));
       expect([internal, unimplemented]).toContain(statusOf(answer)[0]);
     });
 
-    it("one over the limit is RESOURCE_EXHAUSTED, by its prefix", async () => {
+    it("a length prefix over the limit is RESOURCE_EXHAUSTED", async () => {
       const answer = await caller.call(path, prefixed(new Uint8Array(100_001)));
       expect(statusOf(answer)[0]).toBe(resourceExhausted);
       const huge = Buffer.from([0, 0xff, 0xff, 0xff, 0xff]);
       expect(statusOf(await caller.call(path, huge))[0]).toBe(resourceExhausted);
     });
 
-    it("one that is no message of the method's type is an INTERNAL error", async () => {
+    it("a message that does not match the method's type is an INTERNAL error", async () => {
       const answer = await caller.call(path, prefixed(Uint8Array.of(0x0a, 0x7f, 0x61)));
       expect(statusOf(answer)[0]).toBe(internal);
     });
@@ -253,7 +253,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       }
     });
 
-    it("an encoding that is not supported is UNIMPLEMENTED, with those that are", async () => {
+    it("an unsupported encoding is UNIMPLEMENTED, and the supported ones are listed", async () => {
       const headers = { ...path, "grpc-encoding": "snappy" };
       const answer = await caller.call(headers, prefixed(message("a"), 1));
       expect(statusOf(answer)[0]).toBe(unimplemented);
@@ -269,7 +269,7 @@ describe("gRPC over HTTP/2, as a server", () => {
       expect(statuses(answer.body)).toEqual([1_000, 2, 1_000]);
     });
 
-    it("a gzip bomb is RESOURCE_EXHAUSTED, and what is no gzip INTERNAL", async () => {
+    it("a gzip bomb is RESOURCE_EXHAUSTED, and invalid gzip is INTERNAL", async () => {
       const headers = { ...path, "grpc-encoding": "gzip" };
       const bomb = prefixed(gzipSync(new Uint8Array(50_000_000)), 1);
       expect(statusOf(await caller.call(headers, bomb))[0]).toBe(resourceExhausted);
@@ -279,7 +279,7 @@ describe("gRPC over HTTP/2, as a server", () => {
   });
 
   describe("Errors", () => {
-    it("RST_STREAM of the client cancels its call, and no other", async () => {
+    it("a client's RST_STREAM cancels only that call", async () => {
       const before = aborted;
       const headers = { ":method": "POST", "content-type": "application/grpc" };
       const stream = caller.session.request({ ...headers, ":path": "/test.Raw/hang" });

@@ -11,7 +11,7 @@ import { findTool, run } from "../support/tools.js";
 const chromium = findTool("chromium");
 
 describe.skipIf(chromium === undefined)("Chromium", () => {
-  it("fetches, posts and cancels by HTTP/2", async () => {
+  it("fetches, posts and cancels over HTTP/2", async () => {
     const server = await startInteropServer({ tls: true });
     const profile = mkdtempSync(`${tmpdir()}/sagong-chromium-`);
     const { stdout } = await run(chromium ?? "", [

@@ -36,7 +36,7 @@ describe.skipIf(curl === undefined).each([
   const url = (path: string): string =>
     `${tls ? "https" : "http"}://127.0.0.1:${server.port}${path}`;
 
-  it("speaks that version", async () => {
+  it("uses the expected HTTP version", async () => {
     const format = "%{http_version} %{http_code}";
     expect(await get("--output", "/dev/null", "--write-out", format, url("/bytes/10"))).toBe(
       `${version} 200`,
@@ -46,7 +46,7 @@ describe.skipIf(curl === undefined).each([
     );
   });
 
-  it("loads 1 MB, and sends them", async () => {
+  it("downloads and uploads 1 MB", async () => {
     const [sent, came] = [`${folder}/sent`, `${folder}/came`];
     writeFileSync(sent, pattern(1_000_000));
     await get("--output", came, url("/bytes/1000000"));
@@ -58,7 +58,7 @@ describe.skipIf(curl === undefined).each([
   });
 
   // By prior knowledge curl 7.88 uses no connection twice, whoever serves it, Node as well.
-  it.skipIf(name === "prior knowledge")("loads many at once", async () => {
+  it.skipIf(name === "prior knowledge")("downloads many responses concurrently", async () => {
     const many = Array.from({ length: 40 }, (_, i) => [
       "--output",
       "/dev/null",
@@ -75,7 +75,7 @@ describe.skipIf(curl === undefined).each([
     ).toEqual(expected);
   });
 
-  it("has its cookies joined as HTTP/1.1 has them (RFC 9113 §8.2.3)", async () => {
+  it("has its cookie fields joined as in HTTP/1.1 (RFC 9113 §8.2.3)", async () => {
     const answer = await get("--cookie", "a=1; b=2", "--request", "POST", url("/count"));
     expect(JSON.parse(answer)).toMatchObject({ cookie: "a=1; b=2" });
   });

@@ -40,11 +40,11 @@ describe.skipIf(nghttp === undefined).each(SECURITIES)("nghttp, $name", ({ tls }
   };
   const answers = (text: string): number => text.match(/recv .*:status: 200/g)?.length ?? 0;
 
-  it("loads many streams at once", async () => {
+  it("downloads many streams concurrently", async () => {
     expect(answers(await talk("--multiply=100", url("/bytes/20000")))).toBe(100);
   });
 
-  it.each(["1", "6", "10"])("loads through windows of 2^%s-1 bytes", async (bits) => {
+  it.each(["1", "6", "10"])("downloads through windows of 2^%s-1 bytes", async (bits) => {
     const size = bits === "1" ? 300 : 10_000;
     const flags = [`--window-bits=${bits}`, `--connection-window-bits=20`, "--multiply=5"];
     const text = await talk(...flags, url(`/bytes/${size}`));
@@ -66,11 +66,11 @@ describe.skipIf(nghttp === undefined).each(SECURITIES)("nghttp, $name", ({ tls }
     expect(answers(await talk(...flags, url("/count")))).toBe(5);
   });
 
-  it("has PRIORITY frames and dependencies ignored", async () => {
+  it("works with PRIORITY frames and dependencies, which the server ignores", async () => {
     expect(answers(await talk("--weight=7", url("/bytes/100"), url("/"), url("/bytes/5")))).toBe(3);
   });
 
-  it("finds no fault in what it gets with its smallest table", async () => {
+  it("decodes responses with its smallest header table", async () => {
     const flags = ["--header-table-size=0", "--encoder-header-table-size=0", "--multiply=20"];
     expect(answers(await talk(...flags, url("/bytes/10")))).toBe(20);
   });
@@ -101,7 +101,7 @@ describe.skipIf(h2load === undefined).each(SECURITIES)("h2load, $name", ({ tls }
     expect(stdout).toContain(`status codes: ${requests} 2xx`);
   };
 
-  it("calls by gRPC, 1,000 streams at once on a connection", async () => {
+  it("makes gRPC calls on 1,000 concurrent streams of one connection", async () => {
     const grpc = ["--header=content-type: application/grpc", "--header=te: trailers"];
     const flags = [`--data=${folder}/check`, "--max-concurrent-streams=1000", ...grpc];
     await load(5_000, ...flags, `${origin()}/grpc.health.v1.Health/Check`);
@@ -118,7 +118,7 @@ describe.skipIf(h2load === undefined).each(SECURITIES)("h2load, $name", ({ tls }
     await load(2_000, ...flags, `${origin()}/grpc.health.v1.Health/Check`);
   });
 
-  it("loads plain content through small windows", async () => {
+  it("downloads plain content through small windows", async () => {
     const flags = ["--clients=4", "--max-concurrent-streams=25", "--window-bits=12"];
     await load(100, ...flags, `${origin()}/bytes/30000`);
   });

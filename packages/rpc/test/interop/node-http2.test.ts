@@ -30,7 +30,7 @@ describe.each([
     return Buffer.concat(parts);
   };
 
-  it("gets each body back, whatever else is on the connection", async () => {
+  it("receives each echoed body, regardless of other traffic on the connection", async () => {
     const dice = new Dice(1);
     const sizes = Array.from({ length: 60 }, () => dice.size(200_000));
     const left = Array.from({ length: 30 }, () => {
@@ -46,7 +46,7 @@ describe.each([
     await vi.waitFor(() => expect(server.hung.left).toBe(server.hung.begun));
   });
 
-  it("may change its settings at any time, and ping", async () => {
+  it("can change its settings and ping at any time", async () => {
     const body = pattern(300_000);
     const echoing = Array.from({ length: 5 }, () => echo(body));
     for (const initialWindowSize of [1_000, 1_000_000, 0, 70_000]) {

@@ -88,7 +88,7 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
     });
   }
 
-  it("frames of a stream that is closed end the connection", () => {
+  it("frames on a closed stream end the connection", () => {
     const talk = subject.connect();
     const id = talk.stream("closed by our RST_STREAM");
     const many = concatBytes(Array.from({ length: 100 }, () => rstStream(id)));
@@ -96,13 +96,13 @@ describe.each([...SUBJECTS])("floods against a %s", (subject) => {
     expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
   });
 
-  it("2,730 changes of all windows in one frame of SETTINGS end the connection", () => {
+  it("2,730 window size changes in one SETTINGS frame end the connection", () => {
     const talk = subject.connect();
     talk.send(settings(...Array.from({ length: 2_730 }, (_, i) => [4, i] as const)));
     expect(verdict(talk)).toBe("connection: ENHANCE_YOUR_CALM");
   });
 
-  it("a field block in CONTINUATION frames without end ends the connection (CVE-2024-27316)", () => {
+  it("endless CONTINUATION frames end the connection (CVE-2024-27316)", () => {
     for (const bytes of [0, 1, 16_384]) {
       const talk = subject.connect();
       talk.send(headers(talk.stream(talk.receiving), [], END_STREAM));
@@ -133,7 +133,7 @@ describe("HPACK bombs", () => {
     ];
   };
 
-  it("a list of 200 MB in 50 KB is answered with 431, and was never there (CVE-2016-6581)", () => {
+  it("a 50 KB block that expands to 200 MB gets 431 without expansion (CVE-2016-6581)", () => {
     const client = new RawClient().open();
     const before = performance.now();
     client.raw(concatBytes(bomb(REQUEST_BLOCK)));
@@ -143,7 +143,7 @@ describe("HPACK bombs", () => {
     expect(client.connection.isClosed).toBe(false);
   });
 
-  it("a client resets the stream of such an answer, and goes on", () => {
+  it("a client resets the stream of an HPACK bomb response, and continues", () => {
     const server = new RawServer().open();
     server.request();
     server.forget().send(...bomb([0x88]));
@@ -155,7 +155,7 @@ describe("HPACK bombs", () => {
     expect(server.eventKinds).toEqual(["response"]);
   });
 
-  it("a Huffman code cannot make more than 8/5 of its octets", () => {
+  it("a Huffman string expands to at most 8/5 of its size", () => {
     // The shortest code has 5 bits: 16,000 octets of "0" (00000) are 25,600 characters.
     const coded = new Uint8Array(16_000);
     const block = [...REQUEST_BLOCK, 0x00, 1, 0x61, 0xff, 0x81, 0x7c, ...coded];
@@ -167,8 +167,8 @@ describe("HPACK bombs", () => {
   });
 });
 
-describe("readers that do not read", () => {
-  it("who sends PINGs and reads no answers fills its own buffers, not ours", () => {
+describe("peers that do not read", () => {
+  it("a peer that sends PINGs and never reads fills its own buffers, not ours", () => {
     const client = new RawClient().open();
     const many = concatBytes(Array.from({ length: 100 }, () => ping()));
     let taken = 0;
@@ -184,7 +184,7 @@ describe("readers that do not read", () => {
     expect(bytes).toBeLessThan(DEFAULT_LIMITS.outputBytesMax + many.length);
   });
 
-  it("who never opens its windows costs what its streams may queue", () => {
+  it("a peer that never opens its windows is bounded by the per-stream queue limit", () => {
     const client = new RawClient().open([{ id: 4, value: 0 }]);
     for (let i = 0; i < 100; i++) {
       client.request(2 * i + 1);

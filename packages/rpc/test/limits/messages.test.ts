@@ -10,7 +10,7 @@ import type { MethodDescriptor } from "../../src/message/method.js";
 import { CALL_HEADERS } from "../support/grpc-caller.js";
 
 describe("one message in parts of one byte", () => {
-  it("costs little more than it holds", () => {
+  it("uses a bounded amount of memory", () => {
     const reader = new MessageReader({ messageBytesMax: 300_000 });
     const used = (): number => {
       const { heapUsed, arrayBuffers } = process.memoryUsage();
@@ -27,8 +27,8 @@ describe("one message in parts of one byte", () => {
   });
 });
 
-describe("messages without a byte", () => {
-  it("wait for a handler that does not read within its stream's window", async () => {
+describe("empty messages", () => {
+  it("are limited by the stream window while the handler does not read", async () => {
     const talk: MethodDescriptor<HealthCheckRequest, HealthCheckResponse, "duplex"> = {
       path: "/test.Talk/talk",
       kind: "duplex",

@@ -21,7 +21,7 @@ function served(client: RawClient): number[] {
 }
 
 describe("a connection's window that opens byte by byte", () => {
-  it("serves all streams in turn, not one until it is done", () => {
+  it("serves all streams round-robin", () => {
     const client = waiting(20);
     for (let i = 0; i < 60; i++) client.raw(windowUpdate(0, 1));
     const turns = served(client);
@@ -33,7 +33,7 @@ describe("a connection's window that opens byte by byte", () => {
     }
   });
 
-  it("costs much the same for each update, however many streams wait", () => {
+  it("takes about the same time per update, however many streams wait", () => {
     const [few, many] = [waiting(100), waiting(10_000)];
     const batchMs = (client: RawClient): number => {
       const before = performance.now();
@@ -49,7 +49,7 @@ describe("a connection's window that opens byte by byte", () => {
     expect(manyMs / fewMs).toBeLessThan(25);
   });
 
-  it("ends of streams that have nothing else to send do not wait for it", () => {
+  it("does not delay the end of a stream that has no data to send", () => {
     const client = waiting(10).request(101);
     client.connection.respond(101, OK, { endStream: false });
     client.connection.endWithTrailers(101, [{ name: "a", value: "b" }], { isShared: false });
@@ -57,7 +57,7 @@ describe("a connection's window that opens byte by byte", () => {
     expect(client.connection.isOpen(101)).toBe(false);
   });
 
-  it("a stream that is reset leaves the line, and the others keep their turns", () => {
+  it("removes a reset stream from the queue, and keeps the order of the others", () => {
     const client = waiting(12);
     for (const id of [15, 17, 19]) client.connection.reset(id, 8);
     client.read().forget();
@@ -68,7 +68,7 @@ describe("a connection's window that opens byte by byte", () => {
 });
 
 describe("a stream's window that opens byte by byte", () => {
-  it("gets each byte, and the end behind the last one", () => {
+  it("sends each byte, and ends the stream after the last one", () => {
     const client = new RawClient().open([{ id: 4, value: 0 }]).request(1);
     client.connection.respond(1, OK, { endStream: false });
     client.connection.send(

@@ -22,12 +22,12 @@ const ERRORS: readonly (readonly [rule: string, hex: string])[] = [
   ["§2.3.3: a name's index above both tables, literal never indexed", "1f 2f 01 61"],
   ["§2.3.3: an index above one that has just been evicted", "40 01 61 01 62 be 20"],
   ["§5.1: an integer of too many octets", "ff ff ff ff ff ff ff ff ff 7f"],
-  ["§5.1: an integer padded with zeros without end", "ff 80 80 80 80 80 80 80 80 00"],
+  ["§5.1: an integer padded with too many zeros", "ff 80 80 80 80 80 80 80 80 00"],
   ["§5.1: an integer that the block cuts off", "ff"],
   ["§5.1: an integer that the block cuts off later", "7f 80 80"],
   ["§5.2: a string longer than the block", "40 0a 61"],
-  ["§5.2: a string whose length is beyond everything", "40 7f ff ff ff 7f 61"],
-  ["§5.2: a value that is not there", "40 01 61"],
+  ["§5.2: a string with a huge length", "40 7f ff ff ff 7f 61"],
+  ["§5.2: a missing value", "40 01 61"],
   ["§5.2: a Huffman string longer than the block", "40 8a 1f"],
   ["§5.2: Huffman padding of 8 bits", "40 82 1f ff 01 61"],
   ["§5.2: Huffman padding of 3 octets", "40 84 1f ff ff ff 01 61"],
@@ -53,7 +53,7 @@ describe("RFC 7541 as a decoder: MUST be decoding errors", () => {
   }
 });
 
-describe("RFC 7541 as a decoder: MUST be taken", () => {
+describe("RFC 7541 as a decoder: MUST be accepted", () => {
   it("§2.1: the list has the order of the block", () => {
     expect(decode("82 40 01 61 01 62 86 be 84 be")).toEqual([
       ":method: GET",
@@ -65,25 +65,25 @@ describe("RFC 7541 as a decoder: MUST be taken", () => {
     ]);
   });
 
-  it("§2.3.2: equal entries in the table are no error, and are two", () => {
+  it("§2.3.2: duplicate table entries are allowed and kept separately", () => {
     const one = decoder();
     expect(decode("40 01 61 01 62 40 01 61 01 62 be bf", one)).toHaveLength(4);
     expect(one.table.length).toBe(2);
   });
 
-  it("§2.3.3: the first and the last index of both tables", () => {
+  it("§2.3.3: resolves the first and the last index of both tables", () => {
     expect(decode("81")).toEqual([":authority: "]);
     expect(decode("bd")).toEqual(["www-authenticate: "]);
     expect(decode("40 01 61 01 62 40 01 63 01 64 be bf").slice(2)).toEqual(["c: d", "a: b"]);
   });
 
-  it("§5.1: an integer at its prefix's limit, in one octet more", () => {
+  it("§5.1: decodes an integer at its prefix's limit, which takes one more octet", () => {
     expect(decode("40 01 61 01 62 40 01 63 01 64 7f 00 01 65").at(-1)).toBe("a: e");
     expect(decode("0f 00 01 61")).toEqual(["accept-charset: a"]);
     expect(decode("0f 80 00 01 61")).toEqual(["accept-charset: a"]);
   });
 
-  it("§5.2: empty strings, plain and coded", () => {
+  it("§5.2: decodes empty strings, plain and Huffman-coded", () => {
     expect(decode("40 01 61 00")).toEqual(["a: "]);
     expect(decode("40 01 61 80")).toEqual(["a: "]);
   });
@@ -105,7 +105,7 @@ describe("RFC 7541 as a decoder: MUST be taken", () => {
     expect(blocks.flatMap((block) => decode(block))).toEqual(expected);
   });
 
-  it("§4.1, §4.3: an entry counts its octets, uncoded, and 32; a smaller table evicts the oldest", () => {
+  it("§4.1, §4.3: an entry's size is its octets plus 32; a smaller table evicts the oldest", () => {
     const one = decoder();
     decode("40 81 1f 01 62 40 01 63 01 64", one);
     expect(one.table.bytes).toBe(2 * 34);
@@ -113,7 +113,7 @@ describe("RFC 7541 as a decoder: MUST be taken", () => {
     expect([one.table.length, one.table.at(0)?.name]).toEqual([1, "c"]);
   });
 
-  it("§4.4: an entry larger than the table empties it, and is a field all the same", () => {
+  it("§4.4: an entry larger than the table empties it, but is still decoded", () => {
     const one = decoder();
     expect(decode("3f 09 40 01 61 00", one)).toEqual(["a: "]);
     decode("40 02 62 62 05 31 32 33 34 35", one);
@@ -129,20 +129,20 @@ describe("RFC 7541 as a decoder: MUST be taken", () => {
     expect([one.table.length, one.table.at(0)?.value]).toEqual([1, "54321"]);
   });
 
-  it("§6.2.2, §6.2.3: literals that are not indexed leave the table as it is", () => {
+  it("§6.2.2, §6.2.3: literals that are not indexed leave the table unchanged", () => {
     const one = decoder();
     decode("00 01 61 01 62 10 01 61 01 62 01 01 62 11 01 62", one);
     expect(one.table.length).toBe(0);
   });
 
-  it("§4.2, §6.3: several size updates at the start, up to the limit, are taken", () => {
+  it("§4.2, §6.3: several size updates at the start are accepted, up to the limit", () => {
     const one = decoder();
     decode("40 01 61 01 62", one);
     expect(decode("20 3f e1 1f 82", one)).toEqual([":method: GET"]);
     expect(one.table.length).toBe(0);
   });
 
-  it("§3.2: an empty block is an empty list, and the tables outlive it", () => {
+  it("§3.2: an empty block is an empty list, and leaves the tables intact", () => {
     const one = decoder();
     decode("40 01 61 01 62", one);
     expect(decode("", one)).toEqual([]);

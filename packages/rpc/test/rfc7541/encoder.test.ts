@@ -15,7 +15,7 @@ const linesOf = (fields: readonly HeaderField[]): string[] =>
   fields.map(({ name, value }) => `${name}: ${value}`);
 
 describe("RFC 7541 as an encoder", () => {
-  it("§2.1: MUST keep the order of the list, of equal names and equal fields too", () => {
+  it("§2.1: MUST keep the order of the list, including duplicate names and fields", () => {
     const fields = [kept("a", "2"), kept("a", "1"), kept("b", ""), kept("a", "2"), kept("a", "1")];
     const [encoder, other] = [new HpackEncoder(), decoder()];
     for (let i = 0; i < 3; i++) {
@@ -32,14 +32,14 @@ describe("RFC 7541 as an encoder", () => {
     }
   });
 
-  it("§4.2: a change MUST be told at the start of the next block, and once", () => {
+  it("§4.2: a size change MUST be signalled once, at the start of the next block", () => {
     const encoder = new HpackEncoder();
     encoder.limitTable(0);
     expect(toHex(encoder.encode([]))).toBe("20");
     expect(toHex(encoder.encode([]))).toBe("");
   });
 
-  it("§4.2: of several changes MUST tell the smallest and the last, at most two", () => {
+  it("§4.2: after several size changes, MUST signal only the smallest and the last", () => {
     const told = (...limits: readonly number[]): string => {
       const encoder = new HpackEncoder();
       for (const limit of limits) encoder.limitTable(limit);
@@ -53,7 +53,7 @@ describe("RFC 7541 as an encoder", () => {
     expect(told(4_096)).toBe("");
   });
 
-  it("§4.3: what left the table when it was smaller is not referred to", () => {
+  it("§4.3: does not refer to entries that were evicted while the table was smaller", () => {
     const encoder = new HpackEncoder();
     const other = decoder();
     const field = kept("custom", "value");
@@ -64,7 +64,7 @@ describe("RFC 7541 as an encoder", () => {
     expect(other.table.length).toBe(encoder.table.length);
   });
 
-  it("§6.2.3, §7.1.3: a field that is never to be indexed MUST be a literal of that kind, always", () => {
+  it("§6.2.3, §7.1.3: a never-indexed field MUST always be a never-indexed literal", () => {
     const encoder = new HpackEncoder();
     const secret: HeaderField = { name: "authorization", value: "x", indexing: "never" };
     const unnamed: HeaderField = { name: "my-key", value: "y", indexing: "never" };
@@ -77,7 +77,7 @@ describe("RFC 7541 as an encoder", () => {
     expect(encoder.table.length).toBe(2);
   });
 
-  it("§6.2.3: what a decoder marks so is written so again", () => {
+  it("§6.2.3: re-encodes a decoded never-indexed field as never indexed", () => {
     const { fields } = decoder().decode(
       new HpackEncoder().encode([{ name: "a", value: "b", indexing: "never" }]),
     );

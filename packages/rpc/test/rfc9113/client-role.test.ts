@@ -71,7 +71,7 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     }
   });
 
-  it("§5.1.2: MUST NOT exceed SETTINGS_MAX_CONCURRENT_STREAMS, and says when it may go on", () => {
+  it("§5.1.2: MUST NOT exceed SETTINGS_MAX_CONCURRENT_STREAMS, and reports free slots", () => {
     const server = new RawServer().openWith([maxConcurrentStreams, 2]);
     const first = server.request();
     server.request();
@@ -85,7 +85,7 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
-  it("§5.1.2, §6.5.2: a limit below what is open lets those go on; 0 is a limit like any", () => {
+  it("§5.1.2, §6.5.2: a lowered limit lets open streams continue; 0 is a valid limit", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.send(settings([maxConcurrentStreams, 0]));
@@ -97,7 +97,7 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
-  it("§5.1: a reset gives its place to another stream", () => {
+  it("§5.1: a reset frees a slot for another stream", () => {
     const server = new RawServer().openWith([maxConcurrentStreams, 1]);
     for (const end of ["ours", "its"]) {
       const id = server.request();
@@ -110,8 +110,8 @@ describe("RFC 9113 §5.1 streams, as a client", () => {
   });
 });
 
-describe("RFC 9113 §6.8, §8.7 what was not processed, as a client", () => {
-  it("§6.8: after GOAWAY MUST NOT open streams; those up to the last one go on", () => {
+describe("RFC 9113 §6.8, §8.7 unprocessed streams, as a client", () => {
+  it("§6.8: after GOAWAY MUST NOT open streams; streams up to the last ID continue", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.forget().send(goaway(a));
@@ -125,7 +125,7 @@ describe("RFC 9113 §6.8, §8.7 what was not processed, as a client", () => {
     expect(server.eventKinds).toEqual(["response", "closed"]);
   });
 
-  it("§6.8: a first GOAWAY of 2^31-1 leaves all streams, the last one names them", () => {
+  it("§6.8: a GOAWAY with 2^31-1 keeps all streams; the final one marks the unprocessed", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.forget().send(goaway(2 ** 31 - 1));
@@ -135,7 +135,7 @@ describe("RFC 9113 §6.8, §8.7 what was not processed, as a client", () => {
     expect(server.connection.isOpen(a)).toBe(true);
   });
 
-  it("§6.8: what comes for streams that GOAWAY left out is ignored, table and window aside", () => {
+  it("§6.8: frames for streams that GOAWAY excludes affect only HPACK and flow control", () => {
     const server = new RawServer().open();
     const [a, b] = [server.request(), server.request()];
     server.send(goaway(a)).forget();
@@ -147,7 +147,7 @@ describe("RFC 9113 §6.8, §8.7 what was not processed, as a client", () => {
     expect(server.kinds).not.toContain("goaway");
   });
 
-  it("§8.7: REFUSED_STREAM says that nothing was done; other codes do not", () => {
+  it("§8.7: REFUSED_STREAM reports a request as unprocessed; other codes do not", () => {
     const server = new RawServer().open();
     const [a, b, c] = [server.request(), server.request(), server.request()];
     server.forget().send(rstStream(a, 7), rstStream(b, 8), rstStream(c, 0));
@@ -156,7 +156,7 @@ describe("RFC 9113 §6.8, §8.7 what was not processed, as a client", () => {
 });
 
 describe("RFC 9113 §6.9 windows, as a client", () => {
-  it("§6.9.1: MUST NOT send more than the windows, of the first request too", () => {
+  it("§6.9.1: MUST NOT send more than the windows, even for the first request", () => {
     const server = new RawServer().openWith([initialWindowSize, 10]);
     const id = server.request({ endStream: false });
     server.forget();
@@ -172,7 +172,7 @@ describe("RFC 9113 §6.9 windows, as a client", () => {
     expect(sent()).toBe(25);
   });
 
-  it("§6.9.2: before the server's SETTINGS the window is 65,535, and they may make it negative", () => {
+  it("§6.9.2: the window starts at 65,535, and the server's SETTINGS can make it negative", () => {
     const server = new RawServer();
     const id = server.request({ endStream: false });
     server.connection.send(id, new Uint8Array(70_000));
@@ -200,7 +200,7 @@ describe("RFC 9113 §6.9 windows, as a client", () => {
     });
   });
 
-  it("§5.2.1: one stream that is not read does not shut the connection's window for others", () => {
+  it("§5.2.1: one unread stream does not close the connection's window for others", () => {
     const limits = { streamWindow: 65_536, connectionWindow: 65_536 };
     const server = new RawServer(limits).open();
     const slow = server.request();

@@ -20,14 +20,14 @@ describe.each(["test/rfc9113", "test/rfc7541"])("%s/README.md", (folder) => {
     return found;
   };
 
-  it("has a row for every part, with a test or a reason", () => {
+  it("has a test or a reason in every row", () => {
     expect(rows.length).toBeGreaterThan(10);
     for (const [, section, rule, where = ""] of rows) {
       expect([section, rule, where]).toEqual([section, rule, expect.stringMatching(/^– .|#/)]);
     }
   });
 
-  it("names tests that are there", () => {
+  it("refers only to tests that exist", () => {
     const missing: string[] = [];
     for (const [, , , where = ""] of rows) {
       if (where.startsWith("–")) continue;

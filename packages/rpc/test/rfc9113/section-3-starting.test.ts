@@ -23,7 +23,7 @@ import {
 const PREFACE = encodeUtf8(CLIENT_PREFACE);
 
 describe("RFC 9113 §3.4 connection preface, as a server", () => {
-  it("§3.4: SETTINGS MUST be the first frame sent, whatever came before it", () => {
+  it("§3.4: SETTINGS MUST be the first frame sent, regardless of earlier input", () => {
     for (const first of [PREFACE, encodeUtf8("GET / HTTP/1.1\r\n\r\n"), new Uint8Array(100)]) {
       expect(new RawClient().raw(first).kinds[0]).toBe("settings");
     }
@@ -34,7 +34,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     expect(client.kinds).toEqual(["settings", "window-update", "settings-ack"]);
   });
 
-  it("§3.4: requests may follow the preface at once, before any SETTINGS of ours were seen", () => {
+  it("§3.4: requests may follow the preface at once, before the client sees our SETTINGS", () => {
     const request = headers(1, REQUEST_BLOCK, END_HEADERS | END_STREAM);
     const client = new RawClient().raw(concatBytes([PREFACE, settings(), request]));
     expect(client.eventKinds).toEqual(["request"]);
@@ -68,12 +68,12 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     }
   });
 
-  it("§3.4: the preface comes once: again, it is no frame", () => {
+  it("§3.4: a second preface is an invalid frame", () => {
     const client = new RawClient().open().raw(PREFACE);
     expect(client.goaway).toBe(ErrorCode.frameSizeError);
   });
 
-  it("§6.5.3, §6.9.2: the client's first SETTINGS hold for its first request", () => {
+  it("§6.5.3, §6.9.2: the client's first SETTINGS apply to its first request", () => {
     const client = new RawClient();
     client.raw(concatBytes([PREFACE, settings([SettingId.initialWindowSize, 3])]));
     client.request(1, { fields: GET }).forget();
@@ -82,7 +82,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     expect(client.read().frames.at(-1)).toMatchObject({ kind: "data", flowBytes: 3 });
   });
 
-  it("§6.9.2: until it has seen ours, a client may send 65,535 bytes on a stream", () => {
+  it("§6.9.2: a client may send 65,535 bytes on a stream until it has seen our SETTINGS", () => {
     const client = new RawClient({ streamWindow: 1_000 });
     client.raw(concatBytes([PREFACE, settings()])).request(1, { endStream: false });
     for (let left = 65_535; left > 0; left -= DEFAULT_FRAME_BYTES) {
@@ -91,7 +91,7 @@ describe("RFC 9113 §3.4 connection preface, as a server", () => {
     expect([client.goaway, client.resetOf(1)]).toEqual([undefined, undefined]);
   });
 
-  it("§6.9.2: a stream that began before our SETTINGS were seen is given back what it consumed", () => {
+  it("§6.9.2: a stream opened before our SETTINGS were acknowledged gets window updates", () => {
     const client = new RawClient({ streamWindow: 1_000 });
     client.raw(concatBytes([PREFACE, settings()])).request(1, { endStream: false });
     client.raw(SETTINGS_ACK).forget();

@@ -38,7 +38,7 @@ rules("RFC 9113 §4.1 frame format", [
     expected: "none",
   },
   {
-    name: "§4.1: a frame of an unknown type may be empty, and as large as any",
+    name: "§4.1: a frame of an unknown type may have any valid size, including zero",
     send: () => [
       frame({ type: 0x42 }),
       frame({ type: 0xff, streamId: 7, payload: new Uint8Array(MAX) }),
@@ -81,7 +81,7 @@ rules("RFC 9113 §4.1 frame format", [
 ]);
 
 describe.each([...SUBJECTS])("RFC 9113 §4.1 unused flags, as a %s", (subject) => {
-  it("§4.1: SETTINGS and PING with unused flags are answered like any", () => {
+  it("§4.1: SETTINGS and PING with unused flags are answered normally", () => {
     const talk = subject.connect();
     talk.send(frame({ type: Type.settings, flags: 0xff & ~ACK }), ping(0xff & ~ACK));
     expect(talk.frames).toMatchObject([{ kind: "settings-ack" }, { kind: "ping", isAck: true }]);
@@ -180,12 +180,12 @@ rules("RFC 9113 §4.3 field blocks", [
     expected: "connection: COMPRESSION_ERROR",
   },
   {
-    name: "§4.3: also where the block is of a stream that is closed",
+    name: "§4.3: a decoding error on a closed stream is a COMPRESSION_ERROR",
     send: (talk) => [headers(talk.stream("closed by our RST_STREAM"), [0xff, 0xff, 0xff, 0xff])],
     expected: "connection: COMPRESSION_ERROR",
   },
   {
-    name: "§4.3: also where the fault lies across two fragments",
+    name: "§4.3: a decoding error across two fragments is a COMPRESSION_ERROR",
     send: (talk) => {
       const id = talk.stream(talk.receiving);
       return [headers(id, [0x00, 0x05, 0x61], END_STREAM), continuation(id, [0x62])];
@@ -193,7 +193,7 @@ rules("RFC 9113 §4.3 field blocks", [
     expected: "connection: COMPRESSION_ERROR",
   },
   {
-    name: "§4.3: a block cut anywhere, in empty fragments too, is one block",
+    name: "§4.3: a block may be split anywhere, even into empty fragments",
     send: (talk) => {
       const id = talk.stream(talk.receiving);
       const cut = TRAILER_BLOCK.map((byte) => continuation(id, [byte], 0));

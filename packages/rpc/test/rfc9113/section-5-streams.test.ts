@@ -123,7 +123,7 @@ rules("RFC 9113 §5.1 idle streams", [
     };
   }),
   {
-    name: "§5.1, idle: PRIORITY is taken on any stream",
+    name: "§5.1, idle: PRIORITY is accepted on any stream",
     send: () => [priority(1), priority(99), priority(2)],
     expected: "none",
   },
@@ -148,7 +148,7 @@ rules("RFC 9113 §5.1.1 stream numbers", [
     expected: PROTOCOL,
   },
   {
-    name: "§5.1.1: numbers may be skipped, and the highest of all may come",
+    name: "§5.1.1: numbers may be skipped, up to the highest possible one",
     role: "server",
     send: () => [
       headers(5, REQUEST_BLOCK),
@@ -181,7 +181,7 @@ describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
     expect(client.events).toMatchObject([{ kind: "request", streamId: 5 }]);
   });
 
-  it("§5.1.2, §8.7: a refused stream was never told to the application", () => {
+  it("§5.1.2, §8.7: a refused stream is never reported to the application", () => {
     const client = new RawClient({ streamsMax: 1 }).open().request(1).request(3);
     client.data(3, 10).data(3, 10, true);
     expect(client.eventKinds).toEqual(["request"]);
@@ -199,7 +199,7 @@ describe("RFC 9113 §5.1.2 concurrency, as a server", () => {
 });
 
 describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
-  it("§5.4: at most one connection error is told, and nothing after it", () => {
+  it("§5.4: at most one connection error is reported, and nothing after it", () => {
     const talk = subject.connect();
     talk.send(ping(0, [1]), data(0), ping(), windowUpdate(0, 0));
     talk.send(ping(0, [1]), ping());
@@ -207,7 +207,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     expect(talk.eventKinds).toEqual(["closed"]);
   });
 
-  it("§5.4, §5.4.2: at most one stream error is told of a stream", () => {
+  it("§5.4, §5.4.2: at most one stream error is reported per stream", () => {
     const talk = subject.connect();
     const id = talk.stream(talk.receiving);
     talk.send(windowUpdate(id, 0), windowUpdate(id, 0), data(id), headers(id, TRAILER_BLOCK));
@@ -224,7 +224,7 @@ describe.each([...SUBJECTS])("RFC 9113 §5.4 errors, as a %s", (subject) => {
     }
   });
 
-  it("§5.4.2: a stream error leaves the connection and its other streams as they are", () => {
+  it("§5.4.2: a stream error does not affect the connection or its other streams", () => {
     const talk = subject.connect();
     const [bad, good] = [talk.stream(talk.receiving), talk.stream(talk.receiving)];
     talk.send(windowUpdate(bad, 0), data(good), ping());

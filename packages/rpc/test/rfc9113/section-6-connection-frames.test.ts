@@ -56,7 +56,7 @@ rules("RFC 9113 §6.5 SETTINGS", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.5.2: SETTINGS_ENABLE_PUSH 0 and 1 are a client's choice",
+    name: "§6.5.2: SETTINGS_ENABLE_PUSH 0 and 1 are both allowed from a client",
     role: "server",
     send: () => [settings([enablePush, 0]), settings([enablePush, 1])],
     expected: "none",
@@ -84,7 +84,7 @@ rules("RFC 9113 §6.5 SETTINGS", [
     expected: PROTOCOL,
   })),
   {
-    name: "§6.5.2: all values at their limits are taken",
+    name: "§6.5.2: all values at their limits are accepted",
     send: () => [
       settings(
         [headerTableSize, 0],
@@ -107,7 +107,7 @@ rules("RFC 9113 §6.5 SETTINGS", [
     expected: "none",
   },
   {
-    name: "§6.5.3: values MUST be processed in order: a bad one after good ones is an error all the same",
+    name: "§6.5.3: values MUST be processed in order: a bad one after good ones is still an error",
     send: () => [settings([maxFrameSize, 20_000], [initialWindowSize, 2 ** 31])],
     expected: FLOW,
   },
@@ -141,7 +141,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.5.3 synchronization, as a %s", (subje
     ]);
   });
 
-  it("§6.5.3: MUST NOT acknowledge an acknowledgement, even one that nothing asked for", () => {
+  it("§6.5.3: MUST NOT acknowledge an acknowledgement, even an unsolicited one", () => {
     const talk = subject.connect();
     talk.send(SETTINGS_ACK, SETTINGS_ACK);
     expect(talk.frames).toEqual([]);
@@ -165,7 +165,7 @@ rules("RFC 9113 §6.7 PING", [
 ]);
 
 describe.each([...SUBJECTS])("RFC 9113 §6.7 PING, as a %s", (subject) => {
-  it("§6.7: MUST be answered with ACK and the same payload, each, in order", () => {
+  it("§6.7: MUST be answered with ACK and the same payload, in order", () => {
     const talk = subject.connect();
     const payloads = [1, 2, 3].map((n) => [n, 0xff, 0, 0x80, n, n, n, n]);
     talk.send(...payloads.map((payload) => ping(0, payload)));
@@ -174,7 +174,7 @@ describe.each([...SUBJECTS])("RFC 9113 §6.7 PING, as a %s", (subject) => {
     );
   });
 
-  it("§6.7: MUST NOT answer a PING with ACK, even one that nothing asked for", () => {
+  it("§6.7: MUST NOT answer a PING with ACK, even an unsolicited one", () => {
     const talk = subject.connect();
     talk.send(ping(ACK), ping(ACK));
     expect(talk.frames).toEqual([]);
@@ -195,13 +195,13 @@ rules("RFC 9113 §6.8 GOAWAY", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.8, §7: may carry debug data and an unknown code, which mean nothing",
+    name: "§6.8, §7: may carry debug data and an unknown code, which are ignored",
     role: "server",
     send: () => [frame({ type: Type.goaway, payload: [0x7f, 255, 255, 255, 0xde, 0xad, 0, 0, 1] })],
     expected: "none",
   },
   {
-    name: "§6.8: a client without streams has no more use for the connection: GOAWAY, and closed",
+    name: "§6.8: a client without streams answers with GOAWAY and closes",
     role: "client",
     send: () => [frame({ type: Type.goaway, payload: [0x7f, 255, 255, 255, 0xde, 0xad, 0, 0, 1] })],
     expected: "connection: NO_ERROR",
@@ -209,7 +209,7 @@ rules("RFC 9113 §6.8 GOAWAY", [
 ]);
 
 describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
-  it("§6.8: streams that are open go on to their end, and more may come", () => {
+  it("§6.8: open streams run to completion, and new ones may still arrive", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.raw(goaway(0)).data(1, 10, true).request(3);
     expect(client.eventKinds).toEqual(["request", "data", "request"]);
@@ -217,7 +217,7 @@ describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
     expect(client.read().kinds).toEqual(["headers", "headers"]);
   });
 
-  it("§6.8: after the last GOAWAY, later streams are ignored but change table and window", () => {
+  it("§6.8: after the last GOAWAY, later streams affect only HPACK and flow control", () => {
     const client = new RawClient({ connectionWindow: 65_536, streamWindow: 65_536 }).open();
     client.request(1, { endStream: false });
     client.connection.shutdown();
@@ -234,7 +234,7 @@ describe("RFC 9113 §6.8 GOAWAY, as a server", () => {
     expect(client.resetOf(3)).toBeUndefined();
   });
 
-  it("§6.8: an error during shutdown is told with one more GOAWAY", () => {
+  it("§6.8: an error during shutdown is reported with another GOAWAY", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
     client.raw(data(0));
@@ -262,12 +262,12 @@ rules("RFC 9113 §6.9 WINDOW_UPDATE", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.9: an increment of 0 beside the reserved bit is 0 all the same",
+    name: "§6.9: an increment of 0 with the reserved bit set is still 0",
     send: () => [frame({ type: Type.windowUpdate, payload: [0x80, 0, 0, 0] })],
     expected: PROTOCOL,
   },
   {
-    name: "§6.9: an increment of 0 on a stream that is closed is of no concern any more",
+    name: "§6.9: an increment of 0 on a stream that is closed is ignored",
     send: (talk) => [windowUpdate(talk.stream("closed by END_STREAM"), 0)],
     expected: "none",
   },
@@ -277,7 +277,7 @@ rules("RFC 9113 §6.9 WINDOW_UPDATE", [
     expected: "stream %: FLOW_CONTROL_ERROR",
   },
   {
-    name: "§6.9.1: a stream's window at exactly 2^31-1 is taken",
+    name: "§6.9.1: a stream's window at exactly 2^31-1 is accepted",
     send: (talk) => [windowUpdate(talk.stream(talk.receiving), WINDOW_MAX - DEFAULT_WINDOW)],
     expected: "none",
   },
@@ -287,14 +287,14 @@ rules("RFC 9113 §6.9 WINDOW_UPDATE", [
     expected: FLOW,
   },
   {
-    name: "§6.9.1: the connection's window at exactly 2^31-1 is taken",
+    name: "§6.9.1: the connection's window at exactly 2^31-1 is accepted",
     send: () => [windowUpdate(0, WINDOW_MAX - DEFAULT_WINDOW)],
     expected: "none",
   },
 ]);
 
 describe("RFC 9113 §6.9 windows, as a server", () => {
-  it("§6.9: DATA in error MUST count for the connection's window, and is given back", () => {
+  it("§6.9: DATA in error MUST count for the connection's window, and is credited back", () => {
     const client = new RawClient({ connectionWindow: 65_536, streamWindow: 65_536 }).open();
     const bytes = 16_000;
     for (let id = 1; id < 100; id += 8) {
@@ -331,7 +331,7 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     expect(client.raw(content).resetOf(1)).toBe(ErrorCode.flowControlError);
   });
 
-  it("§6.9.1: a window is as large as was granted, to the byte, again and again", () => {
+  it("§6.9.1: a window allows exactly the granted bytes after every update", () => {
     const used = (connectionWindow: number): RawClient => {
       const client = new RawClient({ connectionWindow, streamWindow: 65_535 }).open();
       client.request(1, { endStream: false }).request(3, { endStream: false });
@@ -347,7 +347,7 @@ describe("RFC 9113 §6.9 windows, as a server", () => {
     expect(client.data(1, 1).resetOf(1)).toBe(ErrorCode.flowControlError);
   });
 
-  it("§6.9.3: smaller windows do not concern what was sent before they were known", () => {
+  it("§6.9.3: a smaller window does not affect data that was already sent", () => {
     const client = new RawClient().open(
       [[initialWindowSize, 10]].map(([id = 0, value = 0]) => ({ id, value })),
     );

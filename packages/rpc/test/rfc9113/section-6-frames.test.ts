@@ -73,7 +73,7 @@ rules("RFC 9113 §6.1 DATA", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.1: padding of every length is taken, with content and without",
+    name: "§6.1: padding of every length is accepted, with and without content",
     send: (talk) => {
       const id = talk.stream(talk.receiving);
       return [0, 1, 254, 255].flatMap((padding) => [
@@ -110,7 +110,7 @@ rules("RFC 9113 §6.2 HEADERS", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.2: padding and priority are taken off the field block",
+    name: "§6.2: padding and priority are stripped from the field block",
     send: (talk) => [
       padded(Type.headers, talk.stream(talk.receiving), {
         content: [0, 0, 0, 0, 16, ...TRAILER_BLOCK],
@@ -171,7 +171,7 @@ rules("RFC 9113 §6.4 RST_STREAM", [
 
 rules("RFC 9113 §6.6, §8.4 PUSH_PROMISE, which we forbid", [
   {
-    name: "§8.4: a server MUST take it for a PROTOCOL_ERROR, a client that forbids push too (§6.5.2)",
+    name: "§8.4: MUST be a PROTOCOL_ERROR for a server, and for a client that forbids push (§6.5.2)",
     send: (talk) => [pushPromise(talk.stream(talk.receiving), 2)],
     expected: PROTOCOL,
   },
@@ -218,7 +218,7 @@ rules("RFC 9113 §6.10 CONTINUATION", [
     expected: PROTOCOL,
   },
   {
-    name: "§6.10: END_STREAM is that of HEADERS: on CONTINUATION the flag means nothing",
+    name: "§6.10: END_STREAM counts only on HEADERS, and is ignored on CONTINUATION",
     send: (talk) => {
       const id = talk.stream(talk.receiving);
       return [headers(id, TRAILER_BLOCK, 0), continuation(id, [], END_HEADERS | END_STREAM)];
@@ -229,7 +229,7 @@ rules("RFC 9113 §6.10 CONTINUATION", [
 ]);
 
 describe.each([...SUBJECTS])("RFC 9113 §6.4 after RST_STREAM, as a %s", (subject) => {
-  it("§6.4: MUST NOT send anything more for the stream, whatever comes for it", () => {
+  it("§6.4: MUST NOT send anything more for the stream, regardless of incoming frames", () => {
     const talk = subject.connect();
     const id = talk.stream("closed by its RST_STREAM");
     talk.send(rstStream(id), priority(id), ping());

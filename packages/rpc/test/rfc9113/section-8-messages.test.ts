@@ -82,7 +82,7 @@ function ofResponse(lines: Lines, trailers?: Lines): number | undefined {
 
 const MALFORMED = ErrorCode.protocolError;
 
-describe("RFC 9113 §8.1.1, §8.2: fields MUST make a message malformed, a stream error", () => {
+describe("RFC 9113 §8.1.1, §8.2: fields that MUST make a message malformed (a stream error)", () => {
   for (const [rule, line] of FORBIDDEN) {
     it(`${rule}, in a request, a response, and trailers`, () => {
       const pseudo = line[0].startsWith(":");
@@ -94,7 +94,7 @@ describe("RFC 9113 §8.1.1, §8.2: fields MUST make a message malformed, a strea
     });
   }
 
-  it("§8.2: fields that are allowed are taken", () => {
+  it("§8.2: valid fields are accepted", () => {
     for (const line of ALLOWED) {
       expect([line, ofRequest([...REQUEST, line])]).toEqual([line, undefined]);
       expect([line, ofResponse([...RESPONSE, line])]).toEqual([line, undefined]);
@@ -135,7 +135,7 @@ describe("RFC 9113 §8.3 pseudo-header fields of a request", () => {
     it(rule, () => expect(ofRequest(lines)).toBe(MALFORMED));
   }
 
-  it("§8.3.1: what is allowed is taken", () => {
+  it("§8.3.1: valid requests are accepted", () => {
     const requests: readonly Lines[] = [
       without(":authority"),
       [...without(":authority"), ["host", "host"]],
@@ -158,7 +158,7 @@ describe("RFC 9113 §8.3 pseudo-header fields of a request", () => {
     for (const lines of requests) expect([lines, ofRequest(lines)]).toEqual([lines, undefined]);
   });
 
-  it("§8.3.1: Host and :authority are compared as hosts are, in any case", () => {
+  it("§8.3.1: Host and :authority are compared case-insensitively", () => {
     expect(ofRequest([...REQUEST, ["host", "HOST"]])).toBeUndefined();
   });
 
@@ -206,7 +206,7 @@ describe("RFC 9113 §8.3.2 the pseudo-header field of a response", () => {
   });
 });
 
-describe("RFC 9113 §8.1 the course of a message, as a server", () => {
+describe("RFC 9113 §8.1 message framing, as a server", () => {
   it("§8.1: a second HEADERS without END_STREAM MUST be malformed", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.request(1, { fields: fieldsOf([["a", "b"]]), endStream: false });
@@ -219,7 +219,7 @@ describe("RFC 9113 §8.1 the course of a message, as a server", () => {
     expect(client.resetOf(1)).toBe(ErrorCode.streamClosed);
   });
 
-  it("§8.1: an answer that is whole before its request asks for no more, without error", () => {
+  it("§8.1: a response that ends before its request resets the stream with NO_ERROR", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.connection.respond(1, OK, { endStream: false });
     client.connection.send(1, new Uint8Array(10));
@@ -228,7 +228,7 @@ describe("RFC 9113 §8.1 the course of a message, as a server", () => {
     expect(client.resetOf(1)).toBe(ErrorCode.noError);
   });
 
-  it("§8.1.1: content-length MUST equal the content, padding aside, over several frames", () => {
+  it("§8.1.1: content-length MUST equal the content of all frames, excluding padding", () => {
     const of = (length: string, ...frames: readonly number[]): number | undefined => {
       const client = new RawClient().open();
       const fields = [...GET, { name: "content-length", value: length }];
@@ -255,12 +255,12 @@ describe("RFC 9113 §8.1 the course of a message, as a server", () => {
     expect(client.resetOf(1)).toBe(MALFORMED);
   });
 
-  it("§8.7: a malformed request is not refused but in error: it must not be sent again", () => {
+  it("§8.7: a malformed request does not get REFUSED_STREAM, which would allow a retry", () => {
     expect(ofRequest([["a", "b"]])).not.toBe(ErrorCode.refusedStream);
   });
 });
 
-describe("RFC 9113 §8.1 the course of a message, as a client", () => {
+describe("RFC 9113 §8.1 message framing, as a client", () => {
   const answered = (...steps: readonly (readonly [Lines, boolean])[]): RawServer => {
     const server = new RawServer().open();
     const id = server.request();
@@ -269,7 +269,7 @@ describe("RFC 9113 §8.1 the course of a message, as a client", () => {
     return server;
   };
 
-  it("§8.1: interim responses, any number, come before the final one and are not it", () => {
+  it("§8.1: any number of interim responses may precede the final response", () => {
     const server = answered(
       [[[":status", "100"]], false],
       [
@@ -306,7 +306,7 @@ describe("RFC 9113 §8.1 the course of a message, as a client", () => {
     }
   });
 
-  it("§8.1: MUST NOT drop an answer whose request was cut short with NO_ERROR", () => {
+  it("§8.1: MUST NOT drop a response whose request was reset with NO_ERROR", () => {
     const server = new RawServer().open();
     const id = server.request({ endStream: false });
     server.forget().respond(id, OK, { endStream: true });

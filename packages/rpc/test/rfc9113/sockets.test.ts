@@ -35,7 +35,7 @@ describe("a server's socket", () => {
     return socket;
   };
 
-  it("closes the connection after GOAWAY with an error, and what came before is answered", async () => {
+  it("answers earlier frames, then closes after a GOAWAY with an error", async () => {
     const socket = opened();
     socket.write(concatBytes([ping(), data(0), ping()]));
     const types = (await framesOf(socket)).map(({ type }) => type);
@@ -43,7 +43,7 @@ describe("a server's socket", () => {
     expect(types.filter((type) => type === Type.ping)).toHaveLength(1);
   });
 
-  it("closes though the client goes on sending", async () => {
+  it("closes even if the client keeps sending", async () => {
     const socket = opened();
     socket.on("error", () => {}); // Writing to what was closed is what is tested.
     socket.write(data(0));
@@ -53,7 +53,7 @@ describe("a server's socket", () => {
     clearInterval(more);
   });
 
-  it("says GOAWAY before it closes by itself, without an error", async () => {
+  it("sends GOAWAY without an error before a graceful close", async () => {
     const own = createHttp2Server({ services: [] });
     const { port: ownPort } = await own.listen({ host: "127.0.0.1", port: 0 });
     const socket = connect(ownPort, "127.0.0.1");

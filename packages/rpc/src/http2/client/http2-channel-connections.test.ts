@@ -15,8 +15,8 @@ import {
 
 afterEach(closeAll);
 
-describe("Http2Channel: servers that are none", () => {
-  it("end calls as unavailable: HTTP/1.1, or one that hangs up", async () => {
+describe("Http2Channel: broken servers", () => {
+  it("fails calls as unavailable if the server speaks HTTP/1.1 or hangs up", async () => {
     const http1 = await listen((socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n"));
     const silent = await listen((socket) => socket.destroy());
     for (const endpoint of [http1, silent]) {
@@ -28,7 +28,7 @@ describe("Http2Channel: servers that are none", () => {
     }
   });
 
-  it("that accept and say nothing are given up after 20 s, and tried again after a while", async () => {
+  it("times out after 20 s if the server accepts but stays silent, and retries later", async () => {
     let accepted = 0;
     const endpoint = await listen(() => accepted++);
     const clock = new VirtualClock();
@@ -44,7 +44,7 @@ describe("Http2Channel: servers that are none", () => {
     await expect(second).rejects.toMatchObject(failure);
   });
 
-  it("after a failure calls fail at once until the next attempt is due", async () => {
+  it("fails calls immediately after a failure until the next attempt is due", async () => {
     const closed = createTcpServer().listen(0, "127.0.0.1");
     await once(closed, "listening");
     // A TCP server, like the one in serve().
@@ -74,7 +74,7 @@ describe("Http2Channel: servers that are none", () => {
     expect(isSettled).toBe(true);
   });
 
-  it("that fall silent while a call is open are asked, and left where they do not answer", async () => {
+  it("pings a server that goes silent during a call, and disconnects without a reply", async () => {
     const clock = new VirtualClock();
     const { endpoint, sessions } = await serve((stream, headers) => {
       if (headers[":path"] === check.path) succeed(stream);

@@ -33,7 +33,7 @@ describe("Http2Channel: responses", () => {
     );
   };
 
-  it("that are no gRPC have the status of their HTTP status", async () => {
+  it("maps the HTTP status of a non-gRPC response to a gRPC status", async () => {
     const codes: [number, number][] = [
       [400, StatusCode.internal],
       [401, StatusCode.unauthenticated],
@@ -66,7 +66,7 @@ describe("Http2Channel: responses", () => {
     });
   });
 
-  it("without a status, or with one that is none, end the call with an error", async () => {
+  it("fails the call if the status is missing or invalid", async () => {
     const trailersOf =
       (trailers: Record<string, string>): Answer =>
       (stream) => {
@@ -92,7 +92,7 @@ describe("Http2Channel: responses", () => {
     });
   });
 
-  it("of no message, two, or half a one end the call with internal", async () => {
+  it("fails the call as internal for zero messages, two messages or a partial message", async () => {
     const message = prefixMessage(MESSAGE);
     const contents = [
       new Uint8Array(0),
@@ -107,7 +107,7 @@ describe("Http2Channel: responses", () => {
     }
   });
 
-  it("that cannot be decoded end the call with internal", async () => {
+  it("fails the call as internal if the response cannot be decoded", async () => {
     const content = prefixMessage(Uint8Array.of(0x0a, 0x7f));
     expect(await failing((stream) => succeed(stream, content))).toMatchObject({
       code: StatusCode.internal,
@@ -115,7 +115,7 @@ describe("Http2Channel: responses", () => {
     });
   });
 
-  it("on streams that are reset have the status of the reset", async () => {
+  it("maps the error code of a stream reset to a gRPC status", async () => {
     const codes: [number, number][] = [
       [constants.NGHTTP2_CANCEL, StatusCode.cancelled],
       [constants.NGHTTP2_ENHANCE_YOUR_CALM, StatusCode.resourceExhausted],
@@ -127,7 +127,7 @@ describe("Http2Channel: responses", () => {
     }
   });
 
-  it("are inflated where they are compressed, up to the limit", async () => {
+  it("decompresses compressed responses, up to the size limit", async () => {
     const answer =
       (message: Uint8Array): Answer =>
       (stream) => {

@@ -18,7 +18,7 @@ import {
 afterEach(closeAll);
 
 describe("Http2Channel: streams and connections that the server does not process", () => {
-  it("a refused stream is tried once more, and no further", async () => {
+  it("retries a refused stream exactly once", async () => {
     let calls = 0;
     let refusals = 1;
     const { endpoint } = await serve((stream) => {
@@ -36,7 +36,7 @@ describe("Http2Channel: streams and connections that the server does not process
     expect(calls).toBe(4);
   });
 
-  it("a duplex call that is refused is tried with what was sent so far", async () => {
+  it("retries a refused duplex call with the messages sent so far", async () => {
     let isFirst = true;
     const { endpoint } = await serve((stream) => {
       if (isFirst) {
@@ -58,7 +58,7 @@ describe("Http2Channel: streams and connections that the server does not process
     expect(services).toEqual(["one", "two"]);
   });
 
-  it("a reset after the response has begun is no refusal", async () => {
+  it("does not retry a stream that is reset after the response has begun", async () => {
     let calls = 0;
     const { endpoint } = await serve((stream) => {
       calls++;
@@ -71,7 +71,7 @@ describe("Http2Channel: streams and connections that the server does not process
     expect(calls).toBe(1);
   });
 
-  it("GOAWAY moves new calls, and those above its last stream, to a new connection", async () => {
+  it("GOAWAY moves new calls and unprocessed calls to a new connection", async () => {
     const held: ServerHttp2Stream[] = [];
     const { endpoint, sessions } = await serve((stream) => {
       if (sessions.length === 1) held.push(stream);
@@ -90,7 +90,7 @@ describe("Http2Channel: streams and connections that the server does not process
     await vi.waitFor(() => expect(sessions[0]?.destroyed).toBe(true));
   });
 
-  it("a lost connection ends its calls as unavailable, and is made anew", async () => {
+  it("fails the calls of a lost connection as unavailable, and reconnects", async () => {
     const { endpoint, sessions, sockets } = await serve((stream, headers) => {
       if (headers[":path"] === check.path) succeed(stream);
     });
@@ -108,7 +108,7 @@ describe("Http2Channel: streams and connections that the server does not process
     expect(sessions.length).toBe(2);
   });
 
-  it("calls beyond the server's limit of streams wait, each until its deadline", async () => {
+  it("queues calls above the server's stream limit until their deadlines", async () => {
     const held: ServerHttp2Stream[] = [];
     const { endpoint } = await serve((stream) => held.push(stream), { maxConcurrentStreams: 2 });
     const channel = open(endpoint);

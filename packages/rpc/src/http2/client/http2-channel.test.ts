@@ -15,7 +15,7 @@ import {
 afterEach(closeAll);
 
 describe("Http2Channel: requests", () => {
-  it("are what gRPC asks for", async () => {
+  it("sends requests in the format that gRPC requires", async () => {
     const seen: IncomingHttpHeaders[] = [];
     const { endpoint } = await serve((stream, headers) => {
       seen.push(headers);
@@ -42,7 +42,7 @@ describe("Http2Channel: requests", () => {
     expect(seen[1]?.["grpc-timeout"]).toBe("1000000S");
   });
 
-  it("with metadata that is no header fields, or the protocol's own, are refused", async () => {
+  it("rejects metadata with invalid or reserved header fields", async () => {
     const { endpoint } = await serve((stream) => succeed(stream));
     const channel = open(endpoint);
     for (const name of ["Upper", ":path", "te", "grpc-status", "a b", "connection"]) {
@@ -55,7 +55,7 @@ describe("Http2Channel: requests", () => {
 });
 
 describe("Http2Channel: limits", () => {
-  it("calls that wait for a connection are limited", async () => {
+  it("limits the number of calls that wait for a connection", async () => {
     const channel = open(await listen(() => {}));
     const calls = Array.from({ length: 10_000 }, () => channel.unary(check, REQUEST));
     await expect(channel.unary(check, REQUEST)).rejects.toMatchObject({
@@ -68,7 +68,7 @@ describe("Http2Channel: limits", () => {
     );
   });
 
-  it("a sender that does not wait for its sends is stopped", async () => {
+  it("rejects sends from a sender that ignores backpressure", async () => {
     const { endpoint } = await serve(() => {});
     const call = open(endpoint).duplex({ ...check, kind: "duplex" } as const);
     const request = HealthCheckRequest.create({ service: "x".repeat(1_000_000) });

@@ -23,14 +23,14 @@ describe("ClientConnection: preface and SETTINGS", () => {
     });
   });
 
-  it("§3.4: the server's first frame MUST be SETTINGS, which are told", () => {
+  it("§3.4: the server's first frame MUST be SETTINGS, which is reported as an event", () => {
     expect(new RawServer().write((writer) => writer.ping(PING, { isAck: false })).goaway).toBe(
       ErrorCode.protocolError,
     );
     expect(new RawServer().write((writer) => writer.settings([])).eventKinds).toEqual(["settings"]);
   });
 
-  it("§6.5.2, §8.4: a server MUST NOT set ENABLE_PUSH to other than 0, nor push", () => {
+  it("§6.5.2, §8.4: a server MUST NOT enable push or send PUSH_PROMISE", () => {
     expect(new RawServer().open([{ id: SettingId.enablePush, value: 0 }]).goaway).toBeUndefined();
     const setting = { id: SettingId.enablePush, value: 1 };
     const server = new RawServer().write((writer) => writer.settings([setting]));
@@ -44,7 +44,7 @@ describe("ClientConnection: preface and SETTINGS", () => {
 });
 
 describe("ClientConnection: requests and responses", () => {
-  it("§5.1.1: opens streams of odd numbers; the head of a request that came before is an index", () => {
+  it("§5.1.1: opens odd-numbered streams, and sends repeated headers as indexes", () => {
     const server = new RawServer().open();
     expect([server.request(), server.request(), server.request()]).toEqual([1, 3, 5]);
     const heads = server.frames.filter((frame) => frame.kind === "headers");
@@ -55,7 +55,7 @@ describe("ClientConnection: requests and responses", () => {
     for (const head of heads) expect(server.fields(head)).toEqual(wanted);
   });
 
-  it("fields of one request follow those of all", () => {
+  it("sends per-request fields after the shared fields", () => {
     const server = new RawServer().open();
     for (const value of ["1m", "2m"]) {
       const ownFields = fieldsOf({ "grpc-timeout": value });
@@ -96,7 +96,7 @@ describe("ClientConnection: requests and responses", () => {
     expect(server.read().kinds).toEqual(["headers", "rst-stream"]);
   });
 
-  it("§8.1: interim responses are passed over, and MUST NOT end the stream", () => {
+  it("§8.1: interim responses are skipped, and MUST NOT end the stream", () => {
     const server = new RawServer().open();
     const [first, second] = [server.request(), server.request()];
     server.headers(first, { fields: fieldsOf({ ":status": "103", link: "x" }) }).headers(first);
@@ -124,7 +124,7 @@ describe("ClientConnection: requests and responses", () => {
     }
   });
 
-  it("§8.1.1: a content-length other than the content's MUST be malformed", () => {
+  it("§8.1.1: a content-length that differs from the content MUST be malformed", () => {
     const server = new RawServer().open();
     const fields = fieldsOf({ ":status": "200", "content-length": "3" });
     for (let i = 0; i < 4; i++) server.request();
@@ -135,7 +135,7 @@ describe("ClientConnection: requests and responses", () => {
     expect([1, 3, 5, 7].map((id) => server.resetOf(id))).toEqual([1, 1, 1, undefined]);
   });
 
-  it("§8.1: content or trailers before the head of a response are malformed", () => {
+  it("§8.1: content or trailers before the response headers are malformed", () => {
     const server = new RawServer().open();
     server.request();
     expect(server.data(1, 1).resetOf(1)).toBe(ErrorCode.protocolError);
@@ -144,7 +144,7 @@ describe("ClientConnection: requests and responses", () => {
     expect(server.resetOf(3)).toBe(ErrorCode.protocolError);
   });
 
-  it("a header list that is too large resets its stream, and the tables stay alike", () => {
+  it("an oversized header list resets its stream, and the HPACK tables stay in sync", () => {
     const server = new RawServer({ headerListBytesMax: 300 }).open();
     const [first, second] = [server.request(), server.request()];
     const known = { name: "big", value: "x".repeat(300), indexing: "incremental" } as const;
@@ -154,10 +154,10 @@ describe("ClientConnection: requests and responses", () => {
   });
 });
 
-describe("ClientConnection: streams that the server limits, refuses or leaves", () => {
+describe("ClientConnection: stream limits, refused streams and GOAWAY", () => {
   const limit = (value: number) => ({ id: SettingId.maxConcurrentStreams, value });
 
-  it("§5.1.2: MUST NOT open more than SETTINGS_MAX_CONCURRENT_STREAMS; says when it may again", () => {
+  it("§5.1.2: MUST NOT open more than SETTINGS_MAX_CONCURRENT_STREAMS; reports free slots", () => {
     const server = new RawServer().open([limit(2)]);
     server.request();
     server.request();
@@ -175,7 +175,7 @@ describe("ClientConnection: streams that the server limits, refuses or leaves", 
     expect(server.eventKinds).toEqual(["settings", "openable"]);
   });
 
-  it("§8.7: REFUSED_STREAM says that nothing was done", () => {
+  it("§8.7: REFUSED_STREAM reports the request as unprocessed", () => {
     const server = new RawServer().open();
     server.request();
     server.request();
@@ -187,7 +187,7 @@ describe("ClientConnection: streams that the server limits, refuses or leaves", 
     ]);
   });
 
-  it("§6.8: GOAWAY lets earlier streams end, tells later ones apart, and then closes", () => {
+  it("§6.8: GOAWAY lets earlier streams end, reports later ones as unprocessed, and closes", () => {
     const server = new RawServer().open();
     for (let i = 0; i < 3; i++) server.request();
     server.forget().write((writer) => writer.goaway(3, ErrorCode.noError, new Uint8Array(0)));
@@ -231,7 +231,7 @@ describe("ClientConnection: streams that the server limits, refuses or leaves", 
     }
   });
 
-  it("§5.1: what comes after our RST_STREAM is ignored, HPACK and windows aside", () => {
+  it("§5.1: frames after our RST_STREAM are ignored, except for HPACK and flow control", () => {
     const server = new RawServer().open();
     server.request();
     server.connection.reset(1, ErrorCode.cancel);
@@ -255,7 +255,7 @@ describe("ClientConnection: flow control and limits", () => {
     expect(server.frames.at(-1)).toMatchObject({ flowBytes: 5, endStream: true });
   });
 
-  it("§6.9: a stream's window opens as content is consumed, the connection's as it comes", () => {
+  it("§6.9: widens the stream window on consumption, and the connection window on receipt", () => {
     const server = new RawServer().open();
     for (let i = 0; i < 40; i++) server.headers(server.request());
     server.forget();
@@ -277,7 +277,7 @@ describe("ClientConnection: flow control and limits", () => {
     expect(server.data(3, 1).resetOf(3)).toBe(ErrorCode.flowControlError);
   });
 
-  it("before its SETTINGS are acknowledged, the default windows hold", () => {
+  it("uses the default windows until its SETTINGS are acknowledged", () => {
     const server = new RawServer({ streamWindow: 10 }).write((writer) => writer.settings([]));
     server.headers(server.request());
     for (let bytes = DEFAULT_WINDOW; bytes > 0; bytes -= DEFAULT_FRAME_BYTES) {
@@ -287,7 +287,7 @@ describe("ClientConnection: flow control and limits", () => {
     expect(server.data(1, 1).resetOf(1)).toBe(ErrorCode.flowControlError);
   });
 
-  it("a server that floods is left with ENHANCE_YOUR_CALM", () => {
+  it("disconnects from a flooding server with ENHANCE_YOUR_CALM", () => {
     const floods: ((server: RawServer) => void)[] = [
       (server) => server.write((writer) => writer.ping(PING, { isAck: false })),
       (server) => server.write((writer) => writer.settings([])),
@@ -306,7 +306,7 @@ describe("ClientConnection: flow control and limits", () => {
     }
   });
 
-  it("keeps its invariants and throws nothing, whatever comes in whatever order", () => {
+  it("keeps its invariants and never throws, for any input in any order", () => {
     const id = fc.constantFrom(0, 1, 2, 3, 5, 7);
     const end = fc.boolean();
     const step = fc.oneof(

@@ -20,7 +20,7 @@ function framesUntilCalm(client: RawClient, write: (writer: FrameWriter) => void
 }
 
 describe("ServerConnection under attack", () => {
-  it("rapid reset (CVE-2023-44487): streams that the client resets are limited", () => {
+  it("rapid reset (CVE-2023-44487): limits stream resets by the client", () => {
     const client = new RawClient().open();
     let streams = 0;
     while (client.goaway === undefined && streams < 10_000) {
@@ -31,7 +31,7 @@ describe("ServerConnection under attack", () => {
     expect(client.goaway).toBe(ErrorCode.enhanceYourCalm);
   });
 
-  it("made you reset (CVE-2025-8671): streams that the client makes us reset are limited", () => {
+  it("MadeYouReset (CVE-2025-8671): limits stream resets that the client provokes", () => {
     const client = new RawClient().open();
     let streams = 0;
     while (client.goaway === undefined && streams < 10_000) {
@@ -40,7 +40,7 @@ describe("ServerConnection under attack", () => {
     expect(streams).toBe(resets.burst + 1);
   });
 
-  it("resets in moderation are free: tokens come back with time", () => {
+  it("allows a moderate rate of resets, because tokens refill over time", () => {
     const client = new RawClient().open();
     for (let streams = 0; streams < 3 * resets.burst; streams++) {
       const streamId = 2 * streams + 1;
@@ -56,7 +56,7 @@ describe("ServerConnection under attack", () => {
     expect(frames).toBeLessThanOrEqual(idleFrames.burst + 1);
   });
 
-  it("a client that must pause between PINGs may forget it twice, and any work wipes the slate", () => {
+  it("tolerates two early PINGs, and resets the count on any request", () => {
     const ping = (writer: FrameWriter): void => writer.ping(PING, { isAck: false });
     const patient = new RawClient({ pings: pauseBetweenPings(5_000) }).open();
     for (let i = 0; i < 20; i++) {
@@ -88,7 +88,7 @@ describe("ServerConnection under attack", () => {
     }
   });
 
-  it("window updates and PINGs of a client that works are free", () => {
+  it("does not limit window updates and PINGs from an active client", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     for (let i = 0; i < 3 * idleFrames.burst; i++) {
       client.data(1, 1);
@@ -114,7 +114,7 @@ describe("ServerConnection under attack", () => {
     expect(client.raw(empty).goaway).toBe(ErrorCode.enhanceYourCalm);
   });
 
-  it("keeps its invariants and throws nothing, whatever comes in whatever order", () => {
+  it("keeps its invariants and never throws, for any input in any order", () => {
     const id = fc.constantFrom(0, 1, 2, 3, 5, 7);
     const frame = fc.oneof(
       id.map((streamId) => (c: RawClient) => c.request(streamId, { endStream: false })),
@@ -163,7 +163,7 @@ describe("ServerConnection under attack", () => {
     );
   });
 
-  it("honest use of everything stays within the limits", () => {
+  it("normal use of every feature stays within the limits", () => {
     const client = new RawClient().open();
     for (let i = 0; i < 5_000; i++) {
       client.request(2 * i + 1, { fields: GET }).forget();

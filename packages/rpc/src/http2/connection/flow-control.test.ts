@@ -23,7 +23,7 @@ function dataBytes(client: RawClient, streamId?: number): number {
 }
 
 describe("ServerConnection: sending", () => {
-  it("§6.9.1: MUST NOT send more than the stream's window, and goes on when it widens", () => {
+  it("§6.9.1: MUST NOT send more than the stream's window, and resumes when it widens", () => {
     const client = answering(
       new RawClient().open([{ id: SettingId.initialWindowSize, value: 10 }]),
     );
@@ -56,7 +56,7 @@ describe("ServerConnection: sending", () => {
     expect(client.read().frames).toMatchObject([{ kind: "data", flowBytes: 0, endStream: true }]);
   });
 
-  it("§6.9.2: SETTINGS MUST move the windows of open streams, below zero as well", () => {
+  it("§6.9.2: SETTINGS MUST move the windows of open streams, even below zero", () => {
     const client = answering(new RawClient().open());
     client.connection.send(1, new Uint8Array(70_000));
     expect(dataBytes(client.read())).toBe(65_535);
@@ -86,7 +86,7 @@ describe("ServerConnection: sending", () => {
     expect(client.goaway).toBe(ErrorCode.flowControlError);
   });
 
-  it("send() that does not wait as it was told loses no `writable`", () => {
+  it("still emits `writable` if send() is called during backpressure", () => {
     const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax))).toBe(false);
     // Less is queued now than what makes one wait, and more than what ends the wait.
@@ -97,7 +97,7 @@ describe("ServerConnection: sending", () => {
     expect(client.eventKinds).toEqual(["writable"]);
   });
 
-  it("send() says when to wait, and the event `writable` when to go on", () => {
+  it("send() signals backpressure, and the `writable` event ends it", () => {
     const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 0 }]));
     expect(client.connection.send(1, new Uint8Array(queuedBytesMax - 1))).toBe(true);
     expect(client.connection.send(1, new Uint8Array(1))).toBe(false);
@@ -107,7 +107,7 @@ describe("ServerConnection: sending", () => {
     expect(client.eventKinds).toEqual(["writable"]);
   });
 
-  it("a stream that was reset leaves its queue behind", () => {
+  it("discards the queued data of a reset stream", () => {
     const client = answering(new RawClient().open([{ id: SettingId.initialWindowSize, value: 1 }]));
     client.connection.send(1, new Uint8Array(100));
     client.connection.endWithTrailers(1, OK, { isShared: false });
@@ -148,7 +148,7 @@ describe("ServerConnection: receiving", () => {
     expect(client.data(1, 16_384).resetOf(1)).toBeUndefined();
   });
 
-  it("§6.9: padding, streams that ended and DATA of closed streams are given back by themselves", () => {
+  it("§6.9: returns window credit for padding, ended streams and closed streams", () => {
     const client = new RawClient({ connectionWindow: 65_536, streamWindow: 65_536 }).open();
     for (let streamId = 1; streamId < 200; streamId += 2) {
       client.request(streamId, { endStream: false }).data(streamId, 10_000);
@@ -165,8 +165,8 @@ describe("ServerConnection: receiving", () => {
   });
 });
 
-describe("ServerConnection: a reader that does not read", () => {
-  it("nothing is framed beyond outputBytesMax, and no input is wanted (CVE-2019-9517)", () => {
+describe("ServerConnection: a client that does not read", () => {
+  it("stops writing frames and reading input at outputBytesMax (CVE-2019-9517)", () => {
     const client = new RawClient({ outputBytesMax: 50_000 });
     client.open([{ id: SettingId.initialWindowSize, value: WINDOW_MAX }]);
     client.write((writer) => writer.windowUpdate(0, WINDOW_MAX - DEFAULT_WINDOW));
@@ -179,7 +179,7 @@ describe("ServerConnection: a reader that does not read", () => {
     expect(bytes).toBeLessThan(50_000 + 16_384 + 100);
   });
 
-  it("answers that end wait as well, so that no stream makes room for another", () => {
+  it("keeps a finished stream open until its output is sent", () => {
     const client = new RawClient({ outputBytesMax: 10 });
     client.open();
     client.request(1);

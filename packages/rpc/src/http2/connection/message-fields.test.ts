@@ -9,7 +9,7 @@ const faultWith = (fields: Record<string, string>): string | undefined =>
   fault({ ...TARGET, ...fields });
 
 describe("checkRequestFields()", () => {
-  it("takes requests as they should be", () => {
+  it("accepts valid requests", () => {
     expect(checkRequestFields(GET)).toEqual({});
     expect(fault({ ...TARGET, te: "trailers", "x-a": "", "content-length": "5" })).toBeUndefined();
     expect(fault({ ...TARGET, ":method": "OPTIONS", ":path": "*" })).toBeUndefined();
@@ -25,14 +25,14 @@ describe("checkRequestFields()", () => {
     }
   });
 
-  it("§8.2.1: values MUST NOT have NUL, CR or LF, nor white space around", () => {
+  it("§8.2.1: values MUST NOT have NUL, CR, LF or surrounding white space", () => {
     for (const value of ["a\0", "a\rb", "a\nb", " a", "a ", "\ta", "a\t", " "]) {
       expect(faultWith({ a: value })).toContain("value of the field a");
     }
     expect(faultWith({ a: "a b\tc\x80" })).toBeUndefined();
   });
 
-  it("§8.2.2: connection-specific fields MUST be malformed, and te other than trailers", () => {
+  it("§8.2.2: connection-specific fields and te other than trailers MUST be malformed", () => {
     for (const name of [
       "connection",
       "keep-alive",
@@ -45,7 +45,7 @@ describe("checkRequestFields()", () => {
     expect(faultWith({ te: "gzip" })).toContain("te");
   });
 
-  it("§8.3: pseudo-header fields MUST be known, single, and before all others", () => {
+  it("§8.3: pseudo-header fields MUST be known, unique and before all other fields", () => {
     expect(faultWith({ ":status": "200" })).toContain(":status");
     expect(faultWith({ ":unknown": "1" })).toContain(":unknown");
     expect(fault({ a: "b", ...TARGET })).toContain("after a regular field");
@@ -67,7 +67,7 @@ describe("checkRequestFields()", () => {
     expect(faultWith({ ":authority": "a", host: "a" })).toBeUndefined();
   });
 
-  it("§8.5: CONNECT has :authority alone", () => {
+  it("§8.5: CONNECT has only :authority", () => {
     expect(fault({ ":method": "CONNECT" })).toContain("CONNECT");
     expect(faultWith({ ":method": "CONNECT", ":authority": "a:1" })).toContain("CONNECT");
   });
@@ -90,7 +90,7 @@ describe("checkTrailerFields()", () => {
 });
 
 describe("trimValues()", () => {
-  it("removes white space around values, but not around those of pseudo-header fields", () => {
+  it("trims values, except those of pseudo-header fields", () => {
     const fields = fieldsOf({ ":path": "/ ", "user-agent": " \ta b\t ", blank: "\t", plain: "c" });
     expect(trimValues(fields)).toEqual(
       fieldsOf({ ":path": "/ ", "user-agent": "a b", blank: "", plain: "c" }),

@@ -12,7 +12,7 @@ describe("ServerConnection: preface and SETTINGS", () => {
     expect(client.kinds).toEqual(["settings", "window-update"]);
   });
 
-  it("§3.4: takes a preface that comes in pieces", () => {
+  it("§3.4: accepts a preface that arrives in pieces", () => {
     const client = new RawClient();
     for (const byte of encodeUtf8(CLIENT_PREFACE)) client.raw(Uint8Array.of(byte));
     client.write((writer) => writer.settings([])).forget();
@@ -31,7 +31,7 @@ describe("ServerConnection: preface and SETTINGS", () => {
     expect(client.goaway).toBe(ErrorCode.protocolError);
   });
 
-  it("§6.5.3: SETTINGS MUST be acknowledged at once, an acknowledgement never", () => {
+  it("§6.5.3: SETTINGS MUST be acknowledged at once, but a SETTINGS ACK is not", () => {
     const client = new RawClient().open();
     client.write((writer) => writer.settings([{ id: 0x99, value: 1 }]));
     expect(client.kinds).toEqual(["settings-ack"]);
@@ -60,8 +60,8 @@ describe("ServerConnection: preface and SETTINGS", () => {
   });
 });
 
-describe("ServerConnection: requests and answers", () => {
-  it("carries a request with content and trailers, and an answer with both", () => {
+describe("ServerConnection: requests and responses", () => {
+  it("carries a request and a response, both with content and trailers", () => {
     const client = new RawClient().open();
     client.request(1, { fields: [...GET, { name: "a", value: "b" }], endStream: false });
     client.data(1, 3);
@@ -85,7 +85,7 @@ describe("ServerConnection: requests and answers", () => {
     expect(client.connection.openStreams).toBe(0);
   });
 
-  it("end() ends with an empty DATA frame, or with the last of the data that waits", () => {
+  it("end() sets END_STREAM on the last queued DATA frame, or on an empty one", () => {
     const client = new RawClient().open([{ id: SettingId.initialWindowSize, value: 2 }]);
     client.request(1).forget();
     client.connection.respond(1, OK, { endStream: false });
@@ -102,7 +102,7 @@ describe("ServerConnection: requests and answers", () => {
     expect(client.read().frames[1]).toMatchObject({ kind: "data", flowBytes: 0, endStream: true });
   });
 
-  it("§8.1: an answer that ends before the request resets the stream with NO_ERROR", () => {
+  it("§8.1: a response that ends before the request resets the stream with NO_ERROR", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.connection.respond(1, OK, { endStream: true });
     expect(client.read().kinds).toEqual(["headers", "rst-stream"]);
@@ -118,7 +118,7 @@ describe("ServerConnection: requests and answers", () => {
     expect(client.eventKinds).toEqual(["request", "reset"]);
   });
 
-  it("takes values with white space around, as a client's User-Agent may have, without it", () => {
+  it("accepts and trims values with surrounding white space, such as a User-Agent", () => {
     const client = new RawClient().open();
     for (const id of [1, 3]) client.request(id, { fields: [...GET, { name: "a", value: " b\t" }] });
     const fields = [...GET, { name: "a", value: "b" }];
@@ -134,7 +134,7 @@ describe("ServerConnection: requests and answers", () => {
     expect(client.request(3).eventKinds).toEqual(["reset", "request"]);
   });
 
-  it("§8.1.1: a content-length other than the content's MUST be malformed", () => {
+  it("§8.1.1: a content-length that differs from the content MUST be malformed", () => {
     const client = new RawClient().open();
     const fields = [...GET, { name: "content-length", value: "3" }];
     client.request(1, { fields });
@@ -144,7 +144,7 @@ describe("ServerConnection: requests and answers", () => {
     expect([1, 3, 5, 7].map((id) => client.resetOf(id))).toEqual([1, 1, 1, undefined]);
   });
 
-  it("§10.5.1: a header list that is too large is answered with 431, and the tables stay alike", () => {
+  it("§10.5.1: an oversized header list gets 431, and the HPACK tables stay in sync", () => {
     const client = new RawClient({ headerListBytesMax: 300 }).open();
     const big = { name: "big", value: "x".repeat(300), indexing: "incremental" } as const;
     client.request(1, { fields: [...GET, big] });
@@ -177,7 +177,7 @@ describe("ServerConnection: stream states", () => {
     expect(client.goaway).toBeUndefined();
   });
 
-  it("§5.1, half-closed (remote): WINDOW_UPDATE, PRIORITY and RST_STREAM are taken", () => {
+  it("§5.1, half-closed (remote): WINDOW_UPDATE, PRIORITY and RST_STREAM are accepted", () => {
     const client = new RawClient().open().request(1);
     client.write((writer) => writer.windowUpdate(1, 1));
     client.write((writer) => writer.rstStream(1, ErrorCode.cancel));
@@ -197,7 +197,7 @@ describe("ServerConnection: stream states", () => {
     expect(closed().write((writer) => writer.rstStream(1, ErrorCode.cancel)).kinds).toEqual([]);
   });
 
-  it("§5.1, closed: what comes after our RST_STREAM is ignored, HPACK and windows aside", () => {
+  it("§5.1, closed: frames after our RST_STREAM affect only HPACK and flow control", () => {
     const client = new RawClient().open().request(1, { endStream: false });
     client.connection.reset(1, ErrorCode.cancel);
     client.read().forget();
@@ -209,7 +209,7 @@ describe("ServerConnection: stream states", () => {
     expect(client.events).toMatchObject([{ kind: "request", streamId: 3 }]);
   });
 
-  it("§5.1.1: streams of even numbers, or lower than others, MUST be a PROTOCOL_ERROR", () => {
+  it("§5.1.1: even or decreasing stream IDs MUST be a PROTOCOL_ERROR", () => {
     expect(new RawClient().open().request(2).goaway).toBe(ErrorCode.protocolError);
     expect(new RawClient().open().request(5).request(3).goaway).toBe(ErrorCode.protocolError);
   });
@@ -222,7 +222,7 @@ describe("ServerConnection: stream states", () => {
     expect(client.events.map((event) => "streamId" in event && event.streamId)).toEqual([1, 3, 7]);
   });
 
-  it("a request that was reset in the same bytes is not open when it is told", () => {
+  it("a request that is reset in the same chunk is already closed when it is reported", () => {
     const client = new RawClient().open();
     const block = client.encoder.encode(GET);
     client.write((writer) => {
@@ -235,7 +235,7 @@ describe("ServerConnection: stream states", () => {
     expect(client.read().kinds).toEqual([]);
   });
 
-  it("§6.3: PRIORITY of a wrong size is a stream error, of the connection where it is idle", () => {
+  it("§6.3: a wrong-sized PRIORITY is a stream error, or a connection error if idle", () => {
     const bad = Uint8Array.of(0, 0, 4, 2, 0, 0, 0, 0, 1, 0, 0, 0, 0);
     expect(new RawClient().open().raw(bad).goaway).toBe(ErrorCode.frameSizeError);
     expect(new RawClient().open().request(1).raw(bad).resetOf(1)).toBe(ErrorCode.frameSizeError);
@@ -279,8 +279,8 @@ describe("ServerConnection: field blocks", () => {
   });
 });
 
-describe("ServerConnection: PING, GOAWAY and the end", () => {
-  it("§6.7: a PING MUST be answered with its data; an answer is told, and never answered", () => {
+describe("ServerConnection: PING, GOAWAY and shutdown", () => {
+  it("§6.7: a PING MUST be answered with its data; a PING ACK is only reported", () => {
     const client = new RawClient().open();
     client.write((writer) => writer.ping(PING, { isAck: false }));
     expect(client.frames).toMatchObject([{ kind: "ping", isAck: true, data: PING }]);
@@ -291,7 +291,7 @@ describe("ServerConnection: PING, GOAWAY and the end", () => {
     expect(client.kinds).toEqual([]);
   });
 
-  it("§6.8: shutdown() announces, lets streams on their way in, names the last, and ends", () => {
+  it("§6.8: shutdown() sends GOAWAY, admits in-flight streams, names the last and closes", () => {
     const client = new RawClient().open().request(1);
     client.connection.shutdown();
     const [announced, ping] = client.forget().read().frames;
@@ -309,7 +309,7 @@ describe("ServerConnection: PING, GOAWAY and the end", () => {
     expect(client.kinds).toEqual(["goaway", "headers", "headers"]);
   });
 
-  it("§5.4.1: a connection error sends GOAWAY with the last stream, and nothing is taken after", () => {
+  it("§5.4.1: a connection error sends GOAWAY with the last stream, and ignores later input", () => {
     const client = new RawClient().open().request(1).request(3).forget();
     client.request(2);
     expect(client.frames).toMatchObject([{ kind: "goaway", lastStreamId: 3 }]);
@@ -320,7 +320,7 @@ describe("ServerConnection: PING, GOAWAY and the end", () => {
     expect(client.eventKinds).toEqual([]);
   });
 
-  it("§6.8: a client's GOAWAY leaves its streams as they are", () => {
+  it("§6.8: a client's GOAWAY does not affect its open streams", () => {
     const client = new RawClient().open().request(1);
     client.write((writer) => writer.goaway(0, ErrorCode.noError, new Uint8Array(0)));
     client.connection.respond(1, OK, { endStream: true });

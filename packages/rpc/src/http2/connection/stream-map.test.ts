@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { StreamMap } from "./stream-map.js";
 
 describe("StreamMap", () => {
-  it("holds what a Map holds, whatever comes and goes", () => {
+  it("behaves like a Map through random inserts and deletes", () => {
     // Some that stay, and runs of numbers that meet their slots.
     const id = fc.oneof(
       fc.nat(200).map((n) => 2 * n + 1),
@@ -38,7 +38,7 @@ describe("StreamMap", () => {
     );
   });
 
-  it("takes more streams than it has slots", () => {
+  it("holds more streams than it has slots", () => {
     const map = new StreamMap<string>();
     for (let i = 0; i < 10_000; i++) map.set(2 * i + 1, `${i}`);
     expect([map.size, map.get(1), map.get(19_999)]).toEqual([10_000, "0", "9999"]);

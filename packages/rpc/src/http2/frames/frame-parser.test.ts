@@ -101,7 +101,7 @@ function cut(whole: Uint8Array, places: readonly number[]): Uint8Array[] {
 }
 
 describe("FrameParser.parse()", () => {
-  it("gives what FrameWriter wrote, however the bytes are cut", () => {
+  it("parses what FrameWriter wrote, however the bytes are split", () => {
     const places = fc.array(fc.nat(100_000), { maxLength: 30 });
     fc.assert(
       fc.property(fc.array(written, { maxLength: 12 }), places, (list, cuts) => {
@@ -119,7 +119,7 @@ describe("FrameParser.parse()", () => {
     );
   });
 
-  it("takes byte after byte", () => {
+  it("accepts input one byte at a time", () => {
     const writer = new FrameWriter();
     writer.settingsAck();
     writer.data(1, Uint8Array.of(1, 2, 3), { endStream: false });
@@ -130,7 +130,7 @@ describe("FrameParser.parse()", () => {
     expect(frames.map(({ kind }) => kind)).toEqual(kinds);
   });
 
-  it("passes DATA on as it comes, copies nothing of it, and ends the stream with its last", () => {
+  it("streams DATA without copying, and ends the stream with the last part", () => {
     const writer = new FrameWriter();
     writer.data(1, Uint8Array.of(1, 2, 3, 4), { endStream: true });
     const whole = concatBytes(writer.take());
@@ -144,13 +144,13 @@ describe("FrameParser.parse()", () => {
     expect(buffers).toEqual([chunks[2]?.buffer, chunks[3]?.buffer]);
   });
 
-  it("holds DATA with padding until its end: what is content is not known before", () => {
+  it("buffers a padded DATA frame until it is complete", () => {
     const padded = Uint8Array.of(0, 0, 5, 0, 8, 0, 0, 0, 1, 2, 7, 8, 0, 0);
     const frames = framesOf([padded.slice(0, 11), padded.slice(11)]);
     expect(frames).toMatchObject([{ data: Uint8Array.of(7, 8), flowBytes: 5 }]);
   });
 
-  it("copies nothing of a frame that lies whole in a chunk", () => {
+  it("does not copy a frame that is contained in one chunk", () => {
     const writer = new FrameWriter();
     writer.data(1, Uint8Array.of(1, 2, 3), { endStream: false });
     const whole = concatBytes(writer.take());
@@ -158,7 +158,7 @@ describe("FrameParser.parse()", () => {
     expect(frame?.kind === "data" && frame.data.buffer === whole.buffer).toBe(true);
   });
 
-  it("§4.2: a frame above SETTINGS_MAX_FRAME_SIZE MUST be a FRAME_SIZE_ERROR, by its header", () => {
+  it("§4.2: a frame above SETTINGS_MAX_FRAME_SIZE MUST be a FRAME_SIZE_ERROR at its header", () => {
     const writer = new FrameWriter();
     writer.data(1, new Uint8Array(101), { endStream: false });
     const whole = concatBytes(writer.take());
@@ -176,7 +176,7 @@ describe("FrameParser.parse()", () => {
     expect(framesOf([whole])).toMatchObject([{ kind: "rst-stream", streamId: 1 }]);
   });
 
-  it("throws nothing but ConnectionError on any bytes", () => {
+  it("throws only ConnectionError for arbitrary bytes", () => {
     const header = fc
       .tuple(fc.nat(30), fc.nat(10), fc.nat(255), fc.nat(3))
       .map(([length, type, flags, id]) => Uint8Array.of(0, 0, length, type, flags, 0, 0, 0, id));
@@ -195,7 +195,7 @@ describe("FrameParser.parse()", () => {
 });
 
 describe("FrameWriter", () => {
-  it("§6.10: headers() continues a large block in CONTINUATION frames, END_HEADERS on the last", () => {
+  it("§6.10: headers() continues a large block in CONTINUATION frames until END_HEADERS", () => {
     const writer = new FrameWriter();
     const block = new Uint8Array(250).map((_, i) => i);
     writer.headers(3, block, { endStream: true, frameBytesMax: 100 });
@@ -209,7 +209,7 @@ describe("FrameWriter", () => {
     expect(concatBytes(fragments)).toEqual(block);
   });
 
-  it("take() leaves what was taken before as it was", () => {
+  it("take() does not overwrite bytes that it returned earlier", () => {
     const writer = new FrameWriter();
     writer.data(1, Uint8Array.of(7), { endStream: false });
     const [first] = writer.take();

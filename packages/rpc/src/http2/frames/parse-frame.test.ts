@@ -30,7 +30,7 @@ function fault(given: Given): number | undefined {
 }
 
 describe("parseFrame()", () => {
-  it("§6.1: DATA with padding counts it for flow control and takes it off", () => {
+  it("§6.1: DATA with padding counts it for flow control and strips it", () => {
     const frame = parse({
       type: "data",
       flags: Flag.padded | Flag.endStream,
@@ -58,7 +58,7 @@ describe("parseFrame()", () => {
     }
   });
 
-  it("§6.2: HEADERS loses its padding and its deprecated priority", () => {
+  it("§6.2: strips the padding and the deprecated priority from HEADERS", () => {
     const flags = Flag.padded | Flag.priority | Flag.endHeaders;
     const frame = parse({ type: "headers", flags, payload: "01 00000003 10 82 00" });
     expect(frame).toEqual({
@@ -84,7 +84,7 @@ describe("parseFrame()", () => {
     );
   });
 
-  it("§6.3: PRIORITY on stream 0 MUST be a PROTOCOL_ERROR; of another size, a stream error", () => {
+  it("§6.3: PRIORITY on stream 0 MUST be a PROTOCOL_ERROR; a wrong size is a stream error", () => {
     expect(fault({ type: "priority", streamId: 0 })).toBe(ErrorCode.protocolError);
     expect(parse({ type: "priority", payload: "00000000 00" }).kind).toBe("priority");
     expect(parse({ type: "priority", payload: "00000000" })).toMatchObject({
@@ -94,7 +94,7 @@ describe("parseFrame()", () => {
     });
   });
 
-  it("§6.4: RST_STREAM on stream 0 or of another size MUST be a connection error", () => {
+  it("§6.4: RST_STREAM on stream 0 or with a wrong size MUST be a connection error", () => {
     expect(fault({ type: "rstStream", streamId: 0, payload: "00000008" })).toBe(
       ErrorCode.protocolError,
     );
@@ -104,7 +104,7 @@ describe("parseFrame()", () => {
     });
   });
 
-  it("§6.5: SETTINGS on a stream, of an odd size, or an ACK with payload MUST be refused", () => {
+  it("§6.5: SETTINGS on a stream, of a wrong size, or an ACK with payload MUST be refused", () => {
     expect(fault({ type: "settings" })).toBe(ErrorCode.protocolError);
     expect(fault({ type: "settings", streamId: 0, payload: "0001 0000" })).toBe(
       ErrorCode.frameSizeError,
@@ -114,7 +114,7 @@ describe("parseFrame()", () => {
     expect(parse(ack)).toEqual({ kind: "settings-ack" });
   });
 
-  it("§6.5.2: values out of range MUST be refused, unknown settings kept for no one", () => {
+  it("§6.5.2: values out of range MUST be refused, and unknown settings are accepted", () => {
     const value = (payload: string): number | undefined =>
       fault({ type: "settings", streamId: 0, payload });
     expect(value("0002 00000002")).toBe(ErrorCode.protocolError);
@@ -137,7 +137,7 @@ describe("parseFrame()", () => {
     expect(fault({ type: "pushPromise", payload: "00000002" })).toBe(ErrorCode.protocolError);
   });
 
-  it("§6.7: PING on a stream or of another size than 8 MUST be a connection error", () => {
+  it("§6.7: PING on a stream or with a size other than 8 MUST be a connection error", () => {
     const payload = "0011223344556677";
     expect(fault({ type: "ping", payload })).toBe(ErrorCode.protocolError);
     expect(fault({ type: "ping", streamId: 0, payload: "00" })).toBe(ErrorCode.frameSizeError);
@@ -156,7 +156,7 @@ describe("parseFrame()", () => {
     });
   });
 
-  it("§6.9: WINDOW_UPDATE of another size than 4 MUST be a FRAME_SIZE_ERROR", () => {
+  it("§6.9: WINDOW_UPDATE with a size other than 4 MUST be a FRAME_SIZE_ERROR", () => {
     expect(fault({ type: "windowUpdate", payload: "000001" })).toBe(ErrorCode.frameSizeError);
   });
 

@@ -7,7 +7,7 @@ import { errorTrailers, percentEncode, trailersOnly } from "../server/response-f
 const HEAD = { ":method": "POST", ":path": "/a.B/C", "content-type": "application/grpc" };
 
 describe("parseRequestHead()", () => {
-  it("takes gRPC's content types and no other", () => {
+  it("accepts only gRPC content types", () => {
     const head = (type: string): unknown =>
       parseRequestHead(fieldsOf({ ...HEAD, "content-type": type }));
     const expected = {
@@ -23,7 +23,7 @@ describe("parseRequestHead()", () => {
     expect(head("text/plain")).toEqual({ httpStatus: "415" });
   });
 
-  it("takes POST alone", () => {
+  it("accepts only POST", () => {
     expect(parseRequestHead(fieldsOf({ ...HEAD, ":method": "GET" }))).toEqual({
       httpStatus: "405",
     });
@@ -41,7 +41,7 @@ describe("parseRequestHead()", () => {
 });
 
 describe("metadataOf()", () => {
-  it("leaves the protocol's own fields out, joins repeated ones, pads binary ones", () => {
+  it("omits reserved fields, joins repeated fields and pads binary fields", () => {
     const fields = [
       ...fieldsOf({ ...HEAD, te: "trailers", "grpc-timeout": "1S", token: "x", "a-bin": "AQ" }),
       { name: "token", value: "y" },
@@ -51,7 +51,7 @@ describe("metadataOf()", () => {
 });
 
 describe("errorTrailers()", () => {
-  it("carry status, message and the error's own trailers", () => {
+  it("contains the status, the message and the error's own trailers", () => {
     const error = new RpcError(StatusCode.notFound, "50% ∂\n", { trailers: { "a-bin": "AQ==" } });
     expect(errorTrailers(error)).toEqual(
       fieldsOf({ "grpc-status": "5", "grpc-message": "50%25 %E2%88%82%0A", "a-bin": "AQ==" }),
@@ -59,7 +59,7 @@ describe("errorTrailers()", () => {
     expect(trailersOnly(error)[0]).toEqual({ name: ":status", value: "200" });
   });
 
-  it("are those of an internal error where its own are no fields", () => {
+  it("reports an internal error if the error's trailers are not valid fields", () => {
     for (const trailers of [{ A: "b" }, { a: "∂" }, { a: "b\n" }, { ":path": "/" }]) {
       const fields = errorTrailers(new RpcError(StatusCode.notFound, "gone", { trailers }));
       expect(fields.map(({ name }) => name)).toEqual(["grpc-status", "grpc-message"]);
@@ -67,7 +67,7 @@ describe("errorTrailers()", () => {
     }
   });
 
-  it("percentEncode() leaves no white space around", () => {
+  it("percentEncode() leaves no surrounding white space", () => {
     expect(percentEncode(" a b ")).toBe("%20a b%20");
   });
 });

@@ -8,7 +8,7 @@ import { prefixMessage } from "./message-writer.js";
 const reader = (): MessageReader => new MessageReader({ messageBytesMax: 1_000 });
 
 describe("MessageReader.push()", () => {
-  it("gives what prefixMessage() made, however it is cut", () => {
+  it("reads what prefixMessage() wrote, however the bytes are split", () => {
     const messages = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 });
     fc.assert(
       fc.property(messages, fc.array(fc.nat(200), { maxLength: 20 }), (list, cuts) => {
@@ -23,7 +23,7 @@ describe("MessageReader.push()", () => {
     );
   });
 
-  it("copies what waits for its rest: a chunk may change or go away", () => {
+  it("copies a partial message, because the chunk may be reused", () => {
     const bytes = Buffer.from(prefixMessage(Uint8Array.of(1, 2, 3)));
     const one = reader();
     const chunk = bytes.subarray(0, 7);
@@ -35,7 +35,7 @@ describe("MessageReader.push()", () => {
     expect(one.heldBytes).toBe(0);
   });
 
-  it("inflates compressed messages, and refuses them where it cannot", () => {
+  it("decompresses messages, and rejects those that it cannot decompress", () => {
     const compressed = Uint8Array.of(1, 0, 0, 0, 1, 7);
     const inflate = (message: Uint8Array, messageBytesMax: number): Uint8Array =>
       Uint8Array.of(...message, messageBytesMax >> 8);
@@ -43,13 +43,13 @@ describe("MessageReader.push()", () => {
     expect(inflating.push(compressed)).toEqual([Uint8Array.of(7, 2)]);
   });
 
-  it("knows when a message is not whole", () => {
+  it("detects an incomplete message", () => {
     const one = reader();
     expect(one.push(prefixMessage(new Uint8Array(4)).subarray(0, 8))).toEqual([]);
     expect(one.isWithin).toBe(true);
   });
 
-  it("refuses a message over the limit by its prefix, in pieces as well", () => {
+  it("rejects an oversized message by its length prefix, even if split", () => {
     const prefix = Uint8Array.of(0, 0, 0, 3, 0xe9);
     const refusal = expect.objectContaining({ code: StatusCode.resourceExhausted });
     expect(() => reader().push(prefix)).toThrow(refusal);
@@ -69,12 +69,12 @@ describe("onlyMessageOf()", () => {
   const max = 1_000;
   const message = Uint8Array.of(1, 2, 3);
 
-  it("gives the message where there is one, whole and plain, and nothing else", () => {
+  it("returns the message only if there is exactly one, complete and uncompressed", () => {
     expect(onlyMessageOf(prefixMessage(message), max)).toEqual(message);
     expect(onlyMessageOf(prefixMessage(new Uint8Array(0)), max)).toEqual(new Uint8Array(0));
   });
 
-  it("leaves the rest to a reader: parts, several, compressed ones, those over the limit", () => {
+  it("returns nothing for partial, multiple, compressed or oversized messages", () => {
     const bytes = prefixMessage(message);
     expect(onlyMessageOf(bytes.subarray(0, 7), max)).toBeUndefined();
     expect(onlyMessageOf(bytes.subarray(0, 4), max)).toBeUndefined();

@@ -13,17 +13,17 @@ describe("BlockReader.integer()", () => {
     expect(read(5, 0x1f, 0x9a, 0x0a)).toBe(1337));
   it("RFC 7541 C.1.3: 42 at an octet boundary", () => expect(read(8, 0x2a)).toBe(42));
 
-  it("§5.1: refuses what is too long, even where it is a padded zero", () => {
+  it("§5.1: refuses an overlong integer, even a padded zero", () => {
     expect(() => read(5, 0x1f, 0x80, 0x80, 0x80, 0x80, 0x00)).toThrow(HpackError);
     expect(() => read(5, 0x1f, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f)).toThrow(HpackError);
   });
 
-  it("refuses an integer that the block cuts off", () => {
+  it("refuses an integer that is truncated by the end of the block", () => {
     expect(() => read(5)).toThrow(HpackError);
     expect(() => read(5, 0x1f, 0x80)).toThrow(HpackError);
   });
 
-  it("gives back what BlockWriter.integer() wrote", () => {
+  it("reads what BlockWriter.integer() wrote", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(2 ** 28 - 1), (prefixBits, value) => {
         const writer = new BlockWriter();
@@ -37,7 +37,7 @@ describe("BlockReader.integer()", () => {
 });
 
 describe("BlockReader.string()", () => {
-  it("gives back what BlockWriter.string() wrote, long ones too", () => {
+  it("reads what BlockWriter.string() wrote, including long strings", () => {
     const octets = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) });
     const long = octets.map((text) => text.repeat(2_000));
     fc.assert(

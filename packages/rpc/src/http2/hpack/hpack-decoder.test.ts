@@ -26,7 +26,7 @@ describe("HpackDecoder.decode()", () => {
     }
   });
 
-  it("§4.2: takes table size updates at the start of a block only", () => {
+  it("§4.2: accepts table size updates only at the start of a block", () => {
     const decoder = new HpackDecoder({ listBytesMax: 1000 });
     expect(decoder.decode(hex("20 3f e1 1f 82")).fields).toHaveLength(1);
     expect(() => decoder.decode(hex("82 20"))).toThrow("after a field");
@@ -46,7 +46,7 @@ describe("HpackDecoder.decode()", () => {
     expect(decoder.decode(hex("3f 45 82")).fields).toHaveLength(1);
   });
 
-  it("§4.4: a field larger than the table empties it, and is no error", () => {
+  it("§4.4: a field larger than the table empties it without an error", () => {
     const decoder = new HpackDecoder({ listBytesMax: 100_000 });
     decoder.decode(hex("40 01 61 01 62"));
     expect(decoder.table.length).toBe(1);
@@ -58,7 +58,7 @@ describe("HpackDecoder.decode()", () => {
     expect(decoder.table.length).toBe(0);
   });
 
-  it("stops collecting at listBytesMax and keeps the table true (CVE-2016-6581)", () => {
+  it("stops collecting at listBytesMax and keeps the table in sync (CVE-2016-6581)", () => {
     const decoder = new HpackDecoder({ listBytesMax: 5_000 });
     const encoder = new HpackEncoder();
     const big = { name: "big", value: "x".repeat(3_000), indexing: "incremental" } as const;
@@ -70,7 +70,7 @@ describe("HpackDecoder.decode()", () => {
     expect(next).toEqual({ fields: [{ name: "big", value: big.value }], isTooLarge: false });
   });
 
-  it("knows a block that came before, but only while the table is the same", () => {
+  it("caches a repeated block only while the table is unchanged", () => {
     const decoder = new HpackDecoder({ listBytesMax: 1_000 });
     decoder.decode(hex("40 01 61 01 62"));
     const list = decoder.decode(hex("be"));
@@ -87,7 +87,7 @@ describe("HpackDecoder.decode()", () => {
     expect(decoder.table.length).toBe(3);
   });
 
-  it("agrees with a decoder that knows no blocks, whatever comes", () => {
+  it("matches a decoder without a block cache for any input", () => {
     const blocks = fc.array(
       fc.constantFrom("82", "be", "bf", "40016101ff", "4001610162", "20", "3fe11f", "0f2f0162"),
       { maxLength: 40 },
@@ -108,7 +108,7 @@ describe("HpackDecoder.decode()", () => {
     );
   });
 
-  it("throws nothing but HpackError on any bytes, and keeps its table within limits", () => {
+  it("throws only HpackError for arbitrary bytes, and keeps its table within limits", () => {
     const blocks = fc.array(fc.uint8Array({ maxLength: 80 }), { maxLength: 8 });
     fc.assert(
       fc.property(blocks, (list) => {

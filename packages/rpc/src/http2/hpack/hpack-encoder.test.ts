@@ -41,7 +41,7 @@ const SHARED: readonly (readonly HeaderField[])[] = [
 ];
 
 describe("HpackEncoder", () => {
-  it("is understood by HpackDecoder, block after block, through any change of table size", () => {
+  it("round-trips through HpackDecoder across any change of table size", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
         const encoder = new HpackEncoder();
@@ -62,7 +62,7 @@ describe("HpackEncoder", () => {
     );
   });
 
-  it("encodeShared() gives the very same block until the table changes", () => {
+  it("encodeShared() returns the same block until the table changes", () => {
     const encoder = new HpackEncoder();
     const [headers = []] = SHARED;
     encoder.encodeShared(headers);
@@ -73,7 +73,7 @@ describe("HpackEncoder", () => {
     expect(encoder.encodeShared(headers)).not.toBe(block);
   });
 
-  it("encode() refuses a character that is no octet, and stays in step", () => {
+  it("encode() rejects a character above 0xff, and keeps its table in sync", () => {
     const encoder = new HpackEncoder();
     const good: HeaderField = { name: "a", value: "b", indexing: "incremental" };
     expect(() => encoder.encode([good, { name: "c", value: "∂" }])).toThrow(RangeError);

@@ -13,7 +13,7 @@ const decode = (...bytes: number[]): string =>
   huffmanDecode(Uint8Array.from(bytes), 0, bytes.length);
 
 describe("huffmanDecode()", () => {
-  it("gives back every text of octets", () => {
+  it("round-trips any string of octets", () => {
     const octets = fc.string({ unit: fc.nat(255).map((code) => String.fromCharCode(code)) });
     fc.assert(
       fc.property(octets, (text) => {
@@ -23,7 +23,7 @@ describe("huffmanDecode()", () => {
     );
   });
 
-  it("gives back every octet alone and in a pair", () => {
+  it("round-trips every single octet and every pair", () => {
     for (let code = 0; code < 256; code++) {
       const text = String.fromCharCode(code, 255 - code);
       const bytes = encode(text);
@@ -44,7 +44,7 @@ describe("huffmanDecode()", () => {
     expect(() => decode(0xff, 0xff, 0xff, 0xff)).toThrow("EOS");
   });
 
-  it("throws nothing but HpackError on any bytes", () => {
+  it("throws only HpackError for arbitrary bytes", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
         try {

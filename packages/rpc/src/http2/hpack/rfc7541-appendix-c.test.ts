@@ -60,7 +60,7 @@ function decodes(decoder: HpackDecoder, vector: Vector): void {
 }
 
 describe("RFC 7541 Appendix C", () => {
-  it("has all its vectors here", () => {
+  it("includes all test vectors", () => {
     expect(vectors.map(({ section }) => section)).toEqual(
       ["C.2.1", "C.2.2", "C.2.3", "C.2.4"].concat(
         [3, 4, 5, 6].flatMap((part) => [1, 2, 3].map((i) => `C.${part}.${i}`)),
@@ -84,7 +84,7 @@ describe("RFC 7541 Appendix C", () => {
     for (const vector of vectorsOf(section)) decodes(decoder, vector);
   });
 
-  it("C.2.3 keeps what must never be indexed so, both ways", () => {
+  it("C.2.3 preserves the never-indexed flag when decoding and encoding", () => {
     const [vector] = vectorsOf("C.2").filter(({ section }) => section === "C.2.3");
     const { fields } = new HpackDecoder({ listBytesMax: 1000 }).decode(
       fromHex(vector?.bytes ?? "") ?? new Uint8Array(),

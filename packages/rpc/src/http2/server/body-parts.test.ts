@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { BodyParts } from "./body-parts.js";
 
 describe("BodyParts", () => {
-  it("gives what was pushed, in order, however pushes and reads mix, and no views of it", () => {
+  it("returns copies of the pushed data in order, for any mix of pushes and reads", () => {
     const step = fc.oneof(
       fc.constant("read" as const),
       fc.uint8Array({ maxLength: 10 }),
@@ -36,7 +36,7 @@ describe("BodyParts", () => {
     );
   });
 
-  it("puts small parts together while nobody reads", () => {
+  it("merges small parts while there is no reader", () => {
     const parts = new BodyParts();
     for (let i = 0; i < 100_000; i++) parts.push(Uint8Array.of(i));
     let count = 0;

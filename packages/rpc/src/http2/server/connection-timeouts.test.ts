@@ -19,7 +19,7 @@ function watched() {
 }
 
 describe("TimeoutWatch", () => {
-  it("refuses a client that does not acknowledge our SETTINGS in time", () => {
+  it("disconnects a client that does not acknowledge our SETTINGS in time", () => {
     const { clock, log, connection } = watched();
     connection.isSetUp = false;
     clock.advance(29);
@@ -28,7 +28,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual(["refuse"]);
   });
 
-  it("asks a silent client for a sign of life, and cuts one that gives none", () => {
+  it("pings a silent client, and disconnects it if it does not reply", () => {
     const { clock, log } = watched();
     clock.advance(30 + 999);
     expect(log).toEqual([]);
@@ -38,7 +38,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual(["ping", "cut"]);
   });
 
-  it("takes any bytes for a sign of life", () => {
+  it("treats any received bytes as a sign of life", () => {
     const { clock, log, watch } = watched();
     clock.advance(30 + 500);
     watch.heard(false);
@@ -53,7 +53,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual(["ping", "ping"]);
   });
 
-  it("cuts a client that begins a header section and does not end it, however busy it is", () => {
+  it("disconnects a client that never finishes a header section, even if it is active", () => {
     const { clock, log, watch } = watched();
     watch.heard(true);
     clock.advance(9);
@@ -62,7 +62,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual(["cut"]);
   });
 
-  it("is content with a header section that ends in time", () => {
+  it("accepts a header section that ends in time", () => {
     const { clock, log, watch } = watched();
     watch.heard(true);
     clock.advance(9);
@@ -71,7 +71,7 @@ describe("TimeoutWatch", () => {
     expect(log).toEqual([]);
   });
 
-  it("cuts a client that takes nothing of what waits for it, and none that takes some", () => {
+  it("disconnects a client that reads no pending output, but not one that reads some", () => {
     const { clock, log, watch } = watched();
     watch.stalled();
     clock.advance(59);

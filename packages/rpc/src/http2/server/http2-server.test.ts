@@ -43,7 +43,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("asks clients for signs of life as it is told to, and tells them how many calls they may open", async () => {
+  it("applies the configured keepalive pings and limit on concurrent calls", async () => {
     const keepalive = { silenceMs: 10, answerMs: 10_000 };
     const server = createHttp2Server({ services: [], streamsMax: 7, keepalive });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -54,7 +54,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("refuses a request over its limit with resourceExhausted", async () => {
+  it("rejects an oversized request with resourceExhausted", async () => {
     const service = implement(HealthService, { check: () => ({ status: 1 }) });
     const server = createHttp2Server({ services: [service], maxRequestBytes: 1000 });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
@@ -67,7 +67,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("takes large requests, and keeps a place, for those alone whom a handler has admitted", async () => {
+  it("allows large requests and keeps a connection slot only for admitted clients", async () => {
     const service = implement(HealthService, {
       check: (request, call) => {
         if (request.service === "a member") call.admit?.();
@@ -98,7 +98,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("says what is wrong with a message that it cannot decode, in every kind of call", async () => {
+  it("explains why a message cannot be decoded, for every call type", async () => {
     const service = implement(HealthService, {
       check: () => ({ status: 1 }),
       watch: async function* () {
@@ -125,7 +125,7 @@ describe("createHttp2Server()", () => {
   });
 
   it.each(["grpc-js", "ours"])(
-    "tells who made an answer that its memory is free, not before %s may read it",
+    "releases a response buffer only when it is safe to reuse (client: %s)",
     async (client) => {
       let sent = 0;
       const service = implement(LARGE, {
@@ -159,7 +159,7 @@ describe("createHttp2Server()", () => {
     },
   );
 
-  it("never says so of an answer that the client does not read to its end", async () => {
+  it("never releases the buffer of a response that the client does not fully read", async () => {
     let sent = 0;
     const service = implement(LARGE, {
       get: () => new EncodedMessage([new Uint8Array(4 * LARGE_BYTES)], () => sent++),
@@ -183,7 +183,7 @@ describe("createHttp2Server()", () => {
     expect(sent).toBe(0);
   });
 
-  it("close() lets a unary call end, ends a stream, and then the connection", async () => {
+  it("close() lets a unary call finish, ends a stream, and then closes the connection", async () => {
     let answer: (response: { status: number }) => void = () => {};
     const service = implement(HealthService, {
       check: () =>
@@ -242,7 +242,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("lets a client send no more than windows and limits while a handler does not read", async () => {
+  it("limits what a client can send while the handler does not read", async () => {
     const talk: MethodDescriptor<HealthCheckRequest, HealthCheckResponse, "duplex"> = {
       ...HealthService.methods.check,
       path: "/test.Talk/talk",
@@ -294,7 +294,7 @@ describe("createHttp2Server()", () => {
     await server.close(10);
   });
 
-  it("listen() rejects with the system's error where the port is taken", async () => {
+  it("listen() rejects with the system error if the port is in use", async () => {
     const first = createHttp2Server({ services: [] });
     const { port } = await first.listen({ host: "127.0.0.1", port: 0 });
     const second = createHttp2Server({ services: [] });

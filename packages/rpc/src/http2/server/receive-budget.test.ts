@@ -3,7 +3,7 @@ import { StatusCode } from "../../status.js";
 import { ReceiveBudget } from "./receive-budget.js";
 
 describe("ReceiveBudget.take()", () => {
-  it("refuses beyond its limit, and takes again what was given back", () => {
+  it("refuses bytes above its limit, and reuses released bytes", () => {
     const budget = new ReceiveBudget(10);
     budget.take(8);
     expect(() => budget.take(3)).toThrow(
@@ -14,7 +14,7 @@ describe("ReceiveBudget.take()", () => {
     budget.take(10);
   });
 
-  it("takes of the parent as well, and of neither where either refuses", () => {
+  it("charges the parent budget too, and charges neither if one refuses", () => {
     const all = new ReceiveBudget(10);
     const [one, other] = [new ReceiveBudget(8, all), new ReceiveBudget(8, all)];
     one.take(7);

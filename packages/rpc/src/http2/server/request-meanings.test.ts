@@ -21,7 +21,7 @@ describe("RequestMeanings.of()", () => {
     });
   });
 
-  it("gives the same meaning for the same list, of several that alternate, and forgets some", () => {
+  it("caches the result for each header list, and evicts old entries", () => {
     const all = meanings();
     const lists = Array.from({ length: 100 }, () => fieldsOf(HEAD));
     const [first = [], second = []] = lists;
@@ -35,7 +35,7 @@ describe("RequestMeanings.of()", () => {
     expect(all.of(first)).toEqual(one);
   });
 
-  it("refuses unknown methods and encodings, and leaves plain requests to others", () => {
+  it("rejects unknown methods and encodings, and passes on non-gRPC requests", () => {
     const unimplemented = { kind: "refused", error: { code: StatusCode.unimplemented } };
     expect(meanings().of(fieldsOf({ ...HEAD, ":path": "/a.B/C" }))).toMatchObject(unimplemented);
     const encoded = fieldsOf({ ...HEAD, "grpc-encoding": "br" });

@@ -16,7 +16,7 @@ async function services(requests: AsyncIterable<HealthCheckRequest>): Promise<st
 }
 
 describe("RequestQueue", () => {
-  it("gives requests in order, those that waited and those that are waited for", async () => {
+  it("returns requests in order, whether they arrive before or after the read", async () => {
     const requests = queue();
     requests.push(encoded("a"));
     requests.push(encoded("b"));
@@ -27,7 +27,7 @@ describe("RequestQueue", () => {
     expect(await all).toEqual(["a", "b", "c"]);
   });
 
-  it("keeps copies, counts them, and says when they are taken", async () => {
+  it("stores copies, counts them, and reports when they are consumed", async () => {
     const onTaken = vi.fn<() => void>();
     const requests = queue(onTaken);
     const chunk = Buffer.from(encoded("abc"));
@@ -40,7 +40,7 @@ describe("RequestQueue", () => {
     expect(onTaken).toHaveBeenCalledTimes(1);
   });
 
-  it("fail() drops what waits, and rejects whoever reads, now and later", async () => {
+  it("fail() drops queued requests, and rejects current and later reads", async () => {
     const requests = queue();
     const reading = requests.next();
     requests.fail(new Error("cancelled"));
@@ -53,7 +53,7 @@ describe("RequestQueue", () => {
     await expect(other.next()).rejects.toThrow("cancelled");
   });
 
-  it("rejects with what a request cannot be decoded for, and then is over", async () => {
+  it("rejects with the decoding error of a request, and then ends", async () => {
     const requests = queue();
     requests.push(Uint8Array.of(0x0a, 0x7f));
     requests.push(encoded("a"));
@@ -61,7 +61,7 @@ describe("RequestQueue", () => {
     expect(await requests.next()).toEqual({ done: true, value: undefined });
   });
 
-  it("a handler that has left gets nothing more, and holds what comes as unread", async () => {
+  it("counts new requests as unread after the handler stops iterating", async () => {
     const requests = queue();
     requests.push(encoded("a"));
     for await (const _ of requests) break;

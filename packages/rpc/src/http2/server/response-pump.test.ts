@@ -27,13 +27,13 @@ async function* count(to: number, onLeft: () => void = () => {}): AsyncGenerator
 }
 
 describe("ResponsePump", () => {
-  it("sends all responses, and their end", async () => {
+  it("sends all responses and then ends the stream", async () => {
     const sink = sinkOf(Infinity);
     new ResponsePump(count(3), sink).resume();
     await vi.waitFor(() => expect(sink.log).toEqual([1, 2, 3, "end"]));
   });
 
-  it("asks for no more than the sink takes, and goes on by resume()", async () => {
+  it("pauses when the sink is full, and continues on resume()", async () => {
     const sink = sinkOf(2);
     const pump = new ResponsePump(count(4), sink);
     pump.resume();
@@ -46,7 +46,7 @@ describe("ResponsePump", () => {
     await vi.waitFor(() => expect(sink.log).toEqual([1, 2, 3, 4, "end"]));
   });
 
-  it("fails with what the iterator throws, in a promise or at once", async () => {
+  it("fails with the iterator's error, whether synchronous or asynchronous", async () => {
     const sink = sinkOf(10);
     const responses = (async function* () {
       yield 1;
@@ -62,7 +62,7 @@ describe("ResponsePump", () => {
     expect(other.log).toEqual(["Error: at once"]);
   });
 
-  it("stop() tells the handler, and nothing is sent any more", async () => {
+  it("stop() notifies the handler and sends nothing more", async () => {
     const onLeft = vi.fn<() => void>();
     const sink = sinkOf(1);
     const pump = new ResponsePump(count(10, onLeft), sink);

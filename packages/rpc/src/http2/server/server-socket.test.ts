@@ -154,7 +154,7 @@ class Talker {
 }
 
 describe("ServerSocket", () => {
-  it("refuses the request that makes unfinished ones too large, and no other", async () => {
+  it("rejects only the request that exceeds the byte limit for unfinished requests", async () => {
     const client = await new Talker().open();
     const half = prefixMessage(HealthCheckRequest.encode({ service: "x".repeat(50_000) })).subarray(
       0,
@@ -178,7 +178,7 @@ describe("ServerSocket", () => {
     expect(client.budget.heldBytes).toBe(0);
   });
 
-  it("a client that does not acknowledge SETTINGS is told SETTINGS_TIMEOUT, and cut off", async () => {
+  it("closes with SETTINGS_TIMEOUT if a client does not acknowledge SETTINGS", async () => {
     const client = await new Talker().open({ acknowledges: false });
     client.clock.advance(30_000);
     await vi.waitFor(() => expect(client.goaway).toBe(ErrorCode.settingsTimeout));
@@ -201,7 +201,7 @@ describe("ServerSocket", () => {
     await vi.waitFor(() => expect(client.isClosed).toBe(true));
   });
 
-  it("cuts a client off that begins a header section and does not end it", async () => {
+  it("disconnects a client that never finishes a header section", async () => {
     const client = await new Talker().open();
     // HEADERS without END_HEADERS, of which nothing follows.
     client.send((writer) => writer.raw(Uint8Array.of(0, 0, 1, 1, 0, 0, 0, 0, 1, 0x82)));
@@ -211,7 +211,7 @@ describe("ServerSocket", () => {
     });
   });
 
-  it("takes a client's pings every ten seconds for hours, as grpc-js's and Go's keepalives are", async () => {
+  it("accepts a ping every ten seconds for hours, like grpc-js and Go keepalives", async () => {
     const client = await new Talker().open();
     let acks = 0;
     for (let round = 0; round < 100; round++) {
@@ -228,7 +228,7 @@ describe("ServerSocket", () => {
     expect(client.isClosed).toBe(false);
   });
 
-  it("answers several calls of one segment, known and unknown, whole and in parts", async () => {
+  it("answers several calls in one TCP segment: known, unknown, whole and split", async () => {
     const client = await new Talker().open();
     const block = (): Uint8Array => client.encoder.encode(CALL);
     const end = { endStream: false, frameBytesMax: DEFAULT_FRAME_BYTES };
