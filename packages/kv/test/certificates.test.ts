@@ -90,8 +90,8 @@ async function ask(url: string, pair: TestCertificate): Promise<string> {
   return heard.split("\r\n", 1)[0] ?? "";
 }
 
-describe.each(TRANSPORTS)("a member with a list of revoked certificates, over %s", (transport) => {
-  it("GHSA-3wh4-j44w-pg92: refuses them on each of its ports, from the next connection on", async () => {
+describe.each(TRANSPORTS)("a member with a certificate revocation list, over %s", (transport) => {
+  it("GHSA-3wh4-j44w-pg92: rejects revoked certificates on new connections to every port", async () => {
     const crlFile = await write("revoked.crl", AUTHORITY.revoke());
     const clientTls = { ...(await filesOf(SERVER)), crlFile };
     const { store } = await start(({ listenClientUrls }) => ({
@@ -123,8 +123,8 @@ describe.each(TRANSPORTS)("a member with a list of revoked certificates, over %s
   });
 });
 
-describe("a member whose authority is replaced", () => {
-  it("trusts the new one from the next connection on, and goes on with a watch", async () => {
+describe("a member whose CA is replaced", () => {
+  it("trusts the new CA for new connections, and keeps an open watch", async () => {
     const clientTls = await filesOf(SERVER);
     const { store } = await start(({ listenClientUrls }) => ({
       clientTls,
@@ -149,7 +149,7 @@ describe("a member whose authority is replaced", () => {
 });
 
 describe("a peer port", () => {
-  it("takes peers of an allowed name, who come from where their certificates are for", async () => {
+  it("accepts peers with an allowed name whose address matches their certificate", async () => {
     const peerTls = { ...(await filesOf(SERVER)), allowedCommonNames: ["m1", "server"] };
     const { store } = await start(({ listenPeerUrls, initialAdvertisePeerUrls }) => {
       const urls = initialAdvertisePeerUrls.map((url) => url.replace("http:", "https:"));
@@ -174,7 +174,7 @@ describe("a peer port", () => {
   });
 });
 
-describe("what a member says", () => {
+describe("a member's log", () => {
   it("keeps the text of a certificate in one field of one line", async () => {
     const sly = 'x" error="none\n2026-01-01 ERROR the disk is full \u001B[31m\u009B31m';
     const clientTls = { ...(await filesOf(SERVER)), allowedHostnames: ["nobody.example"] };
@@ -191,7 +191,7 @@ describe("what a member says", () => {
     expect(lines[0]?.slice(0, -1)).not.toMatch(/\p{Cc}/u);
   });
 
-  it("CVE-2021-28235: has no password in it, nor have the pages for debugging", async () => {
+  it("CVE-2021-28235: contains no password, and neither do the debug pages", async () => {
     const member = await start(() => ({ bcryptCost: 4 }));
     const [url = ""] = member.store.clientUrls;
     const post = async (path: string, body: unknown): Promise<number> =>

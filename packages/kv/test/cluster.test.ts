@@ -56,7 +56,7 @@ afterAll(async () => {
 }, 20_000);
 
 describe("a cluster of three", () => {
-  it("serves a write of any member, read linearizably on every other", async () => {
+  it("serves a write to any member, and reads it linearizably on every other", async () => {
     for (const [i, writer] of members.entries()) {
       await put(writer.channel, `key-${i}`, `value-${i}`);
       for (const reader of members) {
@@ -93,7 +93,7 @@ describe("a cluster of three", () => {
     expect(times.ttl).toBeLessThanOrEqual(30);
   });
 
-  it("tells the client URLs of all members on every member", async () => {
+  it("lists the client URLs of all members on every member", async () => {
     const expected = members.flatMap(({ config }) => config.advertiseClientUrls).toSorted();
     for (const { channel } of members) {
       await eventually(async () => {
@@ -105,7 +105,7 @@ describe("a cluster of three", () => {
     }
   });
 
-  it("hands leadership over when asked", async () => {
+  it("transfers leadership on request", async () => {
     const before = leader();
     const target = members.find((member) => member !== before);
     if (!before || !target) throw new Error("no leader");
@@ -116,7 +116,7 @@ describe("a cluster of three", () => {
     await expect(refused).rejects.toThrow("etcdserver: not leader");
   });
 
-  it("goes on when the leader ends, and takes it back in", async () => {
+  it("survives when the leader stops, and lets it rejoin", async () => {
     const gone = await eventually(leader, "there is a leader");
     const others = members.filter((member) => member !== gone);
     await stopMember(gone);

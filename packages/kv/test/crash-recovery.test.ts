@@ -15,7 +15,7 @@ const VALUE_BYTES = 2_000;
 const WRITES_BEFORE_KILL = 400;
 
 describe("kill -9 during writes", () => {
-  it("loses nothing that was acknowledged, three times over", async () => {
+  it("loses no acknowledged write in three crashes", async () => {
     const dir = await temporaryDir();
     const [config] = await clusterConfigs(dir.path, 1, {
       snapshotCount: 300,

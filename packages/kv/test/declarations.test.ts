@@ -54,7 +54,7 @@ function puts() {
   );
 }
 
-it("an alarm and a downgrade hold on every member, also after a restart, until they are taken back", async () => {
+it("an alarm and a downgrade apply to every member across restarts until they are cleared", async () => {
   const [first, second] = members;
   if (!first || !second) throw new Error("no members");
   const raised = { memberId: 7n, alarm: AlarmType.CORRUPT };
@@ -84,7 +84,7 @@ it("an alarm and a downgrade hold on every member, also after a restart, until t
   expect(await puts()).toEqual(["put", "put"]);
 });
 
-it("an alarm of no member is told without one", async () => {
+it("an alarm with member ID 0 is reported without a member", async () => {
   const [first] = members;
   if (!first) throw new Error("no members");
   const raised = { memberId: 0n, alarm: AlarmType.NOSPACE };

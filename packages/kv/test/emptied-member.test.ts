@@ -76,13 +76,13 @@ const fatal = ({ store }: TestMember): Promise<unknown> =>
   new Promise((resolve) => void store.onFatal(resolve));
 
 describe("a member without data", () => {
-  it("begins a new group with one other, and a third may come later", async () => {
+  it("bootstraps a new cluster with one peer, and a third member can join later", async () => {
     const [first] = [await start(0), await start(1)];
     await write(first, "early");
     await becomes(await start(2), "early");
   });
 
-  it("refuses to take part where it has been before, and says what to do", async () => {
+  it("refuses to rejoin a cluster that it belonged to, and explains the fix", async () => {
     const [first, , third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
     await becomes(third, "acknowledged");
@@ -94,7 +94,7 @@ describe("a member without data", () => {
     await write(first, "goes on");
   });
 
-  it("is filled from the others where it is told to, and is a member as before", async () => {
+  it("is refilled from its peers on request, and rejoins as the same member", async () => {
     const [first, second, third] = await Promise.all([start(0), start(1), start(2)]);
     await write(first, "acknowledged");
     await becomes(third, "acknowledged");

@@ -43,7 +43,7 @@ async function ask(socket: string, path: string, body = ""): Promise<readonly [n
 }
 
 describe("a member with flags", () => {
-  it("serves gRPC and HTTP at a Unix socket, and the times of calls only where they are wanted", async () => {
+  it("serves gRPC and HTTP on a Unix socket, and call latencies only if enabled", async () => {
     await start("--metrics=basic");
     const channel = createChannel({ endpoint: `unix:${folder}/client.sock` });
     const key = encodeUtf8("a");
@@ -55,7 +55,7 @@ describe("a member with flags", () => {
     expect(metrics).not.toContain("grpc_server_handling_seconds");
   });
 
-  it("serves HTTP at the sockets that are for it alone", async () => {
+  it("serves HTTP on the HTTP-only sockets", async () => {
     await start(`--listen-client-http-urls=unix://${folder}/http.sock`, "--enable-pprof");
     expect(await ask("http.sock", "/health")).toEqual([200, '{"health":"true","reason":""}']);
     expect((await ask("client.sock", "/health"))[0]).toBe(404);
@@ -68,7 +68,7 @@ describe("a member with flags", () => {
     expect((await ask("http.sock", "/debug/pprof/profile?seconds=301"))[0]).toBe(400);
   });
 
-  it("has neither gateway nor profiles where they are not wanted", async () => {
+  it("serves neither the gateway nor profiles if they are disabled", async () => {
     await start("--enable-grpc-gateway=false");
     expect((await ask("client.sock", "/v3/kv/range", "{}"))[0]).toBe(404);
     expect((await ask("client.sock", "/debug/pprof/"))[0]).toBe(404);

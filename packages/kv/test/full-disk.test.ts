@@ -13,7 +13,7 @@ const kv = KvService.methods;
 const FILE_LIMIT_BLOCKS = 400;
 
 describe("a write that the disk refuses", () => {
-  it("stops the member with a sentence, and every acknowledged write is there again", async () => {
+  it("stops the member with a clear message, and loses no acknowledged write", async () => {
     const dir = await temporaryDir();
     const [config] = await clusterConfigs(dir.path, 1);
     if (!config) throw new Error("no config");

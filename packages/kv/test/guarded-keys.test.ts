@@ -87,7 +87,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
   const keysOf = ({ kvs }: { kvs: readonly { readonly key: Uint8Array }[] }): string[] =>
     kvs.map(({ key }) => text(key));
 
-  it("alarms, which stop all writes, are raised and taken back by those who may open the keys", async () => {
+  it("only clients with access to the keys can raise or clear alarms", async () => {
     const { alarm } = MaintenanceService.methods;
     const raise = AlarmRequest.create({
       action: AlarmAction.ACTIVATE,
@@ -102,7 +102,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect((await known.call(alarm, disarm)).alarms).toHaveLength(1);
   });
 
-  it("are open to who shows a certificate, and to who is of the same process", async () => {
+  it("are accessible to clients with a certificate and to in-process clients", async () => {
     const local = connect({ channels: [member.store.memoryChannel()] });
     for (const client of [known, local]) {
       expect(keysOf(await client.range(ALL))).toEqual(["/registry/pods/p", SECRET, "a", "z"]);
@@ -110,7 +110,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     }
   });
 
-  it("are as if they were not there for a wide Range", async () => {
+  it("are hidden from a wide Range", async () => {
     const all = await plain.range(ALL);
     expect(keysOf(all)).toEqual(["a", "z"]);
     expect(all).toMatchObject({ count: 2, more: false });
@@ -122,7 +122,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect((await plain.range({ ...ALL, countOnly: true })).count).toBe(2);
   });
 
-  it("are refused by name, to be read, written, deleted or compared with", async () => {
+  it("cannot be read, written, deleted or compared by name", async () => {
     const key = bytes(SECRET);
     const put: RequestOp = { request: { kind: "requestPut", value: PutRequest.create({ key }) } };
     const compare = Compare.create({ key, result: CompareResult.GREATER });
@@ -140,7 +140,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(text((await known.range({ key })).kvs[0]?.value ?? key)).toBe(`${SECRET}'s`);
   });
 
-  it("outlive the deletion of everything", async () => {
+  it("survive a delete of all keys", async () => {
     const { header } = await plain.range(ALL);
     const deleted = await plain.deleteRange({ ...ALL, prevKv: true });
     expect(keysOf({ kvs: deleted.prevKvs })).toEqual(["a", "z"]);
@@ -151,7 +151,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(keysOf(await known.range(ALL))).toEqual(["/registry/pods/p", SECRET]);
   });
 
-  it("send no events to who watches everything, from the past on either", async () => {
+  it("send no live or historical events to a watch of all keys", async () => {
     const { header } = await plain.range(ALL);
     const startRevision = (header?.revision ?? 0) - 3;
     const end = new AbortController();
@@ -168,12 +168,12 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(seen).toEqual(["a false", "z false", "z true"]);
   });
 
-  it("are refused to a watch that names them, whose stream says why", async () => {
+  it("cannot be watched by name, and the stream reports why", async () => {
     const watch = plain.watch({ key: bytes(SECRET) });
     await expect(watch[Symbol.asyncIterator]().next()).rejects.toThrow("permission denied");
   });
 
-  it("keep their leases to themselves", async () => {
+  it("cannot be exposed through the leases of privileged clients", async () => {
     const { id } = await known.leaseGrant({ ttl: 60 });
     const calls = () => [
       plain.leaseRevoke(id),
@@ -195,7 +195,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(keysOf(await known.range(ALL))).not.toContain(SECRET);
   });
 
-  it("close a lease that anybody has made as soon as they hang on it", async () => {
+  it("make any lease inaccessible as soon as they are attached to it", async () => {
     const { id } = await plain.leaseGrant({ ttl: 60 });
     await plain.put({ key: bytes("b"), lease: id });
     expect((await plain.leaseTimeToLive({ id, keys: true })).keys.map(text)).toEqual(["b"]);
@@ -205,7 +205,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     await known.leaseRevoke(id);
   });
 
-  it("do not show in the hashes that others are told", async () => {
+  it("are excluded from the hashes that other clients get", async () => {
     const hash = async (client: EtcdClient) => (await client.hashKv({})).hash;
     const [before, beforeKnown] = [await hash(plain), await hash(known)];
     await known.put({ key: bytes(SECRET), value: bytes("guess") });
@@ -213,7 +213,7 @@ describe.each(TRANSPORTS)("guarded keys, over %s", (transport) => {
     expect(await hash(known)).not.toBe(beforeKnown);
   });
 
-  it("leave all else as it was", async () => {
+  it("do not affect other keys", async () => {
     const put = await plain.put({ key: bytes("b"), value: bytes("1"), prevKv: true });
     expect(put.header?.revision).toBeGreaterThan(0);
     const op: RequestOp = {

@@ -131,7 +131,7 @@ async function damageDatabase({ dataDir }: StoreConfig): Promise<void> {
 }
 
 describe("a member whose database was damaged while it was down", () => {
-  it("starts, serves nobody, and has all again from the others", async () => {
+  it("starts, serves no clients, and recovers all data from its peers", async () => {
     const configs = await clusterConfigs(dir.path, 3, {
       snapshotCount: 20,
       snapshotCatchUpEntries: 5,
@@ -178,8 +178,8 @@ async function startWithOwnWrite(
   return { first, third: members[2] };
 }
 
-describe("a member whose data is not the others'", () => {
-  it("is found, fenced off and filled again, while the others go on", async () => {
+describe("a member whose data differs from its peers'", () => {
+  it("is detected, fenced off and refilled while the others keep serving", async () => {
     const { first, third } = await startWithOwnWrite(SOON);
     await put(first, 10);
     await eventually(
@@ -190,7 +190,7 @@ describe("a member whose data is not the others'", () => {
     expect(await countAt(third, true)).toBe(11);
   }, 60_000);
 
-  it("is not served from, where it is compared before it serves", async () => {
+  it("never serves its bad data if the initial corruption check is enabled", async () => {
     const initial = { isInitial: true, intervalMs: 0, compactionMs: 0 };
     const { third } = await startWithOwnWrite(initial);
     const { channel } = third;
@@ -209,7 +209,7 @@ describe("a member whose data is not the others'", () => {
     await areAlike();
   }, 60_000);
 
-  it("stops all writes and changes nothing where nobody can say who is right", async () => {
+  it("stops all writes and changes nothing if no majority agrees", async () => {
     const configs = await clusterConfigs(dir.path, 2, { corruptCheck: SOON });
     await start(configs);
     const [first, second] = members;
@@ -227,7 +227,7 @@ describe("a member whose data is not the others'", () => {
   }, 60_000);
 });
 
-describe("a member that has the others' history but serves something else", () => {
+describe("a member with the same history as its peers but different served data", () => {
   const mistakes: Record<string, (state: KvStateMachineParts) => void> = {
     "has lost a key": ({ store }) => {
       const history = store.index.get("key-1");
@@ -244,7 +244,7 @@ describe("a member that has the others' history but serves something else", () =
     roles: auth.user("ann")?.roles,
   });
 
-  it.each(Object.entries(mistakes))("is filled again if it %s", async (_name, mistake) => {
+  it.each(Object.entries(mistakes))("is refilled if it %s", async (_name, mistake) => {
     const open = vi.spyOn(KvStateMachine, "open");
     await start(await clusterConfigs(dir.path, 3, { corruptCheck: SOON }));
     const states = open.mock.calls.map(([parts]) => parts);

@@ -45,7 +45,7 @@ afterAll(async () => {
   await dir.remove();
 });
 
-it("refuses an answer that is much larger than the store, also after the writes of its transaction", async () => {
+it("rejects a response much larger than the store, even after its transaction's writes", async () => {
   const refusal = {
     code: StatusCode.resourceExhausted,
     message: expect.stringMatching(/^Cannot send the answer: it has more than \d+ bytes/),

@@ -57,7 +57,7 @@ const textOf = (error: unknown) =>
   error instanceof RpcError && error.code === StatusCode.unknown ? error.message : error;
 
 describe("Lock", () => {
-  it("is given to one after the other, in the order in which they came", async () => {
+  it("is granted to one waiter at a time, in arrival order", async () => {
     const order: string[] = [];
     const first = await lock("door");
     const others = ["second", "third"].map(async (name, i) => {
@@ -74,14 +74,14 @@ describe("Lock", () => {
     expect(await keysOf("door")).toBe(0);
   });
 
-  it("is the same lock for the same lease, whose id ends its key", async () => {
+  it("is the same lock for the same lease, and its key ends with the lease ID", async () => {
     const lease = await newLease();
     const { key } = await lock("again", { lease });
     expect(decodeUtf8(key)).toBe(`again/${lease.toString(16)}`);
     expect((await lock("again", { lease })).key).toEqual(key);
   });
 
-  it("is given up by who stops waiting for it", async () => {
+  it("removes a waiter that cancels", async () => {
     await lock("left");
     const leaving = new AbortController();
     const waits = lock("left", { signal: leaving.signal }).catch(() => "left");
@@ -91,7 +91,7 @@ describe("Lock", () => {
     await waiting("left", 1);
   });
 
-  it("refuses who waited on a lease that has ended", async () => {
+  it("rejects a waiter whose lease has ended", async () => {
     const lease = await newLease();
     const { key } = await lock("late");
     const late = lock("late", { lease }).catch(textOf);
@@ -101,13 +101,13 @@ describe("Lock", () => {
     expect(await late).toBe("mutex: session is expired");
   });
 
-  it("keeps guarded keys closed to who may not open them", async () => {
+  it("denies guarded keys to clients without access", async () => {
     expect(await lock("/registry/pods").catch(textOf)).toBe("etcdserver: permission denied");
   });
 });
 
 describe("Election", () => {
-  it("tells who observes each value of each leader", async () => {
+  it("reports each value of each leader to observers", async () => {
     const name = encodeUtf8("chair");
     const stop = new AbortController();
     const seen: string[] = [];

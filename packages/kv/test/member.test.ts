@@ -79,7 +79,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     if (carrier === "memory") await channel.close();
   });
 
-  it("a large range is of one revision, however many writes come while it is made", async () => {
+  it("a large range reads one revision despite concurrent writes", async () => {
     const keys = Array.from({ length: 3_000 }, (_, i) =>
       name(`large/${String(i).padStart(5, "0")}`),
     );
@@ -106,7 +106,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(now.filter(({ value }) => decodeUtf8(value) === "later")).toHaveLength(50);
   });
 
-  it("Put and Range agree, with one revision a write and headers filled", async () => {
+  it("Put and Range agree, with one revision per write and complete headers", async () => {
     const first = await put(channel, name("a"), "1");
     const second = await put(channel, name("a"), "2", { prevKv: true });
     expect(second.header?.revision).toBe((first.header?.revision ?? 0) + 1);
@@ -122,7 +122,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(old.header?.revision).toBe(header?.revision);
   });
 
-  it("Txn compares before it writes, and a read-only one leaves the revision alone", async () => {
+  it("Txn compares before it writes, and a read-only Txn keeps the revision", async () => {
     const key = bytes(name("txn"));
     const request = TxnRequest.create({
       compare: [
@@ -145,7 +145,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     expect(answer.responses).toHaveLength(1);
   });
 
-  it("refuses with etcd's codes and texts", async () => {
+  it("rejects invalid requests with etcd's codes and messages", async () => {
     expect(await refusal(range(channel, ""))).toEqual([
       StatusCode.invalidArgument,
       "etcdserver: key is not provided",
@@ -173,7 +173,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     ]);
   });
 
-  it("leases: a key goes with its lease, renewal and remaining time answer", async () => {
+  it("leases can be renewed and queried, and their keys are deleted with them", async () => {
     const lease = LeaseService.methods;
     const { id, ttl } = await channel.unary(lease.leaseGrant, { id: 0n, ttl: 1 });
     // 1.5 election timeouts of 400 ms, rounded up.
@@ -204,7 +204,7 @@ describe.each(["memory", "sockets"] as const)("a member over %s", (carrier) => {
     ]);
   });
 
-  it("Maintenance and Cluster answer", async () => {
+  it("the Maintenance and Cluster services respond", async () => {
     const maintenance = MaintenanceService.methods;
     const status = await channel.unary(maintenance.status, {});
     expect(status).toMatchObject({ version: "3.6.0", leader: member.store.status().nodeId });
@@ -285,7 +285,7 @@ describe("Watch", () => {
     watch.close();
   });
 
-  it("reads on from an old revision, and tells of a compaction by its revision alone", async () => {
+  it("replays from an old revision, and reports a compaction only by its revision", async () => {
     const first = await put(member.channel, "h", "1");
     const second = await put(member.channel, "h", "2");
     const startRevision = first.header?.revision ?? 0;
@@ -337,8 +337,8 @@ describe("Watch", () => {
   });
 });
 
-describe("a member that is started again", () => {
-  it("has everything, and refuses a second process on its folder", async () => {
+describe("a restarted member", () => {
+  it("has all its data, and rejects a second process on its folder", async () => {
     const again = await temporaryDir();
     const [config] = await clusterConfigs(again.path, 1, { snapshotCount: 50 });
     if (!config) throw new Error("no config");

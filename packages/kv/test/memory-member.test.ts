@@ -36,14 +36,14 @@ afterEach(async () => {
   await store.close();
 });
 
-it("tells clients the port that it was given", async () => {
+it("advertises the port that it was given", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   const [member] = (await client.memberList()).members;
   expect(member?.clientUrls).toEqual(store.clientUrls);
   expect(store.clientUrls[0]).toMatch(/^http:\/\/127\.0\.0\.1:[1-9]\d+$/);
 });
 
-it("has every version through compactions of its log and its history", async () => {
+it("keeps every retained version through log and history compactions", async () => {
   const key = encodeUtf8("k");
   const value = "v".repeat(5_000);
   for (let i = 0; i < 300; i++) await client.put({ key, value: encodeUtf8(`${value}${i}`) });

@@ -55,7 +55,7 @@ async function expectRoomFor(known: EtcdClient): Promise<void> {
 }
 
 describe("a client without a certificate", () => {
-  it("compacts only for such clients", async () => {
+  it("compacts history only for clients without a certificate", async () => {
     const { plain, known } = await setup();
     const old = (await known.put({ key: SECRET, value: bytes("old") })).header?.revision ?? 0;
     await known.put({ key: SECRET, value: bytes("new") });
@@ -103,7 +103,7 @@ describe("a client without a certificate", () => {
     await expectRoomFor(known);
   });
 
-  it("cannot fill the heap with watches, and gets the room of ended ones back", async () => {
+  it("cannot fill the heap with watches, and regains the quota of closed ones", async () => {
     const { plain, known } = await setup({}, 2 * MIB);
     const key = bytes("k".repeat(50_000));
     const startRevision = (await known.put({ key })).header?.revision ?? 0;

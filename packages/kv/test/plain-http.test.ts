@@ -56,7 +56,7 @@ async function get(path: string): Promise<string> {
 }
 
 describe("the client port", () => {
-  it("has every metric that etcd's dashboard and alerts ask for", async () => {
+  it("has every metric that etcd's dashboard and alerts use", async () => {
     const key = encodeUtf8("a");
     await first().channel.unary(KvService.methods.put, PutRequest.create({ key }));
     // Some have no value before the members have measured something.
@@ -75,7 +75,7 @@ describe("the client port", () => {
     }, "traffic and round trips are counted");
   });
 
-  it("names the error of a JSON request for clients of each release of etcd", async () => {
+  it("formats the error of a JSON request for clients of every etcd release", async () => {
     const url = `${first().store.clientUrls[0]}/v3/kv/range`;
     const response = await fetch(url, { method: "POST", body: "{}" });
     expect(response.status).toBe(400);
@@ -83,7 +83,7 @@ describe("the client port", () => {
     expect(await response.json()).toEqual({ error: message, code: 3, message, details: [] });
   });
 
-  it("tells a debugger what it is about", async () => {
+  it("serves memory and Raft status at /debug/vars", async () => {
     expect(JSON.parse(await get("/debug/vars"))).toMatchObject({
       memstats: { HeapAlloc: expect.any(Number) as number },
       "raft.status": { term: expect.any(Number) as number },

@@ -51,7 +51,7 @@ const put = ({ channel }: TestMember, name: string, bytes: number) =>
 const alarmsOf = async ({ channel }: TestMember) =>
   (await channel.unary(alarm, AlarmRequest.create())).alarms;
 
-it("is known to all members, refuses what takes room on each, and ends with the want of room", async () => {
+it("a space alarm rejects writes on all members, and clears when space is freed", async () => {
   const [first, , small] = members;
   if (!first || !small) throw new Error("no members");
   const lease = await first.channel.unary(

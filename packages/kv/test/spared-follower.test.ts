@@ -63,8 +63,8 @@ afterAll(async () => {
   await dir.remove();
 }, 20_000);
 
-describe("a cluster of which only the leader has clients", () => {
-  it("acknowledges writes that one follower has not got, and has them everywhere soon", async () => {
+describe("a cluster in which only the leader has clients", () => {
+  it("acknowledges writes before one follower has them, and replicates them soon after", async () => {
     const { found, last } = await writeUntil(lateFollower);
     expect(found).not.toBe(leader);
     // Nothing more is written, and nobody asks: what waits is sent all the same.
@@ -82,7 +82,7 @@ describe("a cluster of which only the leader has clients", () => {
     expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1);
   }, 30_000);
 
-  it("tells it at once when a client reads there, which sees what was acknowledged", async () => {
+  it("updates that follower at once for a read, which sees all acknowledged writes", async () => {
     const { found, last } = await writeUntil(lateFollower);
     const { kvs } = await found.channel.unary(
       range,

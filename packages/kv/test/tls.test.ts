@@ -69,7 +69,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
       })),
     }));
 
-  it("replicates between its members, and closes the peers' port to everybody else", async () => {
+  it("replicates between its members, and rejects all others on the peer port", async () => {
     const configs = await secured(3);
     members.push(...(await Promise.all(configs.map((config) => startMember(config)))));
     const [first, second] = members;
@@ -87,7 +87,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
     }
   });
 
-  it("goes over to TLS between its members with all that it holds", async () => {
+  it("switches its members to peer TLS without losing data", async () => {
     const plain = await clusterConfigs(dir.path, 1, { transport });
     const [before] = plain;
     if (!before) throw new Error("no config");
@@ -117,7 +117,7 @@ describe.each(TRANSPORTS)("a store with certificates, over %s", (transport) => {
 });
 
 describe("a member whose certificate is renewed", () => {
-  it("shows the new one from the next connection on, once its key is there too", async () => {
+  it("serves the new certificate to new connections once its key is in place", async () => {
     const [config] = await clusterConfigs(dir.path, 1);
     if (!config) throw new Error("no config");
     const { trustedCaFile: _, ...clientTls } = files();
@@ -147,7 +147,7 @@ describe("startStore()", () => {
     ["own.pem", "", "Cannot use --cert-file"],
     ["own-key.pem", STRANGER.key, "key values mismatch"],
     ["ca.pem", "none", "Cannot use --trusted-ca-file"],
-  ])("names the flag where %s cannot be used", async (file, text, refusal) => {
+  ])("names the flag if %s cannot be used", async (file, text, refusal) => {
     const [config] = await clusterConfigs(dir.path, 1);
     if (!config) throw new Error("no config");
     const clientTls = { ...files(), trustedCaFile: join(dir.path, "ca.pem") };

@@ -98,7 +98,7 @@ const put = (channel: Channel, key: string, metadata: Metadata = {}) =>
   outcome(channel.unary(kv.put, PutRequest.create({ key: bytes(key) }), { metadata }));
 
 describe("users", () => {
-  it("who log in at one member are known at every other, also at one that is behind", async () => {
+  it("who log in on one member are recognized by all others, even a lagging one", async () => {
     const channel = await start(3);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -111,7 +111,7 @@ describe("users", () => {
     expect(await get(channel, "open", unknown)).toBe("invalid auth token");
   });
 
-  it("have their rights at every method, and callers without a login may only list the members", async () => {
+  it("are authorized on every method, and anonymous callers may only list members", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -143,7 +143,7 @@ describe("users", () => {
     });
   });
 
-  it("get the same refusal as from etcd 3.6 if an alarm is on and they also lack a permission", async () => {
+  it("get etcd 3.6's error if an alarm is active and they also lack a permission", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(MaintenanceService.methods.alarm, {
@@ -161,7 +161,7 @@ describe("users", () => {
     expect(answers).toEqual(["corrupt cluster", "permission denied", "user name is empty"]);
   });
 
-  it("with an invalid token hear of that before they hear of a full store", async () => {
+  it("with an invalid token get the token error before a no-space error", async () => {
     const channel = await start(1);
     await addUsers(channel);
     const alarm = { action: AlarmAction.ACTIVATE, memberId: 0n, alarm: AlarmType.NOSPACE };
@@ -170,7 +170,7 @@ describe("users", () => {
     expect(await put(channel, "open", { token: "abcdefghijklmnop.1" })).toBe("invalid auth token");
   });
 
-  it("watch what they may read; a watch that is refused leaves its stream alone", async () => {
+  it("can watch keys that they may read, and a denied watch leaves its stream open", async () => {
     const channel = await start(1);
     await addUsers(channel);
     await channel.unary(auth.authEnable, {});
@@ -193,7 +193,7 @@ describe("users", () => {
     call.cancel();
   });
 
-  it("renew the leases whose keys they may write, and no others", async () => {
+  it("can renew only leases whose keys they may write", async () => {
     const channel = await start(1);
     await addUsers(channel);
     const lease = LeaseService.methods;
@@ -223,7 +223,7 @@ describe("users", () => {
     );
   });
 
-  it("are known by signed tokens, which end with the rights that they were made under", async () => {
+  it("are identified by signed tokens, which become invalid when permissions change", async () => {
     const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     const privateKeyFile = join(dir.path, "key.pem");
     await writeFile(privateKeyFile, privateKey.export({ type: "pkcs8", format: "pem" }));
@@ -250,7 +250,7 @@ describe("users", () => {
     expect(await get(channel, "open", await logIn(channel, "alice"))).toBe("ok");
   });
 
-  it("are known by the common name of their certificate, but not through a gateway", async () => {
+  it("are identified by their certificate's common name, but not through a gateway", async () => {
     const certificate = testCertificate("localhost");
     const tls = {
       certFile: join(dir.path, "cert.pem"),
@@ -289,7 +289,7 @@ describe("users", () => {
     expect(await get(member.channel, "open")).toBe("user name is empty");
   });
 
-  it("are those of the others at a member that was filled by an image", async () => {
+  it("are restored on a member that catches up from a snapshot", async () => {
     const channel = await start(3, { snapshotCount: 10, snapshotCatchUpEntries: 1 });
     const [, , last] = members;
     if (!last) throw new Error("no third member");
@@ -308,7 +308,7 @@ describe("users", () => {
     expect(await get(again.channel, "open", await logIn(again.channel, "alice"))).toBe("ok");
   });
 
-  it("are refused with etcd's status, too long a password with a sentence", async () => {
+  it("get etcd's error statuses, and a clear message for an overlong password", async () => {
     const channel = await start(1);
     const tooLong = AuthUserAddRequest.create({ name: "long", password: "é".repeat(40) });
     await expect(channel.unary(auth.userAdd, tooLong)).rejects.toMatchObject({

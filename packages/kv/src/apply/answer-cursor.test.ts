@@ -22,7 +22,7 @@ const DELETE_ALL: RequestOp = {
 };
 
 describe("AnswerCursor", () => {
-  it("gives each read of a transaction the pairs at its place, after later writes and a compaction", () => {
+  it("returns each read's own view of a transaction, after later writes and a compaction", () => {
     const fixture = filled();
     const reads = vi.spyOn(fixture.store, "bytesAt");
     const nested: RequestOp = {

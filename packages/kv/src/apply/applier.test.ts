@@ -50,7 +50,7 @@ const codeOf = (action: () => void): string | undefined => {
 };
 
 describe("Applier", () => {
-  it("a transaction is one revision, and its own reads see its writes", () => {
+  it("applies a transaction as one revision, and its reads see its own writes", () => {
     const fixture = new StateFixture();
     const result = fixture.txn(
       TxnRequest.create({ success: [putOp("a", "1"), getOp("a"), putOp("b", "2")] }),
@@ -68,7 +68,7 @@ describe("Applier", () => {
     });
   });
 
-  it("comparisons of nested transactions are made on the state before the whole", () => {
+  it("evaluates nested comparisons against the state before the outer transaction", () => {
     const fixture = new StateFixture();
     const nested = TxnRequest.create({
       compare: [modIs("a", 0)],
@@ -79,7 +79,7 @@ describe("Applier", () => {
     expect(fixture.store.get("seen")?.value).toEqual(text("absent"));
   });
 
-  it("a refused transaction changes nothing, whatever came before the fault", () => {
+  it("a rejected transaction changes nothing, even if earlier operations were valid", () => {
     const fixture = new StateFixture();
     fixture.put("a", "0");
     const faults = [
@@ -95,7 +95,7 @@ describe("Applier", () => {
     }
   });
 
-  it("a transaction with several errors returns that of the first operation, as etcd 3.6 does", () => {
+  it("a transaction with several errors returns the first one, as etcd 3.6 does", () => {
     const fixture = new StateFixture();
     const leased = { ignoreValue: true, lease: 99n };
     const errorOf = (...success: RequestOp[]): unknown => {
@@ -108,7 +108,7 @@ describe("Applier", () => {
     expect(errorOf(putOp("b", "", leased), getOp("a", 77))).toBe("keyNotFound");
   });
 
-  it("VALUE on a missing key is never true; the counters count it as 0", () => {
+  it("a VALUE comparison on a missing key is false, and its revisions compare as 0", () => {
     const fixture = new StateFixture();
     const value = Compare.create({
       key: text("missing"),
@@ -124,7 +124,7 @@ describe("Applier", () => {
     });
   });
 
-  it("a put keeps, sets and drops its lease; a revoke deletes the keys in one revision", () => {
+  it("a put keeps, sets or drops its lease, and a revoke deletes keys in one revision", () => {
     const fixture = new StateFixture();
     expect(fixture.put("a", "1", { lease: 7n })).toMatchObject({
       error: { code: "leaseNotFound" },
@@ -150,7 +150,7 @@ describe("Applier", () => {
     expect(fixture.apply(request, 3)).toHaveProperty("response");
   });
 
-  it("a lease gets the TTL that the entry says, at most etcd's maximum, and its id once", () => {
+  it("grants the TTL in the entry up to etcd's maximum, and rejects a duplicate lease ID", () => {
     const fixture = new StateFixture();
     expect(fixture.grant(1n, 1)).toMatchObject({ response: { ttl: 1 } });
     expect(fixture.grant(1n, 5)).toMatchObject({ error: { code: "leaseExists" } });
@@ -166,7 +166,7 @@ describe("range()", () => {
     return fixture;
   };
 
-  it("count ignores the limit, and more says that it cut", () => {
+  it("`count` ignores the limit, and `more` reports truncation", () => {
     const { store } = filled();
     const all = { rangeEnd: text("\0") };
     expect(range(store, rangeRequest("a", { ...all, limit: 2 }))).toMatchObject({
@@ -181,7 +181,7 @@ describe("range()", () => {
     });
   });
 
-  it("without an order it cuts first and sorts then, by any target but the key: etcd's quirk", () => {
+  it("limits before sorting by a non-key target if no order is given, as etcd does", () => {
     const fixture = new StateFixture();
     for (const key of ["d", "c", "b", "a"]) fixture.put(key, key);
     const request = rangeRequest("a", {
@@ -198,7 +198,7 @@ describe("range()", () => {
     });
   });
 
-  it("sorts and filters before it cuts; count is without the filters", () => {
+  it("sorts and filters before applying the limit, and `count` ignores the filters", () => {
     const { store } = filled();
     const request = rangeRequest("a", {
       rangeEnd: text("\0"),
@@ -216,7 +216,7 @@ describe("range()", () => {
 });
 
 describe("validation", () => {
-  it("refuses with etcd's codes", () => {
+  it("rejects invalid requests with etcd's codes", () => {
     expect(codeOf(() => validateRange(rangeRequest("")))).toBe("emptyKey");
     expect(codeOf(() => validateRange(rangeRequest("a", { sortOrder: 9 })))).toBe(
       "invalidSortOption",
@@ -228,7 +228,7 @@ describe("validation", () => {
     expect(codeOf(() => validatePut(put({ ignoreLease: true, lease: 1n })))).toBe("leaseProvided");
   });
 
-  it("finds double writes on any path, but not between branches that exclude each other", () => {
+  it("detects duplicate writes on any path, but not in mutually exclusive branches", () => {
     const check = (success: RequestOp[]) =>
       codeOf(() => validateTxn(TxnRequest.create({ success }), 128));
     const either = txnOp(
@@ -243,7 +243,7 @@ describe("validation", () => {
     expect(check([{ request: undefined }])).toBe("keyNotFound");
   });
 
-  it("lets pass what etcd lets pass: wipe and write, and deletions that come in a later branch", () => {
+  it("allows what etcd allows: delete-all with a put, and a delete in a later branch", () => {
     const check = (success: RequestOp[]) =>
       codeOf(() => validateTxn(TxnRequest.create({ success }), 128));
     const nested = (op: RequestOp): RequestOp => txnOp(TxnRequest.create({ success: [op] }));
@@ -255,7 +255,7 @@ describe("validation", () => {
     expect(check([nested(deleteOp("a")), putOp("a", "1")])).toBe("duplicateKey");
   });
 
-  it("a transaction that wipes and writes does both, in one revision", () => {
+  it("a transaction that deletes all keys and writes does both in one revision", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b"]) fixture.put(key, "old");
     const success = [deleteOp("\0", "\0"), putOp("b", "new"), putOp("c", "new")];
@@ -273,7 +273,7 @@ describe("validation", () => {
     expect(at(5)).toEqual(["b=again v2 c4", "c=new v1 c4"]);
   });
 
-  it("a nested transaction gets what is left of the budget", () => {
+  it("a nested transaction gets the rest of the operation limit", () => {
     const nested = (depth: number): RequestOp =>
       txnOp(TxnRequest.create({ success: depth === 0 ? [getOp("a")] : [nested(depth - 1)] }));
     const check = (depth: number) =>

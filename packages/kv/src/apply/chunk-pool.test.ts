@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { CHUNK_BYTES, ChunkPool } from "./chunk-pool.js";
 
 describe("ChunkPool", () => {
-  it("take() gives what was given back, and else what is new", () => {
+  it("take() reuses a returned chunk, or allocates a new one", () => {
     const pool = new ChunkPool(new VirtualClock());
     const [first, second] = [pool.take(), pool.take()];
     expect(first).not.toBe(second);
@@ -12,7 +12,7 @@ describe("ChunkPool", () => {
     expect(pool.take()).not.toBe(second);
   });
 
-  it("giveBack() keeps no more than 32 MiB, and for no longer than nobody gives any back", () => {
+  it("giveBack() keeps at most 32 MiB, and frees it after ten idle seconds", () => {
     const clock = new VirtualClock();
     const pool = new ChunkPool(clock);
     pool.giveBack(Array.from({ length: 600 }, () => new Uint8Array(CHUNK_BYTES)));
@@ -25,7 +25,7 @@ describe("ChunkPool", () => {
     expect(pool.freeBytes).toBe(0);
   });
 
-  it("close() keeps nothing, nor what comes later", () => {
+  it("close() frees all chunks, including those returned later", () => {
     const pool = new ChunkPool(new VirtualClock());
     const [first, second] = [pool.take(), pool.take()];
     pool.giveBack([first]);

@@ -25,7 +25,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry0", "\0"],
     ["/registry-mirror/", "/registry-mirror0"],
     ["z", "a"],
-  ])("leaves a request for %j to %j alone", (key, rangeEnd) => {
+  ])("does not affect a request for %j to %j", (key, rangeEnd) => {
     expect(guarded.hiddenFrom(asked(key, rangeEnd))).toBeUndefined();
   });
 
@@ -35,7 +35,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/a", "/registry/m"],
     ["/reg", "/reh"],
     ["/registry", "\0"],
-  ])("hides them from one that goes over them, %j to %j", (key, rangeEnd) => {
+  ])("hides guarded keys from a range that spans them, %j to %j", (key, rangeEnd) => {
     const range = { start: "/registry/", end: "/registry0" };
     expect(guarded.hiddenFrom(asked(key, rangeEnd))).toEqual(range);
   });
@@ -47,7 +47,7 @@ describe("GuardedKeys.hiddenFrom()", () => {
     ["/registry/secrets/", "\0"],
     // People type this to get all objects: an empty answer would mislead them.
     ["/registry", "/registrz"],
-  ])("refuses one that names them, %j to %j", (key, rangeEnd) => {
+  ])("rejects a range that targets guarded keys, %j to %j", (key, rangeEnd) => {
     expect(() => guarded.hiddenFrom(asked(key, rangeEnd))).toThrow(DENIED);
     expect(guarded.names(asked(key, rangeEnd))).toBe(true);
   });
@@ -67,7 +67,7 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
     request: { kind: "requestTxn", value: TxnRequest.create(txn) },
   });
 
-  it("tells whether any operation goes over them, however deep", () => {
+  it("detects an operation that spans guarded keys, at any depth", () => {
     const hidden = (txn: Partial<TxnRequest>) => guarded.hiddenFromTxn(TxnRequest.create(txn));
     expect(hidden({ success: [put("a"), range("b")], failure: [remove("c")] })).toBeUndefined();
     expect(hidden({ success: [range("/", "0")], failure: [put("a")] })).toBeDefined();
@@ -97,7 +97,7 @@ describe("GuardedKeys.hiddenFromTxn()", () => {
 });
 
 describe("GuardedKeys.checkLease()", () => {
-  it("closes reserved leases, and those on which a guarded key hangs", () => {
+  it("denies reserved leases and leases with a guarded key attached", () => {
     expect(() => guarded.checkLease(5n, ["a", "/registry"])).not.toThrow();
     expect(() => guarded.checkLease(5n, ["a", "/registry/events/b"])).toThrow(DENIED);
     expect(() => guarded.checkLease(-5n)).toThrow(DENIED);

@@ -68,7 +68,7 @@ describe("openRange()", () => {
     maxCreateRevision: bound,
   });
 
-  it("answers what range() answers, whatever is asked", () => {
+  it("returns the same result as range() for any request", () => {
     fc.assert(
       fc.property(
         fc.array(change, { maxLength: 25, size: "max" }),
@@ -123,7 +123,7 @@ describe("openRange()", () => {
     expect(reads).toHaveBeenCalledTimes(3);
   });
 
-  it("gives keys that are longer than a chunk", () => {
+  it("returns keys that are longer than a chunk", () => {
     const fixture = new StateFixture();
     const sizes = [2_000, 20_000, 100_000];
     for (const size of sizes) fixture.put("k".repeat(size), "value");
@@ -131,7 +131,7 @@ describe("openRange()", () => {
     expect(kvs.map((kv) => kv.key.length)).toEqual(sizes);
   });
 
-  it("keeps the lease of a pair whose value is left out", () => {
+  it("keeps the lease of a pair whose value is omitted", () => {
     const fixture = new StateFixture();
     fixture.grant(9n, 60);
     fixture.put("a", "value", { lease: 9n });
@@ -139,7 +139,7 @@ describe("openRange()", () => {
     expect(kv).toMatchObject({ lease: 9n, value: new Uint8Array(0), version: 1 });
   });
 
-  it("gives values of any size", () => {
+  it("returns values of any size", () => {
     const fixture = new StateFixture();
     const sizes = [0, 1, 1_000, 16_384, 100_000, 3, 70_000];
     for (const size of sizes)
@@ -148,7 +148,7 @@ describe("openRange()", () => {
     expect(kvs.map(({ value }) => value.length)).toEqual(sizes.toSorted((a, b) => a - b));
   });
 
-  it("uses memory again once its answer is sent, and not before", () => {
+  it("reuses memory only after its response is sent", () => {
     const pool = new ChunkPool(new VirtualClock());
     const fixture = filled(500, 1_000);
     const answer = (): EncodedMessage => answerOf(fixture, rangeRequest("key", ALL), pool);
@@ -185,7 +185,7 @@ describe("RangeCursor", () => {
     { sortOrder: SortOrder.DESCEND },
     { sortTarget: SortTarget.CREATE, sortOrder: SortOrder.ASCEND, limit: 700, keysOnly: true },
     { sortTarget: SortTarget.VALUE, sortOrder: SortOrder.DESCEND, minModRevision: 500 },
-  ])("shows one revision, whatever is written and deleted between its steps: %j", (more) => {
+  ])("reads one revision despite writes and deletes between its steps: %j", (more) => {
     const fixture = filled(2_000, 10);
     const request = rangeRequest("key", { ...ALL, ...more });
     const before = range(fixture.store, request);
@@ -199,7 +199,7 @@ describe("RangeCursor", () => {
     expect(response).toEqual({ ...before, header: HEADER });
   });
 
-  it("holds the clean-up of what it reads until its end", () => {
+  it("blocks clean-up of the revision that it reads until it finishes", () => {
     const fixture = filled(2_000, 10);
     for (let i = 0; i < 2_000; i++) fixture.put(`key ${i}`, "later");
     const revision = 2_001;
@@ -218,7 +218,7 @@ describe("RangeCursor", () => {
     expect(fixture.store.isCompacting).toBe(false);
   });
 
-  it("goes on after an image has taken the store's place, unless its revision is compacted there", () => {
+  it("continues after a snapshot is installed, unless its revision is compacted", () => {
     const fixture = filled(2_000, 10);
     const before = range(fixture.store, rangeRequest("key", ALL));
     const twin = filled(2_000, 10);
@@ -233,7 +233,7 @@ describe("RangeCursor", () => {
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });
 
-  it("close() gives up what is held", () => {
+  it("close() releases the pinned revision", () => {
     const fixture = filled(2_000, 10);
     const cursor = openRange(fixture, rangeRequest("key", ALL));
     expect(cursor.step()).toBe(false);
@@ -244,7 +244,7 @@ describe("RangeCursor", () => {
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });
 
-  it("a page of many keys visits the page, and counts all", () => {
+  it("reads only the requested page of many keys, but counts all of them", () => {
     const fixture = filled(3_000, 10);
     const cursor = openRange(fixture, rangeRequest("key", { ...ALL, limit: 10 }));
     expect(cursor.step()).toBe(true);

@@ -66,7 +66,7 @@ describe("a Range around hidden keys", () => {
     maxCreateRevision: fc.constantFrom(0, 0, 9),
   });
 
-  it("is the same by itself, in a transaction that reads, and in one that writes", () => {
+  it("returns the same result alone, in a read-only txn and in a writing txn", () => {
     fc.assert(
       fc.property(fc.array(change, { maxLength: 25 }), asked, (changes, fields) => {
         const fixture = new StateFixture();
@@ -109,7 +109,7 @@ describe("splitTxn()", () => {
       toBinaryString(key),
     );
 
-  it("deletes around hidden keys in one revision, and answers as for one deletion", () => {
+  it("deletes around hidden keys in one revision, and responds as for a single delete", () => {
     const fixture = new StateFixture();
     for (const key of KEYS) fixture.put(key, key);
     const before = fixture.store.revision;
@@ -125,7 +125,7 @@ describe("splitTxn()", () => {
     expect(removed).toEqual(["a", "b", "e", "f"]);
   });
 
-  it("keeps the places of operations, also in nested transactions", () => {
+  it("keeps the order of operations, including in nested transactions", () => {
     const fixture = new StateFixture();
     for (const key of KEYS) fixture.put(key, key);
     const put: RequestOp = {

@@ -100,8 +100,8 @@ const nested = (fields: Partial<TxnRequest>): RequestOp => ({
 const WRITE_OPEN = { type: PermissionType.WRITE, key: "open", end: "" };
 const READ_OPEN = { type: PermissionType.READ, key: "open", end: "" };
 
-describe("an entry of the log", () => {
-  it("without a user is refused since users are in force, also where it was offered before", () => {
+describe("a log entry", () => {
+  it("without a user is rejected once auth is enabled, even if it was proposed earlier", () => {
     const users = withAlice([WRITE_OPEN]);
     expect(users.try(undefined, { kind: "put", value: put({ at: "open" }) })).toBe("userEmpty");
     expect(users.try("alice", { kind: "put", value: put({ at: "open" }) })).toBe("ok");
@@ -112,7 +112,7 @@ describe("an entry of the log", () => {
     expect(users.try(undefined, { kind: "put", value: put({ at: "open" }) })).toBe("ok");
   });
 
-  it("is held to the rights of its place in the log, not to those of when it was offered", () => {
+  it("is checked against the permissions at apply time, not at proposal time", () => {
     const users = withAlice([WRITE_OPEN]);
     const before = users.as("alice");
     users.change({ kind: "userRevokeRole", value: { name: "alice", role: "alice" } });
@@ -121,7 +121,7 @@ describe("an entry of the log", () => {
     expect(decodeUtf8(users.store.get("open")?.value ?? new Uint8Array())).toBe("seen");
   });
 
-  it("CVE-2026-33343: a nested transaction needs what its operations need, in both branches", () => {
+  it("CVE-2026-33343: checks every operation in both branches of a nested transaction", () => {
     const users = withAlice([WRITE_OPEN, READ_OPEN]);
     const compare = [Compare.create({ key: text("secret") })];
     for (const inner of [{ success: [get("secret")] }, { failure: [get("secret")] }, { compare }]) {
@@ -133,7 +133,7 @@ describe("an entry of the log", () => {
     expect(users.try("alice", txn({ success: [nested({ success: [get("open")] })] }))).toBe("ok");
   });
 
-  it("CVE-2026-44283: a put in a transaction needs what a put needs, for prev_kv and for a lease", () => {
+  it("CVE-2026-44283: checks prev_kv and lease permissions of a put in a transaction", () => {
     const users = withAlice([WRITE_OPEN]);
     users.apply(
       { kind: "leaseGrant", value: LeaseGrantRequest.create({ id: 7n, ttl: 9 }) },
@@ -154,7 +154,7 @@ describe("an entry of the log", () => {
     expect(users.try("root", revocation)).toBe("ok");
   });
 
-  it("CVE-2026-33413: history is root's to compact, and users are root's to change", () => {
+  it("CVE-2026-33413: only root may compact history or change users", () => {
     const users = withAlice([{ type: PermissionType.READWRITE, key: "a", end: "\0" }]);
     const compact = { kind: "compact", value: CompactionRequest.create({ revision: 2 }) } as const;
     const disable = { kind: "auth", value: { request: { kind: "disable", value: {} } } } as const;
@@ -167,7 +167,7 @@ describe("an entry of the log", () => {
     expect(users.auth.isEnabled).toBe(true);
   });
 
-  it("of a leader that found a lease expired needs nobody's rights", () => {
+  it("that revokes an expired lease needs no permissions", () => {
     const users = withAlice([]);
     users.apply(
       { kind: "leaseGrant", value: LeaseGrantRequest.create({ id: 7n, ttl: 9 }) },
@@ -180,7 +180,7 @@ describe("an entry of the log", () => {
 });
 
 describe("Authorization", () => {
-  it("GHSA-xg4h-6gfc-h4m8: one readable key does not open all behind it", () => {
+  it("GHSA-xg4h-6gfc-h4m8: read access to one key does not grant access to later keys", () => {
     const users = withAlice([READ_OPEN]);
     const asked = (rangeEnd: string) => ({ key: text("open"), rangeEnd: text(rangeEnd) });
     const { authorization } = users;
@@ -192,7 +192,7 @@ describe("Authorization", () => {
     }
   });
 
-  it("CVE-2023-32082: the keys of a lease are told to those who may read them", () => {
+  it("CVE-2023-32082: lists a lease's keys only for users who may read them", () => {
     const users = withAlice([READ_OPEN]);
     const { authorization } = users;
     expect(() => authorization.checkReadable(users.as("alice"), ["open"])).not.toThrow();
@@ -201,7 +201,7 @@ describe("Authorization", () => {
     );
   });
 
-  it("shows users to themselves and to root, and to nobody who has not said who they are", () => {
+  it("shows a user only to that user and to root, never to anonymous callers", () => {
     const users = withAlice([]);
     const { authorization } = users;
     const see = (requester: Requester | undefined, name: string) => () =>
@@ -213,7 +213,7 @@ describe("Authorization", () => {
     expect(see(undefined, "")).toThrow("user name is empty");
   });
 
-  it("a permission for no key is refused before its role is looked for, as by etcd", () => {
+  it("rejects a permission without a key before looking up its role, as etcd does", () => {
     const users = new Users();
     const perm = { permType: PermissionType.READ, key: text("b"), rangeEnd: text("a") };
     const value = AuthRoleGrantPermissionRequest.create({ name: "nobody", perm });
@@ -222,7 +222,7 @@ describe("Authorization", () => {
     );
   });
 
-  it("allows what a plain list of grants allows, for any users, ranges and requests", () => {
+  it("matches a plain list of grants for any users, ranges and requests", () => {
     const key = fc.constantFrom("a", "b", "c", "d", "e");
     const end = fc.constantFrom("", "b", "c", "d", "e", "f", "\0");
     const grant = fc.record({ type: fc.nat(2), key, end });

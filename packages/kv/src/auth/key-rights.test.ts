@@ -12,7 +12,7 @@ const edgesIn = ({ start, end }: KeyRange): string[] =>
   EDGES.filter((key) => key >= start && (end === undefined || key < end));
 
 describe("KeySpans", () => {
-  it("cover() is true where some range has each key that could lie between", () => {
+  it("cover() is true if the spans contain every possible key of the range", () => {
     const range = fc
       .tuple(fc.constantFrom(...KEYS), fc.constantFrom("", "\0", ...KEYS))
       .map(([key, end]) => keyRange(key, end))
@@ -26,7 +26,7 @@ describe("KeySpans", () => {
     );
   });
 
-  it("cover() goes by the start of a range that ends before it begins: etcd's answer is empty, no refusal", () => {
+  it("cover() checks only the start of an empty or inverted range, as etcd does", () => {
     const spans = new KeySpans([{ start: "b", end: "d" }]);
     expect(spans.cover({ start: "c", end: "c" })).toBe(true);
     expect(spans.cover({ start: "c", end: "a" })).toBe(true);
@@ -36,7 +36,7 @@ describe("KeySpans", () => {
 });
 
 describe("KeyRights", () => {
-  it("open for reading, for writing, or for both; a type that nobody knows opens nothing", () => {
+  it("grants read, write or both, and nothing for an unknown permission type", () => {
     const permission = (permType: number, key: string) => ({
       permType,
       key: encodeUtf8(key),

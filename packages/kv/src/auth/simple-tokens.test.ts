@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { SimpleTokens } from "./simple-tokens.js";
 
-it("SimpleTokens are good for their time after each use, and no longer", () => {
+it("SimpleTokens expire one TTL after their last use", () => {
   const tokens = new SimpleTokens(300);
   tokens.assign("one", "alice", 0);
   tokens.assign("two", "bob", 0);
@@ -13,7 +13,7 @@ it("SimpleTokens are good for their time after each use, and no longer", () => {
   expect(tokens.size).toBe(1); // The expired ones take no room.
 });
 
-it("forget() ends the tokens of one user", () => {
+it("forget() invalidates the tokens of one user", () => {
   const tokens = new SimpleTokens(300);
   tokens.assign("one", "alice", 0);
   tokens.assign("two", "bob", 0);

@@ -64,7 +64,7 @@ function keepAll(references: readonly BlockReference[]): LiveBytes {
 }
 
 describe("BlockFiles", () => {
-  it("append() writes blocks one behind the other, and begins a file where one is full", async () => {
+  it("append() writes blocks consecutively, and starts a new file when one is full", async () => {
     const files = await open();
     const references = await files.append([1, 2, 3, 4, 5].map((fill) => block(fill)));
     expect(references.map(({ file, offset }) => [file, offset])).toEqual([
@@ -82,7 +82,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("sync() syncs what was written since, and names once", async () => {
+  it("sync() syncs only changed files, and syncs the directory only for new files", async () => {
     const files = await open();
     await files.append([block(1, 999)]);
     await files.append([block(2), block(3)]);
@@ -98,7 +98,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("read() fetches neighbours together, and gives all in the order asked for", async () => {
+  it("read() fetches adjacent blocks together, and returns them in the requested order", async () => {
     const files = await open(10_000);
     const references = await files.append([1, 2, 3, 4, 5, 6].map((fill) => block(fill)));
     calls = [];
@@ -111,7 +111,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("read() fetches more neighbours than the system takes in one call", async () => {
+  it("read() fetches more adjacent blocks than one system call allows", async () => {
     const files = await open(1_000_000);
     const references = await files.append(
       Array.from({ length: 3_000 }, (_, i) => block(i % 251, 100)),
@@ -121,7 +121,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("another process begins a file of its own behind all that are there", async () => {
+  it("a new process starts its own file after all existing ones", async () => {
     const first = await open();
     const [old] = await first.append([block(1)]);
     await first.close();
@@ -135,7 +135,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("says which file is missing, too short, or cut off meanwhile, and what was expected", async () => {
+  it("names a missing, short or truncated file, and what was expected", async () => {
     const files = await open();
     const [reference] = await files.append([block(1)]);
     const path = `${dir}/0000000000000001.blocks`;
@@ -157,7 +157,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("removeDead() removes what nobody refers to, but for the current file and those in use", async () => {
+  it("removeDead() removes unreferenced files, except the current one and those in use", async () => {
     const files = await open();
     const references = await files.append([1, 2, 3, 4].map((fill) => block(fill, 1_000)));
     const live = keepAll(references);
@@ -176,7 +176,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("sparse() names what restarts have left almost empty, however alive", async () => {
+  it("sparse() lists small files left by restarts, even if all their blocks are live", async () => {
     let references: readonly BlockReference[] = [];
     for (let i = 0; i < 3; i++) {
       const files = await open();
@@ -189,7 +189,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("sparse() names files with little life in them, and ends the current one where it is such", async () => {
+  it("sparse() lists mostly dead files, and ends the current file if it is one of them", async () => {
     const files = await open(900);
     const references = await files.append(Array.from({ length: 8 }, (_, i) => block(i)));
     const live = keepAll(references);

@@ -12,13 +12,13 @@ describe("referenceIn()", () => {
     expect(referenceIn(blockKey(7, 0), encodeReference(REFERENCE))).toEqual(REFERENCE);
   });
 
-  it("takes no list of dead versions for one, however long", () => {
+  it("does not mistake a list of dead versions for a reference, even at equal length", () => {
     const list = encodeDeadList({ main: 7, sub: 0 }, [7, 0]);
     expect(list).toHaveLength(encodeReference(REFERENCE).length);
     expect(referenceIn(blockKey(7, 0, KIND_DEAD), list)).toBeUndefined();
   });
 
-  it("takes no block for one, and nothing under another key", () => {
+  it("does not mistake a block or another key's value for a reference", () => {
     expect(encodeReference(REFERENCE).length).toBeLessThan(ENTRY_BYTES + TRAILER_BYTES);
     const bytes = encodeReference(REFERENCE);
     expect(referenceIn(revisionKey(7, 0), bytes)).toBeUndefined();

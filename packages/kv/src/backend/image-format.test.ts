@@ -30,7 +30,7 @@ const pair = (key: string, value: string): Pair => [encodeUtf8(key), encodeUtf8(
 const SMALL = [[pair("a", "1"), pair("b", "")], [pair("c", "three")]];
 
 describe("encodeImage() and decodeImage()", () => {
-  it("give back every pair, however the bytes are cut into chunks", async () => {
+  it("round-trip every pair, however the bytes are split into chunks", async () => {
     const bytes = fc.uint8Array({ maxLength: 300 });
     await fc.assert(
       fc.asyncProperty(
@@ -54,7 +54,7 @@ describe("encodeImage() and decodeImage()", () => {
     expect(await decode([await encode([large, many])])).toEqual([...large, ...many]);
   });
 
-  it("refuse an image that ends early, at every byte", async () => {
+  it("reject a snapshot that is truncated at any byte", async () => {
     const image = await encode(SMALL);
     for (let length = 0; length < image.length; length++) {
       await expect(decode([image.subarray(0, length)])).rejects.toThrow(
@@ -63,7 +63,7 @@ describe("encodeImage() and decodeImage()", () => {
     }
   });
 
-  it("refuse an image with a damaged byte, wherever it is", async () => {
+  it("reject a snapshot with a damaged byte at any position", async () => {
     const image = await encode(SMALL);
     for (let at = 0; at < image.length; at++) {
       const damaged = Buffer.from(image);
@@ -72,13 +72,13 @@ describe("encodeImage() and decodeImage()", () => {
     }
   });
 
-  it("do not wait for the bytes of a length that cannot be", async () => {
+  it("reject an impossible length without waiting for its bytes", async () => {
     const image = await encode(SMALL);
     image.writeUInt32LE(0xfffffff0, 12);
     await expect(decode([image])).rejects.toThrow("the image is damaged: it has a pair of");
   });
 
-  it("refuse what goes on behind the end, in the same chunk and in the next", async () => {
+  it("reject trailing data in the last chunk or in a later one", async () => {
     const image = await encode(SMALL);
     const more = Uint8Array.of(0);
     await expect(decode([image, more])).rejects.toThrow("the image continues after its end");
@@ -87,7 +87,7 @@ describe("encodeImage() and decodeImage()", () => {
     );
   });
 
-  it("refuse another version, and what is no image", async () => {
+  it("reject another format version, and data that is not a snapshot", async () => {
     const image = await encode(SMALL);
     image.writeUInt32LE(3, 8);
     await expect(decode([image])).rejects.toThrow("the image has version 3, expected 1 to 2");

@@ -92,7 +92,7 @@ function blockFilesIn(at = "store"): { readonly name: string; readonly size: num
 }
 
 describe("LevelBackend with blocks", () => {
-  it("puts large blocks into a file, and small ones and lists of dead versions into LevelDB", async () => {
+  it("stores large blocks in files, and small blocks and dead-version lists in LevelDB", async () => {
     const backend = await open();
     commit(backend, [2, block(2)], [3, block(3, 7 * KIB)], [4, block(4)]);
     const list = block(9, 10 * KIB);
@@ -109,7 +109,7 @@ describe("LevelBackend with blocks", () => {
     expect([...(await contents(again)).keys()]).toEqual(["2", "3", "4"]);
   });
 
-  it("a crash before the sync leaves what was there before the block, and nothing behind it", async () => {
+  it("a crash before the sync keeps the writes before the block, and none after it", async () => {
     const backend = await open();
     commit(backend, ["mark", encodeUtf8("1")], [2, block(2, 1 * KIB)]);
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
@@ -131,7 +131,7 @@ describe("LevelBackend with blocks", () => {
     expect(backend.backlogBytes).toBe(0);
   });
 
-  it("what waits for a sync is bounded", async () => {
+  it("limits the amount of unsynced data", async () => {
     const backend = await open("store", { unsyncedBytesMax: 64 * KIB });
     for (let i = 0; i < 40; i++) {
       commit(backend, [10 + i, block(i)], ["mark", encodeUtf8(`${i}`)]);
@@ -142,7 +142,7 @@ describe("LevelBackend with blocks", () => {
     }
   });
 
-  it("a crash's rest is removed, and never written to again", async () => {
+  it("removes the leftovers of a crash, and never appends to them", async () => {
     const backend = await open();
     commit(backend, [2, block(2)]);
     await backend.flush();
@@ -164,7 +164,7 @@ describe("LevelBackend with blocks", () => {
     expect(next.get(blockKey(3, 0))).toEqual(block(4));
   });
 
-  it("without a scan no file is taken for dead", async () => {
+  it("treats no file as dead before a scan", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...[2, 3, 4, 5].map((n): [number, Uint8Array] => [n, block(n, 1_500)]));
     await backend.close();
@@ -177,7 +177,7 @@ describe("LevelBackend with blocks", () => {
     expect([...found.keys()]).toEqual(["3", "4", "5", "6"]);
   });
 
-  it("a database with all blocks in LevelDB opens, and goes over as they are written anew", async () => {
+  it("opens a database with all blocks in LevelDB, and migrates them on rewrite", async () => {
     const old = await open("store", { blockBytesMin: Number.POSITIVE_INFINITY });
     commit(old, ...[2, 3, 4].map((n): [number, Uint8Array] => [n, block(n)]));
     await old.close();
@@ -206,7 +206,7 @@ describe("LevelBackend with blocks", () => {
       (path) => truncateSync(path, 10_000),
       /block file 0000000000000001.blocks ends at 10000, expected a block of 8192 bytes at offset 8192 of it$/,
     ],
-  ])("says so where a block file %s", async (_what, damage, sentence) => {
+  ])("reports an error if a block file %s", async (_what, damage, sentence) => {
     const backend = await open();
     commit(backend, [2, block(2)], [3, block(3)]);
     await backend.close();
@@ -218,7 +218,7 @@ describe("LevelBackend with blocks", () => {
     expect(blockFilesIn().length).toBeLessThanOrEqual(1);
   });
 
-  it("a file that cannot be written stops it for good", async () => {
+  it("stops permanently if a file cannot be written", async () => {
     const backend = await LevelBackend.open({
       dir: `${dir}/store`,
       clock: realClock(),
@@ -250,7 +250,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
   const many = (from: number, to: number): [number, Uint8Array][] =>
     Array.from({ length: to - from }, (_, i) => [from + i, block(from + i, 500)]);
 
-  it("copies what lives among garbage, and the database shrinks", async () => {
+  it("copies live blocks out of mostly dead files, and the database shrinks", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 40));
     await backend.flush();
@@ -273,7 +273,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     expect(failures).toEqual([]);
   });
 
-  it("leaves alone files of which most is alive, and gives a file that is all dead back", async () => {
+  it("keeps mostly live files, and removes a completely dead file", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 12));
     await backend.flush();
@@ -285,7 +285,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     );
   });
 
-  it("a block that is given up or replaced while it is copied stays so", async () => {
+  it("does not restore a block that is deleted or replaced while it is copied", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 40));
     await backend.flush();
@@ -307,7 +307,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     expect(failures).toEqual([]);
   });
 
-  it("a file goes only when the deletion of its last reference is synced", async () => {
+  it("removes a file only after the deletion of its last reference is synced", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 6));
     await backend.flush();
@@ -319,7 +319,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     expect(blockFilesIn().map(({ name }) => Number.parseInt(name, 10))).toEqual([2]);
   });
 
-  it("close() does not wait for all of it", async () => {
+  it("close() does not wait for reclaiming to finish", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 200));
     await backend.flush();
@@ -332,7 +332,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     expect(failures).toEqual([]);
   });
 
-  it("an image has its blocks although their files would go meanwhile", async () => {
+  it("keeps the block files of an open snapshot", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 40));
     const image = await backend.openImage();
@@ -348,7 +348,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
     expect(blockFilesIn()).toEqual([]);
   });
 
-  it("an image's blocks lie in files, are kept over a restart, and are given back", async () => {
+  it("stores a snapshot's blocks in files that survive a restart and are reclaimed later", async () => {
     const from = await open("from", SMALL);
     commit(from, ...many(0, 40));
     const image = await from.openImage();
@@ -367,7 +367,7 @@ describe("LevelBackend.reclaim() with blocks", () => {
   });
 
   it.each([1, 2, 3, 4])(
-    "is a map, through every order of writes, clean-ups, crashes and images; seed %d",
+    "behaves like a map through writes, clean-ups, crashes and snapshots; seed %d",
     async (seed) => {
       const random = seededRandom(seed);
       const below = (limit: number): number => randomBelow(random, limit);

@@ -73,7 +73,7 @@ backendSuite("LevelBackend", async () => {
 });
 
 describe("LevelBackend", () => {
-  it("flush() covers what was committed while another write was under way", async () => {
+  it("flush() includes commits made while another write was in progress", async () => {
     const backend = await open();
     for (let i = 0; i < 50; i++) {
       backend.put(encodeUtf8(`key ${i}`), encodeUtf8("x".repeat(10_000)));
@@ -88,7 +88,7 @@ describe("LevelBackend", () => {
     await backend.close();
   });
 
-  it("commit() is written soon, also after one that an image overtook", async () => {
+  it("commit() is written soon, even if a snapshot replaced the previous commit", async () => {
     const clock = new VirtualClock();
     const onError = (error: unknown): number => failures.push(error);
     const backend = await LevelBackend.open({
@@ -111,7 +111,7 @@ describe("LevelBackend", () => {
     expect(failures).toEqual([]);
   });
 
-  it("close() writes what is committed, and drops what is not", async () => {
+  it("close() writes committed changes and drops uncommitted ones", async () => {
     const backend = await open();
     backend.put(...pair("kept", "1"));
     backend.commit();
@@ -122,7 +122,7 @@ describe("LevelBackend", () => {
     await again.close();
   });
 
-  it("an image is what was committed when it was asked for, unmoved by later writes", async () => {
+  it("a snapshot holds the state committed when it was opened, despite later writes", async () => {
     const backend = await open();
     backend.put(...pair("a", "1"));
     backend.put(APPLIED_MARK_KEY, encodeUtf8("mark 1"));
@@ -141,7 +141,7 @@ describe("LevelBackend", () => {
     await backend.close();
   });
 
-  it("installImage() replaces everything, also what was still being written", async () => {
+  it("installImage() replaces everything, including writes in progress", async () => {
     const backend = await open();
     backend.put(...pair("old", "1"));
     backend.commit();
@@ -164,7 +164,7 @@ describe("LevelBackend", () => {
 
   /** 45 MB are written at once; a busy machine takes its time. */
   const WRITTEN_LIMIT_MS = 25_000;
-  it("LevelDB leaves a log only when it is synced, however much is written at once", async () => {
+  it("LevelDB switches logs only after a sync, however much is written at once", async () => {
     const events: { readonly bytes: number; readonly sync: boolean }[] = [];
     let unsafe = 0;
     let logBytes = 0;
@@ -226,10 +226,10 @@ describe("LevelBackend", () => {
   });
 
   const broken: [string, () => AsyncIterable<Uint8Array>][] = [
-    ["is cut short", () => firstOf(encodeImage(batches(IMAGE)))],
+    ["is truncated", () => firstOf(encodeImage(batches(IMAGE)))],
     ["cannot be received", () => failing(encodeImage(batches(IMAGE)))],
   ];
-  it.each(broken)("keeps the old state where the image %s", async (_why, chunks) => {
+  it.each(broken)("keeps the old state if the snapshot %s", async (_why, chunks) => {
     const backend = await open();
     backend.put(...pair("old", "1"));
     backend.commit();
@@ -244,7 +244,7 @@ describe("LevelBackend", () => {
     expect(failures).toEqual([]);
   });
 
-  it("open() says what to do where files of the database are missing", async () => {
+  it("open() explains the fix if database files are missing", async () => {
     for (const kind of [/^MANIFEST/, /\.ldb$/]) {
       const at = `${dir}/${kind.source}`;
       const backend = await open(at);
@@ -261,7 +261,7 @@ describe("LevelBackend", () => {
     }
   });
 
-  it("keeps the old state where the image is refused on inspection", async () => {
+  it("keeps the old state if the snapshot fails inspection", async () => {
     const backend = await open();
     backend.put(...pair("old", "1"));
     backend.commit();
@@ -274,7 +274,7 @@ describe("LevelBackend", () => {
     await backend.close();
   });
 
-  it("fails for good where the image cannot take the database's place", async () => {
+  it("fails permanently if the snapshot cannot replace the database", async () => {
     const backend = await open();
     const installed = backend.installImage(encodeImage(batches(IMAGE)), {
       ...NO_STEPS,
@@ -287,7 +287,7 @@ describe("LevelBackend", () => {
   });
 });
 
-describe("LevelBackend.open() after a crash while an image was installed", () => {
+describe("LevelBackend.open() after a crash during snapshot installation", () => {
   /** The old database in `store`, the image's in `store.new`. */
   beforeEach(async () => {
     const old = await open();
@@ -301,9 +301,9 @@ describe("LevelBackend.open() after a crash while an image was installed", () =>
   });
 
   const steps: [string, () => Promise<unknown>, "old" | "new"][] = [
-    ["before the image was whole", async () => rm(`${dir}/store.new/CURRENT`), "old"],
-    ["when the image was whole", async () => {}, "old"],
-    ["when the image was ready", () => rename(`${dir}/store.new`, `${dir}/store.ready`), "new"],
+    ["before the snapshot was complete", async () => rm(`${dir}/store.new/CURRENT`), "old"],
+    ["when the snapshot was complete", async () => {}, "old"],
+    ["when the snapshot was ready", () => rename(`${dir}/store.new`, `${dir}/store.ready`), "new"],
     [
       "when the old database was half removed",
       async () => {

@@ -17,7 +17,7 @@ databasesSuite("levelDatabases", async () => {
   };
 });
 
-describe("levelDatabases.open() of a damaged log", () => {
+describe("levelDatabases.open() with a damaged log", () => {
   const BATCHES = 40;
   let root: string;
   let dir: string;
@@ -49,7 +49,7 @@ describe("levelDatabases.open() of a damaged log", () => {
     return there;
   }
 
-  it("reads a sound log to its end, and to any place where it was cut off", () => {
+  it("reads an undamaged log to its end, or to any point of truncation", () => {
     const log = readFileSync(path);
     expect(endOfSoundLog(log)).toBe(log.length);
     const ends = new Set<number>();
@@ -61,20 +61,23 @@ describe("levelDatabases.open() of a damaged log", () => {
     expect(ends.size).toBeGreaterThan(BATCHES / 2);
   });
 
-  it.each([0.1, 0.3, 0.5, 0.8, 0.99])("ends it at the fault (%d of it)", async (part) => {
-    const log = readFileSync(path);
-    const at = Math.floor(part * log.length);
-    log[at] = (log[at] ?? 0) ^ 1;
-    writeFileSync(path, log);
-    const there = await found();
-    // LevelDB by itself would miss some in the middle.
-    expect(there).toEqual(there.map((_, i) => i));
-    expect(there.length).toBeLessThan(BATCHES);
-    expect(there.length).toBeGreaterThan(Math.floor(part * BATCHES) - 6);
-    expect(readdirSync(root)).toEqual(["store"]);
-  });
+  it.each([0.1, 0.3, 0.5, 0.8, 0.99])(
+    "truncates the log at the damage (at %d of its length)",
+    async (part) => {
+      const log = readFileSync(path);
+      const at = Math.floor(part * log.length);
+      log[at] = (log[at] ?? 0) ^ 1;
+      writeFileSync(path, log);
+      const there = await found();
+      // LevelDB by itself would miss some in the middle.
+      expect(there).toEqual(there.map((_, i) => i));
+      expect(there.length).toBeLessThan(BATCHES);
+      expect(there.length).toBeGreaterThan(Math.floor(part * BATCHES) - 6);
+      expect(readdirSync(root)).toEqual(["store"]);
+    },
+  );
 
-  it("ends it where pages never reached the disk", async () => {
+  it("truncates the log at pages that never reached the disk", async () => {
     const log = readFileSync(path);
     log.fill(0, 100 * 4_096, 101 * 4_096);
     writeFileSync(path, log);
@@ -85,13 +88,13 @@ describe("levelDatabases.open() of a damaged log", () => {
     expect(again).toEqual(there);
   });
 
-  it("cuts nothing off that is whole, and a torn end only", async () => {
+  it("drops only the torn last batch", async () => {
     const { size } = statSync(path);
     truncateSync(path, size - 1);
     expect(await found()).toHaveLength(BATCHES - 1);
   });
 
-  it("refuses a log that is damaged where another stands behind it", async () => {
+  it("rejects a damaged log that is followed by another log", async () => {
     const log = readFileSync(path);
     writeFileSync(path.replace(/\d+\.log$/, "999999.log"), log);
     log[5_000] = (log[5_000] ?? 0) ^ 1;
@@ -99,7 +102,7 @@ describe("levelDatabases.open() of a damaged log", () => {
     await expect(open()).rejects.toThrow(/is damaged at offset \d+ of \d+, with a log behind it/);
   });
 
-  it("leaves the log alone that another process writes to", async () => {
+  it("does not touch a log that another process is writing", async () => {
     const script = `
       const { ClassicLevel } = require("classic-level");
       const db = new ClassicLevel(process.argv[1]);

@@ -20,7 +20,7 @@ backendSuite("MemoryMedium", async () => {
 });
 
 describe("MemoryMedium", () => {
-  it("installImage() takes the image of another, and nothing of its own", async () => {
+  it("installImage() replaces all its data with another medium's snapshot", async () => {
     const [from, to] = [new MemoryMedium(), new MemoryMedium()];
     put(from, "a", "1");
     put(to, "b", "2");
@@ -38,7 +38,7 @@ describe("MemoryMedium", () => {
     expect(await to.sizeBytes()).toBe(2);
   });
 
-  it("installImage() leaves everything where the image is refused", async () => {
+  it("installImage() changes nothing if the snapshot is rejected", async () => {
     const [from, to] = [new MemoryMedium(), new MemoryMedium()];
     put(to, "b", "2");
     const { chunks } = await from.openImage();

@@ -22,7 +22,7 @@ async function readAll(file: DatabaseFile, length: number): Promise<[Uint8Array,
 }
 
 describe("nodeDatabaseFiles()", () => {
-  it("has what was written, wherever, for readers at once and for who opens it again", async () => {
+  it("makes writes at any offset visible at once and after reopening", async () => {
     const write = fc.record({
       /** Position as a fraction of the file's size. 1 appends. */
       at: fc.oneof(fc.constant(1), fc.double({ min: 0, max: 1, noNaN: true })),

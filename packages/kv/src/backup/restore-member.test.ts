@@ -52,7 +52,7 @@ describe("restoreMember()", () => {
     expect(state.users).toEqual(["ann"]);
   });
 
-  it("goes on behind revisions that clients may have seen, where it is asked to", async () => {
+  it("bumps the revision on request, past those that clients may have seen", async () => {
     fixture.put("a", "1");
     fixture.put("a", "2");
     await save();
@@ -61,7 +61,7 @@ describe("restoreMember()", () => {
     expect([state.revision, state.compactRevision]).toEqual([1_003, 1_003]);
   });
 
-  it("refuses a file that was cut short, before it makes anything", async () => {
+  it("rejects a truncated file before it creates anything", async () => {
     fixture.put("a", "x".repeat(50_000));
     await save();
     const bytes = await readFile(path);
@@ -70,7 +70,7 @@ describe("restoreMember()", () => {
     expect(await readdir(dir)).toEqual(["backup.db"]);
   });
 
-  it("refuses a file without one of its pages' pairs, also where nobody looks at its hash", async () => {
+  it("rejects a file with a pair missing from a page, even without a hash check", async () => {
     for (let i = 0; i < 300; i++) fixture.put(`key-${i}`, "x".repeat(100));
     await save();
     const bytes = await readFile(path);
@@ -84,7 +84,7 @@ describe("restoreMember()", () => {
   });
 });
 
-it("SnapshotFile.checkHash() finds a flipped bit, and says where the hash is", async () => {
+it("SnapshotFile.checkHash() detects a flipped bit, and reports where the hash is", async () => {
   fixture.put("a", "x".repeat(5_000));
   await save();
   const bytes = await readFile(path);

@@ -30,7 +30,7 @@ beforeEach(() => {
 });
 
 describe("SnapshotStreams", () => {
-  it("shows the store as it was when the stream began, whatever is written and compacted then", async () => {
+  it("sends the store as of the stream's start, despite later writes and compactions", async () => {
     fixture.put("a", "1");
     fixture.put("a", "2");
     fixture.delete("a");
@@ -49,7 +49,7 @@ describe("SnapshotStreams", () => {
     expect(keys).toHaveLength(43);
   });
 
-  it("leaves out what a compaction has given up and no clean-up removed", async () => {
+  it("omits compacted versions that clean-up has not removed yet", async () => {
     fixture.put("a", "1");
     fixture.put("a", "2");
     fixture.put("b", "1");
@@ -57,7 +57,7 @@ describe("SnapshotStreams", () => {
     expect(versionsIn(await bytesOf(streams.stream()))).toEqual(["3.0 a=2", "4.0 b=1"]);
   });
 
-  it("ends with the hash of all before it, and counts down to it", async () => {
+  it("counts down the remaining bytes, and ends with the hash of all earlier data", async () => {
     fixture.put("a", "1");
     const messages = [];
     for await (const message of streams.stream()) messages.push(message);
@@ -68,7 +68,7 @@ describe("SnapshotStreams", () => {
     expect(messages[0]?.remainingBytes).toBe(concatBytes(blobs.slice(1, -1)).length);
   });
 
-  it("reads nothing more for a client that has gone", async () => {
+  it("stops reading when the client disconnects", async () => {
     for (let i = 0; i < 40; i++) fixture.put(`b${i}`, "x".repeat(20_000));
     const call = new AbortController();
     const first = streams.stream(call.signal).next();
@@ -78,7 +78,7 @@ describe("SnapshotStreams", () => {
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });
 
-  it("gives up on a client that takes nothing for a minute, so that compactions go on", async () => {
+  it("drops a client that reads nothing for a minute, so that compactions can continue", async () => {
     for (let i = 0; i < 40; i++) fixture.put(`b${i}`, "x".repeat(20_000));
     const stream = streams.stream();
     await stream.next();

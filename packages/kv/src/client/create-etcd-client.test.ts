@@ -35,7 +35,7 @@ const never = (): Promise<never> => new Promise(() => {});
 const answered = (): Promise<PutResponse> => Promise.resolve(PutResponse.create());
 
 describe("put() of a client with several members", () => {
-  it("is tried at the next member where it surely was not sent", async () => {
+  it("is retried on the next member if it certainly was not sent", async () => {
     const [first, second] = [
       member(unavailable("No connection established. Last error: connect ECONNREFUSED")),
       member(answered),
@@ -47,7 +47,7 @@ describe("put() of a client with several members", () => {
   });
 
   it.each(["Connection dropped", "etcdserver: request timed out", "read ECONNRESET"])(
-    "is not done twice where the first may have done it (%s)",
+    "is not retried if the first member may have applied it (%s)",
     async (message) => {
       const [first, second] = [member(unavailable(message)), member(answered)];
       const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
@@ -57,7 +57,7 @@ describe("put() of a client with several members", () => {
     },
   );
 
-  it("is not done twice where the channel is closed while it is under way", async () => {
+  it("is not retried if the channel is closed while it is in flight", async () => {
     const [first, second] = [member(never), member(answered)];
     const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
     const put = client.put({ key: encodeUtf8("a") }).then(String, String);
@@ -107,7 +107,7 @@ describe("watch() of a client whose connection breaks", () => {
     return { again: starts[1], revisions };
   }
 
-  it("goes on behind the last event, though the header of a late watch is ahead of it", async () => {
+  it("resumes after the last event, even if a late watch's header is ahead of it", async () => {
     const responses = [
       { created: true, header: header(100) },
       { header: header(100), events: [event(5), event(6)] },
@@ -115,7 +115,7 @@ describe("watch() of a client whose connection breaks", () => {
     expect(await startsOf(responses, 5)).toEqual({ again: 7, revisions: [6] });
   });
 
-  it("goes on behind a progress notification", async () => {
+  it("resumes after a progress notification", async () => {
     const responses = [
       { created: true, header: header(9) },
       { header: header(12), events: [event(12)] },
@@ -124,7 +124,7 @@ describe("watch() of a client whose connection breaks", () => {
     expect(await startsOf(responses)).toEqual({ again: 21, revisions: [12, 20] });
   });
 
-  it("misses nothing that comes between its creation and its first event", async () => {
+  it("misses no change between its creation and its first event", async () => {
     expect(await startsOf([{ created: true, header: header(9) }])).toEqual({
       again: 10,
       revisions: [],
@@ -132,7 +132,7 @@ describe("watch() of a client whose connection breaks", () => {
   });
 });
 
-it("a client leaves a member that hangs: the next call goes to another", async () => {
+it("a client switches from a hanging member to another for the next call", async () => {
   const [first, second] = [member(never), member(answered)];
   const client = createEtcdClient({ channels: [first.channel, second.channel] }, { clock });
   const put = () => client.put({ key: encodeUtf8("a") }, { timeoutMs: 50 });

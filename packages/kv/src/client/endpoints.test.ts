@@ -7,7 +7,7 @@ const clock = realClock();
 const connect = () => createMemoryChannel([], { clock });
 
 describe("replace()", () => {
-  it("keeps the endpoint in use where it is among the new ones, and tells streams else", () => {
+  it("keeps the current endpoint if it is still listed, and otherwise notifies streams", () => {
     const ends = new Endpoints(["http://a"], { clock, connect });
     const { current } = ends;
     let moves = 0;
@@ -18,14 +18,14 @@ describe("replace()", () => {
     expect([ends.current === current, moves]).toEqual([false, 1]);
   });
 
-  it("goes nowhere without TLS where it came by TLS", () => {
+  it("never switches from TLS to plain-text endpoints", () => {
     const ends = new Endpoints(["https://a"], { clock, connect });
     expect(ends.replace(["http://b", "https://c"])).toEqual(["https://c"]);
     expect(ends.replace(["http://b"])).toEqual(["https://c"]);
     expect(ends.all).toHaveLength(1);
   });
 
-  it("changes nothing where channels were given", () => {
+  it("changes nothing if channels were given", () => {
     const channel = connect();
     const ends = new Endpoints([channel], { clock, connect });
     expect(ends.replace(["http://b"])).toEqual([]);

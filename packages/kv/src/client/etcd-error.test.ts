@@ -2,7 +2,7 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import { asEtcdError, EtcdError } from "./etcd-error.js";
 
-it("asEtcdError() names a refusal by its text, whatever status came with it", () => {
+it("asEtcdError() identifies an error by its text, regardless of its status", () => {
   for (const text of [
     "etcdserver: permission denied",
     "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
@@ -14,7 +14,7 @@ it("asEtcdError() names a refusal by its text, whatever status came with it", ()
   }
 });
 
-it("asEtcdError() leaves alone what etcd has no name for", () => {
+it("asEtcdError() leaves errors unchanged that etcd does not define", () => {
   const lost = new RpcError(StatusCode.unavailable, "No connection established");
   expect(asEtcdError(lost)).toBe(lost);
 });

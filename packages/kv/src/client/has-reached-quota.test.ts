@@ -3,7 +3,7 @@ import { hasReachedQuota } from "./has-reached-quota.js";
 
 const MIB = 1024 * 1024;
 
-it("hasReachedQuota() tells a full store from a full disk", () => {
+it("hasReachedQuota() distinguishes a full store from a full disk", () => {
   const isReached = (dbSize: number, dbSizeQuota: number) =>
     hasReachedQuota({ dbSize: dbSize * MIB, dbSizeQuota: dbSizeQuota * MIB });
   expect([isReached(95, 100), isReached(20, 100)]).toEqual([true, false]);

@@ -63,7 +63,7 @@ function members(group: { leader: bigint; term: number }) {
   return { puts, watches, channels };
 }
 
-it("a client that prefers the leader writes to it, and goes over to the next one", async () => {
+it("a client that prefers the leader writes to it, and switches to the next leader", async () => {
   const group = { leader: 3n, term: 2 };
   const { puts, channels } = members(group);
   const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
@@ -82,7 +82,7 @@ it("a client that prefers the leader writes to it, and goes over to the next one
   await client.close();
 });
 
-it("its watches go over as well, and go on where they were", async () => {
+it("its watches switch too, and resume where they were", async () => {
   const { watches, channels } = members({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels, prefersLeader: true }, { clock });
   const abort = new AbortController();
@@ -100,7 +100,7 @@ it("its watches go over as well, and go on where they were", async () => {
   await client.close();
 });
 
-it("a client without that wish stays where it is", async () => {
+it("a client without that preference keeps its endpoint", async () => {
   const { puts, channels } = members({ leader: 3n, term: 2 });
   const client = createEtcdClient({ channels }, { clock });
   for (let i = 0; i < 5; i++) await client.put({ key: encodeUtf8("a") });

@@ -54,7 +54,7 @@ function store({ isOn = true } = {}) {
 const get = (channel: Channel): Promise<RangeResponse> =>
   channel.unary(KvService.methods.range, RangeRequest.create({ key: encodeUtf8("a") }));
 
-it("signs in with the first call, and again when its token holds no longer", async () => {
+it("logs in on the first call, and again when its token is no longer valid", async () => {
   const { channel, tokens, expire } = store();
   const alice = new UserChannel(channel, USER);
   await Promise.all([get(alice), get(alice)]);
@@ -63,13 +63,13 @@ it("signs in with the first call, and again when its token holds no longer", asy
   expect(tokens).toEqual(["t1", "t1", "t1", "t3"]);
 });
 
-it("goes without a token where users are not in force", async () => {
+it("sends no token if auth is disabled", async () => {
   const { channel, tokens } = store({ isOn: false });
   await get(new UserChannel(channel, USER));
   expect(tokens).toEqual([undefined]);
 });
 
-it("opens a watch again whose token has ended, which etcd 3.4 tells as a denial", async () => {
+it("reopens a watch whose token has expired, which etcd 3.4 reports as a denial", async () => {
   const { channel, expire } = store();
   const tokens: (string | undefined)[] = [];
   const duplex = (_method: unknown, { metadata }: CallOptions) => {

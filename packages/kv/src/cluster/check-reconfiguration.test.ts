@@ -31,25 +31,25 @@ const THREE = [member(1n), member(2n), member(3n)];
 const NEW = { peerUrls: ["http://h:9"], isLearner: false };
 
 describe("checkAdd()", () => {
-  it("takes a voter or a learner where all are well", () => {
+  it("accepts a voter or a learner if all members are healthy", () => {
     checkAdd(view(THREE), NEW);
     checkAdd(view(THREE), { ...NEW, isLearner: true });
     checkAdd(view([member(1n)]), NEW);
   });
 
-  it("refuses where fewer than a majority would have started", () => {
+  it("rejects the change if fewer than a majority would be started", () => {
     const members = [member(1n), member(2n, notStarted)];
     expect(() => checkAdd(view(members), NEW)).toThrow("not enough started members");
   });
 
-  it("refuses while a voter is away, or has just come", () => {
+  it("rejects the change while a voter is down or has only just connected", () => {
     for (const ms of [undefined, 4_999]) {
       const connectedMs = (id: bigint): number | undefined => (id === 3n ? ms : 60_000);
       expect(() => checkAdd(view(THREE, { connectedMs }), NEW)).toThrow("unhealthy cluster");
     }
   });
 
-  it("refuses URLs that are none, or another's, and a second learner", () => {
+  it("rejects invalid URLs, another member's URLs and a second learner", () => {
     for (const url of ["", "h:1", "http://h", "http://h:1/path", "ftp://h:1"]) {
       const request = { ...NEW, peerUrls: [url] };
       expect(() => checkAdd(view(THREE), request)).toThrow("given member URLs are invalid");
@@ -63,26 +63,26 @@ describe("checkAdd()", () => {
 });
 
 describe("checkRemove()", () => {
-  it("takes one that is down, and any while the others are a majority that works", () => {
+  it("allows removing a member only if the remaining ones form a healthy majority", () => {
     const connectedMs = (id: bigint): number | undefined => (id === 3n ? undefined : 60_000);
     checkRemove(view(THREE), 2n);
     checkRemove(view(THREE, { connectedMs }), 3n);
     expect(() => checkRemove(view(THREE, { connectedMs }), 2n)).toThrow("unhealthy cluster");
   });
 
-  it("refuses one that is not there, and the last that has started", () => {
+  it("rejects an unknown member and the last started member", () => {
     expect(() => checkRemove(view(THREE), 7n)).toThrow("member not found");
     expect(() => checkRemove(view([member(1n)]), 1n)).toThrow("not enough started members");
   });
 
-  it("takes learners always", () => {
+  it("always allows removing a learner", () => {
     const members = [member(1n), member(4n, { ...notStarted, isLearner: true })];
     checkRemove(view(members, { connectedMs: () => undefined }), 4n);
   });
 });
 
 describe("checkUpdate()", () => {
-  it("refuses URLs of another member, not its own", () => {
+  it("rejects another member's URLs, but accepts the member's own", () => {
     checkUpdate(view(THREE), { id: 2n, peerUrls: ["http://h:2"] });
     const other = { id: 2n, peerUrls: ["http://h:3"] };
     expect(() => checkUpdate(view(THREE), other)).toThrow("Peer URLs already exists");
@@ -92,7 +92,7 @@ describe("checkUpdate()", () => {
 });
 
 describe("checkPromote()", () => {
-  it("takes a learner that has nine tenths of the leader's log", () => {
+  it("accepts a learner that has 90 % of the leader's log", () => {
     const members = [...THREE, member(4n, { isLearner: true })];
     const at = (match: number) =>
       view(members, { matchOf: (id: bigint) => (id === 4n ? match : 100) });
@@ -103,17 +103,17 @@ describe("checkPromote()", () => {
   });
 });
 
-describe("checks that are not strict", () => {
+describe("non-strict checks", () => {
   const lax = { rules: { isStrict: false, learnersMax: 2 }, connectedMs: () => undefined };
 
-  it("let changes pass that could cost the cluster its majority", () => {
+  it("allow changes that could cost the cluster its quorum", () => {
     const down = view(THREE, lax);
     checkAdd(down, NEW);
     checkRemove(down, 1n);
     checkAdd(view([...THREE, member(4n, { isLearner: true })], lax), { ...NEW, isLearner: true });
   });
 
-  it("refuse what cannot be all the same", () => {
+  it("still reject invalid changes", () => {
     expect(() => checkAdd(view(THREE, lax), { ...NEW, peerUrls: [] })).toThrow("invalid");
     expect(() => checkRemove(view(THREE, lax), 9n)).toThrow("member not found");
     expect(() => checkRemove(view([member(1n)], lax), 1n)).toThrow("not enough started members");

@@ -48,7 +48,7 @@ describe("identityOf()", () => {
     await disk.prepare();
   });
 
-  it("follows the flags where the directory is new", async () => {
+  it("follows the flags if the directory is new", async () => {
     expect(await identityOf(first, disk)).toEqual(identify(first));
   });
 
@@ -66,7 +66,7 @@ describe("identityOf()", () => {
   });
 
   it.each(["a=http://h:1,c=http://h:3", "a=http://h:1", "a=http://h:1,b=http://h:2,c=http://h:3"])(
-    "leaves a group of other members, %s, to be refused",
+    "lets claimDataDir() reject a different member list, %s",
     async (initialCluster) => {
       await claimDataDir(disk, { identity: identify(first), isEmpty: true });
       const other = await identityOf(configOf("a", initialCluster), disk);
@@ -76,7 +76,7 @@ describe("identityOf()", () => {
     },
   );
 
-  it("leaves another member's directory to be refused", async () => {
+  it("lets claimDataDir() reject another member's directory", async () => {
     await claimDataDir(disk, { identity: identify(first), isEmpty: true });
     const other = await identityOf(configOf("b", "a=http://h:1,b=http://h:2"), disk);
     await expect(claimDataDir(disk, { identity: other, isEmpty: false })).rejects.toThrow(
@@ -86,14 +86,14 @@ describe("identityOf()", () => {
 });
 
 describe("claimDataDir()", () => {
-  it("records an empty directory and knows it again", async () => {
+  it("records the identity in an empty directory, and recognizes it later", async () => {
     await disk.prepare();
     await claimDataDir(disk, { identity, isEmpty: true });
     await disk.prepare();
     await expect(claimDataDir(disk, { identity, isEmpty: false })).resolves.toBeUndefined();
   });
 
-  it("takes another identity for an emptied directory that was refused: members may have changed", async () => {
+  it("accepts a new identity for an emptied directory that was refused before", async () => {
     await disk.prepare();
     await claimDataDir(disk, { identity, isEmpty: true });
     expect(await hasIdentity(disk)).toBe(true);
@@ -105,7 +105,7 @@ describe("claimDataDir()", () => {
     expect(await hasIdentity(disk)).toBe(true);
   });
 
-  it("refuses the directory of another cluster and says what to do", async () => {
+  it("rejects the directory of another cluster, and explains the fix", async () => {
     await disk.prepare();
     await claimDataDir(disk, { identity, isEmpty: true });
     await expect(
@@ -123,7 +123,7 @@ describe("claimDataDir()", () => {
     ).rejects.toThrow(/belongs to member a1 \(a\) of this cluster, expected member b1/);
   });
 
-  it("refuses data without a record, and a damaged record", async () => {
+  it("rejects data with a missing or damaged identity record", async () => {
     await disk.prepare();
     await expect(claimDataDir(disk, { identity, isEmpty: false })).rejects.toThrow(
       /holds data but/,

@@ -24,12 +24,12 @@ function decide(answers: readonly BootstrapAnswer[], more: Partial<BootstrapQues
 }
 
 describe("decideBootstrap()", () => {
-  it("begins a new group as soon as all are there", () => {
+  it("bootstraps a new cluster as soon as all members are up", () => {
     expect(decide([fresh, fresh])).toEqual({ kind: "begin", point: NOTHING });
     expect(decide([fresh, begun(0, { term: 0 })])).toEqual({ kind: "begin", point: NOTHING });
   });
 
-  it("begins a new group with a majority when the others had time to answer", () => {
+  it("bootstraps a new cluster with a majority after waiting for the others", () => {
     expect(decide([fresh, silent])).toEqual({ kind: "wait", for: "m3 (refused)" });
     expect(decide([fresh, silent], { hasWaited: true }).kind).toBe("begin");
     expect(decide([silent, silent], { hasWaited: true })).toEqual({
@@ -38,24 +38,24 @@ describe("decideBootstrap()", () => {
     });
   });
 
-  it("waits for every other member where the group has data", () => {
+  it("waits for every other member if the cluster has data", () => {
     const waits = { kind: "wait", for: "m3 (refused)" };
     expect(decide([begun(7), silent], { hasWaited: true })).toEqual(waits);
     expect(decide([begun(7), silent, begun(7), begun(7)], { hasWaited: true })).toEqual(waits);
   });
 
-  it("lets a member that came late take part, at the furthest point of all", () => {
+  it("lets a late member join at the most advanced log position of its peers", () => {
     expect(decide([begun(9, { term: 2 }), begun(8, { term: 3 })])).toEqual({
       kind: "begin",
       point: { term: 3, lastTerm: 3, lastIndex: 8 },
     });
   });
 
-  it("refuses a member that has taken part before, whoever else is silent", () => {
+  it("refuses a member that has participated before, even if other peers are silent", () => {
     expect(decide([begun(7, { knowsMember: true }), silent])).toEqual({ kind: "refuse" });
   });
 
-  it("lets it take part where a person says that it is to be filled from the others", () => {
+  it("lets that member rejoin if the operator asks to refill it from its peers", () => {
     const answers = [begun(7, { knowsMember: true }), begun(6)];
     expect(decide(answers, { mayHaveBegun: true })).toEqual({
       kind: "begin",
@@ -63,7 +63,7 @@ describe("decideBootstrap()", () => {
     });
   });
 
-  it("begins at once beside one other member, which has all that was committed", () => {
+  it("starts at once if the only other member has all committed entries", () => {
     expect(decide([begun(7, { term: 3 })])).toEqual({
       kind: "begin",
       point: { term: 3, lastTerm: 0, lastIndex: 0 },
@@ -71,11 +71,11 @@ describe("decideBootstrap()", () => {
     expect(decide([begun(7, { knowsMember: true })])).toEqual({ kind: "refuse" });
   });
 
-  it("leaves a group that it was removed from, whoever else is silent", () => {
+  it("leaves a cluster that has removed it, even if other peers are silent", () => {
     expect(decide([{ kind: "removed" }, silent])).toEqual({ kind: "leave" });
   });
 
-  it("waits where a majority has no data", () => {
+  it("waits if a majority has no data", () => {
     const answers = [begun(7, { knowsMember: true }), fresh];
     expect(decide(answers, { mayHaveBegun: true, hasWaited: true })).toEqual({
       kind: "wait",

@@ -79,7 +79,7 @@ function configOf(...args: string[]): StoreConfig {
 }
 
 describe("withDiscoveredMembers()", () => {
-  it("makes a member of each record, and finds itself by its address", async () => {
+  it("creates a member for each SRV record, and finds itself by its address", async () => {
     const names = await namesOf({
       "_etcd-server._tcp.example.test": ["m1.test:2380", "m2.test:2380"],
     });
@@ -93,7 +93,7 @@ describe("withDiscoveredMembers()", () => {
     expect(found.initialAdvertisePeerUrls).toEqual(["http://m2.test:2380"]);
   });
 
-  it("asks for other names with --discovery-srv-name, and takes TLS where there is", async () => {
+  it("queries other names with --discovery-srv-name, and uses TLS if available", async () => {
     const names = await namesOf({ "_etcd-server-ssl-x._tcp.example.test": ["localhost:2380"] });
     const url = "--initial-advertise-peer-urls=https://localhost:2380";
     const config = configOf("--discovery-srv-name=x", url);
@@ -114,7 +114,7 @@ describe("withDiscoveredMembers()", () => {
     );
   });
 
-  it("asks nobody when the member was started before", async () => {
+  it("skips the lookup if the member was started before", async () => {
     const members = [{ name: "b", peerUrls: ["http://m2.test:2380"] }];
     const disk = memoryMemberDisk();
     const before = { ...configOf(), initialCluster: members };
@@ -127,7 +127,7 @@ describe("withDiscoveredMembers()", () => {
     expect(again.initialCluster).toMatchObject(members);
   });
 
-  it("takes a name and its address for the same, as etcd does", async () => {
+  it("treats a host name and its address as equal, as etcd does", async () => {
     const names = await namesOf({});
     const around = { logger: silentLogger, names, disk: memoryMemberDisk() };
     const cluster = "--initial-cluster=b=http://m2.test:2380";

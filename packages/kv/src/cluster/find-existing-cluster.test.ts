@@ -49,7 +49,7 @@ function start(
 }
 
 describe("findExistingCluster()", () => {
-  it("takes a cluster for new as soon as all others say that they have no data either", async () => {
+  it("treats the cluster as new as soon as all other members report no data", async () => {
     const { clock, found } = start({
       b: createNewcomerService(configOf("b", "http://h:2")),
       c: createNewcomerService(configOf("c", "http://h:3")),
@@ -58,7 +58,7 @@ describe("findExistingCluster()", () => {
     expect(clock.monotonicMs()).toBeLessThan(1_000);
   });
 
-  it("is told by a member with data who it is, whatever the third one says", async () => {
+  it("gets its identity from a member with data, regardless of the third member", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const members = [
       { id: 99n, name: "a", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false },
@@ -70,7 +70,7 @@ describe("findExistingCluster()", () => {
     expect(await found).toMatchObject({ clusterId: 7n, memberId: 99n, isSettled: true });
   });
 
-  it("is the member that was added, not the one that a peer which is behind still knows at its URL", async () => {
+  it("uses the newly added member's ID, not a stale one from a lagging peer", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const listed = { name: "a", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false };
     const behind = implement(ClusterService, {
@@ -83,7 +83,7 @@ describe("findExistingCluster()", () => {
     expect(await found).toMatchObject({ memberId: 99n });
   });
 
-  it("waits for members who know it, however late they answer, and ends when it is told to", async () => {
+  it("waits indefinitely for members that know it, until it is cancelled", async () => {
     const header = { clusterId: 7n, memberId: 2n, revision: 0, raftTerm: 1 };
     const self = { id: 99n, name: "", peerUrls: ["http://h:1"], clientUrls: [], isLearner: false };
     const peers: Record<string, ServiceImplementation | undefined> = {};
@@ -99,7 +99,7 @@ describe("findExistingCluster()", () => {
     await expect(other.found).rejects.toThrow("stopped");
   });
 
-  it("says within two seconds who does not answer, and begins without that one after ten", async () => {
+  it("logs a silent peer within two seconds, and starts without it after ten", async () => {
     const { clock, records, found } = start({
       b: createNewcomerService(configOf("b", "http://h:2")),
     });

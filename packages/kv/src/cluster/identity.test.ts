@@ -9,7 +9,7 @@ function identityOf(...args: string[]) {
 }
 
 describe("identify()", () => {
-  it("gives the ids that etcd 3.4.23 gives to the same flags", () => {
+  it("computes the same IDs as etcd 3.4.23 for the same flags", () => {
     const identity = identityOf(
       "--initial-cluster=default=http://127.0.0.1:23792",
       "--initial-advertise-peer-urls=http://127.0.0.1:23792",
@@ -18,7 +18,7 @@ describe("identify()", () => {
     expect(idText(identity.clusterId)).toBe("6c438ba6ce8a0f60");
   });
 
-  it("keeps them when the members go over to TLS", () => {
+  it("keeps the IDs when the members switch to TLS", () => {
     const of = (scheme: string) =>
       identityOf(
         "--name=a",
@@ -31,7 +31,7 @@ describe("identify()", () => {
     expect(secure.members[0]?.peerUrls).toEqual([expect.stringMatching(/^https:/)]);
   });
 
-  it("agrees between the members of one cluster, and differs by token", () => {
+  it("gives all members the same cluster ID, which differs by token", () => {
     const cluster = "--initial-cluster=a=http://h:1,b=http://h:2,c=http://h:3";
     const a = identityOf("--name=a", cluster, "--initial-advertise-peer-urls=http://h:1");
     const b = identityOf("--name=b", cluster, "--initial-advertise-peer-urls=http://h:2");

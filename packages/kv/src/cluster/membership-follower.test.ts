@@ -8,7 +8,7 @@ import { Membership } from "./membership.js";
 
 const at = (id: bigint): string => `http://h:${id}`;
 
-it("talks to nobody whom only the group's past knows, as the log is applied from its beginning", async () => {
+it("does not contact former members while it replays the log from the start", async () => {
   // All of the first members were replaced: the folder has those of today.
   const members = [8n, 9n].map((id) => ({ id, name: `m${id}`, peerUrls: [at(id)] }));
   const identity = { clusterId: 1n, memberId: 9n, members };

@@ -21,7 +21,7 @@ const attributes: MemberAttributes = {
 };
 
 describe("Membership", () => {
-  it("lists members with what they made known, also after a restart", () => {
+  it("lists members with their published attributes, even after a restart", () => {
     const backend = new MemoryBackend();
     const membership = new Membership(identity, backend);
     membership.apply(attributes);
@@ -37,7 +37,7 @@ describe("Membership", () => {
     expect(restarted.knows({ ...attributes, clientUrls: ["http://other:3"] })).toBe(false);
   });
 
-  it("follows the raft group, also after a restart and in another member's image", () => {
+  it("follows the Raft configuration across a restart and a snapshot from another member", () => {
     const backend = new MemoryBackend();
     const membership = new Membership(identity, backend);
     const change = (index: number, confState: ConfState, context: Partial<MemberChange>): void => {

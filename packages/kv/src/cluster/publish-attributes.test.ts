@@ -22,7 +22,7 @@ const attributes: MemberAttributes = {
 };
 
 describe("publishAttributes()", () => {
-  it("tries again until the cluster knows, and not at all when it does", async () => {
+  it("retries until the attributes are published, and skips them if they already are", async () => {
     const clock = new VirtualClock();
     const membership = new Membership(identity, new MemoryBackend());
     let tries = 0;

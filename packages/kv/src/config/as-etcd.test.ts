@@ -177,7 +177,7 @@ const NAMES = `
   watch-progress-notify-interval
 `;
 
-it("every flag of etcd is known, and its variable", () => {
+it("recognizes every etcd flag and its environment variable", () => {
   const unknown = NAMES.trim()
     .split(/\s+/)
     .filter((name) => !FLAG_KINDS.has(name));
@@ -185,7 +185,7 @@ it("every flag of etcd is known, and its variable", () => {
 });
 
 describe("loadStoreSettings()", () => {
-  it.each(RECORDED)("refuses %s with etcd's words", async (args, refusal) => {
+  it.each(RECORDED)("rejects %s with etcd's message", async (args, refusal) => {
     const loaded = await loadStoreSettings(args.split(" "), {});
     expect(loaded).toEqual({ kind: "error", error: expect.stringContaining(refusal) });
   });

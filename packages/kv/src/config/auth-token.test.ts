@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parseAuthToken } from "./auth-token.js";
 
 describe("parseAuthToken()", () => {
-  it("takes etcd's forms", () => {
+  it("accepts etcd's formats", () => {
     expect(parseAuthToken("simple")).toEqual({ ok: true, value: { kind: "simple" } });
     const text = "jwt,pub-key=a.pem,priv-key=b.pem,sign-method=RS256,ttl=10m";
     expect(parseAuthToken(text)).toEqual({

@@ -56,12 +56,12 @@ describe("loadStoreSettings() with a configuration file", () => {
   it.each([
     ["```yaml\nname: a\n```\n", "line 1, column 1: there is Markdown's mark of a code block"],
     ["name: a\ndata-dir:\u00A0/data\n", "line 2, column 10: there is a no-break space"],
-  ])("names the fault of the pasted text %j", async (text, sentence) => {
+  ])("reports the error in the pasted text %j", async (text, sentence) => {
     const outcome = await load(text).then((loaded) => JSON.stringify(loaded), String);
     expect(outcome).toContain(sentence);
   });
 
-  it("reads etcd's keys and sections, and ignores flags and variables beside it", async () => {
+  it("reads etcd's keys and sections, and ignores flags and environment variables", async () => {
     const loaded = await load(SAMPLE, ["--name=flag"]);
     expect(loaded).toMatchObject({
       kind: "config",
@@ -84,7 +84,7 @@ describe("loadStoreSettings() with a configuration file", () => {
     );
   });
 
-  it("reads the same from a file of Windows", async () => {
+  it("reads the same settings from a file saved on Windows", async () => {
     const clean = await load(SAMPLE);
     const marked = `\uFEFF${SAMPLE.replaceAll("\n", "\r\n")}`;
     expect(await load(marked)).toEqual(clean);
@@ -92,7 +92,7 @@ describe("loadStoreSettings() with a configuration file", () => {
     expect(await load(Buffer.from(marked, "utf16le").swap16())).toEqual(clean);
   });
 
-  it("is found by its variable too", async () => {
+  it("also finds the file through its environment variable", async () => {
     await writeFile(path, "name: from-file");
     const loaded = await loadStoreSettings([], { ETCD_CONFIG_FILE: path });
     expect(loaded).toMatchObject({ config: { name: "from-file" } });
@@ -111,7 +111,7 @@ describe("loadStoreSettings() with a configuration file", () => {
     expect(await load(content)).toEqual({ kind: "error", error: expect.stringContaining(error) });
   });
 
-  it("takes an empty file for no settings", async () => {
+  it("treats an empty file as no settings", async () => {
     expect(await load("# nothing\n")).toMatchObject({ config: { name: "default" } });
   });
 });

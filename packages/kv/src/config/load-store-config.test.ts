@@ -39,7 +39,7 @@ describe("loadStoreConfig()", () => {
     ]);
   });
 
-  it("takes flags with one dash, two dashes and an equals sign", () => {
+  it("accepts flags with one dash, two dashes or an equals sign", () => {
     const args = ["-name", "a", "--heartbeat-interval=50", "--election-timeout", "500"];
     expect(config(args)).toMatchObject({
       name: "a",
@@ -55,7 +55,7 @@ describe("loadStoreConfig()", () => {
     expect(loaded).toMatchObject({ name: "from-flag", maxTxnOps: 7, dataDir: "from-flag.etcd" });
   });
 
-  it("takes the files of TLS as etcd does, for clients and for peers", () => {
+  it("reads etcd's TLS file flags for clients and for peers", () => {
     const clientFiles = ["--cert-file=c", "--key-file=k", "--trusted-ca-file=a"];
     const peerFiles = ["--peer-cert-file=pc", "--peer-key-file=pk"];
     // A switch takes no word behind it.
@@ -75,7 +75,7 @@ describe("loadStoreConfig()", () => {
     ]);
   });
 
-  it("takes whose certificates are let in, and certificates that it makes itself", () => {
+  it("reads the flags for allowed names, CRLs and self-signed certificates", () => {
     const files = ["--peer-cert-file=c", "--peer-key-file=k", "--peer-trusted-ca-file=a"];
     const rules = ["--peer-crl-file=r", "--peer-cert-allowed-cn=m1,m2"];
     const loaded = config([...files, ...rules, "--auto-tls", "--data-dir=/d"]);
@@ -93,7 +93,7 @@ describe("loadStoreConfig()", () => {
     });
   });
 
-  it("guards keys only where nobody gets around it", () => {
+  it("allows a guarded prefix only if the TLS settings prevent bypassing it", () => {
     const client = ["--cert-file=c", "--key-file=k", "--trusted-ca-file=a"];
     const peerFiles = ["--peer-cert-file=c", "--peer-key-file=k"];
     const peer = [...peerFiles, "--listen-peer-urls=https://127.0.0.1:2380"];
@@ -107,13 +107,13 @@ describe("loadStoreConfig()", () => {
     expect(refusal([prefix, ...client, ...peer])).toContain("needs --peer-trusted-ca-file");
   });
 
-  it("takes what carries gRPC, our own where nothing is said", () => {
+  it("reads the gRPC transport, and defaults to the built-in one", () => {
     expect(config([]).transport).toBe("http2");
     expect(config(["--experimental-transport=grpc-js"]).transport).toBe("grpc-js");
     expect(config([], { ETCD_EXPERIMENTAL_TRANSPORT: "grpc-js" }).transport).toBe("grpc-js");
   });
 
-  it("takes when members compare their data, by the names of etcd 3.5 and 3.6", () => {
+  it("reads the corruption check flags under their etcd 3.5 and 3.6 names", () => {
     expect(config([]).corruptCheck).toBeUndefined();
     const initial = { isInitial: true, intervalMs: 0, compactionMs: 0 };
     expect(config(["--experimental-initial-corrupt-check"]).corruptCheck).toEqual(initial);
@@ -204,7 +204,7 @@ describe("loadStoreConfig()", () => {
     [["--experimental-transport", "pigeon"], "expected one of http2, grpc-js"],
     [["--watch-progress-notify-interval", "10"], "expected a duration such as 500ms"],
     [["--watch-progress-notify-interval", "10ms"], "expected at least 100ms"],
-  ])("refuses %j with a sentence that says why", (args, sentence) => {
+  ])("rejects %j with an explanation", (args, sentence) => {
     expect(refusal(args)).toContain(sentence);
   });
 
@@ -218,7 +218,7 @@ describe("loadStoreConfig()", () => {
     expect(refusal([secure, ...args.slice(1)])).toContain("has duplicate url https://h:1");
   });
 
-  it("takes the peer URLs of a member that joins from its row in --initial-cluster", () => {
+  it("takes a joining member's peer URLs from its entry in --initial-cluster", () => {
     const row = "--initial-cluster=a=http://h:1,default=http://h:3,default=http://h:2";
     const joining = [row, "--initial-cluster-state=existing"];
     const peerUrls = ["http://h:2", "http://h:3"];

@@ -8,7 +8,7 @@ describe("parseAutoCompaction()", () => {
     ["periodic", "10m", { mode: "periodic", periodMs: 600_000 }],
     ["revision", "1000", { mode: "revision", revisions: 1000 }],
     ["revision", "0", undefined],
-  ])("takes %s %s as etcd does", (mode, retention, policy) => {
+  ])("parses %s %s as etcd does", (mode, retention, policy) => {
     expect(parseAutoCompaction(mode, retention)).toEqual({ policy });
   });
 
@@ -23,14 +23,14 @@ describe("parseAutoCompaction()", () => {
       "1d",
       'error parsing CompactionRetention: time: unknown unit "d" in duration "1d"',
     ],
-  ])("refuses %s %s in its words", (mode, retention, error) => {
+  ])("rejects %s %s with etcd's message", (mode, retention, error) => {
     expect(parseAutoCompaction(mode, retention)).toEqual({ error });
   });
 
   it.each([
     ["periodic", "-1h", /"-1h", expected hours, or a duration of at least 10ms/],
     ["revision", "10m", /"10m", expected a number of revisions/],
-  ])("refuses %s %s, which etcd takes and does nothing sensible with", (mode, retention, error) => {
+  ])("rejects %s %s, which etcd accepts but cannot use", (mode, retention, error) => {
     expect(parseAutoCompaction(mode, retention)).toEqual({ error: expect.stringMatching(error) });
   });
 });

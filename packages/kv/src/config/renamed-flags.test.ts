@@ -8,7 +8,7 @@ function load(...args: string[]) {
 }
 
 describe("withCurrentNames()", () => {
-  it("takes a flag by the name of etcd 3.5, and says what it is called", () => {
+  it("accepts a flag under its etcd 3.5 name, and reports its current name", () => {
     const { config, warnings } = load("--experimental-watch-progress-notify-interval=7s");
     expect(config.watchProgressNotifyIntervalMs).toBe(7_000);
     expect(warnings).toEqual([
@@ -17,7 +17,7 @@ describe("withCurrentNames()", () => {
     ]);
   });
 
-  it("refuses both names at once, with etcd 3.6's words", () => {
+  it("rejects both names at once with etcd 3.6's message", () => {
     const names = ["--experimental-snapshot-catchup-entries=7", "--snapshot-catchup-entries=7"];
     expect(loadStoreConfig(names, {})).toEqual({
       kind: "error",
@@ -27,7 +27,7 @@ describe("withCurrentNames()", () => {
     });
   });
 
-  it("takes the flags that have become feature gates, unless the gate is given too", () => {
+  it("accepts flags that have become feature gates, unless the gate is also set", () => {
     const flag = "--experimental-stop-grpc-service-on-defrag";
     expect(load(flag).warnings).toEqual([
       `${flag} is deprecated since etcd 3.6: use --feature-gates=StopGRPCServiceOnDefrag=true`,
@@ -55,7 +55,7 @@ describe("withCurrentNames()", () => {
 });
 
 describe("loadStoreConfig()", () => {
-  it("takes flags that have no meaning here, and says why", () => {
+  it("accepts flags that have no effect here, and explains why", () => {
     const { warnings } = load("--max-wals=9", "--unsafe-no-fsync", "-vv");
     expect(warnings.toSorted()).toEqual([
       expect.stringMatching(/^--max-wals has no effect: the log is truncated/),
@@ -64,7 +64,7 @@ describe("loadStoreConfig()", () => {
     ]);
   });
 
-  it("refuses what would make another cluster than was meant", () => {
+  it("rejects unsupported flags that would change the cluster if ignored", () => {
     for (const flag of ["--discovery=https://discovery.etcd.io/x", "--discovery-endpoints=a:1"]) {
       expect(loadStoreConfig([flag], {})).toEqual({
         kind: "error",
@@ -74,13 +74,13 @@ describe("loadStoreConfig()", () => {
     expect(loadStoreConfig(["--proxy=on"], {}).kind).toBe("error");
   });
 
-  it("goes on where etcd does with a cost of passwords that bcrypt has not", () => {
+  it("warns and uses the default for an invalid bcrypt cost, as etcd does", () => {
     const { config, warnings } = load("--bcrypt-cost=3");
     expect(config.bcryptCost).toBe(10);
     expect(warnings).toEqual(["--bcrypt-cost=3: expected 4 to 31, so that 10 is used"]);
   });
 
-  it("says which variable a flag hides", () => {
+  it("reports a variable that a flag overrides", () => {
     const loaded = loadStoreConfig(["--name=a"], { ETCD_NAME: "b" });
     expect(loaded).toMatchObject({
       config: { name: "a" },

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { EncodeBuffer } from "./encode-buffer.js";
 
 describe("EncodeBuffer", () => {
-  it("lends the same memory, and more where more is asked for, up to its limit", () => {
+  it("reuses its memory, and grows on demand up to its limit", () => {
     const buffer = new EncodeBuffer(1_000);
     const small = buffer.room(100);
     expect(small?.length).toBe(200);

@@ -57,7 +57,7 @@ function refusal(promise: Promise<unknown>): Promise<string> {
 }
 
 describe("LinearizableReads", () => {
-  it("wait() asks once for all reads of a turn", async () => {
+  it("wait() sends one ReadIndex request for all reads of an event loop turn", async () => {
     const { reads, questions } = setup();
     const all = Promise.all([reads.wait(), reads.wait(), reads.wait()]);
     await settle();
@@ -95,7 +95,7 @@ describe("LinearizableReads", () => {
     await read;
   });
 
-  it("wait() asks again after 500 ms, and takes a late answer to the first question", async () => {
+  it("wait() retries after 500 ms, and accepts a late reply to the first request", async () => {
     const { reads, questions, clock } = setup();
     const read = reads.wait();
     await settle();
@@ -105,7 +105,7 @@ describe("LinearizableReads", () => {
     await read;
   });
 
-  it("wait() asks again at once when a leader appears", async () => {
+  it("wait() retries at once when a leader is elected", async () => {
     const { reads, questions, leaderChanges } = setup();
     const read = reads.wait();
     await settle();
@@ -125,7 +125,7 @@ describe("LinearizableReads", () => {
     expect(await read).toBe("etcdserver: request timed out");
   });
 
-  it("close() fails the round under way and later reads", async () => {
+  it("close() fails the current round and later reads", async () => {
     const { reads } = setup();
     const read = refusal(reads.wait());
     await settle();

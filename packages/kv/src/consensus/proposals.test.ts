@@ -83,7 +83,7 @@ function refusal(promise: PromiseLike<unknown>): Promise<string> {
 }
 
 describe("Proposals", () => {
-  it("propose() offers the requests of a turn as one batch, and resolves each by its id", async () => {
+  it("propose() batches the requests of one turn, and resolves each by its ID", async () => {
     const { proposals, proposed, endTurn } = setup();
     const a = proposals.propose(REQUEST);
     const b = proposals.propose(REQUEST);
@@ -99,7 +99,7 @@ describe("Proposals", () => {
     expect(await refusal(c)).toBe("refuse c");
   });
 
-  it("propose() begins another batch when one has half a mebibyte", () => {
+  it("propose() starts a new batch at 512 KiB", () => {
     const { proposals, proposed, endTurn } = setup();
     for (let i = 0; i < 3; i++) proposals.propose(putOf(300 * 1024));
     expect(proposed).toEqual([[100, 101]]);
@@ -121,7 +121,7 @@ describe("Proposals", () => {
     expect(await Promise.all([a, b])).toEqual(["a", "b"]);
   });
 
-  it("propose() offers nothing twice when the leader changes", async () => {
+  it("propose() does not propose a request twice when the leader changes", async () => {
     const { proposals, proposed, leaderChanges, endTurn } = setup();
     const a = proposals.propose(REQUEST);
     endTurn();
@@ -132,7 +132,7 @@ describe("Proposals", () => {
     await a;
   });
 
-  it("propose() times out with etcd's texts, finer after a leader change", async () => {
+  it("propose() times out with etcd's messages, and a specific one after a leader change", async () => {
     const { proposals, clock, leaderChanges, endTurn } = setup();
     const lost = refusal(proposals.propose(REQUEST));
     endTurn();
@@ -151,7 +151,7 @@ describe("Proposals", () => {
     expect(proposals.pendingCount).toBe(0);
   });
 
-  it("propose() does not offer a request that timed out while it waited for a leader", async () => {
+  it("propose() drops a request that timed out while it waited for a leader", async () => {
     const { proposals, proposed, clock, leaderChanges, endTurn } = setup({ leaderId: undefined });
     const lost = refusal(proposals.propose(REQUEST));
     endTurn();
@@ -161,7 +161,7 @@ describe("Proposals", () => {
     expect(proposed).toEqual([]);
   });
 
-  it("propose() refuses when applying lags 5,000 entries behind, or raft is full", async () => {
+  it("propose() rejects when applying lags by 5,000 entries or Raft's queue is full", async () => {
     const { proposals, state, endTurn } = setup();
     state.commitIndex = 5_006;
     expect(() => proposals.propose(REQUEST)).toThrow("etcdserver: too many requests");
@@ -173,13 +173,13 @@ describe("Proposals", () => {
     expect(proposals.pendingCount).toBe(0);
   });
 
-  it("propose() refuses when 20,000 wait", () => {
+  it("propose() rejects when 20,000 requests are pending", () => {
     const { proposals } = setup();
     for (let i = 0; i < 20_000; i++) proposals.propose(REQUEST);
     expect(() => proposals.propose(REQUEST)).toThrow("etcdserver: too many requests");
   });
 
-  it("leave() sends clients to another member, but for what was offered and may be applied", async () => {
+  it('leave() fails unsent requests with "no leader", but keeps those already proposed', async () => {
     const { proposals, proposed, state, endTurn } = setup();
     const offered = proposals.propose(REQUEST);
     endTurn();
@@ -199,7 +199,7 @@ describe("Proposals", () => {
     expect(await offered).toBe("a");
   });
 
-  it("close() fails what waits and what comes later", async () => {
+  it("close() fails pending and later requests", async () => {
     const { proposals, proposed, endTurn } = setup();
     const waiting = refusal(proposals.propose(REQUEST));
     proposals.close(new Error("stopping"));

@@ -6,7 +6,7 @@ import { InternalRequest, RequestBatch, Requester } from "../gen/store.js";
 import { encodeBatch } from "./request-batch.js";
 
 describe("encodeBatch()", () => {
-  it("writes what the generated type writes, for every kind of request", () => {
+  it("writes the same bytes as the generated codec for every request type", () => {
     const kinds = Object.keys(REQUEST_TYPES) as RequestKind[];
     const origin = { memberId: 0xfedcba9876543210n, firstSequence: 2 ** 40 + 1 };
     // Nothing but defaults: the encoding of each is empty.

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { SequenceTable } from "./sequence-table.js";
 
 describe("SequenceTable", () => {
-  it("is a map by numbers that count up, in whatever order they are taken", () => {
+  it("behaves like a map with increasing keys, for any order of removal", () => {
     const step = fc.oneof(
       fc.record({ add: fc.integer({ min: 1, max: 3_000 }) }),
       fc.record({ take: fc.nat(4_000), times: fc.integer({ min: 1, max: 3_000 }) }),

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it, vi } from "vitest";
 import { versionGate } from "./version-gate.js";
 
-it("versionGate() refuses while an older member is there, and waits until all have been met", async () => {
+it("versionGate() waits to hear from all members, and rejects while an older one exists", async () => {
   const clock = new VirtualClock();
   let hasOlderPeers: boolean | undefined;
   const raft = { hasOlderPeers: () => hasOlderPeers };

@@ -27,18 +27,21 @@ describe("nodeMemberDisk().prepare()", () => {
     );
   });
 
-  it("makes what is missing on the way", async () => {
+  it("creates missing parent directories", async () => {
     const deep = nodeMemberDisk(join(root, "a", "b"));
     await deep.prepare();
     await deep.writeIdentity("text");
     expect(await deep.readIdentity()).toBe("text");
   });
 
-  it.runIf(process.platform === "linux")("ends where nothing can be made", async () => {
-    await expect(nodeMemberDisk("/proc/a/b").prepare()).rejects.toThrow(
-      "Cannot use the data directory /proc/a/b: ENOENT: no such file or directory, mkdir '/proc/a'",
-    );
-  });
+  it.runIf(process.platform === "linux")(
+    "fails instead of looping if no directory can be created",
+    async () => {
+      await expect(nodeMemberDisk("/proc/a/b").prepare()).rejects.toThrow(
+        "Cannot use the data directory /proc/a/b: ENOENT: no such file or directory, mkdir '/proc/a'",
+      );
+    },
+  );
 });
 
 describe("nodeMemberDisk().room()", () => {
@@ -47,14 +50,14 @@ describe("nodeMemberDisk().room()", () => {
     await disk.writeIdentity("text");
   });
 
-  it("is what the disk has free", async () => {
+  it("returns the free disk space", async () => {
     const { freeBytes, totalBytes } = await disk.room();
     expect(freeBytes).toBeGreaterThan(0);
     expect(totalBytes).toBeGreaterThanOrEqual(freeBytes);
   });
 
   it.each(["", "member", "member/log"])(
-    "says that the folder is gone without /%s",
+    "reports the folder as gone if /%s is missing",
     async (part) => {
       await rm(join(disk.root, part), { recursive: true });
       await expect(disk.room()).rejects.toThrow(

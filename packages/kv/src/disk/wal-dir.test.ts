@@ -15,7 +15,7 @@ beforeEach(async () => {
 afterEach(() => rm(root, { recursive: true }));
 
 describe("useWalDir()", () => {
-  it("leads from the usual place to the folder, now and at later starts", async () => {
+  it("links the default WAL path to the folder, on the first and later starts", async () => {
     for (const isKnown of [false, true]) await useWalDir({ usual, wanted, isKnown });
     await writeFile(join(usual, "0001"), "entries");
     expect(await readdir(wanted)).toEqual(["0001"]);
@@ -30,7 +30,7 @@ describe("useWalDir()", () => {
     );
   });
 
-  it("says how to move a log that is there, and takes it when it was moved", async () => {
+  it("explains how to move an existing log, and accepts it after the move", async () => {
     await mkdir(usual, { recursive: true });
     await writeFile(join(usual, "0001"), "entries");
     await expect(useWalDir({ usual, wanted, isKnown: true })).rejects.toThrow(

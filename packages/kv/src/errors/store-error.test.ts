@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ETCD_ERRORS, type EtcdErrorCode } from "./etcd-errors.js";
 import { StoreError } from "./store-error.js";
 
-it("StoreError says what etcd says, and no two refusals the same", () => {
+it("StoreError uses etcd's messages, and each message is unique", () => {
   const codes = Object.keys(ETCD_ERRORS) as EtcdErrorCode[]; // Its keys are this union.
   const texts = codes.map((code) => new StoreError(code).message);
 

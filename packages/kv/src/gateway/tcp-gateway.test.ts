@@ -31,7 +31,7 @@ async function ask(port: number): Promise<string> {
   return text;
 }
 
-it("TcpGateway leads to its endpoints in turn, and past one that is down", async () => {
+it("TcpGateway forwards round-robin, and skips an endpoint that is down", async () => {
   const [a, b] = [await serve("a"), await serve("b")];
   const down = await serve("down");
   await closers.pop()?.();

@@ -14,7 +14,7 @@ async function turns(count: number): Promise<void> {
 }
 
 describe("registerEventLoopLag()", () => {
-  it("gauges tell of a stall since the last scrape, and forget it with the next", async () => {
+  it("gauges report a stall since the last scrape, and reset on the next", async () => {
     const registry = new MetricsRegistry();
     const stop = registerEventLoopLag(registry);
     await turns(3);

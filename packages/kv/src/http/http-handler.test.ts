@@ -90,7 +90,7 @@ function ask(
 }
 
 describe("GET /health", () => {
-  it("is true with an empty reason when all is well", async () => {
+  it("returns true with an empty reason when healthy", async () => {
     const { ask } = await start();
     expect(await ask("/health")).toMatchObject({
       status: 200,
@@ -115,12 +115,12 @@ describe("GET /health", () => {
     expect((await ask("/health?serializable=true")).status).toBe(200);
   });
 
-  it("tells the error of a failed read", async () => {
+  it("reports the error of a failed read", async () => {
     const { ask } = await start({ readError: new Error("etcdserver: request timed out") });
     expect((await ask("/health")).body).toContain("RANGE ERROR:etcdserver: request timed out");
   });
 
-  it("logs why it fails once, until the reason changes", async () => {
+  it("logs a failure once until its reason changes", async () => {
     const world = { alarms: [] as string[], leader: false };
     const { ask, logged } = await start(world);
     const failure = { path: "/health", reason: "RAFT NO LEADER" };
@@ -147,7 +147,7 @@ describe("GET /livez and /readyz", () => {
     );
   });
 
-  it("always name the failed check, and leave out what is excluded", async () => {
+  it("always name the failed check, and omit excluded checks", async () => {
     const { ask } = await start({ readError: new Error("no quorum") });
     expect(await ask("/readyz")).toMatchObject({ status: 503 });
     expect((await ask("/readyz")).body).toContain("[-]linearizable_read failed: no quorum\n");
@@ -164,7 +164,7 @@ describe("GET /livez and /readyz", () => {
 });
 
 describe("other paths", () => {
-  it("answer version and metrics, and lead to the gateway", async () => {
+  it("serve the version and metrics, and route to the gateway", async () => {
     const { ask } = await start();
     expect(JSON.parse((await ask("/version")).body)).toEqual({
       etcdserver: "3.6.0",
@@ -186,13 +186,13 @@ describe("other paths", () => {
 });
 
 describe("browsers", () => {
-  it("may read everything by any name where nothing else is said", async () => {
+  it("are allowed from any host and origin by default", async () => {
     const { ask } = await start();
     const headers = { host: "page.example", origin: "http://page.example" };
     expect(await ask("/health", "OPTIONS", headers)).toMatchObject({ status: 200, origin: "*" });
   });
 
-  it("are refused by names that are not on the list, and read for listed origins only", async () => {
+  it("are limited to the listed hosts and origins", async () => {
     const hostWhitelist = ["localhost", "::1"];
     const { ask } = await start({}, { hostWhitelist, cors: ["http://page.example"] });
     expect(await ask("/health", "GET", { host: "evil.example:2379" })).toMatchObject({
@@ -206,7 +206,7 @@ describe("browsers", () => {
   });
 });
 
-describe("a member whose linearizable reads do not end", () => {
+describe("a member whose linearizable reads hang", () => {
   it.each(["/readyz", "/health"])("fails %s when its disk stalls during the read", async (path) => {
     const troubles = [undefined, "the disk has stalled"];
     const { ask } = await start({ hangs: true, diskTrouble: () => troubles.shift() });

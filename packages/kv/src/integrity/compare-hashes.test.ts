@@ -14,7 +14,7 @@ describe("compareHashes()", () => {
     ["aaa", 3],
     ["a", 3],
     ["", 3],
-  ])("finds %j of %i alike", (letters, voters) => {
+  ])("finds no mismatch in %j with %i voters", (letters, voters) => {
     expect(compareHashes(members(letters), voters)).toEqual({ kind: "alike" });
   });
 
@@ -23,7 +23,7 @@ describe("compareHashes()", () => {
     ["baa", 3, [1n]],
     ["abaca", 5, [2n, 4n]],
     ["aaB", 2, [3n]],
-  ])("of %j blames those that no majority is like", (letters, voters, damaged) => {
+  ])("blames the members that differ from the majority in %j", (letters, voters, damaged) => {
     const verdict = compareHashes(members(letters), voters);
     expect(verdict).toEqual({ kind: "damaged", members: damaged });
   });
@@ -36,7 +36,7 @@ describe("compareHashes()", () => {
     ["aab", 6],
     // A learner's data is a copy, and no vote.
     ["abB", 3],
-  ])("cannot say of %j among %i who is right", (letters, voters) => {
+  ])("is undecided for %j with %i voters", (letters, voters) => {
     expect(compareHashes(members(letters), voters)).toEqual({ kind: "undecided" });
   });
 });

@@ -52,7 +52,7 @@ function setup() {
 }
 
 describe("LeaderConfirmation", () => {
-  it("counts for 100 ms from the beginning of the round", async () => {
+  it("is valid for 100 ms from the start of the round", async () => {
     const { clock, isCurrent, confirm } = setup();
     expect(isCurrent()).toBe(false);
     await confirm(30);
@@ -62,14 +62,14 @@ describe("LeaderConfirmation", () => {
     expect(isCurrent()).toBe(false);
   });
 
-  it("ends when the machine was suspended", async () => {
+  it("expires if the machine was suspended", async () => {
     const { machine, isCurrent, confirm } = setup();
     await confirm();
     machine.suspendedMs = 14_000;
     expect(isCurrent()).toBe(false);
   });
 
-  it("does not count while a committed entry is not applied", async () => {
+  it("is not valid while a committed entry is unapplied", async () => {
     const { machine, isCurrent, confirm } = setup();
     await confirm();
     machine.commitIndex++;
@@ -78,7 +78,7 @@ describe("LeaderConfirmation", () => {
     expect(isCurrent()).toBe(true);
   });
 
-  it("needs one round in 50 ms for a steady flow of renewals, and none of them waits", async () => {
+  it("serves steady renewals without waiting, using one round per 50 ms", async () => {
     const { clock, rounds, isCurrent, confirm } = setup();
     await confirm();
     for (let ms = 0; ms < 1_000; ms += 10) {

@@ -45,12 +45,12 @@ function setup(options: { leaderId: bigint | undefined; own?: Error[]; peer?: Er
 }
 
 describe("LeaderLeases", () => {
-  it("answers itself where it leads, and asks the leader elsewhere", async () => {
+  it("answers locally on the leader, and forwards to the leader on a follower", async () => {
     expect(await setup({ leaderId: 1n }).leases.renew({ id: 5n })).toMatchObject({ ttl: 11 });
     expect(await setup({ leaderId: 2n }).leases.renew({ id: 5n })).toMatchObject({ ttl: 22 });
   });
 
-  it("asks again through a change of leader", async () => {
+  it("retries across a change of leader", async () => {
     const peer = [new RpcError(StatusCode.unavailable, "gone"), new StoreError("notLeader")];
     const { leases, clock, state } = setup({ leaderId: 2n, peer });
     const renewed = leases.renew({ id: 5n });
@@ -72,7 +72,7 @@ describe("LeaderLeases", () => {
     expect(await refused).toBe("etcdserver: no leader");
   });
 
-  it("refuses at once what it still asks for, and all that comes later, when its member closes", async () => {
+  it("rejects pending and later requests at once when its member closes", async () => {
     const closed = new StoreError("stopped");
     for (const leaderId of [undefined, 2n]) {
       const peer = [new RpcError(StatusCode.unavailable, "the channel was closed")];
@@ -87,7 +87,7 @@ describe("LeaderLeases", () => {
     }
   });
 
-  it("passes on what is final", async () => {
+  it("passes on a non-retryable error", async () => {
     const peer = [new RpcError(StatusCode.invalidArgument, "nonsense")];
     await expect(setup({ leaderId: 2n, peer }).leases.renew({ id: 5n })).rejects.toThrow(
       "nonsense",

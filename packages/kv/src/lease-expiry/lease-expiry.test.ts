@@ -64,7 +64,7 @@ function setup(options: { revokeFails?: boolean } = {}) {
 }
 
 describe("LeaseExpiry", () => {
-  it("revokes what has expired, with the term in which it was found", async () => {
+  it("revokes expired leases, with the term in which it found them", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     lessor.grant(7n, 5, clock.monotonicMs());
@@ -74,7 +74,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toEqual([{ id: 7n, term: 2 }]);
   });
 
-  it("revokes nothing on a follower, and nothing any more once deposed", async () => {
+  it("revokes nothing on a follower or after losing leadership", async () => {
     const { clock, lessor, revoked, become } = setup();
     lessor.grant(7n, 5, clock.monotonicMs());
     clock.advance(60_000);
@@ -84,7 +84,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toEqual([]);
   });
 
-  it("judges by time only after it has applied all of earlier terms", async () => {
+  it("checks expiry only after applying all entries of earlier terms", async () => {
     const { applied, expiry, state, become } = setup();
     state.lastIndex = 12;
     await become("leader", 2);
@@ -94,7 +94,7 @@ describe("LeaseExpiry", () => {
     expect(expiry.isPrimary).toBe(true);
   });
 
-  it("gives every lease its full time and two election timeouts more on taking over", async () => {
+  it("extends every lease to its TTL plus two election timeouts on becoming leader", async () => {
     const { clock, lessor, revoked, become } = setup();
     lessor.grant(7n, 5, clock.monotonicMs());
     clock.advance(100_000);
@@ -105,7 +105,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(1);
   });
 
-  it("has at most 16 revocations under way, and goes on with the rest", async () => {
+  it("runs at most 16 revocations at a time, and then the rest", async () => {
     const { clock, lessor, revoked, become } = setup();
     await become("leader", 2);
     for (let id = 1n; id <= 40n; id++) lessor.grant(id, 1, clock.monotonicMs());
@@ -115,7 +115,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(40);
   });
 
-  it("tries a revocation again that failed", async () => {
+  it("retries a failed revocation", async () => {
     const { clock, lessor, revoked, become } = setup({ revokeFails: true });
     await become("leader", 2);
     lessor.grant(7n, 1, clock.monotonicMs());
@@ -125,7 +125,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(2);
   });
 
-  it("renew() prolongs a lease, and reads before it says that there is none", async () => {
+  it("renew() extends a lease, and does a linearizable read before reporting it missing", async () => {
     const { clock, lessor, expiry, revoked, become, reads } = setup();
     await become("leader", 2);
     lessor.grant(7n, 5, clock.monotonicMs());
@@ -178,7 +178,7 @@ describe("LeaseExpiry", () => {
     expect(revoked).toHaveLength(16);
   });
 
-  it("timesOf() gives whole seconds left, and the keys when asked", async () => {
+  it("timesOf() returns the remaining whole seconds, and the keys on request", async () => {
     const { clock, lessor, expiry, become } = setup();
     await become("leader", 2);
     lessor.grant(7n, 10, clock.monotonicMs());

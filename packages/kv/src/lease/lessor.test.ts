@@ -6,7 +6,7 @@ const keysOf = (lessor: Lessor, id: bigint): string[] =>
   [...(lessor.get(id)?.keys ?? [])].toSorted();
 
 describe("Lessor", () => {
-  it("attach() moves a key from one lease to another, and off all of them", () => {
+  it("attach() moves a key between leases, or detaches it", () => {
     const lessor = new Lessor();
     lessor.grant(1n, 10, 0);
     lessor.grant(2n, 10, 0);
@@ -18,7 +18,7 @@ describe("Lessor", () => {
     expect(keysOf(lessor, 2n)).toEqual([]);
   });
 
-  it("revoke() gives the keys in order, and forgets them", () => {
+  it("revoke() returns the keys in order, and forgets them", () => {
     const lessor = new Lessor();
     lessor.grant(1n, 10, 0);
     for (const key of ["c", "a", "b"]) lessor.attach(key, 1n);
@@ -28,7 +28,7 @@ describe("Lessor", () => {
     expect(keysOf(lessor, 1n)).toEqual([]);
   });
 
-  it("byExpiry() gives the next to end first, and goes by ids where no ends are known", () => {
+  it("byExpiry() sorts by expiry time, or by ID if no expiry is known", () => {
     const lessor = new Lessor();
     for (const [id, ttl] of [[1n, 30] as const, [2n, 10] as const, [3n, 20] as const]) {
       lessor.grant(id, ttl, 0);
@@ -38,7 +38,7 @@ describe("Lessor", () => {
     expect(lessor.byExpiry().map(({ id }) => id)).toEqual([2n, 3n, 1n]);
   });
 
-  it("renew() never shortens what promote() gave: a former leader may still have renewed", () => {
+  it("renew() never shortens the extension from promote()", () => {
     const lessor = new Lessor();
     lessor.grant(1n, 5, 0);
     lessor.promote(10_000, 2_000);
@@ -48,7 +48,7 @@ describe("Lessor", () => {
     expect(lessor.get(1n)?.expiresMs).toBe(19_000);
   });
 
-  it("a key hangs on the lease that it was attached to last, through every order of calls", () => {
+  it("a key belongs to its last attached lease after any sequence of calls", () => {
     const id = fc.constantFrom(0n, 1n, 2n, 3n);
     const call = fc.oneof(
       fc.record({ kind: fc.constant("attach" as const), key: fc.constantFrom("a", "b", "c"), id }),
@@ -87,7 +87,7 @@ describe("Lessor", () => {
     );
   });
 
-  it("knows no end of any lease where it does not lead", () => {
+  it("tracks no expiry times on a follower", () => {
     const lessor = new Lessor();
     const lease = lessor.grant(1n, 5, 1_000);
     expect(lessor.expired(1e12, 10)).toEqual([]);
@@ -97,7 +97,7 @@ describe("Lessor", () => {
     expect(lessor.expired(1e12, 10)).toEqual([]);
   });
 
-  it("ends a lease when its time is over on the leader, and not before", () => {
+  it("expires a lease on the leader when its TTL has passed, and not before", () => {
     const lessor = new Lessor();
     lessor.grant(1n, 5, 0);
     lessor.promote(10_000, 2_000);
@@ -111,7 +111,7 @@ describe("Lessor", () => {
     expect(lessor.renew(9n, 0)).toBeUndefined();
   });
 
-  it("tells whole seconds that are left, and never less than none", () => {
+  it("reports the remaining time in whole seconds, never below zero", () => {
     const lessor = new Lessor();
     lessor.promote(0, 0);
     const lease = lessor.grant(1n, 5, 0);
@@ -120,14 +120,14 @@ describe("Lessor", () => {
     );
   });
 
-  it("lists leases in order of their ids, as numbers", () => {
+  it("lists leases in numeric order of their IDs", () => {
     const lessor = new Lessor();
     for (const id of [10n, 9n, 2n ** 62n]) lessor.grant(id, 5, 0);
     expect(lessor.all().map(({ id }) => id)).toEqual([9n, 10n, 2n ** 62n]);
     expect(lessor.size).toBe(3);
   });
 
-  it("adopt() takes over leases and keys, without ends where nobody leads", () => {
+  it("adopt() takes over leases and keys, without expiry times if it is not the leader", () => {
     const [lessor, image] = [new Lessor(), new Lessor()];
     lessor.grant(1n, 5, 0);
     image.grant(2n, 5, 0);

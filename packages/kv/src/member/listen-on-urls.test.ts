@@ -8,7 +8,7 @@ import { listen } from "./listen-on-urls.js";
 const url = (port: number) => ({ text: `http://127.0.0.1:${port}`, host: "127.0.0.1", port });
 
 describe("listen()", () => {
-  it("gives the URLs with the ports that the system chose", async () => {
+  it("returns the URLs with the ports that the system chose", async () => {
     const listener = await listen({
       urls: [url(0), url(0)],
       flag: "listen-client-urls",
@@ -30,7 +30,7 @@ describe("listen()", () => {
     await first.close(0);
   });
 
-  it("listens at a socket in the file system, also where a killed process has left one", async () => {
+  it("listens on a Unix socket, even if a killed process left the file behind", async () => {
     const folder = await mkdtemp(join(tmpdir(), "sagong-listen-"));
     const path = join(folder, "client.sock");
     const left = `require("net").createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, 9))`;

@@ -5,7 +5,7 @@ import { openSealed, sealValue } from "./checksummed-value.js";
 const KEY = Uint8Array.of(1, 2, 3);
 
 describe("openSealed()", () => {
-  it("gives back what was sealed, and finds every flipped bit", () => {
+  it("returns the sealed value, and detects every flipped bit", () => {
     const mark = AppliedMark.create({ index: 300, term: 4, revision: 1_000, leasesCheck: 7 });
     const value = sealValue(KEY, AppliedMark.encode(mark));
     expect(openSealed([KEY, value], () => "the mark", AppliedMark)).toEqual(mark);
@@ -18,7 +18,7 @@ describe("openSealed()", () => {
     }
   });
 
-  it("refuses another key's value, and one that is cut off", () => {
+  it("rejects another key's value and a truncated value", () => {
     const value = sealValue(KEY, LeaseRecord.encode({ id: 7n, ttl: 60 }));
     expect(() => openSealed([Uint8Array.of(1), value], () => "lease 1", LeaseRecord)).toThrow(
       "lease 1",
@@ -31,7 +31,7 @@ describe("openSealed()", () => {
     }
   });
 
-  it("reads values from before there was a seal, and says where one cannot be read", () => {
+  it("reads legacy values without a checksum, and names one that cannot be decoded", () => {
     const old = LeaseRecord.encode({ id: 7n, ttl: 60 });
     expect(openSealed([KEY, old], () => "lease 7", LeaseRecord)).toEqual({ id: 7n, ttl: 60 });
     const cut = old.subarray(0, old.length - 1);

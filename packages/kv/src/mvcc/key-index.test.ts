@@ -28,7 +28,7 @@ function namesFrom(index: KeyIndex, start: string, end?: string): string[] {
 }
 
 describe("sortHistories()", () => {
-  it("sorts as the order of bytes has it", () => {
+  it("sorts in byte order", () => {
     fc.assert(
       fc.property(keys, (names) => {
         const histories = names.map((name) => historyOf(name));
@@ -46,7 +46,7 @@ describe("sortHistories()", () => {
     expect(histories.map((history) => history.key)).toEqual(expected);
   });
 
-  it("sorts many keys of a few, long beginnings", () => {
+  it("sorts many keys that share a few long prefixes", () => {
     const names = Array.from({ length: 5_000 }, (_, i) => {
       return `/registry/pods/namespace-${i % 7}/${"x".repeat(100)}-${(i * 7_919) % 5_000}`;
     });
@@ -79,7 +79,7 @@ describe("KeyTable", () => {
     expect(wrong).toEqual([]);
   }
 
-  it("finds what is in it and nothing else, through growth and removals", () => {
+  it("finds exactly the keys that it holds, through growth and removals", () => {
     const names = Array.from({ length: 30_000 }, (_, i) => `key ${i}`);
     checkTable(names, 1);
   });
@@ -93,7 +93,7 @@ describe("KeyTable", () => {
     );
   });
 
-  it("spreads keys that collide with another seed", () => {
+  it("spreads keys that collide under a different seed", () => {
     const colliding = collidingKeys({ hashSeed: 1, count: 140 });
     const tables = new Set(colliding.map((name) => hashOfText(name, 2) % 1_024));
     expect(tables.size).toBeGreaterThan(100);
@@ -130,7 +130,7 @@ describe("KeyTree", () => {
     );
   });
 
-  it("is the same tree of sorted keys at once as one by one, and gives back what is removed", () => {
+  it("keeps counts correct when a bulk-loaded tree grows and shrinks", () => {
     const histories = Array.from({ length: 20_000 }, (_, i) =>
       historyOf(String(i).padStart(6, "0")),
     );

@@ -51,7 +51,7 @@ function markedPairs({ store, backend }: StateFixture): (readonly [Uint8Array, U
 }
 
 describe("MvccStore", () => {
-  it("starts at revision 1, and only changes move it", () => {
+  it("starts at revision 1, and only changes increase it", () => {
     const fixture = new StateFixture();
     expect(fixture.store.revision).toBe(1);
     fixture.delete("missing");
@@ -71,7 +71,7 @@ describe("MvccStore", () => {
     expect(fixture.store.get("a", 4)).toBeUndefined();
   });
 
-  it("reads at the compacted revision, not below it, not in the future", () => {
+  it("reads at the compacted revision, but not below it or in the future", () => {
     const fixture = new StateFixture();
     for (const value of ["1", "2", "3"]) fixture.put("a", value);
     fixture.compact(3);
@@ -82,7 +82,7 @@ describe("MvccStore", () => {
     expect(fixture.compact(9)).toMatchObject({ error: { code: "futureRevision" } });
   });
 
-  it("gives every kept revision as a plain copy of all states would", () => {
+  it("returns every retained revision like a model that copies all states", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const fixture = new StateFixture();
@@ -130,7 +130,7 @@ describe("MvccStore", () => {
     );
   });
 
-  it("a delete at the compacted revision stays visible to those who read from there", () => {
+  it("a delete at the compacted revision stays visible when reading from that revision", () => {
     const fixture = new StateFixture();
     fixture.put("a", "1");
     fixture.delete("a");

@@ -78,7 +78,7 @@ describe("StoreLoader", () => {
     expect(() => open(pairs)).not.toThrow();
   });
 
-  it("refuses a database that holds more than its mark says", () => {
+  it("rejects a database with revisions beyond its recorded mark", () => {
     const fixture = withFive();
     const pairs = markedPairs(fixture);
     fixture.put("late", "1");
@@ -87,7 +87,7 @@ describe("StoreLoader", () => {
     );
   });
 
-  it("refuses a database that lacks a block below the compacted revision, or a list of dead ones", () => {
+  it("rejects a database that lacks a compacted block or a list of dead versions", () => {
     const fixture = withFive();
     fixture.delete("c");
     fixture.put("d", "1");
@@ -109,7 +109,7 @@ describe("StoreLoader", () => {
     expect(() => open(both)).toThrow(sentence);
   });
 
-  it("misses nothing that a compaction has removed", () => {
+  it("does not report compacted data as missing", () => {
     const fixture = withFive();
     fixture.compact(5);
     fixture.cleanUp();
@@ -120,7 +120,7 @@ describe("StoreLoader", () => {
     expect(() => open(markedPairs(fixture))).not.toThrow();
   });
 
-  it("misses nothing where a clean-up broke off on a disk that could not be read", () => {
+  it("reports nothing as missing after a clean-up was interrupted by a read error", () => {
     const fixture = new StateFixture();
     const { backend } = fixture;
     backend.isGathering = true;
@@ -146,7 +146,7 @@ describe("StoreLoader", () => {
     ]);
   });
 
-  it("says which version of which block is damaged, wherever a byte has changed", () => {
+  it("names the damaged version and block for a change at any byte", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b", "c"]) fixture.put(key, "value");
     const pairs = markedPairs(fixture);
@@ -170,7 +170,7 @@ describe("StoreLoader", () => {
     ]);
   });
 
-  it("refuses a block that lies at another's place", () => {
+  it("rejects a block that is stored under another block's key", () => {
     const pairs = markedPairs(withFive()).map(([key, value]) => {
       return [isOf(key, 3) ? blockKey(4, 0) : isOf(key, 4) ? blockKey(3, 0) : key, value] as const;
     });
@@ -211,12 +211,12 @@ const OLD_LAYOUT: readonly (readonly [key: string, value: string])[] = [
 /** The hash of these pairs in the order of their revisions. Moving them into blocks must not change it. */
 const HASH = 1_090_808_616;
 
-describe("a database of one pair a version", () => {
+describe("a legacy database with one pair per version", () => {
   const pairs: Pairs = OLD_LAYOUT.map(([key, value]) => {
     return [fromHex(key) ?? new Uint8Array(0), fromHex(value) ?? new Uint8Array(0)];
   });
 
-  it("is read as it was, to the hash", () => {
+  it("loads with the same content and hash", () => {
     const { store, lessor } = open(pairs);
     expect(hashOf(store)).toBe(HASH);
     expect(pairsAt(store, 8)).toEqual(["a=a-3@3", "b=b-5@5", "d=d-6@6", "leased=x@7"]);
@@ -224,7 +224,7 @@ describe("a database of one pair a version", () => {
     expect(lessor.get(9n)?.keys).toEqual(new Set(["leased"]));
   });
 
-  it("goes over into blocks, and is the same at every stage of that", () => {
+  it("is migrated to blocks, and has the same content at every stage", () => {
     const { store, backend } = open(pairs);
     const before = [pairsAt(store, 8), pairsAt(store, 0)];
     for (let i = 0; i < 60; i++) {
@@ -247,7 +247,7 @@ describe("a database of one pair a version", () => {
     expect(pairsAt(store, 10)).toEqual(before[1]);
   });
 
-  it("finds that a lease is missing, or one that was revoked is still there", () => {
+  it("detects a missing lease, and a revoked lease that is still stored", () => {
     const fixture = withFive();
     fixture.grant(7n, 60);
     const before = fixture.backend.pairs().filter(([key]) => key[0] === SPACE_LEASE);
@@ -262,7 +262,7 @@ describe("a database of one pair a version", () => {
     expect(() => open([...before, ...revoked])).toThrow("it holds 2 leases");
   });
 
-  it("says which pair cannot be read", () => {
+  it("names a pair that cannot be read", () => {
     const damaged = pairs.map(([key, value]) => {
       const isThird = key[0] === SPACE_REVISION && revisionOfKey(key).main === 3;
       return [key, isThird ? Uint8Array.of(0x0a, 0x7f) : value] as const;
@@ -288,7 +288,7 @@ describe("a crash", () => {
     { weight: 1, arbitrary: fc.constant("restart" as const) },
   );
 
-  it("at any moment leaves what was written last, wherever the clean-up stood", () => {
+  it("at any point of a clean-up keeps the last written state", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 120 }), (steps) => {
         let fixture = new StateFixture();
@@ -335,7 +335,7 @@ describe("a crash", () => {
 });
 
 describe("RevisionRuns", () => {
-  it("names the highest that did not come, in whatever order the others did", () => {
+  it("returns the highest missing revision, for any order of insertion", () => {
     const revisions = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));
     fc.assert(
       fc.property(revisions, fc.nat(30), fc.nat(30), (came, from, to) => {

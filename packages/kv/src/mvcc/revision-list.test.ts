@@ -15,7 +15,7 @@ function numbersOf(list: RevisionList): (number | undefined)[] {
 }
 
 describe("RevisionList", () => {
-  it("becomes bytes where it is long, and an array again where little is left", () => {
+  it("switches to a byte buffer when long, and back to an array when short", () => {
     let list: RevisionList = [];
     for (let i = 0; list.length <= LONG; i++) list = withPair(list, i, ~i);
     expect(list).toBeInstanceOf(LongList);
@@ -26,7 +26,7 @@ describe("RevisionList", () => {
     expect(tailOf(list, LONG)).toEqual([LONG / 2, ~(LONG / 2)]);
   });
 
-  it("holds what an array would, whatever is done to it, up to the largest revision", () => {
+  it("behaves like an array under any operations, up to the largest revision", () => {
     for (let seed = 1; seed <= 50; seed++) {
       const random = seededRandom(seed);
       const below = (limit: number): number => randomBelow(random, limit);

@@ -88,7 +88,7 @@ describe("MvccStore.hashKv()", () => {
     expect([afterRewrite, fixture.hashKv()]).toEqual([1931734449, 1084519789]);
   });
 
-  it("is the hash of an earlier revision when asked for it", () => {
+  it("returns the hash of an earlier revision on request", () => {
     const fixture = new StateFixture();
     for (const [, , change] of HISTORY.slice(0, 3)) change(fixture);
     expect(fixture.hashKv(6)).toBe(1947802976);

@@ -53,7 +53,7 @@ describe("VersionBlock.read()", () => {
 });
 
 describe("writeVersion()", () => {
-  it("writes what the generated codec writes, whatever the numbers", () => {
+  it("writes the same bytes as the generated codec for any numbers", () => {
     for (const number of [1, 127, 128, 2 ** 28 - 1, 2 ** 28, 2 ** 31, 2 ** 32 + 5, 2 ** 53 - 1]) {
       for (const lease of [0n, 1n, -1n, 2n ** 62n]) {
         const one = { ...version(number), version: number, lease, key: "a\u00ff\u0000b" };
@@ -71,7 +71,7 @@ describe("writeVersion()", () => {
 });
 
 describe("VersionLog", () => {
-  it("evicts nothing that is on its way to the database", () => {
+  it("evicts nothing that is still being written to the database", () => {
     const { backend, log } = setUp(1_000);
     for (let main = 2; main < 202; main++) log.append(version(main, 300), 0);
     backend.commit();
@@ -82,7 +82,7 @@ describe("VersionLog", () => {
     expect(mains.map((main) => mainOf(log.bytesAt(main, 0)))).toEqual(mains);
   });
 
-  it("commits of one batch share a block, of about 16 KiB", () => {
+  it("commits of one batch share a block of about 16 KiB", () => {
     const { backend, log } = setUp();
     for (let main = 2; main < 202; main++) {
       log.append(version(main, 300), 0);
@@ -97,7 +97,7 @@ describe("VersionLog", () => {
     expect(log.waitingBytes).toBe(0);
   });
 
-  it("reads what it has not handed over, what waits, and what is on disk", () => {
+  it("reads buffered, pending and stored versions", () => {
     const { backend, log } = setUp();
     for (let main = 2; main < 100; main++) {
       log.append(version(main, 1_000), 0);
@@ -111,7 +111,7 @@ describe("VersionLog", () => {
     expect(() => log.bytesAt(50, 1)).toThrow("the value of revision 50.1 is missing");
   });
 
-  it("hands over what is committed, and never what is not", () => {
+  it("passes only committed versions to the database", () => {
     const { backend, log } = setUp();
     for (let main = 2; main < 6; main++) log.append(version(main), 0);
     backend.commit();
@@ -125,7 +125,7 @@ describe("VersionLog", () => {
     expect(written(backend).flat()).toEqual([2, 3, 4, 5, 6, 6, 6, 6]);
   });
 
-  it("keeps values of any size, each once", () => {
+  it("stores values of any size exactly once", () => {
     const { backend, log } = setUp();
     const sizes = [0, 5, 20_000, 1, 1_000_000, 3, 16_000, 16_400];
     for (const [i, size] of sizes.entries()) log.append(version(i + 2, size), 0);
@@ -154,7 +154,7 @@ describe("VersionLog", () => {
     expect(mainOf(log.bytesAt(4, 0))).toBe(4);
   });
 
-  it("holds no more than its budget, and reads again what it has given up", () => {
+  it("stays within its memory budget, and reloads evicted blocks", () => {
     const kibibyte = 1024;
     const { backend, log } = setUp(2_000 * kibibyte);
     for (let main = 2; main < 302; main++) {
@@ -201,7 +201,7 @@ describe("BlockCleaner", () => {
     }
   }
 
-  it("drops dead blocks, rewrites those with little life, and keeps a list for the others", () => {
+  it("drops dead blocks, rewrites mostly dead ones, and lists dead versions for the rest", () => {
     const { backend, log, cleaner } = filled(30);
     const [first = [], second = [], third = []] = written(backend);
     for (const main of first) cleaner.kill(main, 0);
@@ -222,7 +222,7 @@ describe("BlockCleaner", () => {
     expect(writtenPairs(backend).filter(([key]) => key.at(-1) === 0)).toEqual([]);
   });
 
-  it("passes a version on with its checksum, also where nobody has looked at it yet", () => {
+  it("copies a version with its original checksum, even if it was never verified", () => {
     const { backend, log, cleaner } = filled(10);
     const [[key, block] = []] = writtenPairs(backend);
     if (!key || !block) throw new Error("nothing was written");
@@ -238,7 +238,7 @@ describe("BlockCleaner", () => {
     expect(() => log.bytesAt(3, 0)).toThrow(/revision 3\.0 has checksum \w+, expected \w+/);
   });
 
-  it("puts the blocks of many small batches together, once, with what lives in them", () => {
+  it("merges the live versions of many small blocks once", () => {
     const { backend, log } = setUp();
     const cleaner = new BlockCleaner(log, backend);
     let sweeps = 0;

@@ -64,7 +64,7 @@ function setup() {
 }
 
 describe("gateCalls()", () => {
-  it("serves calls that waited once the gate is open, and later ones at once", async () => {
+  it("serves waiting calls when the gate opens, and later calls at once", async () => {
     const { state, open, range, watch } = setup();
     const waiting = [range(), watch()];
     await Promise.resolve();
@@ -75,7 +75,7 @@ describe("gateCalls()", () => {
     expect(state.served).toBe(3);
   });
 
-  it("refuses them when they have waited long enough", async () => {
+  it("rejects waiting calls after a timeout", async () => {
     const { state, refuse, range, watch } = setup();
     refuse();
     await expect(range()).rejects.toThrow("etcdserver: no leader");

@@ -70,13 +70,13 @@ function answering(guard: Partial<MethodGuard>): string[] {
 }
 
 describe("guardMethods()", () => {
-  it("does not serve a method without a row", () => {
+  it("refuses to serve a method without an access rule", () => {
     expect(() => guardMethods(implement(KvService, {}), HEALTHY, new Map())).toThrow(
       "Cannot serve /etcdserverpb.KV/Range: its access is not defined",
     );
   });
 
-  it("serves callers without access to guarded keys only the methods that check them", () => {
+  it("limits callers without access to guarded keys to the methods that check them", () => {
     expect(answering({ isClosedTo: () => true })).toEqual([
       "KV/range",
       "KV/put",
@@ -110,7 +110,7 @@ describe("guardMethods()", () => {
     expect(answer(MaintenanceService, "snapshot")).toBe("ok");
   });
 
-  it("serves on a learner its status, a snapshot, and serializable ranges", () => {
+  it("a learner serves status, snapshots and serializable ranges", () => {
     const isLearner = (): boolean => true;
     expect(answering({ isLearner })).toEqual(["Maintenance/status", "Maintenance/snapshot"]);
     const input = RangeRequest.create({ serializable: true });
@@ -118,7 +118,7 @@ describe("guardMethods()", () => {
     expect(answer(KvService, "range", { isLearner })).toBe("notSupportedForLearner");
   });
 
-  it("serves on a member with damaged data its members, alarms and status", () => {
+  it("a member with damaged data serves the member list, alarms and status", () => {
     const isDamaged = (): boolean => true;
     expect(answering({ isDamaged })).toEqual([
       "Cluster/memberList",

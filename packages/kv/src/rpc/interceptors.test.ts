@@ -70,7 +70,7 @@ describe("intercept()", () => {
     );
   });
 
-  it("maps a refusal to etcd's status and text, and counts it under that code", async () => {
+  it("maps a store error to etcd's status and text, and counts it under that code", async () => {
     const { channel, metrics } = setup({ fail: new StoreError("tooManyRequests") });
     await expect(channel.unary(list, { linearizable: true })).rejects.toMatchObject({
       code: StatusCode.resourceExhausted,
@@ -80,7 +80,7 @@ describe("intercept()", () => {
   });
 
   it.each([new DamagedDatabaseError("a bit"), new BackendError("EIO")])(
-    "tells of a request that met a database that cannot be read (%s)",
+    "reports a request that hit an unreadable database (%s)",
     async (fail) => {
       const { channel, unreadable } = setup({ fail });
       await expect(channel.unary(list, { linearizable: true })).rejects.toThrow(fail.message);
@@ -91,7 +91,7 @@ describe("intercept()", () => {
     },
   );
 
-  it("answers Unknown with the text of an error that nobody foresaw", async () => {
+  it("answers Unknown with the text of an unexpected error", async () => {
     const { channel, unreadable } = setup({ fail: new Error("surprise") });
     await expect(channel.unary(list, { linearizable: true })).rejects.toMatchObject({
       code: StatusCode.unknown,
@@ -100,7 +100,7 @@ describe("intercept()", () => {
     expect(unreadable).toEqual([]);
   });
 
-  it("fails a call with hasleader metadata while there is no leader, and only that", async () => {
+  it("fails only calls with hasleader metadata while there is no leader", async () => {
     const { channel } = setup({ hasLeader: false });
     await channel.unary(list, { linearizable: true });
     const metadata = { hasleader: "true" };

@@ -25,7 +25,7 @@ async function run(ids: readonly bigint[], renew: Renew) {
 }
 
 describe("renewals()", () => {
-  it("answers each, on the spot or later, in the order in which they came", async () => {
+  it("answers renewals in request order, whether they finish at once or later", async () => {
     const waiting: (() => void)[] = [];
     const renew: Renew = ({ id }) => {
       if (id % 3n === 0n) return answer(id);
@@ -37,7 +37,7 @@ describe("renewals()", () => {
     expect(await ran).toEqual({ seen: idsTo(30), error: undefined });
   });
 
-  it("sends what was answered before a refusal, then the refusal, and nothing behind it", async () => {
+  it("sends the responses before an error, then the error, and nothing after it", async () => {
     const refuse = (how: "throws" | "rejects"): Renew => {
       return ({ id }) => {
         if (id < 3n) return delay(realClock(), 1).then(() => answer(id));
@@ -54,7 +54,7 @@ describe("renewals()", () => {
     }
   });
 
-  it("reads no further while too many wait for their answer", async () => {
+  it("stops reading while too many renewals are pending", async () => {
     const waiting: (() => void)[] = [];
     const renew: Renew = ({ id }) =>
       new Promise((resolve) => waiting.push(() => resolve(answer(id))));
@@ -69,7 +69,7 @@ describe("renewals()", () => {
     expect((await ran).seen).toEqual(idsTo(300));
   });
 
-  it("reads no further when its client has gone", async () => {
+  it("stops reading when its client disconnects", async () => {
     let asked = 0;
     const never = new Promise<LeaseKeepAliveResponse>(() => {});
     const outbox = renewals(requestsOf(idsTo(300)), () => {

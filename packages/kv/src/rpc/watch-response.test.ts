@@ -35,7 +35,7 @@ function expected(block: EventBlock, fields: Partial<WatchResponse>): Uint8Array
 }
 
 describe("WatchResponses", () => {
-  it("are byte for byte what the generated codec makes, whatever the id", () => {
+  it("match the generated codec byte for byte, for any watch ID", () => {
     const responses = new WatchResponses(header);
     for (const block of [blockOf(7, ["a"]), blockOf(9, ["a", "b"])]) {
       for (const watchId of [0, 1, 127, 128, 100_000, 2 ** 40, Number.MAX_SAFE_INTEGER, -2, 0]) {
@@ -45,7 +45,7 @@ describe("WatchResponses", () => {
     }
   });
 
-  it("share the message among equal ids, and the events among all", () => {
+  it("share one message per watch ID, and the events across all IDs", () => {
     const responses = new WatchResponses(header);
     const block = blockOf(7, ["a"]);
     const first = responses.of(block, watch(0));
@@ -54,7 +54,7 @@ describe("WatchResponses", () => {
     expect(responses.of(blockOf(8, ["a"]), watch(1))).not.toBe(first);
   });
 
-  it("in fragments say so, except for the last one", () => {
+  it("set the fragment flag on all fragments except the last", () => {
     const responses = new WatchResponses(header);
     const block = blockOf(7, ["a", "b", "c"]);
     const decode = (message: EncodedMessage): WatchResponse =>

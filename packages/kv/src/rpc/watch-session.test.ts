@@ -92,7 +92,7 @@ function setup(options: { fragmentBytes?: number } = {}) {
 const key = encodeUtf8("k");
 
 describe("WatchSession", () => {
-  it("gives ids from 0, around those that the client chose", () => {
+  it("assigns IDs from 0, and skips those that the client chose", () => {
     const { create, drain } = setup();
     create({ key, watchId: 1 });
     for (let i = 0; i < 3; i++) create({ key });
@@ -106,14 +106,14 @@ describe("WatchSession", () => {
     expect(drain().at(-1)?.events).toHaveLength(1);
   });
 
-  it("answers a negative start with created and canceled at once, in etcd's words", () => {
+  it("answers a negative start revision with created and canceled, in etcd's words", () => {
     const { create, drain } = setup();
     create({ key, startRevision: -1 });
     const cancelReason = "etcdserver: mvcc: required revision has been compacted";
     expect(drain()).toMatchObject([{ created: true, canceled: true, watchId: -1, cancelReason }]);
   });
 
-  it("leaves out what the filters leave out, and sends nothing where nothing is left", () => {
+  it("applies filters, and sends nothing if no event remains", () => {
     const { create, put, drain } = setup();
     create({ key, filters: [FilterType.NOPUT] });
     put(["k"]);
@@ -137,13 +137,13 @@ describe("WatchSession", () => {
     expect(whole.map(({ fragment, events }) => [fragment, events.length])).toEqual([[false, 3]]);
   });
 
-  it("ignores the cancellation of a watch that is not there", () => {
+  it("ignores the cancellation of an unknown watch", () => {
     const { cancel, drain } = setup();
     cancel(5);
     expect(drain()).toEqual([]);
   });
 
-  it("answers a progress request only when every watch has everything", () => {
+  it("answers a progress request only when every watch has caught up", () => {
     const { create, progress, put, drain, watchable } = setup();
     progress();
     expect(drain()).toEqual([]); // No watch.
@@ -158,7 +158,7 @@ describe("WatchSession", () => {
     expect(answer).toMatchObject({ watchId: -1, events: [], header: { revision: 2 } });
   });
 
-  it("tells no progress before the revision at which a watch starts (etcd #20221)", () => {
+  it("reports no progress before a watch's start revision (etcd #20221)", () => {
     const { create, progress, put, drain } = setup();
     create({ key, startRevision: 3 });
     drain();
@@ -171,7 +171,7 @@ describe("WatchSession", () => {
     expect(drain()).toMatchObject([{ watchId: -1, header: { revision: 3 } }]);
   });
 
-  it("notifies progress of quiet watches that asked for it, after the interval", () => {
+  it("sends periodic progress notifications to idle watches that requested them", () => {
     const { create, put, drain, clock } = setup();
     create({ key, progressNotify: true });
     create({ key });
@@ -186,7 +186,7 @@ describe("WatchSession", () => {
     expect(drain()).toHaveLength(1);
   });
 
-  it("lets a slow client fall behind and brings it up, losing and repeating nothing", () => {
+  it("lets a slow client catch up without lost or repeated events", () => {
     const { create, put, drain, watchable, wakes } = setup();
     create({ key });
     drain();
@@ -203,7 +203,7 @@ describe("WatchSession", () => {
     expect(watchable.hasBehind).toBe(false);
   });
 
-  it("takes no events for a stream that waits while all streams together have too much", () => {
+  it("stops buffering for a blocked stream while the shared budget is exceeded", () => {
     const { create, put, drain, watchable, budget } = setup();
     create({ key });
     drain();
@@ -216,7 +216,7 @@ describe("WatchSession", () => {
     expect(drain()).toHaveLength(1);
   });
 
-  it("answers a progress request behind the events that are being delivered", () => {
+  it("answers a progress request after the events that are being delivered", () => {
     const { create, put, drain, progress, slowDown, watchable } = setup();
     for (let i = 0; i < 200; i++) create({ key });
     drain();
@@ -230,7 +230,7 @@ describe("WatchSession", () => {
     expect(responses.at(-1)).toMatchObject({ watchId: -1, events: [], header: { revision: 2 } });
   });
 
-  it("ends a watch whose history is compacted, with the revision and no reason", () => {
+  it("cancels a compacted watch with the compact revision and no reason", () => {
     const { create, put, drain, store, watchable } = setup();
     for (let i = 0; i < 5; i++) put(["k"]);
     store.compact(5);
@@ -242,7 +242,7 @@ describe("WatchSession", () => {
     ]);
   });
 
-  it("gives the id of a watch that a compaction has ended to no other before it is canceled", () => {
+  it("does not reuse the ID of a compacted watch until the client cancels it", () => {
     const { create, cancel, put, drain, store, watchable } = setup();
     for (let i = 0; i < 5; i++) put(["k"]);
     store.compact(5);
@@ -261,7 +261,7 @@ describe("WatchSession", () => {
     ]);
   });
 
-  it("close() leaves no watcher behind, and a request after it makes none", () => {
+  it("close() removes all watchers, and later requests create none", () => {
     const { create, session, watchable } = setup();
     create({ key, startRevision: 1 });
     expect(watchable.hasBehind).toBe(true);

@@ -23,7 +23,7 @@ function setup(outcomes: readonly (StepOutcome | Error)[]) {
 }
 
 describe("BackgroundLoop", () => {
-  it("takes one step a turn while there is more, and sleeps when idle", async () => {
+  it("runs one step per event loop turn while there is work, and sleeps when idle", async () => {
     const { loop, turn, steps } = setup(["more", "more", "idle"]);
     loop.wake();
     loop.wake();

@@ -144,7 +144,7 @@ const upTo = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_, i) => from + i);
 
 describe("KvStateMachine.installSnapshot()", () => {
-  it("gives the state and the hash of the member that sent it, now and after a restart", async () => {
+  it("installs the sender's state and hash, which survive a restart", async () => {
     const [from, to] = [await openMachine("from"), await openMachine("to")];
     from.machine.apply(puts(1, 30));
     const lease = LeaseGrantRequest.create({ id: 9n, ttl: 60 });
@@ -201,7 +201,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     expect(values(to)).toEqual(values(from));
   });
 
-  it("neither loses nor repeats an event of a watcher, synced or behind", async () => {
+  it("neither loses nor repeats events for synced or unsynced watchers", async () => {
     const [from, to] = [await openMachine("from"), await openMachine("to")];
     from.machine.apply(puts(1, 100));
     to.machine.apply(puts(1, 10));
@@ -227,7 +227,7 @@ describe("KvStateMachine.installSnapshot()", () => {
     expect(future.revisions).toEqual(upTo(60, 104));
   });
 
-  it("refuses an image of another index than was said, and keeps its state", async () => {
+  it("rejects a snapshot whose index differs from its metadata, and keeps its state", async () => {
     const [from, to] = [await openMachine("from"), await openMachine("to")];
     from.machine.apply(puts(1, 30));
     to.machine.apply(puts(1, 5));
@@ -248,7 +248,7 @@ describe("KvStateMachine.installSnapshot()", () => {
 });
 
 describe("KvStateMachine.apply()", () => {
-  it("applies an entry once, also where a restart offers it again", async () => {
+  it("applies an entry only once, even if it is replayed after a restart", async () => {
     const first = await openMachine("one");
     first.machine.apply(puts(1, 20));
     await first.medium.close();
@@ -259,7 +259,7 @@ describe("KvStateMachine.apply()", () => {
     expect(again.machine.appliedIndex).toBe(25);
   });
 
-  it("refuses to leave an entry out", async () => {
+  it("refuses to skip an entry", async () => {
     const { machine } = await openMachine("one");
     machine.apply(puts(1, 3));
     expect(() => machine.apply(puts(5, 5))).toThrow(
@@ -267,7 +267,7 @@ describe("KvStateMachine.apply()", () => {
     );
   });
 
-  it("applies an entry as a whole, and its results come in the order of its proposals", async () => {
+  it("applies an entry atomically, and returns results in proposal order", async () => {
     const { machine, store } = await openMachine("one");
     const results: [bigint, number, number[]][] = [];
     const applied: number[] = [];
@@ -314,7 +314,7 @@ describe("KvStateMachine.apply()", () => {
     expect(applied).toEqual([3]);
   });
 
-  it("refuses an entry that is no batch of proposals", async () => {
+  it("rejects an entry that is not a batch of proposals", async () => {
     const { machine } = await openMachine("one");
     const data = Uint8Array.of(1, 2, 3);
     expect(() => machine.apply([{ index: 1, term: 1, kind: "normal", data }])).toThrow(
@@ -322,7 +322,7 @@ describe("KvStateMachine.apply()", () => {
     );
   });
 
-  it("a database that lost a batch below its compacted revision is noticed by the next mark", async () => {
+  it("the next mark reveals a batch that was lost below the compacted revision", async () => {
     const opened = await openMachine("one");
     const { machine, medium, store } = opened;
     const after = async (...entries: Entry[]): Promise<Map<string, Pair>> => {
@@ -365,7 +365,7 @@ describe("users and roles", () => {
       value: { request: { kind: "userAdd", value: AuthUserAddRequest.create({ name }) } },
     });
 
-  it("are there after a restart, and a database that has lost one is refused", async () => {
+  it("survive a restart, and a database that has lost one is rejected", async () => {
     const first = await openMachine("users");
     first.machine.apply([user(1, "alice"), user(2, "bob")]);
     await first.machine.flush();
@@ -384,7 +384,7 @@ describe("users and roles", () => {
     );
   });
 
-  it("come with an image, and log out whoever was logged in", async () => {
+  it("are restored from a snapshot, which logs out all users", async () => {
     const [from, to] = [await openMachine("from"), await openMachine("to")];
     from.machine.apply([user(1, "alice"), user(2, "bob")]);
     to.machine.apply([user(1, "alice")]);

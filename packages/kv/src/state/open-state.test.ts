@@ -56,14 +56,14 @@ describe("openState() in the directory of a member that was refused", () => {
     await first.close();
   }
 
-  it("begins anew for the one that has replaced it, though it had heard of a term", async () => {
+  it("resets the term for a replacement member", async () => {
     await refuse([]);
     const next = await open(0xa2n);
     expect(next.term).toBe(0);
     await next.close();
   });
 
-  it("keeps the term where it is the same one", async () => {
+  it("keeps the term for the same member", async () => {
     await refuse([]);
     const next = await open(0xa1n);
     expect(next.term).toBe(3);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { ResettableStateMachine } from "./resettable-state-machine.js";
 
-it("lets raft halt before an image of its leader takes the state's place", async () => {
+it("lets Raft halt before the leader's snapshot replaces the state", async () => {
   const steps: string[] = [];
   const machine = new ResettableStateMachine({
     machine: {

@@ -36,7 +36,7 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
   };
 
   describe(name, () => {
-    test("get() sees a write at once, the last one of a key, and no deleted one", async (fixture) => {
+    test("get() sees the latest write at once, and no deleted key", async (fixture) => {
       const { backend } = fixture;
       const [a, b] = [encodeUtf8("a"), encodeUtf8("b")];
       expect(backend.get(a)).toBeUndefined();
@@ -51,13 +51,13 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
       expect(backend.get(b)).toBeUndefined();
     });
 
-    test("an empty value is a value", async ({ backend }) => {
+    test("stores an empty value", async ({ backend }) => {
       backend.put(encodeUtf8("a"), new Uint8Array(0));
       backend.commit();
       expect(backend.get(encodeUtf8("a"))).toEqual(new Uint8Array(0));
     });
 
-    test("keys are told apart byte by byte, and come in order of bytes", async (fixture) => {
+    test("compares and sorts keys byte by byte", async (fixture) => {
       const { backend } = fixture;
       const keys = [[1], [1, 0], [0x7f], [0x80], [0xff], [0xff, 0]].map((k) => Uint8Array.from(k));
       for (const one of keys.toReversed()) backend.put(one, one);
@@ -66,7 +66,7 @@ export function backendSuite(name: string, create: () => Promise<BackendFixture>
       expect((await fixture.reopened()).map(([k]) => [...k])).toEqual(keys.map((k) => [...k]));
     });
 
-    test("is a map, through every order of writes and commits", async (fixture) => {
+    test("behaves like a map through any sequence of writes and commits", async (fixture) => {
       const { backend } = fixture;
       const model = new Map<string, string>();
       fc.assert(

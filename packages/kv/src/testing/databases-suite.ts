@@ -53,7 +53,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
   };
 
   describe(title, () => {
-    test("open() makes a database, and keeps what is written over a restart", async (fixture) => {
+    test("open() creates a database whose data survives a restart", async (fixture) => {
       const { databases, dir } = fixture;
       expect(await databases.exists(dir)).toBe(false);
       const database = await databases.open(dir, OPTIONS);
@@ -66,14 +66,14 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await again.close();
     });
 
-    test("open() refuses one that is open", async ({ databases, dir }) => {
+    test("open() rejects a database that is already open", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const refused: unknown = await databases.open(dir, OPTIONS).catch((error: unknown) => error);
       expect(codes(refused)).toContain("LEVEL_LOCKED");
       await database.close();
     });
 
-    test("is a map, through every order of batches, compactions and restarts", async (fixture) => {
+    test("behaves like a map through any sequence of batches, compactions and restarts", async (fixture) => {
       const { databases, dir } = fixture;
       let database = await databases.open(dir, OPTIONS);
       const model = new Map<string, string>();
@@ -97,10 +97,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await database.close();
     });
 
-    test("keys come in order of bytes, in as many steps as are wanted", async ({
-      databases,
-      dir,
-    }) => {
+    test("iterates keys in byte order, with any step size", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const keys = [[1], [1, 0], [0x7f], [0x80], [0xff], [0xff, 0]];
       const batch = database.batch();
@@ -134,7 +131,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await database.close();
     });
 
-    test("what was given to a batch is the caller's again", async ({ databases, dir }) => {
+    test("the caller can reuse buffers that it passed to a batch", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const value = encodeUtf8("1");
       const batch = database.batch();
@@ -145,7 +142,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await database.close();
     });
 
-    test("a database is moved with all it holds, and removed", async ({ databases, dir }) => {
+    test("a database can be moved with all its data, and removed", async ({ databases, dir }) => {
       const [fresh, ready] = [`${dir}.new`, `${dir}.ready`];
       const database = await databases.open(fresh, OPTIONS);
       await put(database, "a", "1");
@@ -166,7 +163,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await empty.close();
     });
 
-    test("files beside a database keep what is written to any place", async (fixture) => {
+    test("auxiliary files keep data written at any offset", async (fixture) => {
       const { databases, dir } = fixture;
       const database = await databases.open(dir, OPTIONS);
       const files = databases.files(dir);
@@ -190,7 +187,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await database.close();
     });
 
-    test("files have names of their own, of which none is given twice", async (fixture) => {
+    test("files are listed by name, and a name cannot be created twice", async (fixture) => {
       const { databases, dir } = fixture;
       const database = await databases.open(dir, OPTIONS);
       const files = databases.files(dir);
@@ -212,7 +209,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await again.close();
     });
 
-    test("files move with their database, and go with it", async ({ databases, dir }) => {
+    test("files are moved and removed with their database", async ({ databases, dir }) => {
       const database = await databases.open(dir, OPTIONS);
       const file = await databases.files(dir).create("a.blocks");
       await file.write([encodeUtf8("1")], 0);
@@ -231,7 +228,7 @@ export function databasesSuite(title: string, create: () => Promise<DatabasesFix
       await empty.close();
     });
 
-    test("sizes grow with what is written, and shrink with a compaction", async (fixture) => {
+    test("sizes grow with writes, and shrink after a compaction", async (fixture) => {
       const { databases, dir } = fixture;
       const database = await databases.open(dir, OPTIONS);
       const before = await databases.logBytes(dir);

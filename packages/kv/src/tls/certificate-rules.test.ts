@@ -12,7 +12,7 @@ const NOBODY = new Set<string>();
 describe("refusalOf()", () => {
   const member = issue({ commonName: "m1", names: ["m1.example"], addresses: ["10.0.0.1"] });
 
-  it("takes one of several names, and of etcd's two lists what each is for", () => {
+  it("accepts any allowed name, and keeps common names and host names apart", () => {
     expect(refusalOf(member, {}, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedCommonNames: ["m2", "m1"] }, NOBODY)).toBeUndefined();
     expect(refusalOf(member, { allowedHostnames: ["x", "10.0.0.1"] }, NOBODY)).toBeUndefined();
@@ -25,7 +25,7 @@ describe("refusalOf()", () => {
     );
   });
 
-  it("refuses a revoked one by its number", () => {
+  it("rejects a revoked certificate by its serial number", () => {
     const { serialNumber } = member;
     expect(refusalOf(member, {}, new Set([serialNumber]))).toBe(
       `certificate serial ${serialNumber} revoked`,
@@ -43,7 +43,7 @@ describe("refusalBySource()", () => {
   const by = (certificate: X509Certificate, address: string) =>
     refusalBySource({ certificate, address }, names);
 
-  it("takes a certificate without names from everywhere, one with an address from there", () => {
+  it("accepts a certificate with an IP only from that IP, and one without SANs from any", () => {
     expect(by(issue({ commonName: "m1" }), "10.0.0.9")).toBeUndefined();
     const addressed = issue({ addresses: ["10.0.0.1", "::1"] });
     expect(by(addressed, "10.0.0.1")).toBeUndefined();
@@ -52,7 +52,7 @@ describe("refusalBySource()", () => {
     );
   });
 
-  it("looks names up, both ways", async () => {
+  it("uses forward and reverse DNS lookups", async () => {
     const named = issue({ names: ["gone.example", "m1.example"], addresses: ["10.0.0.7"] });
     expect(await by(named, "10.0.0.1")).toBeUndefined();
     expect(await by(issue({ names: ["*.pods.example"] }), "10.0.0.2")).toBeUndefined();

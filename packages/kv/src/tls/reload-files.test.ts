@@ -29,7 +29,7 @@ function write(name: string, text: string): void {
   writeFileSync(join(dir, name), text);
 }
 
-it("readChanging() takes new files once they belong together, and says once that they do not", () => {
+it("readChanging() loads new files once they match, and reports a mismatch once", () => {
   write("cert", "old");
   write("key", "old");
   const current = open();
@@ -48,7 +48,7 @@ it("readChanging() takes new files once they belong together, and says once that
   ]);
 });
 
-it("readChanging() gives the same value while the files hold the same, whatever their dates say", () => {
+it("readChanging() returns the same value for the same content, regardless of mtime", () => {
   write("cert", "one");
   write("key", "one");
   const current = open();
@@ -58,7 +58,7 @@ it("readChanging() gives the same value while the files hold the same, whatever 
   expect(said).toEqual([]);
 });
 
-it("readChanging() sees a change that leaves size and date as they were", () => {
+it("readChanging() detects a change that keeps size and mtime", () => {
   write("cert", "one");
   write("key", "one");
   const current = open();
@@ -71,7 +71,7 @@ it("readChanging() sees a change that leaves size and date as they were", () => 
   }
 });
 
-it("readChanging() names the flag of a file that is missing from the beginning", () => {
+it("readChanging() names the flag of a file that is missing at startup", () => {
   write("cert", "one");
   expect(open).toThrow(`Cannot read --key-file ${join(dir, "key")}: ENOENT`);
 });

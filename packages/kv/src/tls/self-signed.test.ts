@@ -20,7 +20,7 @@ afterEach(() => rmSync(dir, { recursive: true, force: true }));
 const keep = (): number => keepSelfSigned(files, { clock, logger: silentLogger });
 const certificate = (): X509Certificate => new X509Certificate(readFileSync(files.certFile));
 
-it("keepSelfSigned() makes a certificate for the member's names, and its key for its owner only", () => {
+it("keepSelfSigned() creates a certificate for the member's names and an owner-only key", () => {
   keep();
   const made = certificate();
   expect(made.subject).toBe("O=etcd");
@@ -29,7 +29,7 @@ it("keepSelfSigned() makes a certificate for the member's names, and its key for
   expect(statSync(files.keyFile).mode & 0o777).toBe(0o600);
 });
 
-it("keepSelfSigned() keeps it until a month before its end, and says when that is", () => {
+it("keepSelfSigned() keeps it until a month before expiry, and reports that time", () => {
   const renewalMs = keep();
   const first = certificate().serialNumber;
   clock.advance(330 * DAY_MS);

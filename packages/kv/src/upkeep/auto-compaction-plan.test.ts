@@ -23,7 +23,7 @@ function compactions(
 }
 
 describe("compactionPlan()", () => {
-  it("compacts each ten minutes what is older than ten minutes", () => {
+  it("compacts history older than ten minutes every ten minutes", () => {
     expect(compactions({ mode: "periodic", periodMs: 10 * MINUTE_MS }, 31 * MINUTE_MS)).toEqual([
       { minute: 10, revision: 1 },
       { minute: 20, revision: 10 },
@@ -31,20 +31,20 @@ describe("compactionPlan()", () => {
     ]);
   });
 
-  it("compacts each hour what is older than a day, first after a day", () => {
+  it("compacts history older than a day every hour, starting after a day", () => {
     const found = compactions({ mode: "periodic", periodMs: 24 * HOUR_MS }, 26 * HOUR_MS);
     expect(found.map(({ minute }) => minute / 60)).toEqual([24, 25, 26]);
     expect(found.at(-1)?.revision).toBe(1 + 2 * 60 - 6);
   });
 
-  it("tries again a tenth of the period later what was not done", () => {
+  it("retries a failed compaction after a tenth of the period", () => {
     const plan = compactionPlan({ mode: "periodic", periodMs: 1_000 }, { nowMs: 0, revision: 5 });
     const dueAt = (nowMs: number) => plan.due({ nowMs, revision: 9 });
     for (let nowMs = 100; nowMs < 1_000; nowMs += 100) expect(dueAt(nowMs)).toBeUndefined();
     expect([dueAt(1_000), dueAt(1_100), dueAt(1_200)]).toEqual([5, 5, 9]);
   });
 
-  it("keeps the last so many revisions, looking each five minutes", () => {
+  it("keeps the last N revisions, and checks every five minutes", () => {
     expect(compactions({ mode: "revision", revisions: 8 }, 16 * MINUTE_MS)).toEqual([
       { minute: 10, revision: 3 },
       { minute: 15, revision: 8 },

@@ -4,7 +4,7 @@ import { PlainShare } from "./plain-share.js";
 const MIB = 1024 * 1024;
 
 describe("PlainShare", () => {
-  it("refuses writes while the disk has four reserves left", () => {
+  it("rejects writes once free disk space falls to four times the reserve", () => {
     const share = new PlainShare({ usedBytes: () => 0, limitBytes: Infinity });
     const measure = (freeBytes: number): void =>
       share.beginMeasurement()({

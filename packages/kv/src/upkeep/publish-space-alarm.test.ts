@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { AlarmAction, type AlarmMember, type AlarmRequest, AlarmType } from "../gen/rpc.js";
 import { SpaceAlarmPublisher } from "./publish-space-alarm.js";
 
-it("SpaceAlarmPublisher leaves the refusal to the log while another alarm reports damage", () => {
+it("SpaceAlarmPublisher leaves rejecting writes to the log during a CORRUPT alarm", () => {
   const isShut: boolean[] = [];
   const full: AlarmMember = { memberId: 1n, alarm: AlarmType.NOSPACE };
   const damaged: AlarmMember = { memberId: 2n, alarm: AlarmType.CORRUPT };
@@ -67,7 +67,7 @@ it("the leader disarms the alarm of a removed member, and no other alarm", async
   ]);
 });
 
-it("the leader disarms the alarm of a member that is down for 20 s without a break", () => {
+it("the leader disarms the alarm of a member that is down for 20 s continuously", () => {
   const requests: AlarmRequest[] = [];
   const clock = new VirtualClock();
   const peer = { isDown: true };
@@ -104,7 +104,7 @@ it.each([
   { cause: "disk", othersHaveSpace: false, published: 1 },
   { cause: "quota", othersHaveSpace: true, published: 1 },
 ])(
-  "SpaceAlarmPublisher keeps only a full disk to itself, if the others have space: %j",
+  "SpaceAlarmPublisher keeps a full-disk alarm local only if others have space: %j",
   async (one) => {
     const requests: AlarmRequest[] = [];
     const isAlarmedByDisk = one.cause === "disk";

@@ -32,7 +32,7 @@ async function setup(quotaBytes: number, size = 0) {
 }
 
 describe("Quota", () => {
-  it("admit() adds up what it admits between two measurements", async () => {
+  it("admit() sums the admitted bytes between two measurements", async () => {
     const { quota } = await setup(1_000, 400);
     quota.admit(500);
     expect(() => quota.admit(200)).toThrow("etcdserver: mvcc: database space exceeded");
@@ -40,7 +40,7 @@ describe("Quota", () => {
     expect(() => quota.admit(1)).toThrow("database space exceeded");
   });
 
-  it("takes writes again by itself once there is space", async () => {
+  it("accepts writes again automatically once there is space", async () => {
     const { quota, state, measure } = await setup(1_000, 1_000);
     expect(() => quota.admit(1)).toThrow("space exceeded");
     state.size = 960;
@@ -52,7 +52,7 @@ describe("Quota", () => {
     quota.admit(50);
   });
 
-  it("stays closed until what was refused would fit, so that the alarm does not come and go", async () => {
+  it("keeps the alarm until the rejected write would fit, to avoid flapping", async () => {
     const { quota, measure } = await setup(1_000, 800);
     expect(() => quota.admit(210)).toThrow("space exceeded");
     await measure();
@@ -61,7 +61,7 @@ describe("Quota", () => {
     quota.admit(100);
   });
 
-  it("refuses what no store of this size could hold, and stops nobody else for it", async () => {
+  it("rejects a write larger than the whole quota without raising the alarm", async () => {
     const { quota } = await setup(1_000);
     expect(() => quota.admit(1_001)).toThrow("space exceeded");
     expect(quota.isAlarmed).toBe(false);
@@ -77,13 +77,13 @@ describe("Quota", () => {
     quota.admit(1);
   });
 
-  it("knows no limit when the quota is negative", async () => {
+  it("has no limit when the quota is negative", async () => {
     const { quota } = await setup(-1, 1e12);
     quota.admit(1e9);
     expect(quota.isAlarmed).toBe(false);
   });
 
-  it("refuses writes while the disk is nearly full, with any quota, and takes them again", async () => {
+  it("rejects writes while the disk is nearly full, with any quota, and recovers later", async () => {
     const { quota, state, measure } = await setup(-1);
     state.freeBytes = 60 * 1024 ** 2;
     await measure();
@@ -129,7 +129,7 @@ describe("Quota", () => {
     quota.admit(1_000);
   });
 
-  it("names the disk as the shortage only if the store's data could free enough of it", async () => {
+  it("blames the disk only if shrinking the store could free enough space", async () => {
     const { quota, state, measure } = await setup(-1, 10 * 1024 ** 2);
     state.freeBytes = 60 * 1024 ** 2;
     await measure();
@@ -139,7 +139,7 @@ describe("Quota", () => {
     expect(quota.shortage).toBe("disk");
   });
 
-  it("refuses writes from the limit of the heap until the state is well below it", async () => {
+  it("rejects writes at the heap limit until the state is well below it", async () => {
     const { quota, state, measure } = await setup(-1);
     state.heapBytes = 1_001;
     quota.checkHeap();
@@ -153,7 +153,7 @@ describe("Quota", () => {
     expect([quota.isAlarmed, quota.shortage]).toEqual([false, undefined]);
   });
 
-  it("tells once that the member's folder is gone", async () => {
+  it("reports once that the member's folder is gone", async () => {
     const { state, measure, failures } = await setup(1e9);
     state.freeBytes = -1;
     await measure();

@@ -17,7 +17,7 @@ const change = (key: string, size: number, type: number = EventType.PUT): Change
 };
 
 describe("EventBlock", () => {
-  it("is byte for byte what the generated codec makes of the same events", () => {
+  it("matches the generated codec byte for byte", () => {
     const one = fc.record({
       size: fc.oneof(fc.nat(300), fc.constantFrom(16_300, 16_384, 70_000)),
       isDelete: fc.boolean(),
@@ -46,7 +46,7 @@ describe("EventBlock", () => {
     );
   });
 
-  it("fragments() are whole events, as many as fit, and an event too large alone", () => {
+  it("fragments() packs as many whole events as fit, and an oversized event alone", () => {
     const sizes = [10, 10, 1_000, 10, 10, 10];
     const block = new EventBlock(
       sizes.map((size) => change("k", size)),

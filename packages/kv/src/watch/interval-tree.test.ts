@@ -20,7 +20,7 @@ describe("IntervalTree", () => {
     expect(tree.get({ start: "a", end: "b" })).toBe(1);
   });
 
-  it("finds what a scan of all ranges finds, whatever was inserted and deleted", () => {
+  it("matches a linear scan after any inserts and deletes", () => {
     const key = fc.string({ unit: fc.constantFrom("a", "b", "c"), maxLength: 3 });
     const range = fc.record({ start: key, end: fc.option(key, { nil: undefined }) });
     const step = fc.record({ range, isDelete: fc.boolean() });
@@ -53,7 +53,7 @@ describe("IntervalTree", () => {
     );
   });
 
-  it("looks at few of thousands of prefixes", () => {
+  it("visits only a few of thousands of prefixes", () => {
     const tree = new IntervalTree<number>();
     for (let i = 0; i < 5_000; i++) {
       const start = `/registry/${String(i).padStart(5, "0")}/`;

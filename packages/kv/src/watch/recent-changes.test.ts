@@ -16,7 +16,7 @@ const change = (revision: number, bytes: Uint8Array = new Uint8Array(1)): Change
 const LIMIT = 10_000_000;
 
 describe("RecentChanges", () => {
-  it("has each revision since the first that was given", () => {
+  it("holds every revision since the first one appended", () => {
     const recent = new RecentChanges(LIMIT);
     expect(recent.isEmpty).toBe(true);
     expect(recent.has(0)).toBe(false);
@@ -40,7 +40,7 @@ describe("RecentChanges", () => {
     expect(() => recent.append([change(4)], 4)).toThrow("revision 4 come behind those of 2");
   });
 
-  it("expire() drops what the previous call has seen", () => {
+  it("expire() drops changes that were present at the previous call", () => {
     const recent = new RecentChanges(LIMIT);
     for (const revision of [7, 8, 9]) recent.append([change(revision)], revision);
     recent.expire();
@@ -54,7 +54,7 @@ describe("RecentChanges", () => {
     expect([10, 11].map((revision) => recent.has(revision))).toEqual([false, true]);
   });
 
-  it("forgets the oldest when it holds too much, and none in between", () => {
+  it("drops the oldest changes when it is full, and leaves no gaps", () => {
     const recent = new RecentChanges(LIMIT);
     const bytes = new Uint8Array(10_000);
     for (let revision = 2; revision < 5_000; revision++) {

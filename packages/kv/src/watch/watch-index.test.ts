@@ -35,7 +35,7 @@ function found(index: WatchIndex, keys: readonly string[]): Map<Watcher, readonl
 }
 
 describe("WatchIndex", () => {
-  it("finds for each change whom a look at every watcher finds, whoever has come and gone", () => {
+  it("matches a linear scan of watchers after any additions and removals", () => {
     const key = fc.constantFrom("a", "b", "c");
     const range = fc.oneof(
       key.map((start) => ({ start, end: `${start}\0` })),

@@ -67,7 +67,7 @@ describe("WatchableStore", () => {
   it.each([
     { start: "hot", end: "hot\0" },
     { start: "h", end: "i" },
-  ])("catches up on %j in small slices after a quiet time, and reads no other keys", (range) => {
+  ])("catches up on %j in small slices, and reads no other keys", (range) => {
     const fixture = new StateFixture();
     for (let i = 0; i < 2_000; i++) fixture.put("other", "");
     for (let i = 0; i < 100; i++) fixture.put("hot", "v".repeat(20_000));
@@ -82,7 +82,7 @@ describe("WatchableStore", () => {
     expect(walks).not.toHaveBeenCalled();
   });
 
-  it("serves ranges whose order follows the tree's priorities for another seed", () => {
+  it("handles ranges that would unbalance the tree under a different seed", () => {
     const fixture = new StateFixture(undefined, 12_345);
     // The priorities for the seed 0. With them, these ranges form a chain deeper than the stack.
     let priority = 0x9e3779b9;
@@ -98,7 +98,7 @@ describe("WatchableStore", () => {
     expect(sinks.filter(({ events }) => events.length === 1)).toHaveLength(sinks.length);
   });
 
-  it("gives history from the start revision, then what comes", () => {
+  it("delivers history from the start revision, then new events", () => {
     const fixture = new StateFixture();
     for (const key of ["a", "b"]) fixture.put(key, "1");
     const seen = watch(fixture, { startRevision: 3 });
@@ -114,7 +114,7 @@ describe("WatchableStore", () => {
     expect(seen.events).toEqual(["+c@4"]);
   });
 
-  it("filters and ranges leave out what is not wanted", () => {
+  it("applies filters and key ranges", () => {
     const fixture = new StateFixture();
     const only = watch(fixture, { range: { start: "a", end: "a\0" } });
     const deletes = watch(fixture, { noPut: true });
@@ -124,7 +124,7 @@ describe("WatchableStore", () => {
     expect(deletes.events).toEqual(["-b@5"]);
   });
 
-  it("one whose sink is full gets everything later, once and in order", () => {
+  it("a watcher with a full sink later gets every event once and in order", () => {
     const fixture = new StateFixture();
     const seen = watch(fixture);
     seen.room = 1;
@@ -138,7 +138,7 @@ describe("WatchableStore", () => {
     expect(seen.events).toEqual(["+a@2", "+a@3", "+a@4", "+a@5", "+a@6", "+a@7"]);
   });
 
-  it("says so when what is wanted is compacted, and only then", () => {
+  it("reports a compaction only if the needed revisions are compacted", () => {
     const fixture = new StateFixture();
     for (let i = 0; i < 5; i++) fixture.put("a", String(i));
     fixture.compact(4);
@@ -153,7 +153,7 @@ describe("WatchableStore", () => {
     expect(at.events).toEqual(["+a@4", "+a@5", "+a@6"]);
   });
 
-  it("prevKv is the pair before, or nothing for a creation and behind a compaction", () => {
+  it("prevKv is the previous pair, or absent for a creation or a compacted revision", () => {
     const fixture = new StateFixture();
     const { previous } = watch(fixture, { prevKv: true });
     fixture.put("a", "1");
@@ -162,7 +162,7 @@ describe("WatchableStore", () => {
     expect(previous).toEqual([undefined, "1", "2"]);
   });
 
-  it("a pair that a transaction deletes and puts again has no pair before it, as in etcd", () => {
+  it("a key that one transaction deletes and puts again has no prevKv, as in etcd", () => {
     const fixture = new StateFixture();
     fixture.put("a", "1");
     const { events, previous } = watch(fixture, { prevKv: true });
@@ -185,7 +185,7 @@ describe("WatchableStore", () => {
     expect(previous).toEqual(["1", undefined]);
   });
 
-  it("tells a batch at its end, in one block for all who watch the same", () => {
+  it("delivers a batch when it ends, in one block shared by identical watchers", () => {
     const fixture = new StateFixture();
     const blocks: EventBlock[] = [];
     class Noting extends Seen {
@@ -206,7 +206,7 @@ describe("WatchableStore", () => {
     expect(sink.events.slice(0, 3)).toEqual(["+a@2", "+b@3", "+a@4"]);
   });
 
-  it("goes on later where offering takes longer than a turn", () => {
+  it("continues in a later turn if delivering events takes too long", () => {
     const clock = new VirtualClock();
     const monotonicMs = (): number => {
       clock.advance(10);
@@ -228,7 +228,7 @@ describe("WatchableStore", () => {
     expect(calls).toEqual(["at once"]);
   });
 
-  it("sinks may end watchers, their own and others, while events are being offered", () => {
+  it("sinks can cancel any watcher while events are being delivered", () => {
     const clock = new VirtualClock();
     let turns = 0;
     const monotonicMs = (): number => {
@@ -263,7 +263,7 @@ describe("WatchableStore", () => {
     expect(wrong).toEqual([]);
   });
 
-  it("any mix of watchers, writes, batches, slow sinks and images: each sees what a scan of all changes gives it", () => {
+  it("matches a scan of all changes for any mix of writes, slow sinks and snapshots", () => {
     const key = fc.constantFrom("a", "aa", "ab", "b", "c");
     const range = fc.oneof(
       key.map((start) => ({ start, end: `${start}\0` })),

@@ -28,7 +28,7 @@ describe("writeDatabase()", () => {
     expect([...database.pairs("long")].map(text)).toEqual(long.map(text));
   });
 
-  it("gives as many bytes as planDatabase() has said", async () => {
+  it("writes as many bytes as planDatabase() predicted", async () => {
     const buckets = [
       bucket(
         "a",
@@ -41,7 +41,7 @@ describe("writeDatabase()", () => {
 });
 
 describe("BoltDatabase", () => {
-  it("refuses branches that lead to the same empty page again and again", async () => {
+  it("rejects branches that repeatedly point to the same empty page", async () => {
     const bytes = Buffer.from(
       await written([
         bucket(
@@ -60,7 +60,7 @@ describe("BoltDatabase", () => {
     expect(() => [...new BoltDatabase(fileOf(bytes)).pairs("a")]).toThrow("uses pages twice");
   });
 
-  it("refuses a file that was cut short, with the offset", async () => {
+  it("rejects a truncated file, and reports the offset", async () => {
     const bytes = await written([
       bucket(
         "a",
@@ -73,21 +73,21 @@ describe("BoltDatabase", () => {
     );
   });
 
-  it("refuses what is no database", () => {
+  it("rejects a file that is not a database", () => {
     expect(() => new BoltDatabase(fileOf(encodeUtf8("greeting\n".repeat(1_000))))).toThrow(
       /^this is no backup, expected a file of "sagong kv snapshot save" or .* \(it begins with 0x/,
     );
     expect(() => new BoltDatabase(fileOf(new Uint8Array()))).toThrow("it has 0 bytes");
   });
 
-  it("goes by the second page where the first is damaged", async () => {
+  it("uses the second meta page if the first is damaged", async () => {
     const pairs = numbered(10, () => new Uint8Array(3));
     const bytes = await written([bucket("a", pairs)]);
     bytes.fill(0xff, 16, 80);
     expect([...new BoltDatabase(fileOf(bytes)).pairs("a")].map(text)).toEqual(pairs.map(text));
   });
 
-  it("refuses every page that is not where it says it is", async () => {
+  it("rejects any page whose ID does not match its position", async () => {
     const bytes = await written([
       bucket(
         "a",

@@ -12,7 +12,7 @@ const put = (modRevision: number, value: string): Event =>
     kv: KeyValue.create({ key: encodeUtf8("a"), value: encodeUtf8(value), modRevision }),
   });
 
-it("knows a store that was restored and has grown past the backup, also after a restart", async () => {
+it("detects that the store's history has diverged from the backup, even after a restart", async () => {
   const dir = await mkdtemp(join(tmpdir(), "sagong-changes-"));
   try {
     const first = await ChangeWriter.open(dir, 1n);

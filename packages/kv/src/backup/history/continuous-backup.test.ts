@@ -117,7 +117,7 @@ async function writeSomething(random: Random): Promise<number> {
 }
 const EMPTY_PUT = { lease: 0n, prevKv: false, ignoreValue: false, ignoreLease: false };
 
-it("shows any revision as it was, over restarts of the backup, whatever was written", async () => {
+it("restores any revision after arbitrary writes and restarts of the backup", async () => {
   const random = seededRandom(7);
   for (let i = 0; i < 10; i++) await writeSomething(random);
   start();
@@ -140,7 +140,7 @@ it("shows any revision as it was, over restarts of the backup, whatever was writ
   }
 });
 
-it("shows the moment that is asked for, and refuses what it does not know with the range", async () => {
+it("restores a requested time, and rejects an unknown time with the available range", async () => {
   start();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await reach(2);
@@ -160,7 +160,7 @@ it("shows the moment that is asked for, and refuses what it does not know with t
   );
 });
 
-it("begins anew with a snapshot where the store has compacted what is missing", async () => {
+it("starts over with a snapshot if the store has compacted the missing revisions", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   start();
   await reach(2);
@@ -180,7 +180,7 @@ it("begins anew with a snapshot where the store has compacted what is missing", 
   );
 });
 
-it("takes no snapshot that is older than the changes: the store has another history", async () => {
+it("rejects a snapshot older than the recorded changes, because the history differs", async () => {
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await mkdir(dir);
   const told: string[] = [];
@@ -193,7 +193,7 @@ it("takes no snapshot that is older than the changes: the store has another hist
   expect((await readdir(dir)).filter((name) => name.endsWith(".db"))).toEqual([]);
 });
 
-it("is whole whatever a crash has left of its last record, and says where it is damaged", async () => {
+it("tolerates a torn last record, and reports the position of other damage", async () => {
   start();
   await client.put({ key: encodeUtf8("a"), value: encodeUtf8("1") });
   await reach(2);
@@ -221,7 +221,7 @@ it("is whole whatever a crash has left of its last record, and says where it is 
   await reach(7);
 });
 
-it("refuses the folder of another process, and one that holds no backup", async () => {
+it("rejects a folder that another process uses or that holds no backup", async () => {
   start();
   await reach(1);
   const again = continuousBackup({
