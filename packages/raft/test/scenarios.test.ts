@@ -35,7 +35,7 @@ describe("rule", () => {
     expect(isShown).toBe(notCovered === undefined);
   });
 
-  it("is named once, and every scenario names one that there is", () => {
+  it("has a unique ID, and every scenario refers to existing rules", () => {
     const ids = rules.map(({ id }) => id);
     expect(new Set(ids).size).toBe(ids.length);
     const strange = scenarios.flatMap((scenario) =>

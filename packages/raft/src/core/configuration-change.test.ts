@@ -16,7 +16,7 @@ describe("changed()", () => {
     expect(changed(GROUP, { kind: "update", id: 1n })).toBe(GROUP.state);
   });
 
-  it("refuses what the group does not allow, by name", () => {
+  it("rejects an invalid change with a named reason", () => {
     const single = new Configuration({ voters: [1n] });
     expect(() => changed(GROUP, { kind: "add-voter", id: 3n })).toThrow(
       "Cannot add-voter member 3: expected the id of a new member",
@@ -31,7 +31,7 @@ describe("changed()", () => {
   });
 });
 
-it("readChange() gives what encodeChange() was given", () => {
+it("readChange() inverts encodeChange()", () => {
   const context = Uint8Array.of(1, 2);
   const confState = { voters: [1n, 2n ** 64n - 1n], learners: [3n] };
   expect(readChange({ data: encodeChange(confState, context) })).toEqual({ confState, context });

@@ -5,12 +5,12 @@ import { Configuration } from "./configuration.js";
 const GROUP = new Configuration({ voters: [1n, 2n, 3n], learners: [4n] });
 
 describe("Configuration", () => {
-  it("peers() are all others, learners too", () => {
+  it("peers() returns all other members, including learners", () => {
     expect(GROUP.peers(2n)).toEqual([1n, 3n, 4n]);
     expect(GROUP.peers(4n)).toEqual([1n, 2n, 3n]);
   });
 
-  it("quorumIndex() is what a majority of the voters has, whatever learners have", () => {
+  it("quorumIndex() is the index that a majority of voters has, and ignores learners", () => {
     const matches = new Map([
       [1n, 9],
       [2n, 5],
@@ -32,13 +32,13 @@ describe("Configuration", () => {
     expect(GROUP.tally((id) => votes.get(id))).toBe("lost");
   });
 
-  it("isAlone() where a member is a majority by itself, with learners or without", () => {
+  it("isAlone() is true if one member is a majority, with or without learners", () => {
     const single = new Configuration({ voters: [1n], learners: [2n] });
     expect([1n, 2n].map((id) => single.isAlone(id))).toEqual([true, false]);
     expect(GROUP.isAlone(1n)).toBe(false);
   });
 
-  it("hasMajority() of any two parts of a group in at most one (§5.2)", () => {
+  it("hasMajority() is true for at most one side of any partition (§5.2)", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.nat({ max: 511 }), (size, chosen) => {
         const voters = Array.from({ length: size }, (_, i) => BigInt(i + 1));

@@ -23,11 +23,11 @@ function ticksUntilDue(timer: ElectionTimer): number {
 }
 
 describe("ElectionTimer", () => {
-  it("is due early after a start, one member after the other", () => {
+  it("fires early after a start, staggered by member", () => {
     expect([10n, 20n, 30n].map((id) => ticksUntilDue(timerOf(id)))).toEqual([2, 4, 6]);
   });
 
-  it("is due late after a start where it is to start slowly, or would disturb without a pre-vote", () => {
+  it("waits a full timeout after a start with startsSlowly or without pre-vote", () => {
     for (const more of [{ startsSlowly: true }, { preVote: false }]) {
       expect(ticksUntilDue(timerOf(10n, 1, more))).toBeGreaterThanOrEqual(TICKS);
     }
@@ -45,7 +45,7 @@ describe("ElectionTimer", () => {
     );
   });
 
-  it("holds its vote for the leader as long as it was heard lately", () => {
+  it("reports the leader as recently heard for one election timeout", () => {
     const timer = timerOf(10n);
     timer.restart();
     for (let i = 1; i < TICKS; i++) timer.tick();
@@ -56,7 +56,7 @@ describe("ElectionTimer", () => {
     expect(timer.heardLately).toBe(true);
   });
 
-  it("suspectLeader() lets the vote go and shortens the wait; a second one changes nothing", () => {
+  it("suspectLeader() releases the vote and shortens the wait, only on the first call", () => {
     const timer = timerOf(20n);
     timer.restart();
     timer.tick();
@@ -67,7 +67,7 @@ describe("ElectionTimer", () => {
     expect(ticksUntilDue(timer)).toBe(3);
   });
 
-  it("rewind() ends a suspicion: the leader lives", () => {
+  it("rewind() clears the suspicion that the leader has failed", () => {
     const timer = timerOf(10n);
     timer.restart();
     timer.suspectLeader();

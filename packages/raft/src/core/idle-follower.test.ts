@@ -34,33 +34,33 @@ function delayedOf(followers: readonly Progress[], { isBusy = true, learners = 0
 }
 
 describe("chooseDelayed", () => {
-  it("spares what no majority needs, the least advanced first", () => {
+  it("delays followers that the quorum does not need, the least advanced first", () => {
     expect(delayedOf([follower({ match: 7 }), follower({ match: 9 })])).toEqual([2]);
     expect(delayedOf([follower({ match: 9 }), follower({ match: 7 })])).toEqual([3]);
     expect(delayedOf([5, 9, 6, 8].map((match) => follower({ match })))).toEqual([2, 4]);
   });
 
-  it("spares nobody where all are needed", () => {
+  it("delays no follower if the quorum needs all of them", () => {
     expect(delayedOf([follower({ match: 9 })])).toEqual([]); // Two voters.
     const lost = follower({ match: 9 });
     lost.becomeProbe();
     expect(delayedOf([lost, follower({ match: 7 })])).toEqual([]);
   });
 
-  it("spares nobody that clients use", () => {
+  it("delays no follower that has clients", () => {
     const used = follower({ match: 7, isIdle: false });
     used.isDelayed = true;
     expect(delayedOf([used, follower({ match: 9 })])).toEqual([3]);
     expect(delayedOf([used, follower({ match: 9, isIdle: false })])).toEqual([]);
   });
 
-  it("spares nobody where the leader is not busy", () => {
+  it("delays no follower if the leader is not busy", () => {
     const before = follower({ match: 7 });
     before.isDelayed = true;
     expect(delayedOf([before, follower({ match: 9 })], { isBusy: false })).toEqual([]);
   });
 
-  it("spares learners that nobody uses, and no voter for them", () => {
+  it("delays idle learners, and does not count learners towards the quorum", () => {
     const [voter, another] = [follower({ match: 7 }), follower({ match: 8 })];
     const learner = follower({ match: 9 });
     expect(delayedOf([voter, learner], { learners: 1 })).toEqual([3]);
@@ -69,14 +69,14 @@ describe("chooseDelayed", () => {
     expect(delayedOf([voter, another, learner], { learners: 1 })).toEqual([2]);
   });
 
-  it("stays with whom it was among equals", () => {
+  it("keeps delaying the same follower on a tie", () => {
     const followers = [follower({ match: 9 }), follower({ match: 9 })];
     expect(delayedOf(followers)).toEqual([2]);
     for (const [i, one] of followers.entries()) one.isDelayed = i === 1;
     expect(delayedOf(followers)).toEqual([3]);
   });
 
-  it("chooses another where the one that takes all falls behind the one that is delayed", () => {
+  it("switches followers if the undelayed one falls behind the delayed one", () => {
     const [delayed, taking] = [follower({ match: 7 }), follower({ match: 9 })];
     expect(delayedOf([delayed, taking])).toEqual([2]);
     // The follower was sent the entries that had waited; the other one no longer answers.
@@ -145,8 +145,8 @@ function leader({ heldEntriesMax = 64 }: { heldEntriesMax?: number } = {}) {
   return { node, accept, idle, sent, propose, spare };
 }
 
-describe("a leader that spares a follower", () => {
-  it("sends it nothing until its owner says so, then all at once, and commits without it", () => {
+describe("a leader that delays appends to a follower", () => {
+  it("commits without the follower, and sends its entries in one batch on request", () => {
     const { node, accept, sent, propose, spare } = leader();
     spare();
     propose();
@@ -163,7 +163,7 @@ describe("a leader that spares a follower", () => {
     expect(sent()).toEqual(["1→3 append t1 prev=5@1 commit=4 [6@1]"]);
   });
 
-  it("sends it what waits where it is too much", () => {
+  it("sends the delayed entries when they reach the limit", () => {
     const { sent, propose, spare } = leader({ heldEntriesMax: 2 });
     spare();
     propose();
@@ -178,8 +178,8 @@ describe("a leader that spares a follower", () => {
   it.each([
     ["reads", { kind: "read-index", context: 1 }],
     ["writes", { kind: "propose", data: [Uint8Array.of(0)] }],
-    ["says that they are there", { kind: "heartbeat-response", round: 0, idle: false }],
-  ])("sends it all at once when a client of it %s", (_what, words) => {
+    ["is reported as active", { kind: "heartbeat-response", round: 0, idle: false }],
+  ])("sends all delayed entries when a client of the follower %s", (_what, words) => {
     const { node, sent, propose, spare } = leader();
     spare();
     propose();
@@ -191,7 +191,7 @@ describe("a leader that spares a follower", () => {
     expect(sent().filter((text) => text.startsWith("1→2 append"))).toHaveLength(1);
   });
 
-  it("does not take an answer to a heartbeat for a reason to send what waits", () => {
+  it("does not send delayed entries because of a heartbeat response", () => {
     const { idle, sent, propose, spare } = leader();
     spare();
     propose();
@@ -200,7 +200,7 @@ describe("a leader that spares a follower", () => {
     expect(sent()).toEqual([]);
   });
 
-  it("spares nobody any more after a tick with few appends", () => {
+  it("stops delaying after a tick with few appends", () => {
     const { node, sent, propose, spare } = leader();
     spare();
     propose();
@@ -209,7 +209,7 @@ describe("a leader that spares a follower", () => {
     expect(sent()).toEqual(["1→2 append t1 prev=3@1 commit=3 [4@1]"]);
   });
 
-  it("sends to it at once what it hands leadership over to", () => {
+  it("sends the delayed entries at once if it transfers leadership to that follower", () => {
     const { node, accept, sent, propose, spare } = leader();
     spare();
     propose();
@@ -221,7 +221,7 @@ describe("a leader that spares a follower", () => {
     expect(sent()).toEqual(["1→2 timeout-now t1"]);
   });
 
-  it("needs it at once where another one cannot be reached", () => {
+  it("stops delaying if another follower is unreachable", () => {
     const { node, accept, sent, propose, spare } = leader();
     spare();
     propose();

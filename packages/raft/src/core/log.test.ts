@@ -11,14 +11,14 @@ const entry = (index: number, term: number, bytes: number): Entry => ({
 });
 const snapshot = { index: 0, term: 0, confState: { voters: [1n] } };
 
-describe("RaftLog, in bytes", () => {
+describe("RaftLog byte count", () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant("append" as const), at: fc.nat(20) }),
     fc.record({ kind: fc.constant("replace" as const), at: fc.nat(20) }),
     fc.record({ kind: fc.constant("compact" as const), at: fc.nat(20) }),
   );
 
-  it("counts what adding up would, through appends, conflicts and compactions", () => {
+  it("equals the sum of the entry sizes across appends, conflicts and compactions", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const log = new RaftLog(snapshot, [entry(1, 1, 3)]);

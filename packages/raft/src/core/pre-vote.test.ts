@@ -21,25 +21,25 @@ function alone(preVote: boolean, rejoinPoint?: LogPoint) {
   return { kinds: [...kinds], term: node.status.term };
 }
 
-describe("a member that is cut off", () => {
-  it("keeps its term, and so disturbs nobody when it comes back (thesis §9.6)", () => {
+describe("a partitioned member", () => {
+  it("keeps its term, so it does not disrupt the cluster when it rejoins (thesis §9.6)", () => {
     expect(alone(true)).toEqual({ kinds: ["pre-vote"], term: 3 });
   });
 
-  it("goes on to later terms without pre-vote", () => {
+  it("keeps raising its term if pre-vote is disabled", () => {
     const { kinds, term } = alone(false);
     expect(kinds).toEqual(["vote"]);
     expect(term).toBeGreaterThan(6);
   });
 
-  it("asks without its disk, too: whoever removed it tells it so in answer", () => {
+  it("sends pre-votes even after losing its data, so it can learn of its removal", () => {
     const point = { term: 3, lastTerm: 3, lastIndex: 9 };
     expect(alone(true, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
     expect(alone(false, point)).toEqual({ kinds: ["pre-vote"], term: 3 });
   });
 });
 
-describe("a member whose log is the longest, and who is asked for its vote", () => {
+describe("a member with the longest log that gets a vote request", () => {
   const entries = [1, 2, 3].map((index) => {
     return { index, term: 2, kind: "normal", data: new Uint8Array(0) } as const;
   });
@@ -58,11 +58,11 @@ describe("a member whose log is the longest, and who is asked for its vote", () 
     return node.status.committed;
   };
 
-  it("learns what is committed: its own promotion, perhaps, without which nobody can be elected", () => {
+  it("learns the commit index from the candidate, which may include its own promotion", () => {
     expect(asked(2, 2)).toBe(2);
   });
 
-  it("learns nothing of a candidate with another log, or of an older release", () => {
+  it("ignores the commit index of a candidate with a different log or an older release", () => {
     expect([asked(2, 1), asked(9, 2), asked(0, 0)]).toEqual([1, 1, 1]);
   });
 });

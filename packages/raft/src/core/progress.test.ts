@@ -12,7 +12,7 @@ function probing(match: number): Progress {
 }
 
 describe("Progress", () => {
-  it("goes back where a follower that is probed lacks an entry", () => {
+  it("lowers the next index if a probed follower lacks an entry", () => {
     const progress = new Progress(11, LIMITS);
     progress.sent(10, 0);
     expect(progress.maybeDecrease(10, 4)).toBe(true);
@@ -20,7 +20,7 @@ describe("Progress", () => {
     expect(progress.isPaused).toBe(false);
   });
 
-  it("gives a follower again what it had acknowledged and has lost, and counts it no more for it", () => {
+  it("lowers the match index and resends if a follower has lost acknowledged entries", () => {
     const progress = probing(7);
     progress.sent(9, 0);
     expect(progress.maybeDecrease(7, 2)).toBe(true);
@@ -28,7 +28,7 @@ describe("Progress", () => {
     expect(progress.isPaused).toBe(false);
   });
 
-  it("takes no answer to an older probe for a loss", () => {
+  it("does not treat a reply to an older probe as lost entries", () => {
     const progress = probing(7);
     progress.sent(9, 0);
     expect(progress.maybeDecrease(5, 2)).toBe(false);

@@ -21,7 +21,7 @@ const proposal = fc.oneof(
 const proposals = fc.array(proposal, { maxLength: 8 });
 
 describe("proposalsOf()", () => {
-  it("gives back what encodeProposals() was given, empty proposals too", () => {
+  it("inverts encodeProposals(), including for empty proposals", () => {
     fc.assert(
       fc.property(proposals, (given) => {
         const batch = encodeProposals(given);
@@ -31,7 +31,7 @@ describe("proposalsOf()", () => {
     );
   });
 
-  it("reads batches one behind the other as one", () => {
+  it("reads concatenated batches as one", () => {
     fc.assert(
       fc.property(proposals, proposals, (a, b) => {
         const joined = join(encodeProposals(a), encodeProposals(b));
@@ -40,18 +40,18 @@ describe("proposalsOf()", () => {
     );
   });
 
-  it("gives views of the entry, not copies", () => {
+  it("returns views of the entry, not copies", () => {
     const data = encodeProposals([Uint8Array.of(1), Uint8Array.of(2)]);
     for (const one of proposalsOf({ kind: "normal", data })) expect(one.buffer).toBe(data.buffer);
   });
 
-  it("finds none in a leader's first entry, and in a change of the configuration", () => {
+  it("finds no proposals in a leader's first entry or in a configuration change", () => {
     expect(read(new Uint8Array(0))).toEqual([]);
     const data = encodeProposals([Uint8Array.of(1)]);
     expect([...proposalsOf({ kind: "conf-change", data })]).toEqual([]);
   });
 
-  it("refuses what is cut off, at every byte, and never reads beyond it", () => {
+  it("rejects a batch truncated at any byte, and never reads past its end", () => {
     const whole = encodeProposals([new Uint8Array(200), Uint8Array.of(1, 2, 3)]);
     const outcome = (cut: Uint8Array): string => {
       try {
@@ -70,7 +70,7 @@ describe("proposalsOf()", () => {
     ]);
   });
 
-  it("answers any bytes with proposals that are in them, or with a RangeError", () => {
+  it("returns contained proposals or throws a RangeError for arbitrary bytes", () => {
     const total = (bytes: Uint8Array): number => {
       try {
         return read(bytes).reduce((sum, { length }) => sum + length, 0);
@@ -90,7 +90,7 @@ describe("proposalsOf()", () => {
     );
   });
 
-  it("names the place and the fault", () => {
+  it("reports the offset and the cause of an error", () => {
     const data = join(
       encodeProposals([Uint8Array.of(7)]),
       Uint8Array.of(0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f),
@@ -119,7 +119,7 @@ describe("ProposalQueue", () => {
     { weight: 1, arbitrary: fc.constant({ kind: "take" as const, size: 0 }) },
   );
 
-  it("gives every proposal once, in order, in batches that stay as they are", () => {
+  it("returns every proposal once, in order, in batches that do not change later", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const queue = new ProposalQueue();
@@ -159,7 +159,7 @@ describe("ProposalQueue", () => {
     );
   });
 
-  it("makes one batch of what is small, and a batch of its own of what is large", () => {
+  it("merges small proposals into one batch, and gives a large one its own batch", () => {
     const queue = new ProposalQueue();
     for (let i = 0; i < 1_000; i++) queue.add(new Uint8Array(200));
     expect(queue.bytes).toBe(1_000 * 203);
@@ -170,14 +170,14 @@ describe("ProposalQueue", () => {
     expect(queue.take().map(countProposals)).toEqual([1, 1, 1]);
   });
 
-  it("takes a large batch of another member as it is, without copying it", () => {
+  it("accepts a large batch from another member without copying it", () => {
     const queue = new ProposalQueue();
     const batch = encodeProposals([new Uint8Array(100_000)]);
     queue.addBatch(batch);
     expect(queue.take()[0]?.buffer).toBe(batch.buffer);
   });
 
-  it("refuses what is no batch, and keeps what it had", () => {
+  it("rejects an invalid batch, and keeps its queue unchanged", () => {
     const queue = new ProposalQueue();
     queue.add(Uint8Array.of(5));
     expect(() => queue.addBatch(Uint8Array.of(1, 2))).toThrow(RangeError);

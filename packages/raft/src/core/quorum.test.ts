@@ -16,7 +16,7 @@ describe("quorumIndex()", () => {
 });
 
 describe("tally()", () => {
-  it("is decided as soon as no vote can change it", () => {
+  it("is decided as soon as the remaining votes cannot change the result", () => {
     expect(tally({ granted: 2, refused: 0 }, 3)).toBe("won");
     expect(tally({ granted: 1, refused: 1 }, 3)).toBe("pending");
     expect(tally({ granted: 1, refused: 2 }, 3)).toBe("lost");

@@ -19,7 +19,7 @@ function alone(): RawNode {
 }
 
 describe("RawNode", () => {
-  it("tells a learner nothing of a term that a crash could make its leader forget, and lead again", () => {
+  it("sends nothing to a learner until the leader's term is on disk", () => {
     const node = alone();
     node.propose([new Uint8Array(1)]);
     expect(node.status.role).toBe("leader");

@@ -28,7 +28,7 @@ async function openDirect(blockBytes = BLOCK_BYTES): Promise<DirectLogFile> {
 
 describe.skipIf(!hasDirectDisk())("DirectLogFile", () => {
   it.each([BLOCK_BYTES, 8])(
-    "has each record behind the one before and zeros behind the last, and over restarts (blocks of %i)",
+    "appends records and zero-pads after the last one, across restarts (blocks of %i)",
     async (blockBytes) => {
       const length = fc.oneof(
         { weight: 8, arbitrary: fc.integer({ min: 1, max: 3 * BLOCK_BYTES }) },
@@ -67,7 +67,7 @@ describe.skipIf(!hasDirectDisk())("DirectLogFile", () => {
     },
   );
 
-  it("changes nothing behind a write that is followed by other bytes than zeros", async () => {
+  it("preserves existing data after the end of a write", async () => {
     const file = await openDirect();
     await file.writeDurably([patternBytes(1, 3 * BLOCK_BYTES)], 0);
     await file.writeZeros(BLOCK_BYTES, 3 * BLOCK_BYTES);

@@ -137,7 +137,7 @@ const forwarded = (...texts: string[]): Message => ({
 const heartbeat: Message = { kind: "heartbeat", from: 2n, to: 1n, term: 1, commit: 0, round: 0 };
 
 describe("a leader", () => {
-  it("makes one entry of what a turn brings, its own and forwarded", async () => {
+  it("batches local and forwarded proposals of one event loop turn into one entry", async () => {
     const { node, machine, receive } = await startAlone();
     node.propose(bytes("a"));
     receive(forwarded("b", "c"));
@@ -148,7 +148,7 @@ describe("a leader", () => {
     await node.close();
   });
 
-  it("drops what a follower forwards and is no batch, says so, and goes on", async () => {
+  it("drops and logs an invalid batch that a follower forwards, and continues", async () => {
     const warnings: string[] = [];
     const warn = (text: string): void => void warnings.push(text);
     const fixture = await startAlone({ logger: { ...silentLogger, warn } });
@@ -162,7 +162,7 @@ describe("a leader", () => {
     await fixture.node.close();
   });
 
-  it("refuses proposals beyond 64 MiB that wait", async () => {
+  it("rejects proposals when 64 MiB are pending", async () => {
     const { node } = await startAlone();
     const large = new Uint8Array(16 * 1024 * 1024);
     expect(() => {
@@ -171,7 +171,7 @@ describe("a leader", () => {
     await node.close();
   });
 
-  it("keeps no more of its log than so many bytes, however few entries they are", async () => {
+  it("limits its log by bytes, even if it has few entries", async () => {
     const { node, machine, storage } = await startAlone({
       options: { snapshotBytes: 3_000, catchUpBytes: 2_000 },
     });
@@ -187,7 +187,7 @@ describe("a leader", () => {
     await node.close();
   });
 
-  it("drops entries of more than a minute ago if an image is small", async () => {
+  it("compacts entries older than a minute if the snapshot is small", async () => {
     let imageBytes = 100_000_000;
     const fixture = await startAlone({ imageBytes: () => imageBytes });
     const { node, machine, storage, clock } = fixture;
@@ -212,7 +212,7 @@ describe("a leader", () => {
 });
 
 describe("a follower", () => {
-  it("forwards what a turn brings as one message, also while its disk writes", async () => {
+  it("forwards the proposals of one turn as one message, even during a disk write", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
@@ -226,7 +226,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("passes on what was proposed to it as if it led: once, to the next leader", async () => {
+  it("forwards a misdirected proposal once, to the next leader", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     const proposed = (): Message[] => peers.sent.filter(({ kind }) => kind === "propose");
     receive({ ...forwarded("late"), from: 3n });
@@ -241,7 +241,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("forgets proposals for which there was no leader in five seconds", async () => {
+  it("drops proposals after five seconds without a leader", async () => {
     const { node, peers, clock, receive } = await start([1n, 2n, 3n]);
     receive(forwarded("given up"));
     clock.advance(6_000);
@@ -254,7 +254,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("applies what it catches up with in shares, not in one turn", async () => {
+  it("spreads applying a backlog over several event loop turns", async () => {
     const { node, machine, receive } = await start([1n, 2n, 3n]);
     const data = encodeProposals([new Uint8Array(100_000)]);
     const entries = Array.from({ length: 20 }, (_, i): Entry => {
@@ -268,7 +268,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("acknowledges before it applies while no client uses it, and applies at once for a client", async () => {
+  it("acknowledges before applying while idle, and applies at once for a client", async () => {
     let isIdle = true;
     const fixture = await start([1n, 2n, 3n], { isIdle: () => isIdle });
     const { node, machine, peers, clock, receive } = fixture;
@@ -291,7 +291,7 @@ describe("a follower", () => {
     await node.close();
   });
 
-  it("keeps what waits for a leader while there is none, and gives it to the next", async () => {
+  it("buffers proposals while there is no leader, and sends them to the next one", async () => {
     const { node, peers, receive } = await start([1n, 2n, 3n]);
     receive(heartbeat);
     await vi.waitFor(() => expect(node.status().leaderId).toBe(2n));
@@ -319,7 +319,7 @@ describe("a follower", () => {
 });
 
 describe("a follower whose state machine has stalled", () => {
-  it("takes no entries while the unwritten data is at its limit", async () => {
+  it("accepts no entries while the unwritten data is at its limit", async () => {
     const disk = { isBackedUp: true };
     const state = { stateWriteMs: () => 60_000, isStateBackedUp: () => disk.isBackedUp };
     const { node, clock, receive } = await start([1n, 2n, 3n], { state });

@@ -13,7 +13,7 @@ function setup() {
 }
 
 describe("CommitNotices", () => {
-  it("holds what is untold for two milliseconds, and is due once for all of it", () => {
+  it("delays commit notices by two milliseconds, and fires once for all of them", () => {
     const { clock, notices, seen } = setup();
     notices.turned(true, USED);
     clock.advance(1);
@@ -26,7 +26,7 @@ describe("CommitNotices", () => {
     expect([notices.areHeld, seen.due]).toEqual([true, 1]);
   });
 
-  it("holds longer what only followers wait for that no client uses, until one does", () => {
+  it("delays notices to idle followers longer, until a client uses one", () => {
     const { clock, notices, seen } = setup();
     notices.turned(true, UNUSED);
     clock.advance(24);
@@ -42,7 +42,7 @@ describe("CommitNotices", () => {
     expect(seen.due).toBe(2);
   });
 
-  it("holds nothing for a second after a follower has forwarded a write", () => {
+  it("does not delay notices for a second after a follower forwards a write", () => {
     const { clock, notices } = setup();
     notices.forwarded();
     expect(notices.areHeld).toBe(false);
@@ -52,7 +52,7 @@ describe("CommitNotices", () => {
     expect(notices.areHeld).toBe(true);
   });
 
-  it("is not due any more once it is stopped", () => {
+  it("does not fire after it is stopped", () => {
     const { clock, notices, seen } = setup();
     notices.turned(true, USED);
     notices.stop();

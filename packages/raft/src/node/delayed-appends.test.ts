@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { expect, it } from "vitest";
 import { DelayedAppends } from "./delayed-appends.js";
 
-it("is due once, so long after the first turn that holds entries, until it is stopped", () => {
+it("DelayedAppends fires once after its delay, unless it is stopped", () => {
   const clock = new VirtualClock();
   let due = 0;
   const held = new DelayedAppends(clock, 25, () => due++);

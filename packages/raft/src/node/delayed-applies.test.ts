@@ -11,7 +11,7 @@ function afterApply() {
 }
 
 describe("DelayedApplies", () => {
-  it("holds no entry that comes after a pause", () => {
+  it("does not delay an entry that follows a pause", () => {
     const { clock, applies } = afterApply();
     clock.advance(10);
     expect(applies.holds(100)).toBe(false);
@@ -35,7 +35,7 @@ describe("DelayedApplies", () => {
     expect(onDue).not.toHaveBeenCalled();
   });
 
-  it("calls nobody after stop()", () => {
+  it("does not call back after stop()", () => {
     const { clock, onDue, applies } = afterApply();
     applies.holds(100);
     applies.stop();

@@ -215,7 +215,7 @@ const answers = ({ transport }: Fixture): number[] =>
   );
 
 describe("a member that starts after a crash", () => {
-  it("takes up an image that its log has not learnt of", async () => {
+  it("adopts a snapshot that its log has not recorded", async () => {
     const { node, storage } = await start(
       { entries: entries(1, 20, 3) },
       { applied: { index: 80, term: 5 } },
@@ -225,7 +225,7 @@ describe("a member that starts after a crash", () => {
     await node.close();
   });
 
-  it("drops entries of another history beside an image, however far they go", async () => {
+  it("drops all entries that conflict with the snapshot, even later ones", async () => {
     const fixture = await start(
       { entries: entries(1, 100, 3) },
       { applied: { index: 80, term: 5 } },
@@ -237,7 +237,7 @@ describe("a member that starts after a crash", () => {
     await node.close();
   });
 
-  it("keeps entries behind what is applied where they are of one history", async () => {
+  it("keeps entries after the applied index if they match the applied state", async () => {
     const { node, storage } = await start(
       { entries: entries(1, 100, 3) },
       { applied: { index: 80, term: 3 } },
@@ -248,8 +248,8 @@ describe("a member that starts after a crash", () => {
   });
 });
 
-describe("a member that is sent an image", () => {
-  it("keeps what it has acknowledged behind the image's index", async () => {
+describe("a member that receives a snapshot", () => {
+  it("keeps acknowledged entries after the snapshot's index", async () => {
     const fixture = await start({ entries: entries(1, 10, 5) }, { applied: { index: 5, term: 5 } });
     const { node, storage, machine, transport } = fixture;
     transport.receiver.receive(append({ index: 10, term: 5 }, { entries: entries(11, 20, 5) }));
@@ -262,7 +262,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("tells a leader that missed its answers how far it has come", async () => {
+  it("replies with its current index to a leader that missed its earlier replies", async () => {
     const fixture = await start(
       { entries: entries(1, 10, 5) },
       { applied: { index: 10, term: 5 } },
@@ -272,7 +272,7 @@ describe("a member that is sent an image", () => {
     await fixture.node.close();
   });
 
-  it("refuses an image of an older term (§7, figure 13, 1), and keeps what it has", async () => {
+  it("rejects a snapshot from an older term (§7, figure 13, 1), and keeps its state", async () => {
     const fixture = await start(
       { entries: entries(1, 3, 5), hardState: { term: 6, vote: undefined, commit: 0 } },
       { applied: { index: 0, term: 0 } },
@@ -285,7 +285,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("never uses its log for two things at once", async () => {
+  it("never runs two log operations concurrently", async () => {
     const fixture = await start({}, { applied: { index: 0, term: 0 } });
     const { node, machine, transport, storage, fatal } = fixture;
     let open: () => void = () => {};
@@ -306,7 +306,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("goes on where the image was refused", async () => {
+  it("keeps running after a snapshot is rejected", async () => {
     const { node, machine, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
     machine.installError = new ImageRefusedError("cut short");
     await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("cut short");
@@ -317,7 +317,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("takes part as ever while the image is on its way: it answers, votes and writes", async () => {
+  it("still responds, votes and writes during the snapshot transfer", async () => {
     const fixture = await start({ entries: entries(1, 5, 5) }, { applied: { index: 5, term: 5 } });
     const { node, machine, transport } = fixture;
     let arrive: () => void = () => {};
@@ -342,7 +342,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("refuses the image where its log has come as far meanwhile", async () => {
+  it("rejects the snapshot if its log has caught up in the meantime", async () => {
     const fixture = await start({ entries: entries(1, 5, 5) }, { applied: { index: 5, term: 5 } });
     const { node, machine, transport, fatal } = fixture;
     let arrive: () => void = () => {};
@@ -360,7 +360,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("stops where the image was half installed", async () => {
+  it("stops if the snapshot was only partly installed", async () => {
     const { node, machine, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
     machine.installError = new Error("EIO");
     await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("EIO");
@@ -368,7 +368,7 @@ describe("a member that is sent an image", () => {
     await node.close();
   });
 
-  it("stops where its log cannot be brought behind the image", async () => {
+  it("stops if its log cannot be reset to the snapshot", async () => {
     const { node, storage, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
     storage.failReset = true;
     await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("EIO");
@@ -377,8 +377,8 @@ describe("a member that is sent an image", () => {
   });
 });
 
-describe("a leader that sends an image", () => {
-  it("sends it in the term in which it led, also where it leads no more", async () => {
+describe("a leader that sends a snapshot", () => {
+  it("sends it with the term in which it was leader, even after stepping down", async () => {
     const log = { entries: entries(11, 20, 4), snapshot: { index: 10, term: 4, confState } };
     const { node, machine, transport, clock } = await start(log, {
       applied: { index: 20, term: 4 },
@@ -421,8 +421,8 @@ describe("a leader that sends an image", () => {
   });
 });
 
-describe("reads that are forwarded", () => {
-  it("are numbered differently in each run, so that no late answer fits a new question", async () => {
+describe("forwarded reads", () => {
+  it("use different IDs after each restart, so a late reply matches no new request", async () => {
     const contexts: number[] = [];
     for (const seed of [1, 2]) {
       const { node, transport } = await start({}, { applied: { index: 0, term: 0 }, seed });

@@ -21,7 +21,7 @@ function slowDisk() {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 describe("LogDisk", () => {
-  it("exclusively() waits without taking turns of the event loop", async () => {
+  it("exclusively() waits without polling the event loop", async () => {
     const { disk, end } = slowDisk();
     const before = process.getActiveResourcesInfo().filter((kind) => kind === "Immediate").length;
     const write = disk.write({});
@@ -38,7 +38,7 @@ describe("LogDisk", () => {
     expect(disk.isBusy).toBe(false);
   });
 
-  it("exclusively() comes before a write that begins when the one before it has ended", async () => {
+  it("exclusively() runs before a write that follows the current write", async () => {
     const { disk, end } = slowDisk();
     const order: string[] = [];
     const writes = disk.write({}).then(() => order.push(`write, busy ${String(disk.isBusy)}`));
@@ -52,7 +52,7 @@ describe("LogDisk", () => {
     expect(order).toEqual(["exclusive", "write, busy true"]);
   });
 
-  it("idle() and exclusively() end where the disk is stopped in a write that never ends", async () => {
+  it("idle() and exclusively() settle if the disk is stopped during a hung write", async () => {
     const { disk } = slowDisk();
     void disk.write({});
     let isDone = false;

@@ -25,13 +25,13 @@ function stateAt(appliedIndex: number, appliedTerm: number): StateMachine {
 }
 
 describe("matchLogWithState()", () => {
-  it("goes on where the state ends at the log's beginning", async () => {
+  it("continues if the state ends where the log begins", async () => {
     const stateMachine = stateAt(10, 2);
     const restored = await matchLogWithState({ storage: cutLog(), stateMachine });
     expect(restored).toMatchObject({ applied: 10, entries: [] });
   });
 
-  it("begins the log anew behind an image that it does not know of", async () => {
+  it("resets the log after a snapshot that the log has not recorded", async () => {
     const storage = cutLog();
     const stateMachine = stateAt(25, 3);
     const restored = await matchLogWithState({ storage, stateMachine });
@@ -42,7 +42,7 @@ describe("matchLogWithState()", () => {
     expect(storage.stored.snapshot.index).toBe(25);
   });
 
-  it("refuses a state that ends before the log begins, and says what to do", async () => {
+  it("rejects a state that ends before the log begins, and explains the fix", async () => {
     const recovered = matchLogWithState({ storage: cutLog(), stateMachine: stateAt(7, 2) });
     await expect(recovered).rejects.toThrow(LogStorageError);
     await expect(recovered).rejects.toThrow("restore this member from its peers");

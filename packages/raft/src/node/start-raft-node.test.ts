@@ -164,7 +164,7 @@ afterEach(async () => {
 });
 
 describe("startRaftNode() over sockets", () => {
-  it("replicates what any member proposes, in one order", async () => {
+  it("replicates proposals from every member in the same order", async () => {
     await leader();
     for (const member of running()) {
       await vi.waitFor(() => expect(member.node.status().leaderId).toBeDefined());
@@ -187,7 +187,7 @@ describe("startRaftNode() over sockets", () => {
     }
   });
 
-  it("goes on without its leader, which catches up from its disk when it is back", async () => {
+  it("survives the loss of its leader, which catches up from disk after a restart", async () => {
     const first = await leader();
     propose(first, "before");
     await everywhere("before");
@@ -201,7 +201,7 @@ describe("startRaftNode() over sockets", () => {
     expect(members[i]?.machine.texts).toEqual(second.machine.texts);
   });
 
-  it("sends an image to a member that needs compacted entries", async () => {
+  it("sends a snapshot to a member that needs compacted entries", async () => {
     const first = await leader();
     const behind = IDS.findIndex((id) => id !== first.id);
     await stopMember(behind);
@@ -222,7 +222,7 @@ describe("startRaftNode() over sockets", () => {
     expect(members[behind]?.machine.texts).toEqual(now.machine.texts);
   });
 
-  it("shrinkLog() frees the disk, and a member that is behind still needs no image", async () => {
+  it("shrinkLog() frees disk space without forcing a snapshot on a lagging member", async () => {
     const first = await leader();
     const behind = IDS.findIndex((id) => id !== first.id);
     await stopMember(behind);
@@ -241,7 +241,7 @@ describe("startRaftNode() over sockets", () => {
     expect(members[behind]?.machine.installed).toBe(0);
   });
 
-  it("transferLeadership() makes the target lead", async () => {
+  it("transferLeadership() makes the target the leader", async () => {
     const first = await leader();
     const target = IDS.find((id) => id !== first.id) ?? 0n;
     await first.node.transferLeadership(target);
@@ -250,7 +250,7 @@ describe("startRaftNode() over sockets", () => {
     });
   });
 
-  it("transferLeadership() waits for no member that is gone", async () => {
+  it("transferLeadership() does not wait for a member that is down", async () => {
     const first = await leader();
     const gone = IDS.findIndex((id) => id !== first.id);
     await stopMember(gone);

@@ -12,7 +12,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 describe("SegmentFile", () => {
-  it("never writes zeros over what was appended, however much comes while it prepares", async () => {
+  it("never overwrites data that is appended during preallocation", async () => {
     const [files, name, path] = [nodeLogFiles(dir), "one", `${dir}/one`];
     const sizeBytes = 12 * 1024 * 1024;
     const file = await SegmentFile.create({ files, name, sizeBytes });
@@ -28,7 +28,7 @@ describe("SegmentFile", () => {
     expect(file.end).toBeGreaterThan(sizeBytes);
   });
 
-  it("has zeros behind what was appended, up to its size and no further", async () => {
+  it("preallocates zeros after the data, exactly up to the segment size", async () => {
     const [files, name, path] = [nodeLogFiles(dir), "one", `${dir}/one`];
     const file = await SegmentFile.create({ files, name, sizeBytes: 100_000 });
     await file.append([patternBytes(1, 600)]);
@@ -39,7 +39,7 @@ describe("SegmentFile", () => {
     expect(bytes.subarray(600).every((byte) => byte === 0)).toBe(true);
   });
 
-  it("goes on where it is told, and prepares what was cut off", async () => {
+  it("resumes at the given offset, and preallocates the truncated part again", async () => {
     const [files, name, path] = [nodeLogFiles(dir), "one", `${dir}/one`];
     const first = await SegmentFile.create({ files, name, sizeBytes: 50_000 });
     await first.append([patternBytes(1, 100), patternBytes(2, 100)]);
@@ -52,7 +52,7 @@ describe("SegmentFile", () => {
     expect(statSync(path).size).toBe(50_000);
   });
 
-  it("does not take another file's place", async () => {
+  it("does not replace an existing file", async () => {
     const options = { files: nodeLogFiles(dir), name: "one", sizeBytes: 1_000 };
     await (await SegmentFile.create(options)).close();
     await expect(SegmentFile.create(options)).rejects.toThrow("EEXIST");

@@ -10,7 +10,7 @@ const segment = (): Uint8Array => Buffer.concat(RECORDS.map(encodeRecord));
 const LAST = RECORDS.slice(0, 2).reduce((sum, { length }) => sum + HEAD_BYTES + length, 0);
 
 describe("scanRecords()", () => {
-  it("gives back the payloads of records", () => {
+  it("returns the payloads of the records", () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 600 })), (payloads) => {
         const bytes = Buffer.concat(payloads.map(encodeRecord));
@@ -21,7 +21,7 @@ describe("scanRecords()", () => {
     );
   });
 
-  it("takes a last record that ends early for torn, wherever it ends", () => {
+  it("treats a last record that is truncated at any byte as torn", () => {
     const bytes = segment();
     for (let length = LAST + 1; length < bytes.length; length += 7) {
       const { end, rest } = scanRecords(bytes.subarray(0, length));
@@ -29,7 +29,7 @@ describe("scanRecords()", () => {
     }
   });
 
-  it("takes a last record for torn where any of its sectors never reached the disk", () => {
+  it("treats a last record as torn if any of its sectors never reached the disk", () => {
     for (let sector = Math.floor(LAST / 512); sector * 512 < segment().length; sector++) {
       const bytes = segment();
       bytes.fill(0, Math.max(LAST, sector * 512), Math.min(bytes.length, (sector + 1) * 512));
@@ -37,7 +37,7 @@ describe("scanRecords()", () => {
     }
   });
 
-  it("takes a changed byte for corruption, wherever it is, also in the last record", () => {
+  it("treats a changed byte as corruption, even in the last record", () => {
     const whole = segment();
     for (let at = 0; at < whole.length; at++) {
       const bytes = Uint8Array.from(whole);
@@ -46,18 +46,18 @@ describe("scanRecords()", () => {
     }
   });
 
-  it("takes a hole before another record for corruption", () => {
+  it("treats a hole before another record as corruption", () => {
     const bytes = segment();
     bytes.fill(0, 100, 600);
     expect(scanRecords(bytes)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
 });
 
-describe("scanRecords() of a file that was prepared for more", () => {
+describe("scanRecords() on a preallocated file", () => {
   const prepared = (bytes: Uint8Array, zeros = 5_000): Uint8Array =>
     Buffer.concat([bytes, Buffer.alloc(zeros)]);
 
-  it("takes zeros behind the last record for nothing, however many", () => {
+  it("ignores any number of zeros after the last record", () => {
     for (const zeros of [1, 11, 12, 511, 512, 513, 5_000]) {
       const bytes = segment();
       const scan = scanRecords(prepared(bytes, zeros));
@@ -67,14 +67,14 @@ describe("scanRecords() of a file that was prepared for more", () => {
     expect(scanRecords(new Uint8Array(2_000))).toEqual({ payloads: [], end: 0, rest: "nothing" });
   });
 
-  it("takes a last record for torn where it was cut off between sectors", () => {
+  it("treats a last record as torn if it is truncated at a sector boundary", () => {
     for (let at = (Math.floor(LAST / 512) + 1) * 512; at < segment().length; at += 512) {
       const scan = scanRecords(prepared(segment().subarray(0, at), 6_000));
       expect(scan).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
 
-  it("takes a last record for torn where its head stands across sectors, and half of it is there", () => {
+  it("treats a last record as torn if only one sector of its header was written", () => {
     for (const inFirst of [1, 4, 8, 11]) {
       const before = payload(512 - inFirst - HEAD_BYTES, 1);
       const whole = Buffer.concat([before, payload(40, 2)].map(encodeRecord));
@@ -85,21 +85,21 @@ describe("scanRecords() of a file that was prepared for more", () => {
     }
   });
 
-  it("takes a last record for torn where it was cut off anywhere, with zeros behind it", () => {
+  it("treats a last record as torn if it is truncated anywhere and followed by zeros", () => {
     for (let length = 1; length < segment().length - LAST; length += 7) {
       const scan = scanRecords(prepared(segment().subarray(0, LAST + length)));
       expect(scan).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
 
-  it("takes a part of a head with nothing behind it for torn", () => {
+  it("treats a partial header with nothing after it as torn", () => {
     for (let length = 1; length <= HEAD_BYTES; length++) {
       const bytes = prepared(segment().subarray(0, LAST + length));
       expect(scanRecords(bytes)).toMatchObject({ end: LAST, rest: "torn" });
     }
   });
 
-  it("takes a changed byte for corruption, wherever it is, also in the last record's head", () => {
+  it("treats a changed byte as corruption, even in the last record's header", () => {
     const whole = prepared(segment(), 700);
     for (let at = 0; at < segment().length; at++) {
       const bytes = Uint8Array.from(whole);
@@ -108,13 +108,13 @@ describe("scanRecords() of a file that was prepared for more", () => {
     }
   });
 
-  it("takes a record that a lost one stands before for corruption", () => {
+  it("treats a lost record before an intact one as corruption", () => {
     const whole = prepared(segment());
     whole.fill(0, HEAD_BYTES + 10, LAST); // The second of three.
     expect(scanRecords(whole)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
 
-  it("gives records back whatever they end with, and cuts what any crash leaves of the last", () => {
+  it("reads payloads with any trailing bytes, and drops a torn last record", () => {
     const anyPayload = fc.uint8Array({ maxLength: 1_500 }).map((bytes) => bytes.map((b) => b % 3));
     fc.assert(
       fc.property(
@@ -145,7 +145,7 @@ describe("scanRecords() of a file that was prepared for more", () => {
     );
   });
 
-  it("scans many megabytes of zeros in no time", () => {
+  it("scans many megabytes of zeros quickly", () => {
     const whole = prepared(segment(), 16 * 1024 * 1024);
     const begun = performance.now();
     expect(scanRecords(whole).rest).toBe("nothing");
@@ -156,7 +156,7 @@ describe("scanRecords() of a file that was prepared for more", () => {
 });
 
 describe("recordHead()", () => {
-  it("refuses what a restart could not read again", () => {
+  it("rejects a record that could not be read after a restart", () => {
     // Only the length is looked at: so much memory is not for a test.
     const huge = Object.defineProperty(new Uint8Array(0), "length", {
       value: MAX_RECORD_BYTES + 1,

@@ -57,7 +57,7 @@ describe("WriteAheadLog after a crash", () => {
     },
   );
 
-  it("cuts a torn last record at every byte of it, and goes on", async () => {
+  it("truncates a last record that is torn at any byte, and continues", async () => {
     const whole = readFileSync(path());
     const lastRecord = 12 + 20; // At least so many bytes belong to the last record.
     for (let missing = 1; missing < lastRecord; missing++) {
@@ -73,7 +73,7 @@ describe("WriteAheadLog after a crash", () => {
     }
   });
 
-  it("refuses damage before the last record, naming file and offset, at every byte", async () => {
+  it("rejects damage at any byte before the last record, and names file and offset", async () => {
     const whole = readFileSync(path());
     for (let at = 0; at < endOfRecords(whole) - 60; at++) {
       const bytes = Buffer.from(whole);
@@ -83,7 +83,7 @@ describe("WriteAheadLog after a crash", () => {
     }
   });
 
-  it("refuses a log that misses a segment, or entries between two, and says what to do", async () => {
+  it("rejects a log with a missing segment or a gap in its entries, and explains the fix", async () => {
     const small = () => WriteAheadLog.open(options(dir));
     const storage = await small();
     for (let i = 6; i <= 60; i++) {
@@ -107,7 +107,7 @@ describe("WriteAheadLog after a crash", () => {
     );
   });
 
-  it("a segment that lost even its first record is made whole again", async () => {
+  it("repairs a segment that has lost even its first record", async () => {
     truncateSync(path(), 5);
     const storage = await open();
     expect(storage.stored.entries).toEqual([]);
@@ -118,7 +118,7 @@ describe("WriteAheadLog after a crash", () => {
     await again.close();
   });
 
-  it("goes on behind the last record in a file with zeros behind it", async () => {
+  it("appends after the last record of a preallocated file", async () => {
     const length = readFileSync(path()).length;
     expect(length).toBe(4_096);
     for (let i = 6; i <= 8; i++) {
@@ -132,7 +132,7 @@ describe("WriteAheadLog after a crash", () => {
     expect(readFileSync(path())).toHaveLength(length);
   });
 
-  it("cuts a last record that lost a sector, and what is prepared behind it", async () => {
+  it("truncates a last record with a lost sector, and the preallocated space after it", async () => {
     const storage = await open();
     await storage.append({ entries: [entry(6, 1, "x".repeat(2_000))] });
     await storage.close();
@@ -156,7 +156,7 @@ describe("WriteAheadLog after a crash", () => {
   });
 });
 
-describe("WriteAheadLog of large batches", () => {
+describe("WriteAheadLog with large batches", () => {
   const large = (index: number, length: number): Entry => ({
     index,
     term: 3,
@@ -164,7 +164,7 @@ describe("WriteAheadLog of large batches", () => {
     data: Uint8Array.from({ length }, (_, i) => (i * 7 + index) & 0xff),
   });
 
-  it("writes what the generated code would, and reads it again", async () => {
+  it("writes the same bytes as the generated codec, and reads them back", async () => {
     const sizes = [4_095, 4_096, 5_000, 10, 300_000, 0];
     const entries = sizes.map((length, i) => large(2 ** 31 + i, length));
     const hardState = { term: 5, vote: 6n, commit: 7 };
@@ -173,7 +173,7 @@ describe("WriteAheadLog of large batches", () => {
     expect(record.entries.map(entryFromMessage)).toEqual(entries);
   });
 
-  it("keeps them beyond a segment's size and over restarts", async () => {
+  it("keeps batches that exceed the segment size, across restarts", async () => {
     const dir = mkdtempSync(`${tmpdir()}/sagong-log-`);
     const entries = [1, 2, 3, 4, 5].map((index) => large(index, 3_000_000));
     const open = () => WriteAheadLog.open({ ...options(dir), segmentBytes: 6_000_000 });

@@ -64,12 +64,14 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
   };
 
   describe(title, () => {
-    test("a new folder is empty, and made only once", async ({ files }) => {
+    test("a new folder is empty, and is created only once", async ({ files }) => {
       await files.make();
       expect(await files.list()).toEqual([]);
     });
 
-    test("create() makes an empty file, and takes no other's place", async ({ files }) => {
+    test("create() makes an empty file, and does not replace an existing one", async ({
+      files,
+    }) => {
       const file = await files.create("a");
       expect(file.sizeBytes).toBe(0);
       expect(await files.list()).toEqual(["a"]);
@@ -78,15 +80,13 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
       await file.close();
     });
 
-    test("a file that is not there cannot be opened or read, and may be removed", async ({
-      files,
-    }) => {
+    test("opening or reading a missing file fails, but removing it succeeds", async ({ files }) => {
       expect(await codeOf(files.open("a"))).toBe("ENOENT");
       expect(await codeOf(files.read("a"))).toBe("ENOENT");
       await files.remove("a");
     });
 
-    test("writes parts one behind the other, and zeros into what lies before them", async ({
+    test("writes parts consecutively, and fills a gap before them with zeros", async ({
       files,
     }) => {
       const file = await files.create("a");
@@ -95,7 +95,7 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
       await file.close();
     });
 
-    test("the caller's bytes are its own again after a write", async ({ files }) => {
+    test("the caller can reuse its buffer after a write", async ({ files }) => {
       const file = await files.create("a");
       const bytes = Uint8Array.of(1);
       await file.writeDurably([bytes], 0);
@@ -117,7 +117,7 @@ export function logFilesSuite(title: string, create: () => Promise<LogFilesFixtu
       expect([...(await files.read("a")).subarray(0, 3)]).toEqual([0, 2, 0]);
     });
 
-    test("is what was asked for, through every order of calls and over a restart", async (fixture) => {
+    test("holds the written data after any sequence of calls and a restart", async (fixture) => {
       await fc.assert(
         fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
           const files = await fixture.reopened();

@@ -45,7 +45,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       await storage.close();
     });
 
-    test("append() keeps entries and the last hard state over a restart", async (fixture) => {
+    test("append() persists entries and the last hard state across a restart", async (fixture) => {
       const storage = await fixture.open();
       await storage.append({
         hardState: { term: 1, vote: 7n, commit: 0 },
@@ -58,7 +58,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       expect(stored.entries).toEqual([entry(1, 1, "a"), entry(2, 1, "b"), entry(3, 1)]);
     });
 
-    test("append() of an index that is there replaces it and all after it", async (fixture) => {
+    test("append() at an existing index replaces that entry and all later ones", async (fixture) => {
       const storage = await fixture.open();
       await storage.append({ entries: [entry(1, 1), entry(2, 1), entry(3, 1)] });
       await storage.append({ entries: [entry(2, 2, "new")] });
@@ -66,7 +66,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       expect(stored.entries).toEqual([entry(1, 1), entry(2, 2, "new")]);
     });
 
-    test("compact() forgets what is in the state machine, and no more", async (fixture) => {
+    test("compact() drops only entries that the state machine already has", async (fixture) => {
       const storage = await fixture.open();
       for (let i = 1; i <= 20; i++)
         await storage.append({ entries: [entry(i, 1, "x".repeat(100))] });
@@ -82,7 +82,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       expect(stored.hardState.vote).toBe(1n);
     });
 
-    test("compact() brings nothing back that was replaced", async (fixture) => {
+    test("compact() does not restore replaced entries", async (fixture) => {
       const storage = await fixture.open();
       await storage.append({ entries: [entry(1, 1), entry(2, 2), entry(3, 2), entry(4, 2)] });
       await storage.append({ entries: [entry(2, 3)] });
@@ -91,7 +91,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       expect(stored).toMatchObject({ snapshot: { index: 2, term: 3 }, entries: [] });
     });
 
-    test("what is stored is what was asked for, through every order of calls", async (fixture) => {
+    test("holds the written entries after any sequence of calls", async (fixture) => {
       await fc.assert(
         fc.asyncProperty(fc.array(call, { minLength: 1, maxLength: 30 }), async (calls) => {
           const storage = await fixture.open();
@@ -107,7 +107,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       );
     });
 
-    test("reset() voids all entries and goes on behind the image", async (fixture) => {
+    test("reset() discards all entries and continues after the snapshot", async (fixture) => {
       const storage = await fixture.open();
       await storage.append({
         hardState: { term: 2, vote: 1n, commit: 1 },
@@ -122,7 +122,7 @@ export function logStorageSuite(name: string, create: () => Promise<LogStorageFi
       expect(stored.hardState).toEqual({ term: 2, vote: 1n, commit: 1 });
     });
 
-    test("a closed log refuses everything", async (fixture) => {
+    test("a closed log rejects every call", async (fixture) => {
       const storage = await fixture.open();
       await storage.close();
       await expect(storage.append({ entries: [entry(1, 1)] })).rejects.toThrow("it is closed");

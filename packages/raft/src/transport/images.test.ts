@@ -120,8 +120,8 @@ const image = (source: AsyncIterable<Uint8Array>, term = 1) => ({
   chunks: source,
 });
 
-describe("an image between two members", () => {
-  it("goes on where it stopped when its connection breaks, and is read once", async () => {
+describe("a snapshot transfer between two members", () => {
+  it("resumes after a broken connection, and reads the snapshot only once", async () => {
     const seen: number[] = [];
     install = async ({ chunks: received }) => {
       for await (const chunk of received) {
@@ -139,7 +139,7 @@ describe("an image between two members", () => {
     expect(read).toEqual(all);
   });
 
-  it("is installed also where the connection breaks while the peer installs it", async () => {
+  it("completes even if the connection breaks while the peer installs the snapshot", async () => {
     let arrived = false;
     let finish: () => void = () => {};
     install = async ({ chunks: received }) => {
@@ -155,7 +155,7 @@ describe("an image between two members", () => {
     await sent;
   });
 
-  it("is read no faster than its peer takes it", async () => {
+  it("reads no faster than the peer receives", async () => {
     let [read, taken, ahead] = [0, 0, 0];
     install = async ({ chunks: received }) => {
       for await (const _ of received) {
@@ -169,7 +169,7 @@ describe("an image between two members", () => {
     expect(ahead).toBeLessThanOrEqual(WINDOW_BYTES / CHUNK_BYTES);
   });
 
-  it("is refused by a peer that is not the same process any more: a new one is needed", async () => {
+  it("fails if the peer has restarted, and asks for a new snapshot", async () => {
     install = async ({ chunks: received }) => {
       for await (const _ of received) if (!proxy.isCut) proxy.isCut = true;
     };
@@ -185,7 +185,7 @@ describe("an image between two members", () => {
     );
   });
 
-  it("gives way to that of a later leader", async () => {
+  it("is replaced by a transfer from a later leader", async () => {
     const ends: string[] = [];
     install = recordTo(ends);
     await start();
@@ -206,7 +206,7 @@ describe("an image between two members", () => {
     expect(ends).toEqual(["1 begins", `1 ${why}`, "2 begins", "2 is whole"]);
   });
 
-  it("is refused where its rest does not come", async () => {
+  it("fails if the remaining chunks never arrive", async () => {
     const clock = new VirtualClock();
     const ends: string[] = [];
     install = recordTo(ends);

@@ -81,7 +81,7 @@ const comparable = (value: unknown): unknown =>
   );
 
 describe("encodeMessages()", () => {
-  it("writes what the generated code reads as the same messages, in order", () => {
+  it("writes messages that the generated codec reads back in order", () => {
     fc.assert(
       fc.property(fc.array(message, { maxLength: 8 }), (messages) => {
         const bytes = new Uint8Array(Buffer.concat(encodeMessages(messages).parts));

@@ -15,7 +15,7 @@ const heartbeat: Message = { ...envelope, kind: "heartbeat", commit: 0, round: 0
 const kinds = (messages: readonly Message[]): string[] => messages.map(({ kind }) => kind);
 
 describe("OutgoingQueue", () => {
-  it("gives heartbeats before appends that were there first, and appends in order", () => {
+  it("returns heartbeats before earlier appends, and appends in order", () => {
     const queue = new OutgoingQueue();
     for (let i = 0; i < 3; i++) queue.push(append(10, i));
     queue.push(heartbeat);
@@ -26,7 +26,7 @@ describe("OutgoingQueue", () => {
     expect(queue.isEmpty).toBe(true);
   });
 
-  it("takes so many bytes at a time, but at least one message", () => {
+  it("returns a limited number of bytes at a time, but at least one message", () => {
     const queue = new OutgoingQueue();
     for (let i = 0; i < 3; i++) queue.push(append(100, i));
     expect(queue.take(250)).toHaveLength(2);
@@ -34,7 +34,7 @@ describe("OutgoingQueue", () => {
     expect(queue.take(50)).toHaveLength(0);
   });
 
-  it("drops what is beyond its bytes or its count, and has room again once some are taken", () => {
+  it("drops messages above its byte or count limit until some are taken", () => {
     const queue = new OutgoingQueue();
     let count = 0;
     while (queue.push(append(1_000_000, count))) count++;
@@ -48,7 +48,7 @@ describe("OutgoingQueue", () => {
     expect(many.push(heartbeat)).toBe(false);
   });
 
-  it("finds room for a lone message, however large", () => {
+  it("accepts a single message of any size", () => {
     const queue = new OutgoingQueue();
     expect(queue.push(append(100_000_000))).toBe(true);
     expect(queue.push(append(1))).toBe(false);

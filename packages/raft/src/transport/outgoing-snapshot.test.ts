@@ -10,7 +10,7 @@ async function* chunks(): AsyncGenerator<Uint8Array> {
   yield Uint8Array.of(1);
 }
 
-it("sendImage() gives up a peer that refuses every connection", async () => {
+it("sendImage() gives up on a peer that refuses every connection", async () => {
   const clock = new VirtualClock();
   const open = (): never => {
     throw new RpcError(StatusCode.unavailable, "the connection was refused");

@@ -6,7 +6,7 @@ import { ExchangeAck } from "../gen/raft.js";
 import { PeerLink } from "./peer-link.js";
 
 describe("PeerLink", () => {
-  it("has no probe under way for a stream that has ended, however often it breaks", async () => {
+  it("cancels the probe of an ended stream, however often the stream breaks", async () => {
     let streams = 0;
     let probes = 0;
     const channel = {

@@ -86,7 +86,7 @@ describe("RpcTransport.hasOlderPeers()", () => {
   it.each([
     [{ resumesImages: true }, false],
     [{}, true], // An older peer that does not report its version.
-  ])("of one that says %j when it is met: %j", async (ack, expected) => {
+  ])("for a peer whose handshake is %j, returns %j", async (ack, expected) => {
     const { transport } = member(await peer(ack));
     expect(transport.hasOlderPeers()).toBeUndefined();
     await vi.waitFor(() => expect(transport.hasOlderPeers()).toBe(expected));
@@ -118,7 +118,7 @@ describe("RpcTransport, receiving", () => {
     return { call, responses: call.responses[Symbol.asyncIterator]() };
   };
 
-  it("takes messages of its peers for itself", async () => {
+  it("accepts messages that its peers address to it", async () => {
     const { call, responses } = exchange();
     await responses.next();
     await call.send(encodeMessages([heartbeat(2n, 1n)]));
@@ -126,7 +126,7 @@ describe("RpcTransport, receiving", () => {
     call.cancel();
   });
 
-  it("drops those of strangers, of itself and for others, and says so ever more rarely", async () => {
+  it("drops messages with a wrong sender or recipient, and warns with backoff", async () => {
     const { call, responses } = exchange();
     await responses.next();
     const foreign = [heartbeat(3n, 1n), heartbeat(1n, 1n), heartbeat(2n, 7n), heartbeat(0n, 1n)];
@@ -137,7 +137,7 @@ describe("RpcTransport, receiving", () => {
     call.cancel();
   });
 
-  it("takes messages of one that was added before this member knows it, and can answer", async () => {
+  it("accepts and answers messages from a new member that it does not know yet", async () => {
     const url = await serve([
       implement(PeerService, {
         async *exchange() {
@@ -155,7 +155,7 @@ describe("RpcTransport, receiving", () => {
     call.cancel();
   });
 
-  it("tells a member that was removed so, and takes nothing of it", async () => {
+  it("notifies a removed member of its removal, and ignores its messages", async () => {
     const { responses } = exchange({ from: REMOVED, url: "http://127.0.0.1:9" });
     expect(await responses.next()).toEqual({
       done: false,
@@ -164,7 +164,7 @@ describe("RpcTransport, receiving", () => {
     expect((await responses.next()).done).toBe(true);
   });
 
-  it("refuses a stream of another cluster, and one with entries of another format", async () => {
+  it("rejects a stream from another cluster or with another entry format", async () => {
     await expect(exchange({ clusterId: 8n }).responses.next()).rejects.toThrow(
       "cluster ID mismatch: the peer is of 8, this member of 9",
     );
@@ -174,7 +174,7 @@ describe("RpcTransport, receiving", () => {
     expect(received).toEqual([]);
   });
 
-  it("refuses a stream that names another cluster later on, and one that begins with messages", async () => {
+  it("rejects a stream that later names another cluster, or that begins with messages", async () => {
     const { call, responses } = exchange();
     await responses.next();
     await call.send(MessageBatch.create({ clusterId: 8n }));
@@ -187,7 +187,7 @@ describe("RpcTransport, receiving", () => {
     expect(received).toEqual([]);
   });
 
-  it("refuses an image whose chunks come before its header, or that begins anew in the middle", async () => {
+  it("rejects a snapshot with chunks before its header or a second header", async () => {
     const data = Uint8Array.of(1);
     const early = channel.duplex(PeerService.methods.installSnapshot);
     void early.send(SnapshotChunk.create({ data }));
@@ -205,7 +205,7 @@ describe("RpcTransport, receiving", () => {
     await expect(responses.next()).rejects.toThrow("in the middle of an image");
   });
 
-  it("refuses an image of a stranger", async () => {
+  it("rejects a snapshot from an unknown member", async () => {
     const call = channel.duplex(PeerService.methods.installSnapshot);
     const snapshot = { index: 5, term: 1, voters: [1n], learners: [] };
     const header = { clusterId: CLUSTER, from: 3n, to: 1n, term: 1, snapshot };
@@ -243,7 +243,7 @@ describe("RpcTransport, sending", () => {
   const kinds = (batches: readonly MessageBatch[]): number[] =>
     batches.map(({ messages }) => messages.length);
 
-  it("sends what it is given at once in one batch, and names cluster and format first", async () => {
+  it("sends the cluster ID and format first, then simultaneous messages in one batch", async () => {
     const { url, batches } = await peer();
     const { transport } = member(url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
@@ -252,7 +252,7 @@ describe("RpcTransport, sending", () => {
     expect(batches[0]).toMatchObject({ clusterId: CLUSTER, format: ENTRY_FORMAT });
   });
 
-  it("hears that this member was removed", async () => {
+  it("learns from a peer that this member was removed", async () => {
     const service = implement(PeerService, {
       async *exchange() {
         yield ExchangeAck.create({ removed: true });
@@ -264,7 +264,7 @@ describe("RpcTransport, sending", () => {
     expect(transport.isReachable(2n)).toBe(false);
   });
 
-  it("setPeers() reaches those that were added, and those removed no more", async () => {
+  it("setPeers() connects to added peers, and stops sending to removed ones", async () => {
     const [first, second] = [await peer(), await peer()];
     const { transport } = member(first.url);
     await vi.waitFor(() => expect(transport.isReachable(2n)).toBe(true));
@@ -276,7 +276,7 @@ describe("RpcTransport, sending", () => {
     await vi.waitFor(() => expect(kinds(first.batches)).toEqual([0, 1]));
   });
 
-  it("is not held up by a peer that stops reading, and drops what is beyond its limits", async () => {
+  it("is not blocked by a peer that stops reading, and drops messages above its limits", async () => {
     const { url, shut, batches } = await peer();
     shut();
     const { transport, events } = member(url);
@@ -290,7 +290,7 @@ describe("RpcTransport, sending", () => {
     expect(batches.length).toBeLessThan(3);
   });
 
-  it("lets a heartbeat pass megabytes of appends that wait", async () => {
+  it("lets a heartbeat overtake megabytes of queued appends", async () => {
     const { url, shut, gate, batches } = await peer();
     shut();
     const { transport } = member(url);
@@ -305,7 +305,7 @@ describe("RpcTransport, sending", () => {
     expect(rounds.indexOf(77)).toBeLessThan(6);
   });
 
-  it("ends the stream of an image that breaks off: its peer does nothing else meanwhile", async () => {
+  it("ends the stream of a failed snapshot, so that the peer is not left waiting", async () => {
     const ends: string[] = [];
     const service = implement(PeerService, {
       async *exchange() {
@@ -335,7 +335,7 @@ describe("RpcTransport, sending", () => {
     await vi.waitFor(() => expect(ends).toEqual(["data", "broken"]));
   });
 
-  it("says why it cannot reach a peer, once it has tried for a while", async () => {
+  it("reports why a peer is unreachable after retrying for a while", async () => {
     const told: Record<string, unknown>[] = [];
     const warn = (text: string, fields: Record<string, unknown> = {}): void => {
       if (text === "cannot reach a peer") told.push(fields);

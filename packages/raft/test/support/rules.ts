@@ -5,8 +5,8 @@
  *   5.2.begin: a member begins as follower
  *   6.joint: two configurations decide together while one follows the other
  *     not covered: membership is fixed when the group starts
- *   F13.2: an image comes in pieces
- *     shown by: packages/raft/src/node/images.test.ts: goes on where the image was refused
+ *   F13.2: a snapshot arrives in ordered chunks
+ *     shown by: packages/raft/src/node/images.test.ts: keeps running after a snapshot is rejected
  */
 
 export interface Rule {
