@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { simulate } from "../src/simulation/simulate.js";
 
 describe("simulate()", () => {
-  it("is the same run whether its events are kept or not, and however many", async () => {
+  it("produces the same run however many events are kept", async () => {
     const options = { seed: 3, safetyMs: 5_000 };
     const { digest, events } = await simulate(options);
     expect(events).toEqual([]);

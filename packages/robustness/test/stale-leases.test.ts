@@ -32,7 +32,7 @@ describe.each([
 ] as const)("the %s of a revoked lease", (name, gone) => {
   const ask = QUESTIONS[name];
 
-  it("says that it is gone on a leader whose disk has not written the revocation", async () => {
+  it("reports it as gone on a leader whose disk has not written the revocation", async () => {
     const { world, leader, follower, done } = await electedCluster();
     await done(grant(leader, 60));
     expect(await done(QUESTIONS.renewal(leader))).toBe(60);
@@ -42,7 +42,7 @@ describe.each([
     expect(await done(ask(leader))).toBe(gone);
   });
 
-  it("fails on a former leader that was paused and is cut off", async () => {
+  it("fails on a former leader that was paused and is partitioned", async () => {
     const { cluster, world, leader, follower, done, isolate } = await electedCluster();
     await done(grant(leader, 20));
     expect(await done(QUESTIONS.renewal(leader))).toBe(20);

@@ -47,7 +47,7 @@ async function restartedAlone(afterMs: number): Promise<ElectedCluster> {
 }
 
 describe.each(Object.entries(READS))("%s on a member that is started alone", (_, read) => {
-  it("is refused while the database lacks the end of the log, and answered with a majority", async () => {
+  it("is refused while the database lags the log, and answered once there is a quorum", async () => {
     const { leader, follower, done } = await restartedAlone(0);
     const { header } = await done(follower.channel("operator").unary(status, {}));
     expect(header?.revision).toBe(1);

@@ -34,8 +34,8 @@ async function domOf(html: string): Promise<string> {
   return stdout;
 }
 
-describe.skipIf(isSkipped)("the page of a run, in Chromium", () => {
-  it("opens at the violation, with its events listed and hostile text", async () => {
+describe.skipIf(isSkipped)("the timeline page of a run, in Chromium", () => {
+  it("opens at the violation, lists its events and shows hostile text safely", async () => {
     const hostile = `<img src=x onerror='document.title="hacked"'>`;
     const { events } = exampleRun();
     const html = await domOf(
@@ -56,7 +56,7 @@ describe.skipIf(isSkipped)("the page of a run, in Chromium", () => {
     expect(html).toContain("<td>m2</td><td>leader, term 3</td>");
   });
 
-  it("zooms, moves, filters, and says what lies under the pointer", async () => {
+  it("zooms, pans, filters and describes the item under the pointer", async () => {
     const steps = `
       const lanes = document.getElementById("lanes");
       const frame = () => new Promise((resolve) => setTimeout(resolve, 20));

@@ -30,7 +30,7 @@ const names = (violations: readonly Violation[]): ReadonlySet<string> =>
   new Set(violations.map(({ guarantee }) => guarantee));
 
 describe("checkHistory()", () => {
-  it("finds nothing in what is right, final states and bounds of leases included", () => {
+  it("accepts a correct history, including final states and lease bounds", () => {
     for (let seed = 0; seed < 50; seed++) {
       const history = right(seed);
       const revision = history.events.size + 1;
@@ -41,7 +41,7 @@ describe("checkHistory()", () => {
     }
   });
 
-  it("sees a member that ends without what was acknowledged", () => {
+  it("detects a member whose final state lacks an acknowledged write", () => {
     const history = right(3);
     const revision = history.events.size + 1;
     const kvs = pairsAfter(history.events);
@@ -54,7 +54,7 @@ describe("checkHistory()", () => {
     }
   });
 
-  it("sees an acknowledged write that a watch over all keys did not bring", () => {
+  it("detects an acknowledged write that a watch of all keys missed", () => {
     let count = 0;
     for (let seed = 0; seed < 20; seed++) {
       const history = right(seed);
@@ -77,7 +77,7 @@ describe("checkHistory()", () => {
     expect(count).toBeGreaterThan(10);
   });
 
-  it("tells of violations in the order in which they came to light, under names that are listed", () => {
+  it("reports violations in order of discovery, under known guarantee names", () => {
     const history = right(5);
     const operations = history.operations.map((operation, i) =>
       i % 10 === 0 && operation.outcome.kind === "answered"
@@ -99,7 +99,7 @@ describe("checkHistory()", () => {
 });
 
 describe("GUARANTEES", () => {
-  it("are named in kebab-case, with a sentence each", () => {
+  it("each have a kebab-case name and a description", () => {
     for (const [name, sentence] of Object.entries(GUARANTEES)) {
       expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/);
       expect(sentence).toMatch(/^[A-Z].*\.$/);

@@ -12,7 +12,7 @@ describe("checkHashes()", () => {
     hash: value,
   });
 
-  it("compares what is at one revision and one compacted revision, and nothing else", () => {
+  it("compares only hashes with the same revision and compacted revision", () => {
     expect(checkHashes([hash("m1", [5, 2, 7]), hash("m2", [5, 2, 7])])).toEqual([]);
     expect(checkHashes([hash("m1", [5, 2, 7]), hash("m2", [6, 2, 8])])).toEqual([]);
     expect(checkHashes([hash("m1", [5, 2, 7]), hash("m2", [5, 3, 8])])).toEqual([]);
@@ -26,7 +26,7 @@ describe("checkHashes()", () => {
 });
 
 describe("AppliedDigests", () => {
-  it("observe() sees a member that differs, also when the others are long ahead", () => {
+  it("observe() detects a diverging member, even when the others are far ahead", () => {
     const digests = new AppliedDigests();
     expect(digests.observe("m1", { index: 1, digest: "x" })).toBeUndefined();
     expect(digests.observe("m1", { index: 2, digest: "y" })).toBeUndefined();

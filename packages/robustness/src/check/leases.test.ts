@@ -103,7 +103,7 @@ describe("checkLeases() on leases that end early", () => {
     expect(broken([lease("7")], [ATTACHED, seenGoneAt(999)])).toEqual(["lease-not-early"]);
   });
 
-  it("counts from the last renewal that was answered before it was seen to be gone", () => {
+  it("counts from the last renewal acknowledged before the lease was seen to be gone", () => {
     const renewed = [lease("7", { renewals: [renewal(600, 650)] })];
     expect(broken(renewed, [ATTACHED, seenGoneAt(1_500)])).toEqual(["lease-not-early"]);
     expect(broken(renewed, [ATTACHED, seenGoneAt(1_601)])).toEqual([]);
@@ -117,7 +117,7 @@ describe("checkLeases() on leases that end early", () => {
     expect(broken([lease("7")], [ATTACHED, seenGoneAt(899)], { bounds })).toHaveLength(1);
   });
 
-  it("is content where the owner asked for the end, or a deletion may have been somebody's", () => {
+  it("accepts an early end if the owner revoked the lease or a client may have deleted keys", () => {
     const revoked = [lease("7", { revoke: { calledMs: 100, answeredMs: 150 } })];
     expect(broken(revoked, [ATTACHED, seenGoneAt(200)])).toEqual([]);
     const deletion = operation(
@@ -140,7 +140,7 @@ describe("checkLeases() on leases that end early", () => {
     expect(broken([lease("7")], [ATTACHED, acknowledged, seenGoneAt(200)])).toEqual([]);
   });
 
-  it("sees a renewal that is told too early that the lease is gone", () => {
+  it("detects a renewal that reports the lease as gone too early", () => {
     const events = new Map();
     const early = lease("7", { renewals: [renewal(500, 550), renewal(900, 910, 0)] });
     expect(broken([early], [], { events })).toEqual(["lease-not-early"]);
@@ -148,7 +148,7 @@ describe("checkLeases() on leases that end early", () => {
     expect(broken([late], [], { events })).toEqual([]);
   });
 
-  it("sees a put that is refused for a lease that lives", () => {
+  it("detects a put that is rejected although its lease is alive", () => {
     const refused = operation(
       "owner",
       [900, 910],
@@ -166,19 +166,19 @@ describe("checkLeases() on keys that outlive their lease", () => {
   const at = (ms: number, leases: readonly LeaseRecord[], bounds = BOUNDS): readonly string[] =>
     broken(leases, [ATTACHED, read(ms, 2)], { events, bounds });
 
-  it("sees a key that is there after TTL and bound", () => {
+  it("detects a key that still exists after its TTL plus the allowed delay", () => {
     expect(at(1_510, [lease("7")])).toEqual([]);
     expect(at(1_511, [lease("7")])).toEqual(["lease-not-outlived"]);
   });
 
-  it("counts from the last renewal, also one that may have been done without an answer", () => {
+  it("counts from the last renewal, even one with an unknown outcome", () => {
     expect(at(2_100, [lease("7", { renewals: [renewal(600, 650)] })])).toEqual([]);
     expect(at(2_200, [lease("7", { renewals: [renewal(600, 650)] })])).toHaveLength(1);
     expect(at(2_300, [lease("7", { renewals: [renewal(600, undefined)] })])).toEqual([]);
     expect(at(2_301, [lease("7", { renewals: [renewal(600, undefined)] })])).toHaveLength(1);
   });
 
-  it("counts anew from a change of leader, and from the end of trouble", () => {
+  it("restarts the count after a leader change and after faults end", () => {
     const unsettled = [{ fromMs: 1_000, toMs: 1_800 }];
     const bounds = { ...BOUNDS, unsettled };
     expect(at(3_300, [lease("7")], bounds)).toEqual([]);
@@ -187,13 +187,13 @@ describe("checkLeases() on keys that outlive their lease", () => {
     expect(at(1_590, [lease("7")], later)).toHaveLength(1);
   });
 
-  it("sees a key that is there after the revocation was acknowledged", () => {
+  it("detects a key that still exists after an acknowledged revocation", () => {
     const revoked = lease("7", { revoke: { calledMs: 100, answeredMs: 150 } });
     expect(at(149, [revoked])).toEqual([]);
     expect(at(151, [revoked])).toEqual(["lease-not-outlived"]);
   });
 
-  it("lets a key live that was taken off its lease", () => {
+  it("accepts a key that was detached from its lease", () => {
     const again = operation("owner", [40, 50], [put("a", "2"), done(3)]);
     const kv = { key: "a", value: "2", createRevision: 2, modRevision: 3, version: 2 };
     const detached = new Map([...events, [3, [{ kind: "put", kv }]]] as const);
@@ -201,7 +201,7 @@ describe("checkLeases() on keys that outlive their lease", () => {
     expect(broken([lease("7")], operations, { events: detached })).toEqual([]);
   });
 
-  it("leaves serializable reads alone: they may see the past", () => {
+  it("ignores serializable reads, because they may be stale", () => {
     const { request, ...rest } = read(9_000, 2);
     if (request.kind !== "range") throw new Error("a read is a range");
     const old = { ...rest, request: { ...request, serializable: true } };
@@ -210,7 +210,7 @@ describe("checkLeases() on keys that outlive their lease", () => {
 });
 
 describe("checkLeases() on leases that are gone", () => {
-  it("sees one that takes a key, or a renewal, afterwards", () => {
+  it("detects a later successful put or renewal on such a lease", () => {
     const revoke = { calledMs: 100, answeredMs: 150 };
     const late = { ...ATTACHED, calledMs: 160, returnedMs: 170 };
     const events = new Map([[2, [PUT_EVENT]]]);
@@ -226,12 +226,12 @@ describe("checkLeases() on leases that are gone", () => {
   });
 });
 
-describe("checkLeases() on answers of TimeToLive and of the list of leases", () => {
+describe("checkLeases() on TimeToLive responses and lease lists", () => {
   const answering = (...lookups: NonNullable<LeaseRecord["lookups"]>): readonly string[] =>
     broken([lease("7", { lookups })], [], { events: new Map() });
   const at = (calledMs: number) => ({ calledMs, answeredMs: calledMs + 10 });
 
-  it("finds a lease that is missing early, or that comes back", () => {
+  it("finds a lease that disappears early or reappears", () => {
     expect(answering({ ...at(500), exists: false })).toEqual(["lease-not-early"]);
     const gone = { ...at(1_100), exists: false };
     expect(answering(gone, { ...at(1_105), exists: true })).toEqual([]);
@@ -269,7 +269,7 @@ describe("checkLocks()", () => {
     checkLocks({ operations, leases, watches: [] }, BOUNDS).length;
   const second = lease("8", { grantCalledMs: 400, grantedMs: 410 });
 
-  it("sees two holders within the first one's live lease", () => {
+  it("detects a second holder while the first holder's lease is alive", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
     expect(found(both, [lease("7"), second])).toBe(1);
     expect(found([take("x", 50, ["7", 2]), take("y", 1_001, ["8", 4])], [lease("7"), second])).toBe(
@@ -277,14 +277,14 @@ describe("checkLocks()", () => {
     );
   });
 
-  it("a renewal that is answered in time prolongs the holding, a late one does not", () => {
+  it("a timely renewal extends the hold, but a late one does not", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 1_300, ["8", 4])];
     const late = lease("8", { grantCalledMs: 1_200, grantedMs: 1_210 });
     expect(found(both, [lease("7", { renewals: [renewal(500, 900)] }), late])).toBe(1);
     expect(found(both, [lease("7", { renewals: [renewal(500, 1_100)] }), late])).toBe(0);
   });
 
-  it("lets the next one in once the first lets go of the key or of the lease", () => {
+  it("allows the next holder once the first releases the key or the lease", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
     const release = operation(
       "x",
@@ -304,7 +304,7 @@ describe("checkLocks()", () => {
     expect(found(both, [revoked, second])).toBe(0);
   });
 
-  it("is not led astray by deletions of other holders' keys, and does not judge where any may be it", () => {
+  it("ignores deletions of other holders' keys, and skips ambiguous deletions", () => {
     const both = [take("x", 50, ["7", 2]), take("y", 500, ["8", 4])];
     const deletion = (request: KvRequest): Operation =>
       operation("z", [300, undefined], [request, { kind: "unknown", error: "lost" }]);

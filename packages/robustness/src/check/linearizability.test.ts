@@ -16,8 +16,8 @@ import {
   violationsOf,
 } from "./written-history.js";
 
-describe("checkLinearizable() on histories of a store that does everything right", () => {
-  it("finds nothing, whoever saw the events", () => {
+describe("checkLinearizable() on histories of a correct store", () => {
+  it("finds no violation, whichever client saw the events", () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 6 }), (seed, clientCount) => {
         const random = seededRandom(seed);
@@ -31,7 +31,7 @@ describe("checkLinearizable() on histories of a store that does everything right
     );
   });
 
-  it("needs no events where every outcome is known", () => {
+  it("needs no events if every outcome is known", () => {
     for (let seed = 0; seed < 30; seed++) {
       const options = { random: seededRandom(seed), clientCount: 5, keyCount: 3 };
       const right = referenceHistory({
@@ -44,7 +44,7 @@ describe("checkLinearizable() on histories of a store that does everything right
     }
   });
 
-  it("tolerates gaps where it is told to, and names them where not", () => {
+  it("tolerates gaps if configured to, and reports them otherwise", () => {
     let toldCount = 0;
     for (let seed = 0; seed < 60; seed++) {
       const options = { random: seededRandom(seed), clientCount: 5, keyCount: 3 };
@@ -79,7 +79,7 @@ describe("checkLinearizable() on histories of a store that does everything right
   });
 });
 
-describe("checkLinearizable() on answers", () => {
+describe("checkLinearizable() on responses", () => {
   const wrong: readonly (readonly [string, readonly Row[]])[] = [
     [
       "a lost write",
@@ -89,7 +89,7 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "a value of another time",
+      "a value from another revision",
       [
         [1, 2, put("a", "1"), done(2)],
         [3, 4, put("a", "2"), done(3)],
@@ -120,7 +120,7 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "a count that the limit cut",
+      "a count that was capped by the limit",
       [
         [1, 2, put("a", "1"), done(2)],
         [3, 4, put("b", "2"), done(3)],
@@ -133,7 +133,7 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "more that is not told",
+      "a missing more flag",
       [
         [1, 2, put("a", "1"), done(2)],
         [3, 4, put("b", "2"), done(3)],
@@ -168,7 +168,7 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "a previous pair that never was",
+      "a previous pair that never existed",
       [
         [1, 2, put("a", "1"), done(2)],
         [
@@ -180,7 +180,7 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "a deletion of what was not there",
+      "a deletion of a missing key",
       [
         [1, 2, put("a", "1"), done(2)],
         [
@@ -192,16 +192,16 @@ describe("checkLinearizable() on answers", () => {
       ],
     ],
     [
-      "two writes of one revision",
+      "two writes with the same revision",
       [
         [1, 3, put("a", "1"), done(2)],
         [2, 4, put("b", "2"), done(2)],
       ],
     ],
-    ["a write of the revision at which stores begin", [[1, 2, put("a", "1"), done(1)]]],
-    ["a revision that nobody can have made", [[1, 2, get("a"), found(5)]]],
+    ["a write with the store's initial revision", [[1, 2, put("a", "1"), done(1)]]],
+    ["a revision that no operation can have created", [[1, 2, get("a"), found(5)]]],
     [
-      "a read of the past with the present's value",
+      "a historical read that returns the current value",
       [
         [1, 2, put("a", "1"), done(2)],
         [3, 4, put("a", "2"), done(3)],
@@ -215,7 +215,7 @@ describe("checkLinearizable() on answers", () => {
 });
 
 describe("checkLinearizable() on real time", () => {
-  it("finds a read that does not see what was acknowledged before its call", () => {
+  it("finds a read that misses a write acknowledged before the read began", () => {
     const stale: readonly Row[] = [
       [1, 2, put("a", "1"), done(2)],
       [3, 4, put("a", "2"), done(3)],
@@ -234,7 +234,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...(serializable as Row[])))).toEqual([]);
   });
 
-  it("finds a read of another key that does not see it", () => {
+  it("finds such a stale read on another key", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1"), done(2)],
       [3, 4, get("b"), found(1)],
@@ -242,7 +242,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
-  it("finds a read that goes back behind another read", () => {
+  it("finds a read that is older than an earlier read", () => {
     const rows: readonly Row[] = [
       [1, 9, put("a", "1"), done(2)],
       [2, 3, get("a"), found(2, pair("a", "1", [2, 2, 1]))],
@@ -251,7 +251,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows))).toHaveLength(1);
   });
 
-  it("finds a write whose revision is older than what was there before its call", () => {
+  it("finds a write whose revision is older than one seen before its call", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1"), done(3)],
       [3, 4, put("b", "2"), done(2)],
@@ -259,7 +259,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows)).join()).toContain("Time goes back");
   });
 
-  it("finds a serializable read of what was written after its return", () => {
+  it("finds a serializable read of a value written after the read returned", () => {
     const rows: readonly Row[] = [
       [1, 2, { ...get("a"), serializable: true }, found(2, pair("a", "1", [2, 2, 1]))],
       [3, 4, put("a", "1"), done(2)],
@@ -267,7 +267,7 @@ describe("checkLinearizable() on real time", () => {
     expect(violationsOf(history(...rows)).join()).toContain("Time goes back");
   });
 
-  it("finds a read that is older than what a watch has told of", () => {
+  it("finds a read that is older than an event that a watch has delivered", () => {
     const of = history([1, undefined, put("a", "1"), unknown], [4, 5, get("a"), found(1)]);
     const event: WatchEvent = { kind: "put", kv: pair("a", "1", [2, 2, 1]) };
     const watch = {

@@ -36,7 +36,7 @@ function leader(term: number, voters: readonly NodeId[], log: readonly Entry[] =
 }
 
 describe("MembershipInvariants", () => {
-  it("committed() takes one step at a time, and no two at once", () => {
+  it("committed() accepts one membership change at a time, but not two at once", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
     expect(group.committed(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
     expect(group.committed(change(3, 1, 2n, 3n, 4n))).toBeUndefined();
@@ -45,7 +45,7 @@ describe("MembershipInvariants", () => {
     expect(group.committed(change(2, 1, 1n, 2n, 3n, 4n))).toBeUndefined();
   });
 
-  it("leads() sees who was elected by a group of two changes ago, and passes over late answers", () => {
+  it("leads() detects a leader elected by an outdated configuration, but not an old term's", () => {
     const group = new MembershipInvariants([1n, 2n, 3n]);
     group.committed(change(2, 1, 1n, 2n, 3n, 4n));
     expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
@@ -54,7 +54,7 @@ describe("MembershipInvariants", () => {
     expect(group.leads(leader(2, [1n, 2n, 3n]))).toBeUndefined();
   });
 
-  it("proposed() wants an entry of the leader's term committed, and no other change under way", () => {
+  it("proposed() requires a committed entry in the leader's term and no pending change", () => {
     const group = new MembershipInvariants([1n, 2n]);
     const proposal = change(4, 2, 1n, 2n, 3n);
     const seen = (...before: readonly Entry[]): string | undefined =>

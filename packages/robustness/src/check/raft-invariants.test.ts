@@ -76,7 +76,7 @@ const three = (): readonly [FakeMember, FakeMember, FakeMember, RaftInvariants] 
 ];
 
 describe("RaftInvariants", () => {
-  it("observe() is content with an ordinary life: election, replication, conflict, compaction", () => {
+  it("observe() accepts normal elections, replication, conflicts and compaction", () => {
     const [a, b, c, invariants] = three();
     const seen = (): unknown => invariants.observe([a, b, c]);
     expect(seen()).toBeUndefined();
@@ -104,7 +104,7 @@ describe("RaftInvariants", () => {
     expect(seen()).toBeUndefined();
   });
 
-  it("observe() sees two leaders of a term, also one after the other", () => {
+  it("observe() detects two leaders in one term, even at different times", () => {
     const [a, b, , invariants] = three();
     a.lead(3);
     expect(invariants.observe([a, b])).toBeUndefined();
@@ -113,7 +113,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-election-safety");
   });
 
-  it("observe() sees a leader that drops or replaces its own entries", () => {
+  it("observe() detects a leader that drops or replaces its own entries", () => {
     for (const replacement of [[], [2]]) {
       const [a, , , invariants] = three();
       a.lead(2).append(1, 2);
@@ -124,21 +124,21 @@ describe("RaftInvariants", () => {
     }
   });
 
-  it("observe() sees logs that agree at an entry and not before it", () => {
+  it("observe() detects logs that agree at an entry but differ before it", () => {
     const [a, b, , invariants] = three();
     a.append(1, 2);
     b.append(2, 2);
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-log-matching");
   });
 
-  it("observe() sees one entry with two contents", () => {
+  it("observe() detects one entry with two different contents", () => {
     const [a, b, , invariants] = three();
     a.append(1);
     b.entries.push({ index: 1, term: 1, kind: "normal", data: Uint8Array.of(9) });
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-log-matching");
   });
 
-  it("observe() sees a leader that lacks what was committed before its term", () => {
+  it("observe() detects a leader that lacks entries committed before its term", () => {
     const [a, b, , invariants] = three();
     a.lead(1).append(1, 1).commit(2);
     expect(invariants.observe([a, b])).toBeUndefined();
@@ -146,7 +146,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-leader-completeness");
   });
 
-  it("observe() sees a commit that a later leader does not have", () => {
+  it("observe() detects a commit that a later leader does not have", () => {
     const [a, b, c, invariants] = three();
     b.lead(2).append(2);
     a.follow(1).append(1);
@@ -155,14 +155,14 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b, c])?.guarantee).toBe("raft-leader-completeness");
   });
 
-  it("observe() lets a leader of an old term lack what a later one commits", () => {
+  it("observe() allows an old leader to lack entries that a later leader commits", () => {
     const [a, b, c, invariants] = three();
     a.lead(1).append(1);
     b.lead(2).append(2).commit(1);
     expect(invariants.observe([b, a, c])).toBeUndefined();
   });
 
-  it("observe() sees two members that commit different entries at one index", () => {
+  it("observe() detects two members that commit different entries at one index", () => {
     const [a, b, , invariants] = three();
     a.follow(1).append(1).commit(1);
     expect(invariants.observe([a, b])).toBeUndefined();
@@ -170,7 +170,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-state-machine-safety");
   });
 
-  it("observe() sees an image of a history that was never committed", () => {
+  it("observe() detects a snapshot of a history that was never committed", () => {
     const [a, b, , invariants] = three();
     a.follow(1).append(1, 1).commit(2);
     expect(invariants.observe([a, b])).toBeUndefined();
@@ -179,7 +179,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([a, b])?.guarantee).toBe("raft-state-machine-safety");
   });
 
-  it("observe() sees a term that falls, and a second vote in a term", () => {
+  it("observe() detects a decreasing term, and a second vote in a term", () => {
     const [a, b, , invariants] = three();
     a.follow(2);
     b.follow(2).vote = 1n;
@@ -190,7 +190,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([b])?.guarantee).toBe("raft-hard-state");
   });
 
-  it("observe() sees commit and applied index out of order", () => {
+  it("observe() detects commit and applied indexes that are out of order", () => {
     const changes: readonly ((member: FakeMember) => void)[] = [
       (member) => member.commit(1),
       (member) => member.commit(4),
@@ -206,7 +206,7 @@ describe("RaftInvariants", () => {
     }
   });
 
-  it("watch() remembers what was durable, and a restart without it is seen", async () => {
+  it("watch() records durable state, and detects a restart that lost it", async () => {
     const forgotten: readonly ((member: FakeMember) => void)[] = [
       (member) => member.follow(2),
       (member) => (member.vote = undefined),
@@ -233,7 +233,7 @@ describe("RaftInvariants", () => {
     }
   });
 
-  it("watch() lets a conflict that was being written come back done or not, and nothing else", async () => {
+  it("watch() allows only the old or the new log after a crash during a conflicting append", async () => {
     const comesBackWith = async (...terms: readonly number[]): Promise<unknown> => {
       const invariants = new RaftInvariants();
       const before = new FakeMember(1).append(1, 1).follow(2);
@@ -253,7 +253,7 @@ describe("RaftInvariants", () => {
     }
   });
 
-  it("observe() sees what is committed, or leads, before a majority has it on disk", () => {
+  it("observe() detects a commit or an election before a majority has persisted it", () => {
     const [a, b] = three();
     const invariants = new RaftInvariants({ founders: [1n, 2n, 3n] });
     const vote = { hardState: { term: 1, vote: a.id, commit: 0 } };
@@ -283,7 +283,7 @@ describe("RaftInvariants", () => {
     expect(stable.observe([a, b])).toBeUndefined();
   });
 
-  it("observe() sees a leader that counts an entry of an older term", () => {
+  it("observe() detects a leader that commits an older term's entry by counting replicas", () => {
     const [a, b, c, invariants] = three();
     a.lead(3).append(1, 2);
     b.append(1, 2);
@@ -295,7 +295,7 @@ describe("RaftInvariants", () => {
     });
   });
 
-  it("observe() sees a vote for a candidate whose log is behind the voter's", () => {
+  it("observe() detects a vote for a candidate whose log is behind the voter's", () => {
     const cases: readonly [ours: number[], its: number[], isWrong: boolean][] = [
       [[1, 1], [1, 1], false],
       [[1, 1], [1, 2], false],
@@ -320,7 +320,7 @@ describe("RaftInvariants", () => {
     [[1n], undefined],
     [[1n, 2n, 3n], "raft-log-matching"],
   ])(
-    "of %s, one that leads a term again with entries that no disk had",
+    "with voters %s, judges a leader that reuses a term after losing unsynced entries",
     async (voters, guarantee) => {
       const invariants = new RaftInvariants({ founders: voters });
       const storage = MemoryLogStorage.create(NO_SNAPSHOT);
@@ -337,7 +337,7 @@ describe("RaftInvariants", () => {
     },
   );
 
-  it("watch() knows that an image makes entries void", async () => {
+  it("watch() accounts for entries that a snapshot discards", async () => {
     const invariants = new RaftInvariants();
     const storage = invariants.watch(1n, MemoryLogStorage.create(NO_SNAPSHOT));
     const member = new FakeMember(1).append(1, 1, 1);
@@ -349,7 +349,7 @@ describe("RaftInvariants", () => {
     expect(invariants.observe([back])).toBeUndefined();
   });
 
-  it("observe() costs next to nothing where nothing changed", () => {
+  it("observe() does almost no work if nothing changed", () => {
     const random = seededRandom(1);
     const [a, b, c, invariants] = three();
     a.lead(1);

@@ -23,7 +23,7 @@ function canBe({ notBefore, notAfter }: Bounds, count: number, last: number): bo
 }
 
 describe("RealTime", () => {
-  it("contradictions() are there exactly where no moments suit all", () => {
+  it("contradictions() reports one exactly when no timing satisfies all bounds", () => {
     const verdicts = { possible: 0, impossible: 0 };
     for (let seed = 0; seed < 2_000; seed++) {
       const random = seededRandom(seed);
@@ -45,7 +45,7 @@ describe("RealTime", () => {
     expect(Math.min(verdicts.possible, verdicts.impossible)).toBeGreaterThan(300);
   });
 
-  it("deadlines() are what the place itself and all later ones leave", () => {
+  it("deadlines() returns the earliest deadline of each position and all later ones", () => {
     const time = new RealTime(3);
     const bound = (moment: number) => ({ moment, witness: () => "", atMs: undefined });
     time.notAfter(1, bound(9));

@@ -18,7 +18,7 @@ function setup() {
 }
 
 describe("RebuiltStates", () => {
-  it("finds a member that has other keys after its restart", () => {
+  it("finds a member that has different keys after its restart", () => {
     const { check, serve } = setup();
     serve("m1", 0, "");
     serve("m1", 5, "b");

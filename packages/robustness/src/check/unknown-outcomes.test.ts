@@ -25,7 +25,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
   });
   const gone = (modRevision: number): WatchEvent => ({ kind: "delete", key: "a", modRevision });
 
-  it("takes one that acted once, or never", () => {
+  it("accepts an operation that took effect once or never", () => {
     const of = history(
       [1, undefined, put("a", "1"), unknown],
       [2, undefined, put("a", "2"), unknown],
@@ -33,7 +33,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(of, new Map([[2, [event(2, "1", 1)]]]))).toEqual([]);
   });
 
-  it("finds one that acted twice", () => {
+  it("finds an operation that took effect twice", () => {
     const of = history(
       [1, undefined, put("a", "1"), unknown],
       [2, undefined, put("b", "2"), unknown],
@@ -45,7 +45,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(of, events).join()).toContain("Revision 3 is nobody's");
   });
 
-  it("finds an acknowledged write that acted twice, and a refused one that acted", () => {
+  it("finds an acknowledged write applied twice, and a rejected write that was applied", () => {
     const twice = new Map([
       [2, [event(2, "1", 1)]],
       [3, [event(3, "1", 2)]],
@@ -56,7 +56,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(refused, new Map([[2, [event(2, "1", 1)]]])).join()).toContain("nobody's");
   });
 
-  it("matches deletions that say nothing of who did them, as far as their calls allow", () => {
+  it("matches delete events to deletes of unknown outcome by their call times", () => {
     const rows = (secondCalledAt: number): readonly Row[] => [
       [1, 2, put("a", "1"), done(2)],
       [3, undefined, { kind: "delete", key: "a" }, unknown],
@@ -74,7 +74,7 @@ describe("checkLinearizable() on unknown outcomes", () => {
     expect(violationsOf(history(...rows(10)), events).join()).toContain("nobody's");
   });
 
-  it("takes the end of a lease, once and whole", () => {
+  it("accepts a lease expiry only once and with all its keys", () => {
     const rows: readonly Row[] = [
       [1, 2, put("a", "1", "7"), done(2)],
       [3, 4, put("b", "2", "7"), done(3)],
@@ -101,7 +101,7 @@ describe("checkLinearizable() on compaction", () => {
   ];
   const past = found(3, pair("a", "1", [2, 2, 1]));
 
-  it("takes refusals of what is compacted, and answers of what is not", () => {
+  it("accepts errors for compacted revisions, and results for retained ones", () => {
     const rows: readonly Row[] = [
       ...base,
       [7, 8, get("a", 2), asCompacted],
@@ -113,7 +113,7 @@ describe("checkLinearizable() on compaction", () => {
     expect(violationsOf(history(...rows))).toEqual([]);
   });
 
-  it("takes either while the compaction is under way, or its outcome unknown", () => {
+  it("accepts both while the compaction is in progress or its outcome is unknown", () => {
     const [first, second] = base as readonly [Row, Row, Row]; // Three rows, see above.
     for (const result of [past, asCompacted]) {
       const during: readonly Row[] = [
@@ -134,19 +134,22 @@ describe("checkLinearizable() on compaction", () => {
   });
 
   const wrong: readonly (readonly [string, readonly Row[]])[] = [
-    ["an answer of what is compacted", [...base, [7, 8, get("a", 2), past]]],
-    ["a refusal of what is not compacted", [...base, [7, 8, get("a", 3), asCompacted]]],
+    ["a successful read of a compacted revision", [...base, [7, 8, get("a", 2), past]]],
     [
-      "a refusal before the compaction",
+      "a compaction error for a revision that is not compacted",
+      [...base, [7, 8, get("a", 3), asCompacted]],
+    ],
+    [
+      "a compaction error before the compaction",
       [...base.slice(0, 2), [5, 6, get("a", 2), asCompacted], [7, 8, compact(3), compacted(3)]],
     ],
-    ["a refusal for the future of what was there", [...base, [7, 8, get("a", 3), asFuture]]],
+    ["a future-revision error for an existing revision", [...base, [7, 8, get("a", 3), asFuture]]],
     [
-      "an answer of the future",
+      "a successful read of a future revision",
       [...base, [7, 8, get("a", 4), found(3, pair("a", "2", [2, 3, 2]))]],
     ],
-    ["a compaction of the future", [...base, [7, 8, compact(9), compacted(3)]]],
-    ["a compaction that goes back", [...base, [7, 8, compact(2), compacted(3)]]],
+    ["a compaction at a future revision", [...base, [7, 8, compact(9), compacted(3)]]],
+    ["a compaction below an earlier one", [...base, [7, 8, compact(2), compacted(3)]]],
     ["the same compaction twice", [...base, [7, 8, compact(3), compacted(3)]]],
   ];
   it.each(wrong)("finds %s", (_, rows) => {
@@ -154,9 +157,9 @@ describe("checkLinearizable() on compaction", () => {
   });
 });
 
-describe("checkLinearizable() on right histories with one thing changed", () => {
+describe("checkLinearizable() on correct histories with one change", () => {
   /** Each answer that is not serializable, put where its call comes after all others' returns. */
-  it("finds an old answer that is moved behind newer ones", () => {
+  it("finds an old response that is moved after newer ones", () => {
     let moved = 0;
     for (let seed = 0; seed < 80; seed++) {
       const random = seededRandom(seed);

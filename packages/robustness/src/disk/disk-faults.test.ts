@@ -83,7 +83,7 @@ async function causeOf(call: Promise<unknown>): Promise<unknown> {
 }
 
 describe("SimulatedDisk and the log", () => {
-  it("a full disk refuses what needs more room, and the log is closed for good", async () => {
+  it("a full disk rejects a write that needs more space, and the log closes permanently", async () => {
     const log = await openLog();
     await append(log, 1);
     disk.faults.quotaBytes = disk.usedBytes;
@@ -94,14 +94,14 @@ describe("SimulatedDisk and the log", () => {
     expect(await reopened("process")).toEqual([1]);
   });
 
-  it("a disk without room for zeros has room for records where the quota allows", async () => {
+  it("records are written within the quota even if preallocation does not fit", async () => {
     disk.faults.quotaBytes = 2_000;
     const log = await openLog();
     await append(log, 1, 2, 3);
     expect(await reopened("power")).toEqual([1, 2, 3]);
   });
 
-  it("a full area says so whatever the quota", async () => {
+  it("an area marked as full returns ENOSPC regardless of the quota", async () => {
     const log = await openLog();
     disk.faults.full.add("log");
     await append(log, 1); // The append fits into the prepared space.
@@ -109,7 +109,7 @@ describe("SimulatedDisk and the log", () => {
     expect(hasCode(await causeOf(large), "ENOSPC")).toBe(true);
   });
 
-  it.each(["writeErrors", "syncErrors"] as const)("%s fail an append for good", async (kind) => {
+  it.each(["writeErrors", "syncErrors"] as const)("%s fail an append permanently", async (kind) => {
     const log = await openLog();
     await append(log, 1);
     disk.faults[kind].add("log");
@@ -121,7 +121,7 @@ describe("SimulatedDisk and the log", () => {
     expect([[1], [1, 2]]).toContainEqual(found);
   });
 
-  it("what a failed sync has lost stays lost, though the next one succeeds", async () => {
+  it("data lost by a failed sync stays lost, even if the next sync succeeds", async () => {
     const { logFiles } = mount();
     const file = await logFiles.create("f");
     await logFiles.sync();
@@ -135,7 +135,7 @@ describe("SimulatedDisk and the log", () => {
     expect([...(await mount().logFiles.read("f"))]).toEqual([...encodeUtf8("a")]);
   });
 
-  it("a failure that is told of once is followed by writes that are noted as what must not be", async () => {
+  it("counts writes that follow a sync failure that was reported only once", async () => {
     const file = await mount().logFiles.create("f");
     disk.faults.syncErrors.add("log");
     disk.faults.failsSyncsOnce = true;
@@ -145,14 +145,14 @@ describe("SimulatedDisk and the log", () => {
     expect(disk.writesAfterFailure).toBe(1);
   });
 
-  it("a read error refuses the start", async () => {
+  it("a read error prevents the start", async () => {
     await append(await openLog(), 1);
     disk.crash("process");
     disk.faults.readErrors.add("log");
     expect(hasCode(await causeOf(openLog()), "EIO")).toBe(true);
   });
 
-  it("a lying sync loses what was acknowledged when the power goes, and not before", async () => {
+  it("a lying sync loses acknowledged data only on power loss", async () => {
     const log = await openLog();
     await append(log, 1);
     disk.faults.lyingSyncs.add("log");
@@ -167,7 +167,7 @@ describe("SimulatedDisk and the log", () => {
     await expect(openLog()).rejects.toThrow("with acknowledged data behind it");
   });
 
-  it("a folder whose syncs are ignored loses a segment when the power goes", async () => {
+  it("a folder whose syncs are ignored loses a segment on power loss", async () => {
     const kept = new Set<number>();
     for (let round = 0; round < 12; round++) {
       const log = await openLog(500);
@@ -183,7 +183,7 @@ describe("SimulatedDisk and the log", () => {
     expect(kept).toEqual(new Set([1, 2]));
   });
 
-  it("a stall holds everything back until it is over, and slowness stretches it", async () => {
+  it("a stall blocks all I/O until it ends, and slowness delays it", async () => {
     const log = await openLog();
     const begunMs = world.nowMs;
     disk.faults.stalledUntilMs = begunMs + 3_000;
@@ -196,7 +196,7 @@ describe("SimulatedDisk and the log", () => {
     expect(world.nowMs - slowMs).toBeGreaterThan(150);
   });
 
-  it("a flipped bit or a lost end is refused, unless it is the end that no one can miss", async () => {
+  it("a flipped bit or a truncation is rejected, unless it looks like a torn tail", async () => {
     const log = await openLog(1_000);
     await append(log, ...Array.from({ length: 60 }, (_, i) => i + 1));
     disk.crash("process");
@@ -216,7 +216,7 @@ describe("SimulatedDisk and the log", () => {
     expect(refused).toBeGreaterThan(40);
   });
 
-  it("a misdirected write comes to light with a power loss, and is refused", async () => {
+  it("a misdirected write is detected and rejected after a power loss", async () => {
     const log = await openLog();
     await append(log, 1, 2, 3);
     disk.misdirectNextWrite();
@@ -226,7 +226,7 @@ describe("SimulatedDisk and the log", () => {
     await expect(openLog()).rejects.toThrow("with acknowledged data behind it");
   });
 
-  it("a process that is dead has no effect any more, and nothing of it ends", async () => {
+  it("the I/O of a dead process has no effect and never completes", async () => {
     const { logFiles } = mount();
     const file = await logFiles.create("f");
     disk.crash("process");
@@ -248,7 +248,7 @@ async function openLogAfter(loss: "process" | "power"): Promise<LogStorage> {
 
 describe("SimulatedDisk and the database", () => {
   it.each(["writeErrors", "syncErrors", "full"] as const)(
-    "%s stop the backend once, and what was flushed stays",
+    "%s stop the backend once, and flushed data survives",
     async (kind) => {
       const medium = await openMedium();
       put(medium, "a", "1");
@@ -268,7 +268,7 @@ describe("SimulatedDisk and the database", () => {
   );
 
   it.each(["writeErrors", "syncErrors", "full"] as const)(
-    "%s of a file of blocks stop the backend once, and no block is half there",
+    "%s in a block file stop the backend once, and leave no partial block",
     async (kind) => {
       const medium = await openMedium();
       const block = (main: number): Uint8Array => new Uint8Array(9_000).fill(main);
@@ -289,7 +289,7 @@ describe("SimulatedDisk and the database", () => {
     },
   );
 
-  it("a block's file that cannot be read says so to the reader", async () => {
+  it("an unreadable block file returns an error to the reader", async () => {
     const medium = await openMedium();
     medium.put(blockKey(2), new Uint8Array(9_000));
     medium.commit();
@@ -298,7 +298,7 @@ describe("SimulatedDisk and the database", () => {
     expect(() => medium.get(blockKey(2))).toThrow(/Cannot read the database.*EIO/);
   });
 
-  it("what was not flushed is lost from the end when the power goes", async () => {
+  it("unflushed data is lost from the end on power loss", async () => {
     const kept = new Set<number>();
     for (let round = 0; round < 20; round++) {
       const medium = await openMedium();
@@ -326,7 +326,7 @@ describe("SimulatedDisk and the database", () => {
     expect(() => medium.get(encodeUtf8("a"))).toThrow("EIO");
   });
 
-  it("an image that finds no room is refused, and the old state stands", async () => {
+  it("a snapshot that does not fit is rejected, and the old state remains", async () => {
     const other = new SimulatedDisk({ world, name: "other" });
     const mounted = other.mount({ enter: (callback) => callback() });
     const from = await mounted.openMedium({ clock: world.clock, onError: () => {} });

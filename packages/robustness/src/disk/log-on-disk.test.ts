@@ -118,7 +118,7 @@ async function live(machine: Machine): Promise<void> {
 
 describe("WriteAheadLog on a simulated disk", () => {
   it.each(["sectors", "bytes"] as const)(
-    "has what was acknowledged after every crash, and at most the call under way (%s)",
+    "keeps acknowledged writes after every crash, plus at most the call in progress (%s)",
     async (tearing) => {
       for (let seed = 1; seed <= SEEDS; seed++) {
         const one = machine(seed, 1_000 + (seed % 7) * 1_000);

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { SimulatedDatabase } from "./simulated-database.js";
 
 describe("SimulatedDatabase", () => {
-  it("flipBit() changes what is stored, and nothing in the memory of whoever wrote it", () => {
+  it("flipBit() changes the stored data, but not the writer's buffer", () => {
     const random = seededRandom(1);
     // A Buffer's slice() is a view: a copy must be made otherwise.
     const written = Buffer.alloc(100);

@@ -5,7 +5,7 @@ import { SparseBytes } from "./sparse-bytes.js";
 const BYTES_MAX = 20_000;
 
 describe("SparseBytes", () => {
-  it.each([1, 2, 3, 4, 5])("holds what an array would, over pages' ends; seed %d", (seed) => {
+  it.each([1, 2, 3, 4, 5])("behaves like an array across page boundaries; seed %d", (seed) => {
     const random = seededRandom(seed);
     const bytes = new SparseBytes();
     let model = new Uint8Array(0);

@@ -242,7 +242,7 @@ async function live(world: SimulatedWorld): Promise<void> {
 }
 
 describe("a member's state on a simulated disk", () => {
-  it("is after every crash that of a prefix of the log, and lacks nothing that the log forgot", async () => {
+  it("matches a log prefix after every crash, and includes all compacted entries", async () => {
     for (let seed = 1; seed <= SEEDS; seed++) {
       const world = new SimulatedWorld(seed);
       await world.settle(live(world), 600_000).catch((error: unknown) => {
@@ -251,7 +251,7 @@ describe("a member's state on a simulated disk", () => {
     }
   });
 
-  it("is never another one after damage: refused, or that of a prefix", async () => {
+  it("is either rejected or matches a log prefix after damage", async () => {
     const world = new SimulatedWorld(5);
     await world.settle(damageAndOpen(world), 600_000);
   });

@@ -103,7 +103,7 @@ const NOT_COVERED = [
 ];
 
 describe("FAULTS", () => {
-  it.each(FAULT_GROUPS)("has everything of the matrix (%s)", (group) => {
+  it.each(FAULT_GROUPS)("includes every entry of the fault matrix (%s)", (group) => {
     const ofGroup = FAULTS.filter((fault) => fault.group === group);
     const items = new Set(FAULTS.flatMap((fault) => fault.items));
     expect(MATRIX[group].filter((item) => !items.has(item))).toEqual([]);
@@ -112,19 +112,19 @@ describe("FAULTS", () => {
     expect(ofGroup.flatMap((fault) => fault.items).filter((item) => !known.has(item))).toEqual([]);
   });
 
-  it("says of those that are not covered why", () => {
+  it("gives a reason for each fault that is not covered", () => {
     const open = FAULTS.filter(({ isCovered }) => isCovered !== true);
     expect(open.map(({ name }) => name).toSorted()).toEqual(NOT_COVERED.toSorted());
     for (const { isCovered } of open) expect(String(isCovered).length).toBeGreaterThan(20);
   });
 
-  it("names each fault once, and none like a group", () => {
+  it("has unique fault names that differ from all group names", () => {
     const names = FAULTS.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     expect(names.filter((name) => (FAULT_GROUPS as readonly string[]).includes(name))).toEqual([]);
   });
 
-  it("plans plain data: what JSON brings back is the same", () => {
+  it("plans faults as plain data that survives a JSON round trip", () => {
     for (const fault of chooseFaults()) {
       for (const members of [1, 3, 5]) {
         if (members < (fault.membersMin ?? 1) || (fault.damages && members === 1)) continue;
@@ -137,7 +137,7 @@ describe("FAULTS", () => {
 });
 
 describe("chooseFaults()", () => {
-  it("takes names of faults and of groups", () => {
+  it("accepts names of faults and of groups", () => {
     expect(chooseFaults(["kill-all", "clock"]).map(({ name }) => name)).toEqual([
       "kill-all",
       "clock-jump-forward",
@@ -148,7 +148,7 @@ describe("chooseFaults()", () => {
     ]);
   });
 
-  it("refuses what there is not, and what is not covered", () => {
+  it("rejects unknown and uncovered faults", () => {
     expect(() => chooseFaults(["earthquake"])).toThrow('the fault "earthquake": no fault or group');
     expect(() => chooseFaults(["token-expiry"])).toThrow("not covered: simulated clients");
     expect(() => coveredFault("token-expiry")).toThrow("has none of this name");
@@ -156,7 +156,7 @@ describe("chooseFaults()", () => {
 });
 
 describe("faultTable()", () => {
-  it("has a row for each thing, with the fault or the reason", () => {
+  it("has a row for each entry, with its fault or the reason for having none", () => {
     const table = faultTable();
     expect(table).toContain("| process | kill -9 leader | `kill-leader` | nothing acknowledged");
     expect(table).toContain("| service | token expiry mid-stream | not covered | simulated");

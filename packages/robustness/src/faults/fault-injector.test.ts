@@ -17,7 +17,7 @@ async function injected(
 }
 
 describe("FaultInjector", () => {
-  it("heal() is over only when members that a fault gave other flags are back with their own", async () => {
+  it("heal() waits until members whose flags a fault changed have their own flags again", async () => {
     const { cluster, injector } = await injected(() => [
       {
         fault: "quota-hit",
@@ -41,7 +41,7 @@ describe("FaultInjector", () => {
     expect(ended).toBe(0);
   });
 
-  it("leaves a member as it is whose removal is refused, as another one is damaged for good", async () => {
+  it("leaves a member unchanged if its removal is refused because another is damaged", async () => {
     const { cluster, injector } = await injected(({ members, leader }) => {
       // Members count as healthy after five seconds: the log is damaged before the leader can be removed.
       const member = members.findIndex((one) => one !== leader);

@@ -20,12 +20,12 @@ function logOf(index: number, ...terms: readonly number[]): RaftView["log"] {
 describe("hasAllEntries()", () => {
   it.each([
     ["the same log", logOf(0, 1, 2), true],
-    ["one that has more", logOf(0, 1, 2, 2), true],
-    ["one that is shorter", logOf(0, 1), false],
-    ["one that is as long, of another leader's entries", logOf(0, 1, 1), false],
-    ["an image that has it all", logOf(2), true],
-    ["an image beyond it", logOf(7, 3), true],
-    ["an image of less, and nothing behind it", logOf(1), false],
+    ["a longer log", logOf(0, 1, 2, 2), true],
+    ["a shorter log", logOf(0, 1), false],
+    ["an equally long log with another leader's entries", logOf(0, 1, 1), false],
+    ["a snapshot that covers all entries", logOf(2), true],
+    ["a snapshot beyond the last entry", logOf(7, 3), true],
+    ["an older snapshot with no entries after it", logOf(1), false],
   ])("judges %s", (_, other, expected) => {
     expect(hasAllEntries(other, logOf(0, 1, 2))).toBe(expected);
   });

@@ -11,12 +11,12 @@ function plan(seed: number, members = 3, faults?: readonly string[]): ScheduledF
 }
 
 describe("planSchedule()", () => {
-  it("is the same for the same seed, and another for another", () => {
+  it("is the same for the same seed, and differs for another", () => {
     expect(plan(1)).toEqual(plan(1));
     expect(plan(1)).not.toEqual(plan(2));
   });
 
-  it("ends within the safety phase, in order of time", () => {
+  it("is sorted by time, and ends within the safety phase", () => {
     for (let seed = 0; seed < 60; seed++) {
       const schedule = plan(seed);
       const times = schedule.map(({ atMs }) => atMs);
@@ -28,7 +28,7 @@ describe("planSchedule()", () => {
     }
   });
 
-  it("strikes mostly where clients are busy, or shortly before, and now and then elsewhere", () => {
+  it("places most faults during or just before busy periods, and some elsewhere", () => {
     const busy = [
       { fromMs: 0, toMs: 10_000 },
       { fromMs: 100_000, toMs: 110_000 },
@@ -41,7 +41,7 @@ describe("planSchedule()", () => {
     expect(near).toBeLessThan(times.length);
   });
 
-  it("damages members of one minority at most (F3), and is fair for every size of cluster", () => {
+  it("damages at most one minority of members (F3), and is fair for every cluster size", () => {
     for (const members of [1, 3, 5]) {
       for (let seed = 0; seed < 60; seed++) {
         expect(unfairness(plan(seed, members), { members })).toBeUndefined();
@@ -58,7 +58,7 @@ describe("planSchedule()", () => {
     expect(covered.map(({ name }) => name).filter((name) => !used.has(name))).toEqual([]);
   });
 
-  it("keeps to the faults that are asked for", () => {
+  it("uses only the requested faults", () => {
     const names = new Set(chooseFaults(["network"]).map(({ name }) => name));
     for (let seed = 0; seed < 50; seed++) {
       for (const { fault } of plan(seed, 3, ["network"])) expect(names).toContain(fault);
@@ -67,7 +67,7 @@ describe("planSchedule()", () => {
 });
 
 describe("unfairness()", () => {
-  it("sees that a majority would be damaged", () => {
+  it("detects a schedule that would damage a majority", () => {
     const wipe = (member: number): ScheduledFault => ({
       fault: "wiped-data-dir",
       atMs: 1,
@@ -81,7 +81,7 @@ describe("unfairness()", () => {
 });
 
 describe("readSchedule()", () => {
-  it("gives back what formatSchedule() wrote", () => {
+  it("reads what formatSchedule() wrote", () => {
     for (let seed = 0; seed < 50; seed++) {
       const schedule = plan(seed);
       expect(readSchedule(formatSchedule(schedule))).toEqual(schedule);
@@ -89,7 +89,7 @@ describe("readSchedule()", () => {
     expect(readSchedule(formatSchedule([]))).toEqual([]);
   });
 
-  it("refuses what is no schedule", () => {
+  it("rejects input that is not a schedule", () => {
     expect(() => readSchedule("{}")).toThrow("not an array of faults");
     expect(() => readSchedule('[{"fault":"kill-all"}]')).toThrow("Cannot read fault 1");
     const unknown = [{ fault: "earthquake", atMs: 1, durationMs: 1, parameters: {} }];

@@ -10,7 +10,7 @@ const SCHEDULE = Array.from({ length: 40 }, (_, i) => fault(i));
 const names = (schedule: Schedule): string[] => schedule.map((one) => one.fault);
 
 describe("shrinkSchedule()", () => {
-  it("finds the one that is to blame, as short as it may be", async () => {
+  it("finds the one responsible fault, with its shortest duration", async () => {
     const stillFails = (schedule: Schedule): Promise<boolean> =>
       Promise.resolve(schedule.some((one) => one.fault === "fault-17" && one.durationMs >= 1_500));
     const shrunk = await shrinkSchedule(SCHEDULE, stillFails, { attemptsMax: 200 });
@@ -18,7 +18,7 @@ describe("shrinkSchedule()", () => {
     expect(shrunk.isMinimal).toBe(true);
   });
 
-  it("finds three that fail together only, in their order", async () => {
+  it("finds three faults that fail only together, and keeps their order", async () => {
     const guilty = ["fault-3", "fault-20", "fault-38"];
     const stillFails = (schedule: Schedule): Promise<boolean> =>
       Promise.resolve(guilty.every((name) => names(schedule).includes(name)));
@@ -27,12 +27,12 @@ describe("shrinkSchedule()", () => {
     expect(shrunk.schedule.map(({ durationMs }) => durationMs)).toEqual([125, 125, 125]);
   });
 
-  it("needs none where it fails without any", async () => {
+  it("returns no faults if the run fails without any", async () => {
     const shrunk = await shrinkSchedule(SCHEDULE, () => Promise.resolve(true), { attemptsMax: 9 });
     expect(shrunk).toMatchObject({ schedule: [], attempts: 1, isMinimal: true });
   });
 
-  it("stops at its limit with what still fails, and says that it is not minimal", async () => {
+  it("stops at its limit with a failing schedule, and reports that it is not minimal", async () => {
     let attempts = 0;
     const stillFails = (schedule: Schedule): Promise<boolean> => {
       attempts++;
@@ -45,7 +45,7 @@ describe("shrinkSchedule()", () => {
     expect(shrunk.schedule.length).toBeLessThan(SCHEDULE.length);
   });
 
-  it("leaves a schedule that cannot be made smaller as it is", async () => {
+  it("leaves a minimal schedule unchanged", async () => {
     const stillFails = (schedule: Schedule): Promise<boolean> =>
       Promise.resolve(schedule.length === 2 && schedule.every((one) => one.durationMs === 8_000));
     const two = [fault(1), fault(2)];

@@ -6,7 +6,7 @@ describe("SNAPSHOT_FAULTS", () => {
   afterAll(() => worker.close());
 
   it.each(["blackhole-until-snapshot", "install-killed", "install-overtaken", "install-compacted"])(
-    "%s brings a follower to need an image",
+    "%s makes a follower need a snapshot",
     async (fault) => {
       const { events, violations } = await worker.run({
         seed: 1,

@@ -35,7 +35,7 @@ function recorder(): HistoryRecorder {
 const ASKING = { client: "c", member: "m1" };
 
 describe("HistoryRecorder", () => {
-  it("perform() writes down request, answer and moments", async () => {
+  it("perform() records the request, the response and their times", async () => {
     const service = implement(KvService, {
       range: () => RangeResponse.create({ header: header(5), kvs: [kv], count: 1 }),
       put: () => PutResponse.create({ header: header(6), prevKv: kv }),
@@ -100,7 +100,7 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
-  it("call() stands in the history while it is under way, and ends once", () => {
+  it("call() appears in the history while it is in progress, and ends once", () => {
     const recording = recorder();
     const operation = recording.call(ASKING, { kind: "range", key: "a" });
     expect(recording.history.operations[0]).toMatchObject({
@@ -112,12 +112,12 @@ describe("HistoryRecorder", () => {
     expect(recording.history.operations[0]?.outcome.kind).toBe("answered");
   });
 
-  it("an error that is not the store's is thrown", () => {
+  it("rethrows an error that does not come from the store", () => {
     const operation = recorder().call(ASKING, { kind: "range", key: "a" });
     expect(() => operation.failed(new TypeError("ours"))).toThrow("ours");
   });
 
-  it("watch() writes down what was asked and every response", () => {
+  it("watch() records the request and every response", () => {
     const recording = recorder();
     const watch = recording.watch(
       ASKING,
@@ -164,7 +164,7 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
-  it("lease() writes down what its owner was told", () => {
+  it("lease() records the responses that its owner received", () => {
     const recording = recorder();
     const lease = recording.lease({ client: "c", id: 7n, ttlMs: 1_000 });
     lease.granted({ ttlMs: 2_000 });
@@ -197,13 +197,13 @@ describe("HistoryRecorder", () => {
 describe("outcomeOf()", () => {
   const of = (code: StatusCode, text: string): string => outcomeOf(new RpcError(code, text)).kind;
 
-  it("is a refusal only where the store excludes an effect, or nobody listened", () => {
+  it("is a refusal only if the store rules out an effect or the connection was refused", () => {
     expect(of(StatusCode.notFound, "etcdserver: requested lease not found")).toBe("refused");
     expect(of(StatusCode.resourceExhausted, "etcdserver: too many requests")).toBe("refused");
     expect(of(StatusCode.unavailable, "connect ECONNREFUSED 127.0.0.1:2379")).toBe("refused");
   });
 
-  it("leaves open what may have been done", () => {
+  it("is unknown if the request may have been applied", () => {
     expect(of(StatusCode.unavailable, "etcdserver: leader changed")).toBe("unknown");
     expect(of(StatusCode.deadlineExceeded, "etcdserver: context deadline exceeded")).toBe(
       "unknown",

@@ -7,14 +7,14 @@ const said = (value: string, modRevision: number) =>
   KeyValue.create({ key: encodeUtf8("k"), value: encodeUtf8(value), modRevision });
 
 describe("SharedValues", () => {
-  it("textOf() says what the bytes say, long values and short ones", () => {
+  it("textOf() decodes long and short values", () => {
     const values = new SharedValues();
     for (const value of ["", "short", "long".repeat(1_000), "long".repeat(1_000)]) {
       expect(values.textOf(said(value, 3))).toBe(value);
     }
   });
 
-  it("textOf() tells apart what a store says differently of one revision", () => {
+  it("textOf() distinguishes different values reported for one revision", () => {
     const values = new SharedValues();
     const one = "a".repeat(2_000);
     const other = `${"a".repeat(1_999)}b`;

@@ -52,7 +52,7 @@ function follower(cluster: Cluster): Machine {
 
 describe("Cluster", () => {
   for (const members of [1, 3, 5]) {
-    it(`of ${members} elects a leader and serves writes and reads of every member`, async () => {
+    it(`with ${members} members elects a leader and serves writes and reads on each`, async () => {
       const cluster = await started(members, members);
       for (const member of cluster.members) await write(cluster, member, member.name, "here");
       for (const member of cluster.members) {
@@ -63,7 +63,7 @@ describe("Cluster", () => {
     });
   }
 
-  it("keeps what it acknowledged when all members lose their power at once", async () => {
+  it("keeps acknowledged writes when all members lose power at once", async () => {
     const cluster = await started(1);
     for (let i = 0; i < 20; i++) await write(cluster, follower(cluster), `k${i}`, `v${i}`);
     for (const member of cluster.members) member.kill("power");
@@ -76,7 +76,7 @@ describe("Cluster", () => {
     }
   });
 
-  it("elects another leader when the first is killed, and takes it back in", async () => {
+  it("elects a new leader when the first is killed, and lets it rejoin", async () => {
     const cluster = await started(2);
     const first = await elected(cluster);
     await write(cluster, first, "a", "1");
@@ -91,7 +91,7 @@ describe("Cluster", () => {
     expect(digests.size).toBe(1);
   });
 
-  it("goes on without a leader that is cut off, which learns of it when healed", async () => {
+  it("continues without a partitioned leader, which catches up after the partition heals", async () => {
     const cluster = await started(3);
     const { world, network } = cluster;
     const first = await elected(cluster);
@@ -108,7 +108,7 @@ describe("Cluster", () => {
     expect(await read(cluster, first, "a")).toBe("kept");
   });
 
-  it("lets a paused leader find out, when it goes on, that it leads no more", async () => {
+  it("lets a paused and replaced leader resume without serving stale reads", async () => {
     const cluster = await started(4);
     const { world } = cluster;
     const first = await elected(cluster);
@@ -143,7 +143,7 @@ describe("Cluster", () => {
     await expect(write(cluster, member, "a", "2")).rejects.toThrow("refused");
   });
 
-  it("stands still from the next line of its log on while nobody reads that", async () => {
+  it("blocks a member at its next log line while nothing reads its log output", async () => {
     const cluster = await started(9);
     const { world } = cluster;
     const first = await elected(cluster);
@@ -167,7 +167,7 @@ describe("Cluster", () => {
     expect(await read(cluster, follower(cluster), "a")).toBe("2");
   });
 
-  it("stops where a read finds that its database is damaged, and is filled from the others", async () => {
+  it("stops a member when a read finds its database damaged, and refills it from peers", async () => {
     const cluster = await started(8);
     const { world } = cluster;
     const member = follower(cluster);
@@ -195,7 +195,7 @@ describe("Cluster", () => {
     for (const key of keys) expect(await read(cluster, member, key)).toHaveLength(4_000);
   });
 
-  it("hands its leadership over when it is asked to end", async () => {
+  it("transfers leadership on a graceful shutdown", async () => {
     const cluster = await started(6);
     const { world } = cluster;
     const first = await elected(cluster);
@@ -207,7 +207,7 @@ describe("Cluster", () => {
     await write(cluster, first, "a", "1");
   });
 
-  it("bears messages that are lost, doubled and overtake each other", async () => {
+  it("tolerates lost, duplicated and reordered messages", async () => {
     const cluster = await started(7);
     const { network, members } = cluster;
     for (const { name: from } of members) {
@@ -234,7 +234,7 @@ describe("Cluster", () => {
     expect(await digests()).toBe(1);
   });
 
-  it("is the same run, to the last byte, for the same seed", async () => {
+  it("produces an identical run for the same seed", async () => {
     const run = async (seed: number): Promise<string> => {
       const cluster = await started(seed);
       for (let i = 0; i < 5; i++) await write(cluster, follower(cluster), "a", `${i}`);

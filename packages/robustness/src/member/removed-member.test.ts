@@ -46,7 +46,7 @@ async function expectOneLeft({ cluster, leader, other }: Removal): Promise<void>
 }
 
 describe("a leader that is removed", () => {
-  it("stays until the other one can go on without it, also after both have crashed", async () => {
+  it("stays until the other member can continue alone, even after both have crashed", async () => {
     const removal = await leaderIsRemoved(2);
     const { leader, other, cluster } = removal;
     const { world, network } = cluster;
@@ -62,7 +62,7 @@ describe("a leader that is removed", () => {
     await write(removal);
   });
 
-  it("hands over at once: clients wait for no election", async () => {
+  it("transfers leadership at once, so that clients do not wait for an election", async () => {
     const { cluster, leader } = await leaderIsRemoved(3);
     const { world } = cluster;
     const isOver = (): boolean => cluster.leader !== undefined && cluster.leader !== leader;

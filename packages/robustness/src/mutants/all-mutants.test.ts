@@ -12,7 +12,7 @@ function compiled(file: string): string {
 
 describe("MUTANTS", () => {
   it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
-    "%s finds its texts once in the file as built",
+    "%s matches each of its patterns once in the built file",
     (_name, mutant) => {
       const code = compiled(mutant.file);
 
@@ -29,7 +29,7 @@ describe("MUTANTS", () => {
     expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
   });
 
-  it("re-create all classes of etcd's list, or say why not, and at least 20 others", () => {
+  it("cover every class in etcd's list or give a reason, and include at least 20 others", () => {
     const etcd = new Set(ETCD_MUTANTS.map((mutant) => mutant.class));
 
     expect(etcd.size + ETCD_NOT_COVERED.length).toBe(17);
@@ -40,7 +40,7 @@ describe("MUTANTS", () => {
 describe("mutate()", () => {
   const mutant = mutantNamed("ack-before-quorum");
 
-  it("refuses a text that is not there, or is there twice", () => {
+  it("rejects a pattern that is missing or occurs twice", () => {
     const find = mutant.edits[0]?.find ?? "";
 
     expect(() => mutate("", mutant)).toThrow("its text is 0 times");

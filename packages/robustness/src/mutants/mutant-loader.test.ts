@@ -22,13 +22,13 @@ async function inProcess(mutant: string | undefined): Promise<unknown> {
 }
 
 describe("mutant-loader", () => {
-  it("changes the code of a process that asks for it, and leaves a mark", async () => {
+  it("mutates the code of a process that requests it, and leaves a marker", async () => {
     const mutated = await inProcess("ack-before-quorum");
 
     expect(mutated).toEqual({ index: 5, mark: "ack-before-quorum" });
   });
 
-  it("leaves other processes and other files as they are", async () => {
+  it("leaves other processes and other files unchanged", async () => {
     const [unchanged, other] = await Promise.all([
       inProcess(undefined),
       inProcess("renewal-forgotten"),

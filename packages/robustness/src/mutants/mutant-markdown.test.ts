@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { mutantNamed } from "./all-mutants.js";
 import { renderMutantMarkdown } from "./mutant-markdown.js";
 
-it("renderMutantMarkdown() has a row for each mutant below its class, and counts the caught", () => {
+it("renderMutantMarkdown() lists each mutant under its class, and counts those caught", () => {
   const page = renderMutantMarkdown(
     [
       {

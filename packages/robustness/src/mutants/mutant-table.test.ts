@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { mutantNamed } from "./all-mutants.js";
 import { renderMutantTable } from "./mutant-table.js";
 
-it("renderMutantTable() gives each mutant an aligned row, and counts the caught", () => {
+it("renderMutantTable() gives each mutant an aligned row, and counts those caught", () => {
   const table = renderMutantTable([
     {
       mutant: mutantNamed("read-before-applied"),

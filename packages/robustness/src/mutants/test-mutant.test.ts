@@ -27,7 +27,7 @@ function runner(
 }
 
 describe("testMutant()", () => {
-  it("says by which guarantee and seed a mutant was caught, and holds the unchanged code against it", async () => {
+  it("reports the guarantee and seed that caught a mutant, and checks the original code", async () => {
     const { run, requests } = runner((seed) => seed === 3);
 
     const verdict = await testMutant(mutant, run, limits);
@@ -39,7 +39,7 @@ describe("testMutant()", () => {
     ]);
   });
 
-  it("does not count what is found in the unchanged code too, and looks further", async () => {
+  it("ignores a violation that the original code also has, and keeps searching", async () => {
     const never = await testMutant(
       mutant,
       runner(
@@ -58,7 +58,7 @@ describe("testMutant()", () => {
     expect(later).toEqual({ kind: "caught", seed: 4, ...violation });
   });
 
-  it("tells a survivor that nobody sees from one that changes nothing", async () => {
+  it("distinguishes an undetected mutant from one that changes nothing", async () => {
     const { run } = runner(() => false);
 
     const seen = await testMutant(mutant, run, limits);
@@ -68,7 +68,7 @@ describe("testMutant()", () => {
     expect(idle).toEqual({ kind: "survived", seeds: 1, isAlive: false });
   });
 
-  it("says so where the mutant cannot be put in", async () => {
+  it("reports a mutant that cannot be applied", async () => {
     const verdict = await testMutant(
       mutant,
       () => Promise.reject(new Error("text not found")),

@@ -67,7 +67,7 @@ class Ground {
 }
 
 describe("Network", () => {
-  it("lets a call wait while it is cut, and arrive when it is healed", async () => {
+  it("holds a call during a partition, and delivers it after healing", async () => {
     const ground = new Ground();
     ground.network.cut("c", "server");
     const call = ground.put();
@@ -78,7 +78,7 @@ describe("Network", () => {
     expect(ground.puts).toBe(1);
   });
 
-  it("does a call whose answer is cut off, and the client never learns of it", async () => {
+  it("executes a call whose response is lost, without the client knowing", async () => {
     const ground = new Ground();
     ground.network.cut("server", "c");
     const call = ground.put(2_000);
@@ -87,7 +87,7 @@ describe("Network", () => {
     await expect(call).rejects.toThrow("Deadline exceeded");
   });
 
-  it("gives a connection up when nothing has come for long", async () => {
+  it("drops a connection after a long silence", async () => {
     const ground = new Ground();
     ground.network.cut("server", "*");
     const call = ground.put();
@@ -98,7 +98,7 @@ describe("Network", () => {
     await expect(call).rejects.toThrow("nothing has come for long");
   });
 
-  it("refuses where nobody listens, and says nothing where there is no power", async () => {
+  it("refuses a connection without a listener, and stays silent for a powered-off machine", async () => {
     const ground = new Ground();
     ground.network.leave("server", { hasPower: true });
     const refused = ground.put();
@@ -110,7 +110,7 @@ describe("Network", () => {
     await expect(waits).rejects.toThrow("Deadline exceeded");
   });
 
-  it("ends a stream to a machine that lost power, also where its client sends nothing", async () => {
+  it("ends a stream to a machine that lost power, even if its client sends nothing", async () => {
     const ground = new Ground();
     const over = ground.watch();
     await ground.run(10);
@@ -127,7 +127,7 @@ describe("Network", () => {
     await expect(over).rejects.toThrow("nothing has come for long");
   });
 
-  it("breaks connections for both sides, and the next call makes another", async () => {
+  it("breaks connections on both sides, and the next call reconnects", async () => {
     const ground = new Ground();
     const over = ground.watch();
     await ground.run(10);
@@ -139,7 +139,7 @@ describe("Network", () => {
     await ground.world.settle(ground.put(), 100);
   });
 
-  it("blocks a sender whose reader does not read, and lets it go on when it does", async () => {
+  it("blocks a sender until its reader reads", async () => {
     const ground = new Ground();
     const watch = ground.channel.duplex(WatchService.methods.watch);
     void watch.send({ requestUnion: { kind: "createRequest", value: CREATE } });
@@ -159,7 +159,7 @@ describe("Network", () => {
     expect(stream?.waitingCount).toBe(0);
   });
 
-  it("delivers late, and in order, what came for a process that is paused; nothing to a dead one", async () => {
+  it("delivers late and in order to a paused process, and nothing to a dead one", async () => {
     const ground = new Ground();
     ground.gate.shut();
     const call = ground.put();

@@ -7,14 +7,14 @@ import { timelineOf } from "./timeline.js";
 const HOSTILE = `</script><script>document.title="hacked"</script><!-- <b onclick='x'>"&amp;\u2028\0`;
 
 describe("renderHtml()", () => {
-  it("holds the run, whole, as data", () => {
+  it("embeds the whole run as data", () => {
     const run = exampleRun();
     const [, json = ""] =
       /<script type="application\/json" id="run">(.*?)<\/script>/s.exec(renderHtml(run)) ?? [];
     expect(JSON.parse(json)).toEqual(JSON.parse(JSON.stringify(timelineOf(run))));
   });
 
-  it("lets no text of the run become markup", () => {
+  it("escapes all text from the run", () => {
     const { events } = exampleRun();
     const html = renderHtml(
       exampleRun({

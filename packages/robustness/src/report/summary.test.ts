@@ -13,7 +13,7 @@ const result = (seed: number, more: Partial<RunResult> = {}): RunResult => ({
 });
 
 describe("summarize()", () => {
-  it("adds up what the runs say", () => {
+  it("adds up the results of the runs", () => {
     const results = [result(1), result(2, { faultsByKind: { "disk/full": 1, "network/cut": 1 } })];
     expect(summarize(results, { realMs: 400 })).toEqual({
       seeds: 2,
@@ -32,7 +32,7 @@ describe("summarize()", () => {
     });
   });
 
-  it("is plain data, whatever the seeds are", () => {
+  it("returns plain data for any seeds", () => {
     const violations = [{ guarantee: "linearizable", text: "stale" }];
     const summary = summarize([{ ...result(1, { violations, cpuMs: 0 }), seed: 2n ** 60n }], {
       realMs: 0,
@@ -44,7 +44,7 @@ describe("summarize()", () => {
 });
 
 describe("renderSummary()", () => {
-  it("says it in aligned rows", () => {
+  it("prints the summary in aligned rows", () => {
     const violations = [{ guarantee: "linearizable", text: "stale read\nof k1" }];
     const summary = summarize([result(1), result(71_828, { violations })], {
       realMs: 1_234,
@@ -89,7 +89,7 @@ describe("renderSummary()", () => {
     `);
   });
 
-  it("shows some of many violations, and obeys none", () => {
+  it("shows only some of many violations, and escapes their control characters", () => {
     const violations = Array.from({ length: 1_025 }, () => ({
       guarantee: "watch\u001b[2J",
       text: "x".repeat(300),

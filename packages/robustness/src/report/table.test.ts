@@ -16,7 +16,7 @@ function lines(
 }
 
 describe("renderTable()", () => {
-  it("shows what every member is at each event", () => {
+  it("shows every member's state at each event", () => {
     const { events, violations } = exampleRun();
     expect(`\n${renderTable(events, { members, violations, width: 90 })}`).toMatchInlineSnapshot(`
       "
@@ -58,7 +58,7 @@ describe("renderTable()", () => {
     `);
   });
 
-  it("gives messages rows where asked, with an end on each lane", () => {
+  it("shows messages as rows on request, with a marker on both lanes", () => {
     const { events } = exampleRun();
     const window = events.filter(({ atMs }) => atMs >= 7_900 && atMs < 8_050);
     const rows = lines(window, { kinds: ["message", "fault"] });
@@ -78,7 +78,7 @@ describe("renderTable()", () => {
     `);
   });
 
-  it("gives a client's operation a row where its answer came, on the lane of who was asked", () => {
+  it("shows a client's operation at its response time, on the serving member's lane", () => {
     const { events, history } = exampleRun();
     const window = events.filter(({ atMs }) => atMs < 1_650);
     const early = history?.operations.filter(({ calledMs }) => calledMs < 1_650) ?? [];
@@ -124,7 +124,7 @@ describe("renderTable()", () => {
     expect(rows).toHaveLength(8 + 5);
   });
 
-  it("fills up from the other side where the violation is near an end", () => {
+  it("adds rows from the other side if the violation is near the start or the end", () => {
     const events: TraceEvent[] = Array.from({ length: 50 }, (_, atMs) => ({
       atMs,
       kind: atMs === 1 ? "violation" : "client",
@@ -136,7 +136,7 @@ describe("renderTable()", () => {
     expect(tail.at(-2)).toContain("event 49");
   });
 
-  it("knows a lane's state from events that have no row any more", () => {
+  it("derives a lane's state from events whose rows are omitted", () => {
     const events: TraceEvent[] = [
       { atMs: 0, kind: "raft", who: "m2", role: "leader", term: 7, text: "leader, term 7" },
       { atMs: 1, kind: "client", text: "put" },
@@ -144,7 +144,7 @@ describe("renderTable()", () => {
     expect(lines(events, { rowsMax: 1 }).find((row) => row.includes("put"))).toContain("L7");
   });
 
-  it("is never wider than the terminal, and never obeys what it shows", () => {
+  it("is never wider than the terminal, and escapes control characters", () => {
     const text = "put k = \u001b[31m사공\r\nrow two\u202e\u009b2J ".repeat(9);
     const who = "m1\n\u001b[1m";
     const rows = lines([{ atMs: 1, kind: "client", who, text }], {
@@ -157,7 +157,7 @@ describe("renderTable()", () => {
     expect(Math.max(...rows.slice(2, -1).map(textWidth))).toBe(100);
   });
 
-  it("colours only where asked, and whole lines", () => {
+  it("colours whole lines, and only on request", () => {
     const { events, violations } = exampleRun();
     const plain = renderTable(events, { members, violations });
     const colored = renderTable(events, { members, violations, isColored: true });
@@ -167,7 +167,7 @@ describe("renderTable()", () => {
     expect(colored.replaceAll(/\u001b\[[\d;]*m/g, "")).toBe(plain);
   });
 
-  it("says so where nothing happened", () => {
+  it("prints a note if nothing happened", () => {
     expect(lines([])).toHaveLength(2);
   });
 });

@@ -22,7 +22,7 @@ describe("timelineOf()", () => {
     ]);
   });
 
-  it("draws what a member was without a gap, from its start to the run's end", () => {
+  it("draws a member's states without gaps, from its start to the end of the run", () => {
     expect(spanText(exampleRun(), 2)).toEqual([
       "0-10 started",
       "10-1330 follower t1",
@@ -35,7 +35,7 @@ describe("timelineOf()", () => {
     ]);
   });
 
-  it("draws a fault from its begin to its end, or to the run's where it never ends", () => {
+  it("draws a fault from its start to its end, or to the end of the run", () => {
     const { events } = exampleRun();
     const endless: TraceEvent = { atMs: 15_000, kind: "fault", phase: "begin", text: "disk/full" };
     expect(spanText(exampleRun({ events: [...events, endless] }), 0)).toEqual([
@@ -44,7 +44,7 @@ describe("timelineOf()", () => {
     ]);
   });
 
-  it("puts what lasts at the same time into rows above each other", () => {
+  it("stacks overlapping spans in separate rows", () => {
     const fault = (pair: number, atMs: number, phase: "begin" | "end"): TraceEvent => ({
       atMs,
       kind: "fault",
@@ -70,7 +70,7 @@ describe("timelineOf()", () => {
     expect(lanes[0]?.rows).toBe(2);
   });
 
-  it("joins the ends of messages, and knows the lost ones", () => {
+  it("connects the send and receipt of messages, and marks lost ones", () => {
     const { arrows } = timelineOf(exampleRun());
     const at = (ms: number): string[] =>
       arrows
@@ -83,7 +83,7 @@ describe("timelineOf()", () => {
     expect(at(10_500).map((text) => text.includes("lost"))).toEqual([true, false]);
   });
 
-  it("takes calls from the events where there is no history", () => {
+  it("takes calls from the events if there is no history", () => {
     const events: TraceEvent[] = [
       { atMs: 1, kind: "client", who: "c1", phase: "begin", pair: 1, text: "put a" },
       { atMs: 2, kind: "client", who: "c2", phase: "begin", pair: 2, text: "put b" },
@@ -98,7 +98,7 @@ describe("timelineOf()", () => {
     ]);
   });
 
-  it("draws a call without an answer until its client's next one, or the run's end", () => {
+  it("draws an unanswered call until its client's next call or the end of the run", () => {
     const call = (client: string, calledMs: number): Operation => ({
       client,
       member: "m1",
@@ -148,7 +148,7 @@ describe("timelineOf()", () => {
     ]);
   });
 
-  it("keeps what is nearest to the violation where there is too much, and counts the rest", () => {
+  it("keeps the items nearest to the violation if there are too many, and counts the rest", () => {
     const events: TraceEvent[] = Array.from({ length: 100_010 }, (_, atMs) => ({
       atMs,
       kind: "client",

@@ -22,13 +22,13 @@ describe("boundsOf()", () => {
     [0, "50%", "50%", 0, 0],
     [100, "7%", "7%", 107, 93],
   ])(
-    "of %i with surge %s and unavailable %s: %i and %i",
+    "for %i replicas with maxSurge %s and maxUnavailable %s returns %i and %i",
     (replicas, surge, unavailable, most, least) => {
       expect(boundsOf(deployment(replicas, surge, unavailable))).toEqual({ most, least });
     },
   );
 
-  it("lets all pods of type Recreate go", () => {
+  it("allows all pods to be unavailable with the Recreate strategy", () => {
     const spec = { replicas: 4, selector: {}, template: {}, strategy: { type: "Recreate" } };
     expect(boundsOf({ metadata: {}, spec })).toEqual({ most: 4, least: 0 });
   });

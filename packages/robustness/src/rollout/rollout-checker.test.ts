@@ -99,7 +99,7 @@ describe("RolloutChecker", () => {
     expect(found()).toEqual(["rollout-max-surge"]);
   });
 
-  it("judges by the Deployment that the controller was shown, for as long as it may reason", async () => {
+  it("allows the controller to act on a stale Deployment for a limited time", async () => {
     begin();
     set("deployments", deployment(1), deployment(3));
     size("v2", 1);
@@ -116,13 +116,13 @@ describe("RolloutChecker", () => {
     expect(found()).toContain("rollout-expectations");
   });
 
-  it("catches a pod that is taken away although the size asks for it", () => {
+  it("catches a pod that is deleted although its replica set still needs it", () => {
     begin();
     take("a", "v1");
     expect(found()).toEqual(["rollout-expectations"]);
   });
 
-  it("catches available pods that are given up beyond maxUnavailable", () => {
+  it("catches available pods that are deleted beyond maxUnavailable", () => {
     begin();
     size("v1", 1, 3);
     take("a", "v1");
@@ -131,7 +131,7 @@ describe("RolloutChecker", () => {
     expect(found()).toEqual(["rollout-max-unavailable"]);
   });
 
-  it("lets pods that were lost by themselves count, for as long as nobody may know of it", async () => {
+  it("counts a failed pod as available while the controller may not know of the failure", async () => {
     begin();
     size("v1", 1, 3);
     set("pods", pod("c", "v1", false), pod("c", "v1"));
@@ -149,7 +149,7 @@ describe("RolloutChecker", () => {
     expect(found()).toEqual(["rollout-one-replica-set"]);
   });
 
-  it("catches a replica set that grows beside pods of another where all must go first", () => {
+  it("catches a replica set that grows while old pods remain under the Recreate strategy", () => {
     begin();
     const { metadata, spec } = deployment(3);
     const recreate: Deployment = {
@@ -165,7 +165,7 @@ describe("RolloutChecker", () => {
     });
   });
 
-  it("catches an event that tells of a change that was not made", () => {
+  it("catches an event that reports a change that was not made", () => {
     begin();
     const event = (message: string) => ({
       metadata: { name: message },

@@ -55,18 +55,15 @@ describe("simulateRollout()", () => {
     );
   }, TIMEOUT_MS);
 
-  it.each(cases)(
-    "keeps every promise to $workload in the runs of seeds $seeds",
-    ({ workload, seeds }) => {
-      const own = outcomes.filter((one) => one.workload === workload);
-      expect(own.map(({ seed, violations }) => ({ seed, violations }))).toEqual(
-        seeds.map((seed) => ({ seed, violations: [] })),
-      );
-    },
-  );
+  it.each(cases)("keeps every guarantee for $workload with seeds $seeds", ({ workload, seeds }) => {
+    const own = outcomes.filter((one) => one.workload === workload);
+    expect(own.map(({ seed, violations }) => ({ seed, violations }))).toEqual(
+      seeds.map((seed) => ({ seed, violations: [] })),
+    );
+  });
 
   it(
-    "gives the same run for the same seed, wherever it runs, whether events are kept or not",
+    "gives the same run for the same seed, in any process, with or without kept events",
     async () => {
       const run = { seed: 1, workload: "owner-deletion" };
       const again = await simulateRollout({ ...run, keepEvents: 100 });
@@ -78,7 +75,7 @@ describe("simulateRollout()", () => {
   );
 
   it(
-    "says what is missing where a rollout cannot come to its end",
+    "reports what is missing if a rollout cannot finish",
     async () => {
       // No node ever runs a pod.
       const plan = { ...planRollout(1), nodes: 0, steps: [], safetyMs: 5_000 };

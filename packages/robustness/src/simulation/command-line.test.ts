@@ -17,7 +17,7 @@ describe("readSimulateFlags()", () => {
     });
   });
 
-  it("reads what is given", () => {
+  it("reads the given flags", () => {
     const flags = readSimulateFlags(
       "--seed 7 --minutes 2 --members 5 --faults network,power-loss --seconds 30 --no-color".split(
         " ",
@@ -62,20 +62,20 @@ describe("runSimulate()", () => {
     return { code: await runSimulate(argv.split(" "), io), ...said };
   };
 
-  it("begins no seed, and reports, where it has been stopped", async () => {
+  it("starts no seed and prints a report if it has been stopped", async () => {
     const { code, out } = await run("--seeds 1000", AbortSignal.abort());
     expect(code).toBe(130);
     expect(out).toMatch(/^seeds +0$/m);
   });
 
-  it("answers bad usage with 2 and one sentence", async () => {
+  it("exits with 2 and one sentence on a usage error", async () => {
     const { code, out, err } = await run("--faults no-such-fault");
     expect(code).toBe(2);
     expect(out).toBe("");
     expect(err).toMatch(/^simulate: .*no-such-fault.*--help\)\n$/);
   });
 
-  it("runs the faults of a file, and prints those of a run that fails as such a file", async () => {
+  it("runs the faults from a file, and prints a failing run's faults in the same format", async () => {
     const folder = mkdtempSync(join(tmpdir(), "sagong-schedule-"));
     const file = join(folder, "faults.json");
     try {

@@ -28,7 +28,7 @@ describe("simulate()", () => {
   );
 
   it(
-    "is the same run, to the last byte, for the same seed, wherever it runs",
+    "produces an identical run for the same seed, wherever it runs",
     async () => {
       for (const seed of [1, 2]) {
         const options = { seed, safetyMs: 10_000 };
@@ -42,7 +42,7 @@ describe("simulate()", () => {
   );
 
   it(
-    "replays a schedule, and strikes with what it is told to",
+    "replays a schedule, and injects only the requested faults",
     async () => {
       const schedule = [
         { fault: "power-loss", atMs: 3_000, durationMs: 500, parameters: { member: 0 } },

@@ -13,7 +13,7 @@ describe("planBusyPeriods()", () => {
     expect(times).toEqual([{ fromMs: 1_000, toMs: 20_000 }]);
   });
 
-  it("begins and ends with a burst, and is as busy as any other run of that length", () => {
+  it("begins and ends with a burst, and has the same busy time for every seed", () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 60_000, max: 600_000 }), (seed, untilMs) => {
         const rhythm = planBusyPeriods(seededRandom(seed), { fromMs: 0, untilMs });
@@ -39,7 +39,7 @@ describe("planBusyPeriods()", () => {
 });
 
 describe("BusyPeriods", () => {
-  it("says how long it stays quiet, and is busy when the last burst is over", () => {
+  it("reports how long it stays quiet, and is busy after the last burst", () => {
     const rhythm = new BusyPeriods([
       { fromMs: 10, toMs: 20 },
       { fromMs: 50, toMs: 60 },

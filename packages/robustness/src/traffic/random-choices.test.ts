@@ -5,7 +5,7 @@ import { arrivalMs, between, shuffled, weighted } from "./random-choices.js";
 const DRAWS = 20_000;
 
 describe("weighted()", () => {
-  it("draws names as often as their weights say, and one of weight 0 never", () => {
+  it("draws names in proportion to their weights, and never one of weight 0", () => {
     const random = seededRandom(1);
     const counts = { a: 0, b: 0, never: 0 };
     for (let i = 0; i < DRAWS; i++) counts[weighted(random, { a: 3, b: 1, never: 0 })]++;
@@ -15,7 +15,7 @@ describe("weighted()", () => {
 });
 
 describe("between()", () => {
-  it("draws both ends and nothing beyond", () => {
+  it("draws both bounds and nothing outside them", () => {
     const random = seededRandom(2);
     const drawn = new Set(Array.from({ length: 1_000 }, () => between(random, [-1, 2])));
     expect([...drawn].toSorted((a, b) => a - b)).toEqual([-1, 0, 1, 2]);
@@ -23,7 +23,7 @@ describe("between()", () => {
 });
 
 describe("arrivalMs()", () => {
-  it("has its mean, and an end", () => {
+  it("has the given mean and an upper bound", () => {
     const random = seededRandom(3);
     const waits = Array.from({ length: DRAWS }, () => arrivalMs(random, 100));
     expect(Math.max(...waits)).toBeLessThanOrEqual(800);
@@ -34,7 +34,7 @@ describe("arrivalMs()", () => {
 });
 
 describe("shuffled()", () => {
-  it("has each once, in every order", () => {
+  it("keeps each item once, and produces every order", () => {
     const random = seededRandom(4);
     const orders = new Set(
       Array.from({ length: 500 }, () => shuffled(random, ["a", "b", "c"]).join(" ")),

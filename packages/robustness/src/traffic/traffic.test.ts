@@ -39,7 +39,7 @@ describe("Traffic", () => {
     expect(observer.map(({ reachedEnd }) => reachedEnd)).toEqual([true]);
   });
 
-  it("ends in order after bursts, crowds of watchers, large requests and slow readers", async () => {
+  it("shuts down cleanly after bursts, many watchers, large requests and slow readers", async () => {
     const [profile] = TRAFFIC_PROFILES;
     const { history, violations } = await run(2, profile!, "surges");
     expect(violations).toEqual([]);
@@ -49,7 +49,7 @@ describe("Traffic", () => {
     expect(errors).toContain("etcdserver: request is too large");
   });
 
-  it("is the same for the same seed, and another for another", async () => {
+  it("is the same for the same seed, and differs for another", async () => {
     const [profile] = TRAFFIC_PROFILES;
     const [a, b, c] = [await run(3, profile!), await run(3, profile!), await run(4, profile!)];
     expect(b.digest).toBe(a.digest);

@@ -39,7 +39,7 @@ describe("SimulatedWorld", () => {
     expect(seen).toEqual(["a", "a settled", "b", "b settled"]);
   });
 
-  it("calls the listener of settled after what the event caused", async () => {
+  it("calls the onSettled() listener after an event's promises have run", async () => {
     const world = new SimulatedWorld(1);
     let value = 0;
     const seen: number[] = [];
@@ -56,7 +56,7 @@ describe("SimulatedWorld", () => {
     expect(seen).toEqual([1, 2]);
   });
 
-  it("forgets what is cancelled, among thousands too", async () => {
+  it("drops cancelled events, even among thousands", async () => {
     const world = new SimulatedWorld(1);
     const random = world.chance("test");
     const due: number[] = [];
@@ -71,7 +71,7 @@ describe("SimulatedWorld", () => {
     expect(due).toEqual(expected.toSorted((a, b) => a - b));
   });
 
-  it("rejects with what an event throws", async () => {
+  it("rejects with the error that an event throws", async () => {
     const world = new SimulatedWorld(1);
     world.after(1, () => {
       throw new Error("broken");
@@ -80,7 +80,7 @@ describe("SimulatedWorld", () => {
     expect(world.nowMs).toBe(1);
   });
 
-  it("stops where the condition has come true", async () => {
+  it("stops when the condition becomes true", async () => {
     const world = new SimulatedWorld(1);
     let count = 0;
     const again = (): void => {
@@ -94,7 +94,7 @@ describe("SimulatedWorld", () => {
     expect(world.nowMs).toBe(1_000);
   });
 
-  it("gives streams of chance that do not disturb each other", () => {
+  it("provides independent random streams", () => {
     const draw = (world: SimulatedWorld, name: string): number[] =>
       Array.from({ length: 5 }, () => world.chance(name).nextUint32());
     const one = new SimulatedWorld(7);
@@ -106,7 +106,7 @@ describe("SimulatedWorld", () => {
     );
   });
 
-  it("has the same digest for the same run, kept or not, and another for another", async () => {
+  it("has one digest per run, whether or not events are kept", async () => {
     const run = async (seed: number, keepEvents = 0, extra = 0): Promise<string> => {
       const world = new SimulatedWorld(seed, { keepEvents });
       const random = world.chance("times");

@@ -22,7 +22,7 @@ describe("a member that crashes", () => {
     }
   });
 
-  it("right after its answer has the write, also as the only member (etcd #14370)", async () => {
+  it("right after responding keeps the write, even as the only member (etcd #14370)", async () => {
     const scenario = await Scenario.start(1);
     const member = scenario.leader;
     for (const value of ["first", "second", "third"]) {
@@ -72,7 +72,7 @@ describe("a member that crashes", () => {
 });
 
 describe("a member that installs a snapshot", () => {
-  it("takes a second one that arrives before the first is installed (etcd #18055)", async () => {
+  it("accepts a second one that arrives before the first is installed (etcd #18055)", async () => {
     const scenario = await Scenario.start(3);
     const { follower, world } = scenario;
     scenario.isolate(follower);

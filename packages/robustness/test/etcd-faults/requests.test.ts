@@ -16,7 +16,7 @@ import { Scenario } from "./scenario.js";
 const key = encodeUtf8("key");
 
 describe("all members", () => {
-  it("check permissions alike if one has them only from a snapshot (etcd #14571)", async () => {
+  it("enforce the same permissions if one got them from a snapshot (etcd #14571)", async () => {
     const scenario = await Scenario.start(3);
     const { follower } = scenario;
     scenario.isolate(follower);

@@ -21,7 +21,7 @@ const events: readonly KvEvent[] = [
 const late: KvEvent = { revision: 5, key: "x", value: "c" };
 
 describe("checkEvents()", () => {
-  it("accepts every acknowledged write, and those of unknown outcome or not", () => {
+  it("accepts events for all acknowledged writes, with or without those of unknown outcome", () => {
     expect(checkEvents(history, events)).toEqual([]);
     expect(checkEvents(history, [...events, late])).toEqual([]);
     const deletion: KvEvent = { revision: 6, key: "y", value: undefined };
@@ -36,7 +36,7 @@ describe("checkEvents()", () => {
       'missing, the put of x "z" at revision 2 is in its place',
       events.with(0, { revision: 2, key: "x", value: "z" }),
     ],
-    ["an event that came twice", "came after", [...events, events[2] as KvEvent]],
+    ["a duplicate event", "came after", [...events, events[2] as KvEvent]],
     ["events out of order", "came after", [...events].reverse()],
     [
       "an operation that was applied twice",
@@ -44,7 +44,7 @@ describe("checkEvents()", () => {
       [...events, late, { ...late, revision: 6 }],
     ],
     [
-      "an event that is nobody's",
+      "an event that no operation caused",
       "is nobody's",
       [...events, { revision: 5, key: "x", value: "q" }],
     ],

@@ -59,7 +59,7 @@ describe("checkKvHistory() accepts", () => {
       ],
     ],
     [
-      "reads on both sides of a put that is under way",
+      "reads before and after a put that is in progress",
       [
         [1, 10, put("a", 2)],
         [2, 3, get(1)],
@@ -82,7 +82,7 @@ describe("checkKvHistory() accepts", () => {
       ],
     ],
     [
-      "a put of unknown outcome that never did",
+      "a put of unknown outcome that never took effect",
       [
         [1, undefined, put("a")],
         [2, 3, put("b", 2)],
@@ -114,14 +114,14 @@ describe("checkKvHistory() accepts", () => {
       ],
     ],
     [
-      "a creation by a swap that expects nothing",
+      "a creation by a swap that expects a missing key",
       [
         [1, 2, swap(0, "a", { succeeded: true, revision: 2 })],
         [3, 4, swap(0, "b", { succeeded: false, revision: 2, found: pair("a", 2) })],
       ],
     ],
     [
-      "writes of other keys between",
+      "interleaved writes to other keys",
       [
         [1, 2, put("a", 2), "x"],
         [3, 4, put("b", 3), "y"],
@@ -145,7 +145,7 @@ describe("checkKvHistory() refuses", () => {
       ],
     ],
     [
-      "a stale read that claims the present revision",
+      "a stale read that claims the current revision",
       "does not find what was written",
       [
         [1, 2, put("a", 2)],
@@ -162,7 +162,7 @@ describe("checkKvHistory() refuses", () => {
       ],
     ],
     [
-      "reads that go back",
+      "reads that go back in time",
       "not linearizable",
       [
         [1, 20, put("a", 2)],
@@ -191,7 +191,7 @@ describe("checkKvHistory() refuses", () => {
       ],
     ],
     [
-      "a put that was applied twice with nothing between",
+      "a put that was applied twice in a row",
       "not linearizable",
       [
         [1, 2, put("a", 2)],
@@ -233,10 +233,10 @@ describe("checkKvHistory() refuses", () => {
         [3, 4, swap(2, "b", { succeeded: false, revision: 2, found: pair("a", 2) })],
       ],
     ],
-    ["a deletion of what is not there", "not linearizable", [[1, 2, del(2)]]],
+    ["a deletion of a missing key", "not linearizable", [[1, 2, del(2)]]],
     ["a value that nobody wrote", "not linearizable", [[1, 2, get(2, pair("a", 2))]]],
     [
-      "one revision for two keys' writes",
+      "one revision for writes to two keys",
       "Two writes have revision 2",
       [
         [1, 2, put("a", 2), "x"],
@@ -255,7 +255,7 @@ describe("checkKvHistory() refuses", () => {
     expect(checkKvHistory(historyOf(rows)).join("\n")).toContain(sentence);
   });
 
-  it("says what was taken, what the key held, and what did not fit", () => {
+  it("and reports the accepted operations, the key's value and the conflicting operations", () => {
     const [fault] = checkKvHistory(
       historyOf([
         [1, 2, put("a", 2)],
@@ -274,7 +274,7 @@ describe("checkKvHistory() refuses", () => {
     );
   });
 
-  it("nothing where the search is too long, but says so", () => {
+  it("to decide if the search is too long, and reports that", () => {
     const history = simulateHistory({
       random: seededRandom(1),
       clientCount: 4,
@@ -288,8 +288,8 @@ describe("checkKvHistory() refuses", () => {
   });
 });
 
-describe("checkKvHistory() and a store that does everything right", () => {
-  it("has nothing to say, whatever the schedule", () => {
+describe("checkKvHistory() on a correct store", () => {
+  it("finds no violation for any schedule", () => {
     fc.assert(
       fc.property(
         fc.nat(),
@@ -305,7 +305,7 @@ describe("checkKvHistory() and a store that does everything right", () => {
     );
   });
 
-  it("takes 10,000 operations, and finds the one read in them that is stale", () => {
+  it("finds the one stale read among 10,000 operations", () => {
     const history = simulateHistory({
       random: seededRandom(42),
       clientCount: 16,

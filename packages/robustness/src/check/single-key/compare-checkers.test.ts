@@ -105,7 +105,7 @@ function shifted(response: KvResponse, by: number): KvResponse {
 }
 
 describe("checkLinearizable() and checkKvHistory()", () => {
-  it("both find nothing in what is right", () => {
+  it("both accept correct histories", () => {
     for (let seed = 0; seed < 50; seed++) {
       const right = plain(seed, 15);
       expect(checkLinearizable(right)).toEqual([]);
@@ -113,7 +113,7 @@ describe("checkLinearizable() and checkKvHistory()", () => {
     }
   });
 
-  it("agree on what is disturbed, where all outcomes are known", () => {
+  it("agree on corrupted histories if all outcomes are known", () => {
     const verdicts = { right: 0, wrong: 0 };
     for (let seed = 0; seed < 300; seed++) {
       const history = disturb(plain(seed, 0), seededRandom(seed + 1_000_000));
@@ -128,7 +128,7 @@ describe("checkLinearizable() and checkKvHistory()", () => {
     expect(verdicts.wrong).toBeGreaterThan(50);
   });
 
-  it("with unknown outcomes, what the search refutes is refuted with the events, too", () => {
+  it("with unknown outcomes, the event checker rejects every history that the search rejects", () => {
     let refuted = 0;
     for (let seed = 0; seed < 300; seed++) {
       const right = plain(seed, 15);

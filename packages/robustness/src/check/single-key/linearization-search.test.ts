@@ -67,7 +67,7 @@ function forget(operation: KeyOperation): KeyOperation {
 }
 
 describe("searchLinearization()", () => {
-  it("agrees with trying every order", () => {
+  it("agrees with a brute-force search of all orders", () => {
     const seen = { linearizable: 0, "not-linearizable": 0, undecided: 0 };
     fc.assert(
       fc.property(shuffledHistory, (history) => {
@@ -83,7 +83,7 @@ describe("searchLinearization()", () => {
     expect(seen.undecided).toBe(0);
   });
 
-  it("takes a history of any model: a register that counts", () => {
+  it("works with any model, such as a counter", () => {
     const counter: SequentialModel<number, { readonly sees: number }> = {
       initial: 0,
       step: (state, { sees }) => (sees === state ? [state + 1] : []),
@@ -99,7 +99,7 @@ describe("searchLinearization()", () => {
     expect(searchLinearization(counter, [at(1, 2, 1), at(3, 4, 0)]).kind).toBe("not-linearizable");
   });
 
-  it("is not led astray by many operations of unknown outcome", () => {
+  it("copes with many operations of unknown outcome", () => {
     const lost = Array.from({ length: 40 }, (_, i): Span<KeyOperation> => {
       const operation: KeyOperation = { kind: "put", value: `lost-${i}`, outcome: undefined };
       return { calledAt: 1, returnedAt: undefined, operation };

@@ -115,9 +115,9 @@ const [R2, R3, R4a, R4b, R5, R6] = ALL;
 
 describe("checkWatches()", () => {
   const right: readonly (readonly [string, WatchRecord])[] = [
-    ["one response for all", watch([created(6), events(...ALL)])],
+    ["one response for all events", watch([created(6), events(...ALL)])],
     [
-      "one for each revision",
+      "one response per revision",
       watch([created(1), events(R2), events(R3), events(R4a, R4b), events(R5), events(R6)]),
     ],
     [
@@ -125,14 +125,20 @@ describe("checkWatches()", () => {
       watch([created(6), events(R4a, R4b, R5), events(R6)], { startRevision: 4 }),
     ],
     ["a start in the future", watch([created(3), events(R5, R6)], { startRevision: 5 })],
-    ["a start from now on", watch([created(4), events(R5), events(R6)], { startRevision: 0 })],
-    ["an end before all has come", watch([created(6), events(R2)], { reachedEnd: false })],
     [
-      "progress behind events",
+      "a start at the current revision",
+      watch([created(4), events(R5), events(R6)], { startRevision: 0 }),
+    ],
+    [
+      "an end before all events have arrived",
+      watch([created(6), events(R2)], { reachedEnd: false }),
+    ],
+    [
+      "progress after events",
       watch([created(6), events(R2, R3), progress(3), events(R4a, R4b, R5, R6), progress(6)]),
     ],
     [
-      "progress of a quiet key",
+      "progress on an idle key",
       watch([created(2), progress(3), progress(6)], { key: "x", startRevision: 0 }),
     ],
     [
@@ -150,18 +156,18 @@ describe("checkWatches()", () => {
     ["one key", watch([created(6), events(R2, R3, R5)], { key: "a", rangeEnd: "" })],
     ["puts only", watch([created(6), events(R2, R3, R4a, R4b, R6)], { filters: ["delete"] })],
   ];
-  it.each(right)("is content with %s", (_, record) => {
+  it.each(right)("accepts %s", (_, record) => {
     expect(guaranteesBroken(record)).toEqual([]);
   });
 
   const wrong: readonly (readonly [string, string, WatchRecord])[] = [
     [
-      "a revision behind a later one",
+      "a revision after a later one",
       "watch-ordered",
       watch([created(6), events(R2, R4a, R4b, R3, R5, R6)]),
     ],
     [
-      "the changes of a revision in another order",
+      "the changes of a revision in the wrong order",
       "watch-ordered",
       watch([created(6), events(R2, R3, R4b, R4a, R5, R6)]),
     ],
@@ -181,25 +187,25 @@ describe("checkWatches()", () => {
       watch([created(6), events(R2, R3), events(R3, R4a, R4b, R5, R6)]),
     ],
     [
-      "a revision torn in two",
+      "a revision split across two responses",
       "watch-atomic",
       watch([created(6), events(R2, R3, R4a), events(R4b, R5, R6)]),
     ],
     ["half a revision", "watch-atomic", watch([created(6), events(R2, R3, R4a, R5, R6)])],
-    ["a revision left out", "watch-reliable", watch([created(6), events(R2, R4a, R4b, R5, R6)])],
+    ["a missing revision", "watch-reliable", watch([created(6), events(R2, R4a, R4b, R5, R6)])],
     [
-      "the last revision left out",
+      "a missing last revision",
       "watch-reliable",
       watch([created(6), events(R2, R3, R4a, R4b, R5)]),
     ],
-    ["nothing at all", "watch-reliable", watch([created(6)])],
+    ["no events at all", "watch-reliable", watch([created(6)])],
     [
-      "a later beginning than asked for",
+      "a later start than requested",
       "watch-resumable",
       watch([created(6), events(R4a, R4b, R5, R6)]),
     ],
     [
-      "a deletion left out at the beginning",
+      "a missing deletion at the start",
       "watch-resumable",
       watch([created(6), events(R6)], { startRevision: 5 }),
     ],
@@ -214,37 +220,37 @@ describe("checkWatches()", () => {
       watch([created(6), events(R2), progress(6)], { reachedEnd: false }),
     ],
     [
-      "progress that falls",
+      "decreasing progress",
       "watch-bookmarkable",
       watch([created(6), events(...ALL), progress(6), progress(5)]),
     ],
     [
-      "a header behind its events",
+      "a header older than its events",
       "watch-bookmarkable",
       watch([created(6), { ...events(...ALL), headerRevision: 5 }]),
     ],
     [
-      "an event before the one asked for",
+      "an event before the requested revision",
       "watch-start",
       watch([created(3), events(R4a, R4b), events(R5, R6)], { startRevision: 5 }),
     ],
     [
-      "an event from before its creation",
+      "an event from before the watch was created",
       "watch-start",
       watch([created(5), events(R5, R6)], { startRevision: 0 }),
     ],
     [
-      "progress before the revision asked for",
+      "progress before the requested revision",
       "watch-start",
       watch([created(3), progress(4), events(R6)], { startRevision: 6 }),
     ],
     [
-      "events before the creation is answered",
+      "events before the creation is confirmed",
       "watch-start",
       watch([events(R2), created(6), events(R3, R4a, R4b, R5, R6)]),
     ],
     [
-      "a made up event",
+      "a fabricated event",
       "watch-true",
       watch([created(6), events(R2, R3, put(pair("a", "9", [2, 3, 2])), R4a, R4b, R5, R6)]),
     ],
@@ -259,7 +265,7 @@ describe("checkWatches()", () => {
       watch([created(6), events(R2, put({ ...A2, lease: "7" }), R4a, R4b, R5, R6)]),
     ],
     [
-      "a previous pair of another time",
+      "a previous pair from another revision",
       "watch-prev-kv",
       watch([created(6), events(R2, put(A2, A1), R4a, R4b, { ...GONE, prevKv: A1 }, put(B2, B1))], {
         prevKv: true,
@@ -267,7 +273,7 @@ describe("checkWatches()", () => {
     ],
     ["no previous pair", "watch-prev-kv", watch([created(6), events(...ALL)], { prevKv: true })],
     [
-      "a previous pair that nobody asked for",
+      "a previous pair that was not requested",
       "watch-prev-kv",
       watch([created(6), events(R2, put(A2, A1), R4a, R4b, R5, R6)]),
     ],
@@ -277,12 +283,12 @@ describe("checkWatches()", () => {
       watch([created(6), events(...ALL)], { key: "a", rangeEnd: "b" }),
     ],
     [
-      "what was filtered out",
+      "an event that the filter excludes",
       "watch-filters",
       watch([created(6), events(...ALL)], { filters: ["delete"] }),
     ],
     [
-      "fragments that nobody asked for",
+      "fragments that were not requested",
       "watch-fragments",
       watch([created(6), { ...events(R2, R3), fragment: true }, events(R4a, R4b, R5, R6)]),
     ],
@@ -295,14 +301,14 @@ describe("checkWatches()", () => {
       ),
     ],
   ];
-  it.each(wrong)("sees %s: %s", (_, guarantee, record) => {
+  it.each(wrong)("detects %s: %s", (_, guarantee, record) => {
     expect(guaranteesBroken(record)).toContain(guarantee);
   });
 
-  describe("where revisions were compacted", () => {
+  describe("with compacted revisions", () => {
     const compacted = [...OPERATIONS, COMPACTION];
 
-    it("takes a refusal, a missing previous pair, and a start at the compaction's own revision", () => {
+    it("accepts a compaction error, a missing prevKv and a start at the compacted revision", () => {
       const taken = [
         watch([created(6), ended(4)]),
         watch([created(6), events(R2), ended(4)]),
@@ -316,34 +322,37 @@ describe("checkWatches()", () => {
 
     const refused: readonly (readonly [string, WatchRecord])[] = [
       [
-        "a refusal of a start that is not compacted",
+        "a compaction error for a start that is not compacted",
         watch([created(6), ended(4)], { startRevision: 4 }),
       ],
       [
-        "a refusal when all that was needed was there",
+        "a compaction error although all needed revisions existed",
         watch([created(6), events(R2, R3), ended(4)]),
       ],
-      ["a refusal for a compaction that nobody asked for", watch([created(6), ended(5)])],
-      ["events behind the end", watch([created(6), ended(4), events(R4a, R4b, R5, R6)])],
+      ["a compaction error although no compaction was requested", watch([created(6), ended(5)])],
+      [
+        "events after the end of the watch",
+        watch([created(6), ended(4), events(R4a, R4b, R5, R6)]),
+      ],
     ];
-    it.each(refused)("sees %s", (_, record) => {
+    it.each(refused)("detects %s", (_, record) => {
       expect(guaranteesBroken(record, compacted)).toContain("watch-compacted");
     });
 
-    it("sees a refusal before the compaction was asked for", () => {
+    it("detects a compaction error before the compaction was requested", () => {
       const early = watch([created(6), ended(4)]);
       const later = OPERATIONS.concat({ ...COMPACTION, calledAt: 40, returnedAt: 41 });
       expect(guaranteesBroken(early, later)).toContain("watch-compacted");
     });
 
-    it("sees a deletion lost at the compaction's own revision", () => {
+    it("detects a lost deletion at the compacted revision", () => {
       const at5 = operation(11, { kind: "compact", revision: 5 }, { kind: "compact", revision: 6 });
       const lost = watch([created(6), events(R6)], { startRevision: 5 });
       expect(guaranteesBroken(lost, [...OPERATIONS, at5])).toEqual(["watch-resumable"]);
     });
   });
 
-  it("finds nothing in the watches of a store that does everything right", () => {
+  it("finds no violation in the watches of a correct store", () => {
     let batchCount = 0;
     for (let seed = 0; seed < 100; seed++) {
       const right = referenceHistory({

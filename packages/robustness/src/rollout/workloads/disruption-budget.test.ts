@@ -38,8 +38,8 @@ async function violationsWhere(pod: Pod, asked: readonly Verb[]): Promise<readon
   return violationLog.violations.map(({ guarantee }) => guarantee);
 }
 
-describe("the checker of budgets", () => {
-  it("sees an eviction below the budget, also of a pod that somebody wants to delete", async () => {
+describe("the disruption budget checker", () => {
+  it("detects an eviction below the budget, even of a pod that a user wants to delete", async () => {
     expect(await violationsWhere(POD, ["evict"])).toEqual(["budget-kept"]);
     expect(await violationsWhere(MARKED, ["evict", "delete"])).toEqual(["budget-kept"]);
   });
