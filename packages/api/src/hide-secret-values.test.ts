@@ -18,7 +18,7 @@ it("hideSecretValues() hides values and their copies in annotations, and keeps k
   );
 });
 
-it("hideSecretValues() recognizes a secret without its kind, and leaves other kinds", () => {
+it("hideSecretValues() recognizes a secret without its kind, and ignores other kinds", () => {
   expect(hideSecretValues({ type: "Opaque", data: { a: "b25l" } }).data).toEqual({ a: "***" });
   const others = [
     { data: { a: "1" } },
@@ -28,7 +28,7 @@ it("hideSecretValues() recognizes a secret without its kind, and leaves other ki
   for (const other of others) expect(hideSecretValues(other)).toBe(other);
 });
 
-it("hideChangedValues() marks the values that differ, also between data and stringData", () => {
+it("hideChangedValues() marks changed values, even between data and stringData", () => {
   const before = secret({ data: { same: "b25l", other: "b25l" } });
   expect(hideChangedValues(before, secret({ stringData: { same: "one", other: "two" } }))).toEqual({
     before: secret({ data: { same: "***", other: "*** (before)" } }),

@@ -4,7 +4,7 @@ import { parseLogOptions } from "./log-options.js";
 const parsed = (query: string) => parseLogOptions(new URLSearchParams(query), "web");
 
 describe("parseLogOptions()", () => {
-  it("reads what kubectl logs asks for", () => {
+  it("parses the options that kubectl logs sends", () => {
     expect(parsed("follow=true&tailLines=0&sinceSeconds=60&stream=Stderr")).toMatchObject({
       follow: true,
       previous: false,

@@ -7,11 +7,11 @@ const served = (text: string): string[] =>
   servedKinds(text).map((kind) => `${apiVersionOf(kind)} ${kind.resource}`);
 
 describe("servedKinds()", () => {
-  it("are the stable ones where nothing is said", () => {
+  it("returns the stable kinds by default", () => {
     expect(servedKinds("")).toEqual(BUILT_IN_KINDS);
   });
 
-  it("has beta and alpha versions where they are asked for", () => {
+  it("includes beta and alpha versions on request", () => {
     expect(served("api/beta=true")).toContain("networking.k8s.io/v1beta1 ipaddresses");
     expect(served("api/beta=true")).not.toContain("scheduling.k8s.io/v1alpha1 workloads");
     expect(served("api/all=true")).toContain("scheduling.k8s.io/v1alpha1 workloads");
@@ -19,7 +19,7 @@ describe("servedKinds()", () => {
     expect(one).toHaveLength(BUILT_IN_KINDS.length + 1);
   });
 
-  it("lets a version overrule a set, and a resource its version", () => {
+  it("lets a version override a set, and a resource override its version", () => {
     const few = served("api/all=false,apps/v1=true,api/v1/pods=true,apps/v1/deployments=false");
     expect(few.every((name) => name.startsWith("apps/v1 ") || name === "v1 pods")).toBe(true);
     expect(few).toContain("v1 pods");

@@ -9,7 +9,7 @@ import {
 } from "./service-ranges.js";
 
 describe("--service-cluster-ip-range", () => {
-  it("is a range, or one of each address family", () => {
+  it("accepts one range, or one per address family", () => {
     expect(parseServiceIps("10.0.0.0/24").map(rangeText)).toEqual(["10.0.0.0/24"]);
     const both = parseServiceIps("fd00:96::/112, 10.0.0.0/24");
     expect(both.map(rangeText)).toEqual(["fd00:96::/112", "10.0.0.0/24"]);
@@ -25,7 +25,7 @@ describe("--service-cluster-ip-range", () => {
     expect(() => parseServiceIps(text)).toThrow(why);
   });
 
-  it("gives neither its first address nor, of IPv4, its last", () => {
+  it("excludes the first address, and for IPv4 also the last", () => {
     const [v4, v6] = parseServiceIps("10.0.0.8/29,fd00::/125");
     if (!v4 || !v6) throw new Error("expected two ranges");
     const has = ["10.0.0.8", "10.0.0.9", "10.0.0.14", "10.0.0.15", "10.0.0.16"];
@@ -41,7 +41,7 @@ describe("--service-cluster-ip-range", () => {
 });
 
 describe("--service-node-port-range", () => {
-  it("is written in three ways", () => {
+  it("accepts three notations", () => {
     expect(["30000-30009", "30000+9", "30000"].map(parseNodePorts)).toEqual([
       { first: 30_000, last: 30_009 },
       { first: 30_000, last: 30_009 },

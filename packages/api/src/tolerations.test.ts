@@ -13,7 +13,7 @@ const TAINT = { key: "foo", value: "bar", effect: "NoSchedule" };
 describe("tolerates()", () => {
   it.each<[string, Toleration, boolean]>([
     ["the same key, value and effect", { ...TAINT, operator: "Equal" }, true],
-    ["no operator, which is Equal", TAINT, true],
+    ["no operator, which means Equal", TAINT, true],
     ["any effect", { key: "foo", operator: "Equal", value: "bar" }, true],
     ["any value", { key: "foo", operator: "Exists" }, true],
     ["any key", { operator: "Exists" }, true],
@@ -22,16 +22,16 @@ describe("tolerates()", () => {
     ["another value", { ...TAINT, value: "baz" }, false],
     ["no value", { key: "foo" }, false],
     ["another key", { key: "other", operator: "Exists" }, false],
-    ["an operator that is not known", { ...TAINT, operator: "Lt" }, false],
+    ["an unknown operator", { ...TAINT, operator: "Lt" }, false],
   ])("tolerates() with %s", (_, toleration, expected) => {
     expect(tolerates(podWith(toleration), TAINT)).toBe(expected);
   });
 
-  it("tolerates() nothing without tolerations", () => {
+  it("tolerates() is false without tolerations", () => {
     expect(tolerates(podWith(), TAINT)).toBe(false);
   });
 
-  it("tolerates() what any of several lets pass", () => {
+  it("tolerates() is true if any toleration matches", () => {
     const tolerations = [
       { key: "other", operator: "Exists" },
       { key: "foo", operator: "Exists" },

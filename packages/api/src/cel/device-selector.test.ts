@@ -40,7 +40,7 @@ describe("compileDeviceSelector()", () => {
     expect(resultOf(text)).toBe(expected);
   });
 
-  it("a value that a device does not have is an error", () => {
+  it("a missing device attribute is an error", () => {
     expect(resultOf('device.attributes["gpu.example.com"].zone == "a"')).toContain("zone");
   });
 
@@ -62,13 +62,13 @@ describe("compileDeviceSelector()", () => {
     't40 == ""',
   );
   it.each([
-    ["lists inside of lists", nested],
-    ["a text that is doubled again and again", `cel.bind(t0, "long", ${doubled})`],
+    ["nested lists", nested],
+    ["a string that is doubled repeatedly", `cel.bind(t0, "long", ${doubled})`],
   ])("refuses %s before it runs", (_, text) => {
     expect(resultOf(text)).toContain("exceeds cost limit");
   });
 
-  it("a pattern that would keep other engines busy for hours is answered at once", () => {
+  it("evaluates a pattern with catastrophic backtracking quickly", () => {
     const text = `"${"a".repeat(40)}!".matches("^(a+)+$")`;
     expect(resultOf(text)).toBe(false);
   });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { base64FaultAt, canonicalBase64, decodeBase64, encodeBase64, isBase64 } from "./base64.js";
 
 describe("base64", () => {
-  it("encodeBase64() is what every other encoder gives, and isBase64() takes it", () => {
+  it("encodeBase64() matches standard base64, and isBase64() accepts its output", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => {
         const text = encodeBase64(bytes);
@@ -21,7 +21,7 @@ describe("base64", () => {
     },
   );
 
-  it("isBase64() reads long text once", () => {
+  it("isBase64() scans long text only once", () => {
     const long = "\n".repeat(3_000_000);
     expect(isBase64(`${long}%`)).toBe(false);
     expect(isBase64(`${"A".repeat(3_000_000)}%`)).toBe(false);
@@ -29,7 +29,7 @@ describe("base64", () => {
   });
 });
 
-it("canonicalBase64() writes a text as one line without spare bits", () => {
+it("canonicalBase64() removes line breaks and unused bits", () => {
   for (const text of ["", "YQ==", "YWI=", "YWJj"]) expect(canonicalBase64(text)).toBe(text);
   expect(canonicalBase64("YW\r\nJj\nYW\nI=\n")).toBe("YWJjYWI=");
   expect(canonicalBase64("YR==")).toBe("YQ==");
@@ -44,11 +44,11 @@ it.each([
   ["YW=j", 2],
   ["YQ=", 3],
   ["YQ==YQ==", 4],
-])("base64FaultAt() finds the place in %j that Go names", (text, at) => {
+])("base64FaultAt() reports the same offset in %j as Go", (text, at) => {
   expect(base64FaultAt(text)).toBe(at);
 });
 
-it("decodeBase64() gives back what was encoded", () => {
+it("decodeBase64() inverts encodeBase64()", () => {
   for (let length = 0; length < 50; length++) {
     const bytes = Uint8Array.from({ length }, (_, i) => (i * 37 + length * 101) % 256);
     const text = Buffer.from(bytes).toString("base64");

@@ -42,11 +42,11 @@ describe("checkFields()", () => {
       '{"spec":{"template":{"spec":{"securityContext":{"supplementalGroups":[1,2E0]}}}}}',
       "number 2E0 into Go struct field PodSecurityContext.spec.template.spec.securityContext.supplementalGroups[1]",
     ],
-  ])("refuses a float for an integer, also a whole one: %s", (text, message) => {
+  ])("rejects a float for an integer, even a whole one: %s", (text, message) => {
     expect(() => check(DEPLOYMENT, text)).toThrow(message);
   });
 
-  it("takes -0 for an integer, and a float for a quantity", () => {
+  it("accepts -0 as an integer, and a float as a quantity", () => {
     const resources = '{"resources":{"limits":{"cpu":1.0}}}';
     const text = `{"spec":{"replicas":-0,"template":{"spec":{"containers":[${resources}]}}}}`;
     expect(check(DEPLOYMENT, text).strictErrors).toEqual([]);
@@ -58,7 +58,7 @@ describe("checkFields()", () => {
     expect(value).toEqual({ data: { a: "3", b: "2" } });
   });
 
-  it("takes null in a list or map for the type's empty value, and as a field for none", () => {
+  it("treats null as the zero value in a list or map, and as absent in a field", () => {
     const map = '{"data":{"PROXY":null},"binaryData":null,"metadata":{"labels":{"team":null}}}';
     expect(check(CONFIG_MAP, map).value).toEqual({
       data: { PROXY: "" },
@@ -77,7 +77,7 @@ describe("checkFields()", () => {
     });
   });
 
-  it("takes no field from what every object of the language has", () => {
+  it("reports fields named like Object.prototype properties as unknown", () => {
     const text = '{"constructor":{"a":1},"toString":1,"hasOwnProperty":[]}';
     expect(check(DEPLOYMENT, text)).toEqual({
       strictErrors: [
@@ -92,7 +92,7 @@ describe("checkFields()", () => {
     });
   });
 
-  it("null is a field that is not there", () => {
+  it("treats a null field as absent", () => {
     expect(check(DEPLOYMENT, '{"spec":null,"metadata":{"labels":null}}')).toEqual({
       strictErrors: [],
       value: { metadata: {} },
@@ -129,13 +129,13 @@ describe("checkFields()", () => {
       '{"spec":{"selector":{"matchLabels":"a=b"}}}',
       "string into Go struct field LabelSelector.spec.selector.matchLabels of type map",
     ],
-  ])("refuses %s with field and types", (text, message) => {
+  ])("rejects %s, and names the field and the types", (text, message) => {
     expect(() => check(DEPLOYMENT, text)).toThrow(
       new FieldTypeError(`json: cannot unmarshal ${message}`),
     );
   });
 
-  it("refuses a quantity that is none, wherever it stands", () => {
+  it("rejects an invalid quantity anywhere in the object", () => {
     const pod = (limits: object) => ({ spec: { containers: [{ resources: { limits } }] } });
     const read = (limits: object) => check("io.k8s.api.core.v1.Pod", JSON.stringify(pod(limits)));
     expect(() => read({ cpu: "100m " })).toThrow(
@@ -144,18 +144,18 @@ describe("checkFields()", () => {
     expect(read({ cpu: 0.5 }).value).toEqual(pod({ cpu: "0.5" }));
   });
 
-  it("refuses a day without a time", () => {
+  it("rejects a date without a time", () => {
     expect(() => check(DEPLOYMENT, '{"metadata":{"creationTimestamp":"2020-01-01"}}')).toThrow(
       'parsing time "2020-01-01" in metadata.creationTimestamp: expected RFC 3339',
     );
   });
 
-  it("writes base64 of several lines as one", () => {
+  it("joins multi-line base64 into one line", () => {
     const secret = check("io.k8s.api.core.v1.Secret", '{"data":{"a":"YWJj\\r\\nYWI=\\n"}}');
     expect(secret.value).toEqual({ data: { a: "YWJjYWI=" } });
   });
 
-  it("refuses times and bytes that are none", () => {
+  it("rejects invalid times and bytes", () => {
     expect(() => check(DEPLOYMENT, '{"metadata":{"creationTimestamp":"yesterday"}}')).toThrow(
       'parsing time "yesterday" in metadata.creationTimestamp: expected RFC 3339',
     );

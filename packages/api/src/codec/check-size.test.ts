@@ -36,7 +36,7 @@ it("limits the keys of each map, and not those of all maps together", () => {
   expect(() => checkTree(large, "it")).toThrow(why);
 });
 
-it("ends early in a value whose shared parts expand to 2^100 values", () => {
+it("stops early on a value whose shared parts expand to 2^100 values", () => {
   let value: unknown = 1;
   for (let i = 0; i < 100; i++) value = [value, value];
   expect(() => checkTree(value, "it")).toThrow("it exceeds the limit");

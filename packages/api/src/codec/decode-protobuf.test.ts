@@ -36,13 +36,13 @@ describe("decodeProtobuf()", () => {
     expect(() => decodeHex("ConfigMap", hex)).toThrow(error);
   });
 
-  it("gives an entry without a value the zero of its type, as Go does", () => {
+  it("gives a map entry without a value its type's zero value, as Go does", () => {
     expect(decodeHex("ResourceQuota", "12050a030a0161")).toMatchObject({
       spec: { hard: { a: "0" } },
     });
   });
 
-  it("gives the tree that the JSON of the object would", () => {
+  it("returns the same tree as the object's JSON", () => {
     expect(decodeProtobuf(schema, recorded("configmaps")).value).toMatchObject({
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -75,7 +75,7 @@ describe("decodeProtobuf()", () => {
     });
   });
 
-  it.each(bodies)("a damaged body of %s is decoded or refused, and nothing else", (_name, body) => {
+  it.each(bodies)("decodes or rejects a damaged body of %s without crashing", (_name, body) => {
     const damage = fc.array(fc.tuple(fc.nat(body.length - 1), fc.nat(255)), { maxLength: 4 });
     fc.assert(
       fc.property(damage, fc.nat(body.length), (changes, length) => {
@@ -97,7 +97,7 @@ describe("decodeProtobuf()", () => {
     ["a field past its message's end", envelope("v1", "ConfigMap", [10, 90, 1]), "malformed at"],
     ["a wrong wire type", envelope("v1", "ConfigMap", [8, 1]), "wire type 0"],
     [
-      "a map key that is none",
+      "the map key __proto__",
       envelope("v1", "ConfigMap", [18, 14, 10, 9, ...Buffer.from("__proto__"), 18, 1, 65]),
       "is not accepted",
     ],

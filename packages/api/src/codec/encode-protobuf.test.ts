@@ -82,7 +82,7 @@ describe("encodeMessage()", () => {
     },
   );
 
-  it("knows a number for every field of every message that a kind holds", () => {
+  it("has a field number for every field of every kind's messages", () => {
     const missing = Object.entries(schema.facts.types).flatMap(([name, { fields = {} }]) =>
       Object.entries(fields)
         .filter(([field, { proto }]) => proto === undefined && !/^(kind|apiVersion)$/.test(field))
@@ -93,7 +93,7 @@ describe("encodeMessage()", () => {
     expect(missing.filter((name) => !isJsonOnly.test(name))).toEqual([]);
   });
 
-  it("keeps pods of any content", () => {
+  it("round-trips pods with any content", () => {
     const text = fc.string({ unit: "grapheme", maxLength: 200 });
     const name = fc.string({ minLength: 1, maxLength: 12 }).filter((key) => key !== "__proto__");
     const some = { requiredKeys: [] };
@@ -134,7 +134,7 @@ describe("encodeMessage()", () => {
     );
   });
 
-  it("leaves out null and what the type does not know", () => {
+  it("omits null values and unknown fields", () => {
     const type = { typeName: "io.k8s.api.core.v1.Pod", apiVersion: "v1", kind: "Pod" };
     const object = { metadata: { creationTimestamp: null, name: "a" }, other: 1 };
     expect(throughProtobuf(type, object)).toEqual({

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { copyTree } from "./json-tree.js";
 
 describe("copyTree()", () => {
-  it("gives the same value, of which no part is the other's", () => {
+  it("returns an equal value that shares no part with the original", () => {
     const given = {
       name: "web",
       ports: [{ port: 80 }, null],

@@ -23,7 +23,7 @@ const trees = fc.letrec((tie) => ({
 })).tree;
 
 describe("readJson() and writeJson()", () => {
-  it("give back every tree with integers of 64 bits", () => {
+  it("round-trip any tree with 64-bit integers", () => {
     fc.assert(
       fc.property(trees, fc.constantFrom(0, 2, 4), (tree, indent) => {
         const text = writeJson(tree, indent);
@@ -56,7 +56,7 @@ describe("readJson() and writeJson()", () => {
     expect(readJson(`{"a": "[${LARGE}]", "b": 1}`)).toEqual({ a: `[${LARGE}]`, b: 1 });
   });
 
-  it("throw SyntaxError for a broken text, whichever parser reads it", () => {
+  it("throw SyntaxError for invalid JSON, whichever parser reads it", () => {
     expect(() => readJson("{")).toThrow(SyntaxError);
     expect(() => readJson(`{"a": ${LARGE}`)).toThrow(SyntaxError);
   });

@@ -36,11 +36,11 @@ describe("parseKubernetesYaml()", () => {
     expect(read("m: {<<: [*base, {a: 5, q: 9}]}")).toMatchObject({ m: { a: 2, z: 3, q: 9 } });
   });
 
-  it("refuses what JSON cannot hold", () => {
+  it("rejects values that JSON cannot represent", () => {
     expect(() => parseKubernetesYaml("a: .inf")).toThrow("json: unsupported value: .inf");
   });
 
-  it("reads what is written with the same options", () => {
+  it("reads YAML that was written with the same options", () => {
     const value = { a: "yes", b: "0644", c: 9007199254740993n, d: 1.5, e: "1e3", f: [1e21, "<<"] };
     expect(parseKubernetesYaml(stringify(value, KUBERNETES_YAML))).toEqual(value);
   });

@@ -6,7 +6,7 @@ import { JsonSyntaxError } from "./json-parser.js";
 import { duplicateFields, parseJson } from "./parse-json.js";
 
 describe("parseJson()", () => {
-  it("stops at more whole floats than an object can have", () => {
+  it("rejects more whole-number floats than an object may have", () => {
     const text = `[${"1.0,".repeat(MAX_OBJECT_VALUES)}1.0]`;
     expect(() => parseJson(text)).toThrow("exceeds the limit of 100000 values");
   });
@@ -18,7 +18,7 @@ describe("parseJson()", () => {
     },
   );
 
-  it("gives what readJson() gives, and no occurrences, for any value written once", () => {
+  it("matches readJson() and records no duplicates if every key is unique", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value);
@@ -30,7 +30,7 @@ describe("parseJson()", () => {
     );
   });
 
-  it("slow and fast way agree: a duplicate beside any value changes nothing of it", () => {
+  it("parses a value the same way with or without a duplicate key beside it", () => {
     fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value);
@@ -83,7 +83,7 @@ describe("parseJson()", () => {
     ]);
   });
 
-  it("sees that two spellings are one key", () => {
+  it("treats two spellings of a key as duplicates", () => {
     expect(parseJson('{"a":1,"\\u0061":2}').occurrences.size).toBe(1);
   });
 
@@ -104,11 +104,11 @@ describe("parseJson()", () => {
     ["01", "invalid character '1' after top-level value"],
     ['{"__proto__":{"a":1}}', 'the key "__proto__" is not accepted'],
     ['{"a":1,"a":2,"\\u005f_proto__":{}}', 'the key "__proto__" is not accepted'],
-  ])("refuses %s in Go's words", (text, message) => {
+  ])("rejects %s with Go's message", (text, message) => {
     expect(() => parseJson(text)).toThrow(new JsonSyntaxError(message));
   });
 
-  it("refuses what is nested too deep, and takes what is just not", () => {
+  it("rejects nesting above the limit, and accepts nesting at the limit", () => {
     const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
     expect(parseJson(nested(MAX_DEPTH_LEVELS)).value).toBeInstanceOf(Array);
     expect(() => parseJson(nested(MAX_DEPTH_LEVELS + 1))).toThrow("exceeded max depth");
@@ -117,7 +117,7 @@ describe("parseJson()", () => {
 });
 
 describe("duplicateFields()", () => {
-  it("names the place of each, in order", () => {
+  it("lists the path of each duplicate in order", () => {
     const text = '{"spec":{"paused":true,"paused":false,"list":[{"a":1},{"b":1,"b":2}]},"spec":{}}';
     expect(duplicateFields(parseJson(text))).toEqual([
       'duplicate field "spec.paused"',

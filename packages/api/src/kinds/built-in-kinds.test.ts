@@ -32,7 +32,7 @@ const discovered = (verb: string): string[] =>
 describe("BUILT_IN_KINDS", () => {
   const all = [...BUILT_IN_KINDS, ...ALPHA_AND_BETA_KINDS];
   it.each(all.map((kind) => [`${kind.resource}.${kind.version}.${kind.group}`, kind] as const))(
-    "%s is discovered as Kubernetes has it",
+    "%s has the same discovery entry as in Kubernetes",
     (_name, kind) => {
       const known = factsOf(kind);
       expect({ ...kind, verbs: kind.verbs.filter((verb) => verb !== "watch") }).toMatchObject({

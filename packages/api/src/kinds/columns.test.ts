@@ -26,7 +26,7 @@ describe("a pod's row", () => {
     status,
   });
 
-  it("says SchedulingGated while gates are closed", () => {
+  it("shows SchedulingGated while the pod has scheduling gates", () => {
     const reason = "SchedulingGated";
     const conditions = [{ type: "PodScheduled", status: "False", reason }];
     expect(cell(POD, "Status", pod({ phase: "Pending", conditions }))).toBe(reason);
@@ -52,7 +52,7 @@ describe("a pod's row", () => {
   });
 });
 
-describe("a pod's row, of a pod with two containers that ended", () => {
+describe("the row of a pod with two terminated containers", () => {
   const ended = (name: string, exitCode: number, more: object = {}) => ({
     name,
     ready: false,
@@ -67,20 +67,20 @@ describe("a pod's row, of a pod with two containers that ended", () => {
     status: { phase: "Failed", containerStatuses },
   });
 
-  it("says Error when one of them failed, whichever it is", () => {
+  it("shows Error if either container failed", () => {
     expect(cell(POD, "Status", pod(ended("a", 0), ended("b", 1)))).toBe("Error");
     expect(cell(POD, "Status", pod(ended("a", 1), ended("b", 0)))).toBe("Error");
     expect(cell(POD, "Status", pod(ended("a", 0), ended("b", 0)))).toBe("Completed");
   });
 
-  it("says by which signal one was ended where no reason is known", () => {
+  it("shows the terminating signal if no reason is known", () => {
     const killed = ended("b", 137, { reason: undefined, signal: 9 });
     expect(cell(POD, "Status", pod(ended("a", 0), killed))).toBe("Signal:9");
   });
 });
 
-describe("a pod's row, of a pod whose sidecar was stopped", () => {
-  it("says how the main container ended", () => {
+describe("the row of a pod whose sidecar was stopped", () => {
+  it("shows how the main container ended", () => {
     const ended = (name: string, reason: string) => ({
       name,
       ready: false,
@@ -114,7 +114,7 @@ describe("a service's row", () => {
   const external = (spec: Service["spec"], status?: Service["status"]) =>
     cell(SERVICE, "External-IP", { metadata: { name: "s" }, spec, status } as Service); // A complete service.
 
-  it("says where it is reached from outside", () => {
+  it("shows its external addresses", () => {
     expect(external({ type: "ClusterIP" })).toBe("<none>");
     expect(external({ type: "LoadBalancer" })).toBe("<pending>");
     const ingress = [{ ip: "192.0.2.1" }, { hostname: "lb.example.com" }];
@@ -135,7 +135,7 @@ describe("a service's row", () => {
 });
 
 describe("a node's row", () => {
-  it("shows its roles by the new labels and the old one", () => {
+  it("shows its roles from the current labels and the legacy label", () => {
     const labels = {
       "node-role.kubernetes.io/worker": "",
       "node-role.kubernetes.io/control-plane": "",
@@ -149,7 +149,7 @@ describe("a node's row", () => {
 describe("an event's row", () => {
   const event = (more: object) => ({ metadata: {}, involvedObject: { kind: "Pod" }, ...more });
 
-  it("says who reported it, from where", () => {
+  it("shows the reporting component and host", () => {
     const source = (more: object) => cell(EVENT, "Source", event(more));
     expect(source({ source: { component: "kubelet", host: "node-1" } })).toBe("kubelet, node-1");
     const reporter = { reportingComponent: "scheduler", reportingInstance: "scheduler-0" };
@@ -157,7 +157,7 @@ describe("an event's row", () => {
     expect(source({})).toBe("");
   });
 
-  it("was last seen when it was first where no later time is known", () => {
+  it("uses the first timestamp as last seen if there is no later one", () => {
     const firstTimestamp = "2026-01-01T00:00:57Z";
     const metadata = { creationTimestamp: "2026-01-01T00:00:00Z" };
     expect(cell(EVENT, "Last Seen", event({ metadata, firstTimestamp }))).toBe("3s");
@@ -167,7 +167,7 @@ describe("an event's row", () => {
 });
 
 describe("an endpoint slice's row", () => {
-  it("shows three addresses, and how many there are besides", () => {
+  it("shows three addresses and a count of the rest", () => {
     const slice = (...addresses: string[]): EndpointSlice => ({
       metadata: { name: "s" },
       addressType: "IPv4",

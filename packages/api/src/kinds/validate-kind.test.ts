@@ -19,19 +19,19 @@ const spec = {
   ],
 };
 
-describe("an object that was stored before a rule", () => {
+describe("an object that was stored before a rule existed", () => {
   const pod: Pod = { metadata, spec };
   const deployment: Deployment = {
     metadata,
     spec: { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
   };
 
-  it("could not be made today", () => {
+  it("could not be created today", () => {
     expect(errorsOf(POD, pod)).toHaveLength(4);
     expect(errorsOf(DEPLOYMENT, deployment)).toHaveLength(4);
   });
 
-  it("is updated, and goes", () => {
+  it("can still be updated and have its finalizers removed", () => {
     const labelled = { metadata: { ...metadata, labels }, spec };
     expect(errorsOf(POD, labelled, pod)).toEqual([]);
     expect(errorsOf(POD, { ...pod, metadata: { ...metadata, finalizers: [] } }, pod)).toEqual([]);
@@ -39,7 +39,7 @@ describe("an object that was stored before a rule", () => {
     expect(errorsOf(DEPLOYMENT, scaled, deployment)).toEqual([]);
   });
 
-  it("gets no new error", () => {
+  it("cannot be updated to add a new violation", () => {
     const worse = { ...metadata, finalizers: ["foo", "bar"] };
     expect(errorsOf(POD, { ...pod, metadata: worse }, pod)).toEqual([
       'metadata.finalizers[1]: Invalid value: "bar": name is neither a standard finalizer name nor is it fully qualified',

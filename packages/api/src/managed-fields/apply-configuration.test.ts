@@ -98,7 +98,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("loses nothing of appliers whose fields are others'", async () => {
+  it("keeps all fields of appliers that own different fields", async () => {
     await fc.assert(
       fc.asyncProperty(config, config, config, async (one, two, later) => {
         const first = await apply(NOTHING, "one", one);
@@ -111,7 +111,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("removes what its applier gives up exactly when nobody else has it", async () => {
+  it("removes a field that its applier omits only if no other manager owns it", async () => {
     await fc.assert(
       fc.asyncProperty(config, config, config, async (before, after, other) => {
         const state = await apply(await apply(NOTHING, "one", before), "two", other);
@@ -123,7 +123,7 @@ describe("applyConfiguration()", () => {
     );
   });
 
-  it("names fields that others have set to something else, and only these", async () => {
+  it("reports conflicts only for fields that others have set to a different value", async () => {
     const first = await apply(NOTHING, "one", { metadata: { labels: { a: "1", b: "1" } } });
     const { conflicts } = await apply(first, "two", { metadata: { labels: { a: "2", b: "1" } } });
     expect(conflicts).toMatchObject([
@@ -139,7 +139,7 @@ describe("mergeApplied()", () => {
         .metadata.finalizers ?? []
     ).join("");
 
-  it("orders lists by the configuration, with others' items before the next that both have", () => {
+  it("orders a list by the configuration, and keeps other items before the next shared one", () => {
     expect(merged(["a", "b"], [])).toBe("ab");
     expect(merged(["a", "b"], ["c"])).toBe("abc");
     expect(merged(["a", "b", "c"], ["c", "a"])).toBe("bca");
@@ -148,7 +148,7 @@ describe("mergeApplied()", () => {
   });
 });
 
-it("InitialFields gives objects of one template the very same set, and others their own", () => {
+it("InitialFields shares one set among objects with the same shape", () => {
   const fields = new InitialFields(ownable);
   const of = (name: string, more: object = {}): FieldSet =>
     fields.of({ metadata: { name, labels: { app: name } }, ...more }).written;

@@ -30,7 +30,7 @@ const unique = (wanted: readonly (readonly string[])[]): string[] =>
   [...new Set(wanted.map((path) => path.join(" ")))].toSorted();
 
 describe("sets of fields", () => {
-  it("union(), difference() and intersection() are those of the paths in them", () => {
+  it("union(), difference() and intersection() match the set operations on their paths", () => {
     fc.assert(
       fc.property(paths, paths, (left, right) => {
         const [a, b] = [setOf(left), setOf(right)];
@@ -46,7 +46,7 @@ describe("sets of fields", () => {
     );
   });
 
-  it("what changes nothing gives back the very set", () => {
+  it("an operation that changes nothing returns the same set", () => {
     const set = setOf([["f:a", "f:b"], ["f:a"]]);
     expect(union(set, setOf([["f:a", "f:b"]]))).toBe(set);
     expect(difference(set, setOf([["f:b"]]))).toBe(set);
@@ -54,7 +54,7 @@ describe("sets of fields", () => {
 });
 
 describe("steps", () => {
-  it("are written as Kubernetes writes them, and shown as its messages show them", () => {
+  it("are serialized and displayed as in Kubernetes", () => {
     expect(keyStep({ containerPort: 80 }, ["containerPort", "protocol"])).toBe(
       'k:{"containerPort":80,"protocol":"TCP"}',
     );
@@ -63,7 +63,7 @@ describe("steps", () => {
     expect(pathText(["f:finalizers", 'v:"x"', "i:1"])).toBe('.finalizers[="x"][1]');
   });
 
-  it("canonicalStep() has one text for each step, whatever the client's", () => {
+  it("canonicalStep() normalizes every spelling of a step", () => {
     expect(canonicalStep('k:{ "protocol": "TCP", "port": 80 }')).toBe(
       'k:{"port":80,"protocol":"TCP"}',
     );
@@ -71,7 +71,7 @@ describe("steps", () => {
     expect(canonicalStep("i:one")).toBeUndefined();
   });
 
-  it("stepOrder() has fields first, then keys by value: 9 before 10", () => {
+  it("stepOrder() sorts fields first, then keys by value, so 9 precedes 10", () => {
     const steps = ["i:1", 'v:"a"', 'k:{"port":10}', 'k:{"port":9}', "f:b", "f:a", "."];
     expect(steps.toSorted(stepOrder())).toEqual([
       ".",

@@ -13,7 +13,7 @@ describe("readEntries()", () => {
     expect(managedFieldsOf(readEntries(written ?? []) ?? [])).toEqual(written);
   });
 
-  it("gives nothing for what is not of Kubernetes' form", () => {
+  it("returns nothing for entries that are not in Kubernetes' format", () => {
     const fieldsV1 = { "f:a": {} };
     for (const wrong of [
       { operation: "Own" },
@@ -27,7 +27,7 @@ describe("readEntries()", () => {
   });
 });
 
-it("isReset() knows an empty list and one empty entry", () => {
+it("isReset() recognizes an empty list and a single empty entry", () => {
   expect([isReset([]), isReset([{}])]).toEqual([true, true]);
   expect([isReset(undefined), isReset([{}, {}]), isReset([{ manager: "m" }])]).toEqual([
     false,

@@ -70,7 +70,7 @@ async function applied(
   });
 }
 
-describe("applyConfiguration() has objects converted", () => {
+describe("applyConfiguration() converts between API versions", () => {
   /** The object in v1, as the registry would read it. */
   const shared = async (): Promise<Applied> => {
     const first = await applied({ manager: "one", in: "v2", spec: { replicas: 1 } });
@@ -83,12 +83,12 @@ describe("applyConfiguration() has objects converted", () => {
     return both;
   };
 
-  it("never where nothing changes", async () => {
+  it("never if nothing changes", async () => {
     await applied({ manager: "two", in: "v1", spec: { note: "a" } }, await shared());
     expect(asked).toEqual([]);
   });
 
-  it("once, as it was and as it is, where something does", async () => {
+  it("once for the old and new object if something changes", async () => {
     const spec = { note: "b", size: 2 };
     const { conflicts } = await applied({ manager: "two", in: "v1", spec }, await shared());
     expect(conflicts).toMatchObject([
@@ -97,7 +97,7 @@ describe("applyConfiguration() has objects converted", () => {
     expect(asked).toEqual([2]);
   });
 
-  it("and before that where a field may go, and back where another has it", async () => {
+  it("also before removing a field, and back if another manager owns it", async () => {
     const { object } = await applied({ manager: "two", in: "v1", spec: {} }, await shared());
     expect(object).toMatchObject({ spec: { size: 1 } });
     expect((object as Counted).spec?.note).toBeUndefined();

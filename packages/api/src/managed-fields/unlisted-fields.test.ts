@@ -73,7 +73,7 @@ function apply(version: ObjectApiVersion, state: State, by: string, spec: unknow
 describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name, schema) => {
   const version = versionOf(schema);
 
-  it("keeps the fields of others, and removes those that their only applier omits", async () => {
+  it("keeps other managers' fields, and removes fields that their only applier omits", async () => {
     const one = await apply(version, NOTHING, "one", { size: 1, map: { a: 1 }, gone: 1 });
     const two = await apply(version, one, "two", { map: { b: 2 } });
     expect(two).toMatchObject({ conflicts: [], object: specOf({ size: 1, map: { a: 1, b: 2 } }) });
@@ -81,7 +81,7 @@ describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name,
     expect(less.object).toEqual(specOf({ size: 1, map: { b: 2 } }));
   });
 
-  it("knows fields that are also properties of every JavaScript object", () => {
+  it("handles fields named like Object.prototype properties", () => {
     const [none, some] = [specOf({}), specOf({ constructor: 1 })];
     const owned = (object: KubeObject): string => JSON.stringify(version.fieldsOfNew.of(object));
     expect(owned(none)).not.toContain("constructor");
@@ -104,14 +104,14 @@ describe.each(SCHEMAS)("applyConfiguration() if %s may have any fields", (_name,
   });
 });
 
-it("applyConfiguration() merges known lists by their keys beside fields of any kind", async () => {
+it("applyConfiguration() merges known lists by key next to schemaless fields", async () => {
   const version = versionOf(SCHEMAS[2]![1]);
   const one = await apply(version, NOTHING, "one", { ports: [{ name: "a" }] });
   const two = await apply(version, one, "two", { ports: [{ name: "b" }] });
   expect(two.object).toEqual(specOf({ ports: [{ name: "a" }, { name: "b" }] }));
 });
 
-it("applyConfiguration() leaves the status to the status subresource, also without a schema", async () => {
+it("applyConfiguration() leaves status to the status subresource, even without a schema", async () => {
   const version = versionOf(ANY_FIELDS);
   const { entries } = await applyConfiguration({
     version,

@@ -17,7 +17,7 @@ describe("parseCronSchedule()", () => {
     expect(schedule).toMatchObject({ anyDayOfMonth: false, anyDayOfWeek: false });
   });
 
-  it("goes on from a single number that has a step", () => {
+  it("treats a single number with a step as the start of a range", () => {
     expect([...fields("50/4 * * * *").minutes]).toEqual([50, 54, 58]);
   });
 

@@ -29,7 +29,7 @@ describe("nextMs()", () => {
     expect(timesOf(schedule, { after })).toEqual(expected);
   });
 
-  it("goes by the clock of the zone", () => {
+  it("uses the local time of the zone", () => {
     expect(timesOf("0 3 * * *", { after, zone: "Asia/Kolkata" })).toEqual([
       "2026-01-02T03:00:00+05:30",
       "2026-01-03T03:00:00+05:30",
@@ -38,7 +38,7 @@ describe("nextMs()", () => {
     expect(nextMs(ms(after))).toBe(ms("2026-01-02T05:00:00Z"));
   });
 
-  it("leaves out what the clock leaps over in spring, and keeps the rest of that night", () => {
+  it("skips times in the spring DST gap, and keeps the rest of that night", () => {
     const berlin = { after: "2026-03-28T12:00:00Z", zone: "Europe/Berlin" };
     expect(timesOf("30 2 * * *", berlin)[0]).toBe("2026-03-30T02:30:00+02:00");
     expect(timesOf("0 0 * * *", berlin)).toEqual([
@@ -47,7 +47,7 @@ describe("nextMs()", () => {
     ]);
   });
 
-  it("has twice what the clock shows twice in autumn", () => {
+  it("fires twice for times that repeat at the autumn DST change", () => {
     const berlin = { after: "2026-10-24T12:00:00Z", zone: "Europe/Berlin" };
     expect(timesOf("30 2 * * *", berlin)).toEqual([
       "2026-10-25T02:30:00+02:00",
@@ -69,7 +69,7 @@ describe("lastMs()", () => {
     ["0 0 1 7 *", "2025-07-01T00:00:00Z", undefined],
     ["@every 7m", "2026-01-01T11:00:00Z", "2026-01-01T11:56:00Z"],
     ["@every 2h", "2026-01-01T11:00:00Z", undefined],
-  ])("of %s after %s", (schedule, after, expected) => {
+  ])("for %s after %s", (schedule, after, expected) => {
     const last = cronTimes(schedule).lastMs(ms(after), ms("2026-01-01T11:59:59Z"));
     expect(last).toBe(expected === undefined ? undefined : ms(expected));
   });

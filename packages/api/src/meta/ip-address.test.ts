@@ -8,7 +8,7 @@ const FAMILIES = new Map([
   [6, "IPv6"],
 ]);
 
-it("ipFamilyOf() knows what node:net knows", () => {
+it("ipFamilyOf() agrees with node:net", () => {
   const check = (text: string): void => {
     expect(ipFamilyOf(text)).toBe(FAMILIES.get(isIP(text)));
   };

@@ -33,7 +33,7 @@ describe("ipError(), rangeError()", () => {
     ["010.0.0.1", "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"],
     ["::ffff:1.2.3.4", "must not be an IPv4-mapped IPv6 address"],
     ["2001:DB8::1", 'must be in canonical form ("2001:db8::1")'],
-  ])("say of the address %s: %s", (text, error) => {
+  ])("report for the address %s: %s", (text, error) => {
     expect(ipError(text)).toBe(error);
   });
 
@@ -43,19 +43,19 @@ describe("ipError(), rangeError()", () => {
     ["10.0.0.0/33", "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)"],
     ["10.0.0.1/8", "must not have bits set beyond the prefix length"],
     ["2001:DB8::/64", 'must be in canonical form ("2001:db8::/64")'],
-  ])("say of the range %s: %s", (text, error) => {
+  ])("report for the range %s: %s", (text, error) => {
     expect(rangeError(text)).toBe(error);
   });
 });
 
-it("legacyIpError(), legacyRangeError() accept every form, but not what programs may read differently", () => {
+it("legacyIpError() and legacyRangeError() accept every form except ambiguous ones", () => {
   expect(legacyIpError("2001:DB8::1")).toBeUndefined();
   expect(legacyIpError("::ffff:1.2.3.4")).toBe("must not be an IPv4-mapped IPv6 address");
   expect(legacyRangeError("2001:DB8::/64")).toBeUndefined();
   expect(legacyRangeError("10.0.0.1/8")).toBe("must not have bits set beyond the prefix length");
 });
 
-it("rangeHolds() goes by the prefix and the family", () => {
+it("rangeHolds() checks the prefix and the address family", () => {
   const holds = (range: string, ip: string): boolean | undefined => {
     const [whole, address] = [parseRange(range), parseIp(ip)];
     return whole && address && rangeHolds(whole, address);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { milliOf, parseQuantity, unitsOf } from "./quantity.js";
 
-it("parseQuantity() knows every suffix and form", () => {
+it("parseQuantity() parses every suffix and form", () => {
   const units = (text: string): number => Number(parseQuantity(text) ?? -1n) / 1e9;
   expect(units("1")).toBe(1);
   expect(units("1.5")).toBe(1.5);

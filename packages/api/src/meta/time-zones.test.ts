@@ -3,12 +3,12 @@ import { isTimeZone } from "./time-zones.js";
 
 describe("isTimeZone()", () => {
   it.each(["UTC", "Asia/Seoul", "Asia/Kolkata", "Asia/Calcutta", "EST5EDT", "Etc/GMT+9"])(
-    "knows %s",
+    "accepts %s",
     (name) => expect(isTimeZone(name)).toBe(true),
   );
 
   it.each(["PST", "IST", "utc", "asia/seoul", "Asia/", "../UTC", "Nowhere", "+09:00"])(
-    "does not know %s",
+    "rejects %s",
     (name) => expect(isTimeZone(name)).toBe(false),
   );
 });

@@ -28,11 +28,11 @@ describe("formatCheck()", () => {
     ["uri", "/path", "a path"],
     ["uuid", "123E4567-e89b-12d3-a456-426614174000", "123e4567"],
     ["uuid4", "123e4567-e89b-42d3-a456-426614174000", "123e4567-e89b-12d3-a456-426614174000"],
-  ])("%s: %j, and not %j", (format, right, wrong) => {
+  ])("%s accepts %j and rejects %j", (format, right, wrong) => {
     expect([right, wrong].map((text) => formatCheck(format)?.(text))).toEqual([true, false]);
   });
 
-  it("formats that Kubernetes does not know are none", () => {
+  it("ignores formats that Kubernetes does not know", () => {
     expect(formatCheck("quantity")).toBeUndefined();
   });
 });

@@ -10,7 +10,7 @@ const PACKAGES = [
   "kube-aggregator.pkg.apis",
 ];
 
-it("descriptions are of types and fields that there are", () => {
+it("descriptions refer only to existing types and fields", () => {
   const schema = loadSchema();
   const fieldsOf = (type: string) =>
     PACKAGES.map((name) => schema.typeOf(`io.k8s.${name}.${type}`)).find(Boolean)?.fields;
@@ -25,7 +25,7 @@ it("descriptions are of types and fields that there are", () => {
   expect(descriptionOf("io.k8s.api.apps.v1.DeploymentSpec", "replicas")).toContain("Default: 1");
 });
 
-it("every kind says what it is", () => {
+it("every kind has a description", () => {
   const schema = loadSchema();
   const silent = BUILT_IN_KINDS.filter(
     (kind) => descriptionOf(schema.typeNameOf(kind) ?? "") === undefined,

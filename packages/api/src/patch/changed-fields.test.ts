@@ -7,7 +7,7 @@ const object = (image: string, more: object = {}) => ({
   status: { image },
 });
 
-it("changedFields() tells items of lists by their names, and not what the server counts", () => {
+it("changedFields() identifies list items by name, and ignores server-managed fields", () => {
   expect(changedFields(object("a:1"), object("a:22", { replicas: 2 }))).toEqual([
     { field: "spec.template.containers[main].image", before: "a:1", after: "a:22" },
     { field: "spec.replicas", after: 2 },
@@ -15,7 +15,7 @@ it("changedFields() tells items of lists by their names, and not what the server
   expect(changedFields(object("a:1"), object("a:1"))).toEqual([]);
 });
 
-it("changedFields() tells a list without names as a whole", () => {
+it("changedFields() reports a list without names as one change", () => {
   expect(changedFields({ args: ["a"] }, { args: ["a", "b"] })).toEqual([
     { field: "args", before: ["a"], after: ["a", "b"] },
   ]);

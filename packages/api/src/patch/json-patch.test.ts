@@ -19,7 +19,7 @@ it("reads each field of the document a fixed number of times, however long the p
   expect(reads).toBe(1);
 });
 
-it("changes neither the document nor the patch, and gives the result of single operations", () => {
+it("mutates neither document nor patch, and matches applying operations one by one", () => {
   const path = fc
     .array(fc.constantFrom("a", "b", "0"), { minLength: 1, maxLength: 3 })
     .map((steps) => `/${steps.join("/")}`);

@@ -5,7 +5,7 @@ import { compareFields } from "../managed-fields/compare-fields.js";
 import { mergePatch, mergePatchBetween } from "./merge-patch.js";
 import { findWholeFloats, markWholeFloats } from "./whole-floats.js";
 
-it("mergePatch() removes by null and replaces lists", () => {
+it("mergePatch() removes fields set to null, and replaces lists", () => {
   expect(
     mergePatch({ a: 1, b: { c: 2, d: 3 }, e: [1] }, { a: null, b: { c: null }, e: [2] }),
   ).toEqual({
@@ -14,15 +14,15 @@ it("mergePatch() removes by null and replaces lists", () => {
   });
 });
 
-it("mergePatch() keeps null in lists, but not in their objects, as kube-apiserver's library does", () => {
+it("mergePatch() keeps null in lists but not in their objects, as kube-apiserver does", () => {
   const merged = mergePatch({ a: [1] }, { a: [null, 2, { b: null, c: 3 }] });
   expect(merged).toEqual({ a: [null, 2, { c: 3 }] });
 });
 
-describe("a field named like a property of every object", () => {
+describe("a field named like an Object.prototype property", () => {
   const [without, withField] = [{ data: {} }, { data: { constructor: "x" } }];
 
-  it("jsonPatch() finds only a field of the document", () => {
+  it("jsonPatch() finds it only if the document has it", () => {
     const remove = [{ op: "remove", path: "/data/constructor" }];
     expect(jsonPatch(withField, remove)).toEqual(without);
     expect(() => jsonPatch(without, remove)).toThrow("does not exist");
@@ -44,7 +44,7 @@ describe("a field named like a property of every object", () => {
 });
 
 describe("jsonPatch()", () => {
-  it("does each operation of RFC 6902", () => {
+  it("applies each operation of RFC 6902", () => {
     const patch = [
       { op: "test", path: "/a", value: 1 },
       { op: "add", path: "/list/1", value: "x" },
@@ -62,7 +62,7 @@ describe("jsonPatch()", () => {
     });
   });
 
-  it("refuses what does not fit", () => {
+  it("rejects operations that do not apply to the document", () => {
     expect(() => jsonPatch({ a: 1 }, [{ op: "test", path: "/a", value: 2 }])).toThrow(
       "testing value /a failed",
     );

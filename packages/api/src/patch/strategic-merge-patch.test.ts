@@ -21,7 +21,7 @@ const meta = (document: unknown, patch: unknown): unknown =>
 const named = (...names: readonly string[]) => names.map((name) => ({ name }));
 
 describe("strategicMergePatch() of lists", () => {
-  it("an init container that is added after another runs after it, and before an injected one", () => {
+  it("inserts a new init container after its predecessor and before an injected one", () => {
     expect(
       pod(
         { initContainers: named("mine", "injected") },
@@ -33,7 +33,7 @@ describe("strategicMergePatch() of lists", () => {
     ).toEqual({ initContainers: named("mine", "second", "injected") });
   });
 
-  it("items of others keep their places between those that are ordered anew", () => {
+  it("keeps the positions of other writers' items when it reorders a list", () => {
     expect(
       pod(
         { containers: named("a", "x", "b", "y", "c") },
@@ -42,7 +42,7 @@ describe("strategicMergePatch() of lists", () => {
     ).toEqual({ containers: named("x", "b", "a", "y", "c") });
   });
 
-  it("an item that takes the place of a deleted one stands where the list ends", () => {
+  it("appends an item that replaces a deleted one to the end of the list", () => {
     expect(
       pod(
         { containers: named("old", "injected") },
@@ -54,7 +54,7 @@ describe("strategicMergePatch() of lists", () => {
     ).toEqual({ containers: named("injected", "new") });
   });
 
-  it("merges items by their key, also inside each other", () => {
+  it("merges items by their key, including in nested lists", () => {
     const containers = [
       { name: "a", image: "a:1", env: [{ name: "X", value: "1" }] },
       { name: "b", image: "b:1" },
@@ -108,7 +108,7 @@ describe("strategicMergePatch() of maps", () => {
     ).toEqual({ maxUnavailable: 1, selector: { matchLabels: { tier: "b" } } });
   });
 
-  it("one member of a union takes the place of another by $retainKeys", () => {
+  it("$retainKeys replaces one member of a union with another", () => {
     const deployment = typed("apps.v1.DeploymentSpec");
     const rolling = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1 } } };
     expect(deployment(rolling, { strategy: { $retainKeys: ["type"], type: "Recreate" } })).toEqual({
@@ -124,7 +124,7 @@ describe("strategicMergePatch() of maps", () => {
     expect(pod(document, { nodeSelector: { $patch: "delete" } })).toEqual({ nodeSelector: {} });
   });
 
-  it("takes no null and no directive into what was not there", () => {
+  it("strips nulls and directives from newly added values", () => {
     const container = {
       name: "a",
       image: null,
@@ -167,7 +167,7 @@ it.each([
   );
 });
 
-it("refuses a patch that merges into one entry again and again", () => {
+it("rejects a patch that merges into the same entry too often", () => {
   const containers = Array.from({ length: 1_000 }, (_, i) => ({ name: "a", env: named(`v${i}`) }));
   const document = { containers: named("a") };
   expect(() => pod(document, { containers })).toThrow(

@@ -27,7 +27,7 @@ it.each([
   expect(marked(before, after)).toBe(text);
 });
 
-it("textDifferences() reports the rest as one difference when two texts have little in common", () => {
+it("textDifferences() reports the rest as one difference for very different texts", () => {
   const words = (prefix: string): string =>
     Array.from({ length: 5_000 }, (_, index) => `${prefix}${index}`).join(" ");
   const differences = textDifferences(`${words("a")}.`, `${words("b")}.`);

@@ -11,7 +11,7 @@ const typesWith = (field: string) => ({
   },
 });
 
-it("types come, are replaced, and go, and Kubernetes' own stay", () => {
+it("custom types can be added, replaced and removed without affecting built-in types", () => {
   const schema = new ServerSchema(loadSchema());
   const forgetFirst = schema.add(typesWith("a"));
   const name = schema.typeNameOf(KIND) ?? "";

@@ -33,7 +33,7 @@ describe("parseLabelSelector()", () => {
     // Four characters count as spaces
     ["\ra\tnotin\n (b)", { a: "c" }, true],
     ["constructor", {}, false],
-  ])("%j asked of %j: %s", (selector, labels, expected) => {
+  ])("%j matched against %j is %s", (selector, labels, expected) => {
     expect(parseLabelSelector(selector)(labels)).toBe(expected);
   });
 
@@ -65,7 +65,7 @@ describe("parseLabelSelector()", () => {
     ["a=-b", `values[0][a]: Invalid value: "-b": a valid label must be an empty string or`],
     [`a=${"b".repeat(64)}`, "must be no more than 63 bytes"],
     ["a in (-b,-c)", `[values[0][a]: Invalid value: "-b": a valid label`],
-  ])("refuses %j in Kubernetes' words", (selector, message) => {
+  ])("rejects %j with Kubernetes' message", (selector, message) => {
     expect(() => parseLabelSelector(selector)).toThrow(
       expect.objectContaining({ code: 400, message: expect.stringContaining(message) }),
     );
@@ -82,7 +82,7 @@ describe("selectorText()", () => {
     ],
   };
 
-  it("is in the order of keys and values", () => {
+  it("sorts keys and values", () => {
     expect(selectorText(selector)).toBe("app=web,b=2,new,!old,tier in (a,b)");
   });
 
@@ -90,7 +90,7 @@ describe("selectorText()", () => {
     { app: "web", b: "2", new: "", tier: "a" },
     { app: "web", b: "2", new: "" },
     { app: "web", b: "2", new: "", tier: "b", old: "" },
-  ])("selects what the object selects: %j", (labels) => {
+  ])("selects the same labels as the selector object: %j", (labels) => {
     expect(parseLabelSelector(selectorText(selector))(labels)).toBe(
       matchesLabels(selector, labels),
     );

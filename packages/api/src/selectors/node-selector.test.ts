@@ -45,17 +45,17 @@ describe("matchesTerm()", () => {
   it.each<[string, NodeSelectorTerm, boolean]>([
     ["nothing", {}, false],
     ["empty lists", { matchExpressions: [], matchFields: [] }, false],
-    ["its name", { matchFields: [expression("metadata.name", "In", "node-1")] }, true],
+    ["the node's name", { matchFields: [expression("metadata.name", "In", "node-1")] }, true],
     ["another name", { matchFields: [expression("metadata.name", "In", "node-2")] }, false],
     ["not another name", { matchFields: [expression("metadata.name", "NotIn", "node-2")] }, true],
-    ["a field that there is not", { matchFields: [expression("metadata.uid", "Exists")] }, false],
+    ["an unknown field", { matchFields: [expression("metadata.uid", "Exists")] }, false],
     [
-      "all of several",
+      "several requirements that all match",
       { matchExpressions: [expression("foo", "Exists"), expression("name", "In", "x")] },
       true,
     ],
     [
-      "not all of several",
+      "several requirements that do not all match",
       {
         matchExpressions: [expression("foo", "Exists")],
         matchFields: [expression("metadata.name", "In", "node-2")],

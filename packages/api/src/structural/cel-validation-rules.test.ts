@@ -42,11 +42,11 @@ describe("ValidationRules", () => {
     ["self.tags == ['b', 'a'] && self.tags + ['a', 'c'] == ['a', 'b', 'c']", { tags: ["a", "b"] }],
     ["self.labels.all(key, self.labels[key] != '')", { labels: { a: "b" } }],
     ["self.?name.orValue('none') == 'none'", {}],
-  ])("%s holds of %j", (rule, spec) => {
+  ])("%s is true for %j", (rule, spec) => {
     expect(errorsOf(rule, spec)).toEqual([]);
   });
 
-  it("a field that is null is none", () => {
+  it("treats a null field as absent", () => {
     expect(errorsOf("!has(self.name)", { name: null })).toEqual([]);
   });
 
@@ -80,11 +80,11 @@ describe("ValidationRules", () => {
       {},
       `spec: Invalid value: "object": no such key: name evaluating rule: self.name == 'a'`,
     ],
-  ])("%j tells of %j: %s", (rule, spec, error) => {
+  ])("%j reports for %j: %s", (rule, spec, error) => {
     expect(errorsOf(rule, spec)).toEqual([error]);
   });
 
-  it("a rule about a change is asked of updates alone", () => {
+  it("evaluates a transition rule only on updates", () => {
     const rule = "self.min == oldSelf.min";
     expect(errorsOf(rule, { min: 2 })).toEqual([]);
     expect(errorsOf(rule, { min: 2 }, { min: 1 })).toHaveLength(1);
@@ -93,7 +93,7 @@ describe("ValidationRules", () => {
     expect(errorsOf(optional, { min: 2 }, { min: 1 })).toEqual([]);
   });
 
-  it("what an update leaves as it was is not refused", () => {
+  it("does not reject a value that an update leaves unchanged", () => {
     expect(errorsOf("self.min > 5", { min: 1 }, { min: 1 })).toEqual([]);
     expect(errorsOf("self.min > 5", { min: 1, max: 1 }, { min: 1 })).toHaveLength(1);
   });

@@ -15,14 +15,14 @@ async function turnsOf(props: JSONSchemaProps): Promise<number> {
 }
 
 describe("checkInTurns()", () => {
-  it("lets others in between the rules of a large schema, and checks none like it again", async () => {
+  it("yields between the rules of a large schema, and caches the result", async () => {
     const size = { width: 4, depth: 3, rules: 80 };
     expect(await turnsOf(largeSchema(size))).toBeGreaterThan(10);
     expect(await turnsOf(largeSchema(size))).toBe(0);
     expect(await turnsOf(largeSchema({ ...size, rules: 81 }))).toBeGreaterThan(10);
   });
 
-  it("leaves errors to who judges the definition, each time", async () => {
+  it("leaves reporting errors to each validation of the definition", async () => {
     const props: JSONSchemaProps = { type: "object", properties: { spec: {} } };
     for (const at of ["a", "b"]) {
       await turnsOf(props);

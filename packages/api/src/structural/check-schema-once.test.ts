@@ -69,7 +69,7 @@ describe("checkCustomSchema()", () => {
       "x-kubernetes-validations": [{ rule: text }],
     }).map((error) => error.replace("spec.x-kubernetes-validations[0].", ""));
 
-  it("rules are held to the types of the schema", () => {
+  it("type-checks rules against the schema", () => {
     expect(rule("self.replicas > 0")).toEqual([]);
     expect(rule("self.replica > 0")).toEqual([
       `rule: Invalid value: {"rule":"self.replica > 0"}: compilation failed: ERROR: <input>:1:5: undefined field 'replica'\n | self.replica > 0\n | ....^`,
@@ -80,7 +80,7 @@ describe("checkCustomSchema()", () => {
     expect(rule("self.replicas")[0]).toContain("cel expression must evaluate to a bool");
   });
 
-  it("a rule that could cost too much is refused, until the schema bounds what it walks", () => {
+  it("rejects a potentially expensive rule unless the schema bounds its input", () => {
     const nested = "self.names.all(a, self.names.all(b, a == b || a != b))";
     expect(rule(nested)[0]).toEqual(
       "rule: Forbidden: estimated rule cost exceeds budget by factor of more than 100x (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)",
@@ -131,13 +131,13 @@ describe("checkCustomSchema()", () => {
     expect(errorsOf(spec).length === 0).toBe(isAccepted);
   });
 
-  it("a message may name numbers", () => {
+  it("a message expression may include numbers", () => {
     const rules = [{ rule: "self.a > 0", messageExpression: "'a is ' + string(self.a)" }];
     const spec = { type: "object", properties: { a: { type: "integer" } } };
     expect(errorsOf({ ...spec, "x-kubernetes-validations": rules })).toEqual([]);
   });
 
-  it("oldSelf is refused where nobody can tell what an item was", () => {
+  it("rejects oldSelf in list items that cannot be matched with their old values", () => {
     const items = {
       type: "string",
       maxLength: 5,

@@ -21,7 +21,7 @@ function objectOf(spec: unknown): { metadata: { name: string }; spec: unknown } 
 }
 
 describe("CustomSchema.prune()", () => {
-  it("takes what the schema does not name, and says where it was", () => {
+  it("removes unknown fields, and reports their paths", () => {
     const schema = schemaOf({
       type: "object",
       properties: {
@@ -46,13 +46,13 @@ describe("CustomSchema.prune()", () => {
     });
   });
 
-  it("gives the object itself where it takes nothing", () => {
+  it("returns the same object if nothing is pruned", () => {
     const given = objectOf({ image: "a" });
     const schema = schemaOf({ type: "object", properties: { image: { type: "string" } } });
     expect(schema.prune(given).object).toBe(given);
   });
 
-  it("keeps what is unknown where the schema says so, and not below what it names", () => {
+  it("preserves unknown fields if the schema says so, but not inside declared properties", () => {
     const schema = schemaOf({
       type: "object",
       "x-kubernetes-preserve-unknown-fields": true,
@@ -80,7 +80,7 @@ describe("CustomSchema.prune()", () => {
     );
   });
 
-  it("leaves nulls out that mean nothing", () => {
+  it("removes nulls from fields that are neither nullable nor defaulted", () => {
     const schema = schemaOf({
       type: "object",
       properties: {
@@ -115,7 +115,7 @@ describe("CustomSchema.fillDefaults()", () => {
     },
   });
 
-  it("fills what is missing, also below what it has filled", () => {
+  it("fills in missing fields, including inside defaulted values", () => {
     expect(schema.fillDefaults({ metadata: {} })).toEqual({ metadata: {}, spec: { replicas: 1 } });
     expect(
       schema.fillDefaults(
@@ -130,7 +130,7 @@ describe("CustomSchema.fillDefaults()", () => {
     );
   });
 
-  it("gives the object itself where nothing is missing", () => {
+  it("returns the same object if nothing is missing", () => {
     const given = objectOf({ replicas: 2 });
     expect(schema.fillDefaults(given)).toBe(given);
   });
@@ -153,7 +153,7 @@ describe("CustomSchema.types", () => {
     },
   });
 
-  it("tells how each field is merged", () => {
+  it("describes how each field is merged", () => {
     expect(rootType).toBe("com.example.stable.v1.CronTab");
     expect(types[rootType]?.gvk).toEqual([["stable.example.com", "v1", "CronTab"]]);
     expect(types[`${rootType}.spec`]?.fields).toMatchObject({
@@ -164,7 +164,7 @@ describe("CustomSchema.types", () => {
     });
   });
 
-  it("refers to types of the schema that it comes into", () => {
+  it("can refer to types of the built-in schema that it is added to", () => {
     const { facts } = loadSchema();
     const whole = new Schema({ ...facts, types: { ...facts.types, ...types } });
     const value = { ...objectOf({ port: "http", free: { a: [1] }, size: 1 }), kind: "CronTab" };
@@ -173,7 +173,7 @@ describe("CustomSchema.types", () => {
 });
 
 describe("CustomSchema.validate()", () => {
-  it("names items of sets and maps that are there twice", () => {
+  it("reports duplicate items in set and map lists", () => {
     const schema = schemaOf({
       type: "object",
       properties: {
@@ -196,7 +196,7 @@ describe("CustomSchema.validate()", () => {
     ]);
   });
 
-  it("an embedded object says what it is", () => {
+  it("requires apiVersion and kind in an embedded object", () => {
     const schema = schemaOf({ type: "object", "x-kubernetes-embedded-resource": true });
     const errors = new FieldErrors();
     const spec = { kind: "my kind", metadata: { name: "a", labels: { "a b": "c" } } };
@@ -229,7 +229,7 @@ describe("a large object", () => {
     expect(() => runAtOnce(steps)).toThrow("more than 1000 errors");
   });
 
-  it("is checked with a step for each evaluation of a rule", () => {
+  it("is validated in steps, one per rule evaluation", () => {
     const schema = listOf({ type: "integer", "x-kubernetes-validations": [{ rule: "self > 0" }] });
     const steps = schema.validate(objectOf(Array(100).fill(1)), undefined, new FieldErrors());
     expect([...steps].length).toBeGreaterThan(100);

@@ -107,7 +107,7 @@ describe("checkValue()", () => {
     [{ type: "string", format: "none-of-ours" }, "a"],
     [{ type: "string", pattern: "b" }, "abc"],
     [{}, { anything: 1 }],
-  ])("%j takes %j", (schema, value) => {
+  ])("%j accepts %j", (schema, value) => {
     expect(errorsOf(schema, value)).toEqual([]);
   });
 
@@ -155,11 +155,11 @@ describe("checkValue()", () => {
     expect(errorsOf({ type: "object", ...schema }, value)).toEqual(errors);
   });
 
-  it("a pattern that would keep other engines busy for hours is answered at once", () => {
+  it("evaluates a pattern with catastrophic backtracking quickly", () => {
     expect(errorsOf({ type: "string", pattern: "^(a+)+$" }, `${"a".repeat(50)}!`)).toHaveLength(1);
   });
 
-  it("what an update leaves as it was is not refused", () => {
+  it("does not reject a value that an update leaves unchanged", () => {
     const list: JSONSchemaProps = {
       type: "array",
       "x-kubernetes-list-type": "map",

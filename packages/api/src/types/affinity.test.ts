@@ -37,7 +37,7 @@ describe("a node affinity is refused", () => {
     ]);
   });
 
-  it("by the weight of a preference", () => {
+  it("for an invalid preference weight", () => {
     const [preference] = selecting({ operator: "Exists" });
     const nodeAffinity = { [PREFERRED]: [{ weight: 0, preference }] };
     expect(podErrors({ affinity: { nodeAffinity } })).toEqual([

@@ -43,7 +43,7 @@ describe("a container is refused", () => {
     expect(containerErrors(container)).toEqual(why);
   });
 
-  it("by the name of another, in whichever list", () => {
+  it("for a duplicate name in any container list", () => {
     const init = { name: "main", image: "none" };
     expect(podErrors({ initContainers: [init] })).toEqual([
       'spec.initContainers[0].name: Duplicate value: "main"',
@@ -72,7 +72,7 @@ describe("an init container is refused", () => {
     expect(podErrors({ initContainers: [init] })).toEqual([`spec.initContainers[0].${why}`]);
   });
 
-  it("but not for probes when it runs beside the others", () => {
+  it("but not for having probes if it is a sidecar", () => {
     const init = { name: "init", image: "none", restartPolicy: "Always", livenessProbe: { exec } };
     expect(podErrors({ initContainers: [init] })).toEqual([]);
   });

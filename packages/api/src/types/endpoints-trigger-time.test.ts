@@ -27,18 +27,18 @@ const slice = (words: string, annotations?: Record<string, string>): EndpointSli
 
 describe("withTriggerTime()", () => {
   it.each([
-    ["the service's where that is new", undefined, "", at(2)],
-    ["the service's where its pods are older", undefined, "p1", at(2)],
-    ["the pod's that has come", slice("p1"), "p1 p3", at(3)],
-    ["the first one's of several that have come", slice("p1"), "p1 p3 p5", at(3)],
-    ["none where a pod goes", slice("p1 p3"), "p1 p3!", undefined],
-    ["none where a pod has gone", slice("p1 p3", { [TRIGGER_TIME]: at(3) }), "p1", undefined],
-  ])("tells %s", (_, old, words, expected) => {
+    ["the service's if it is new", undefined, "", at(2)],
+    ["the service's if its pods are older", undefined, "p1", at(2)],
+    ["that of an added pod", slice("p1"), "p1 p3", at(3)],
+    ["the earliest of several added pods", slice("p1"), "p1 p3 p5", at(3)],
+    ["none if a pod is terminating", slice("p1 p3"), "p1 p3!", undefined],
+    ["none if a pod is gone", slice("p1 p3", { [TRIGGER_TIME]: at(3) }), "p1", undefined],
+  ])("trigger time: %s", (_, old, words, expected) => {
     const { annotations } = withTriggerTime(slice(words), old, { service, pods }).metadata;
     expect(annotations?.[TRIGGER_TIME]).toBe(expected);
   });
 
-  it("leaves a slice alone whose endpoints are the same, and others' annotations", () => {
+  it("keeps a slice whose endpoints are unchanged, and keeps other annotations", () => {
     const old = slice("p1", { other: "1" });
     const same = slice("p1");
     expect(withTriggerTime(same, old, { service, pods })).toBe(same);

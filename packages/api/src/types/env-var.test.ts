@@ -7,7 +7,7 @@ describe("a variable", () => {
     expect(containerErrors({ env: [{ name, value: "x" }] })).toEqual([]);
   });
 
-  it("has a name without = and one value", () => {
+  it('must have a name without "=", and only one value', () => {
     expect(containerErrors({ env: [{ name: "a=b" }, { name: "" }] })).toEqual([
       "env[0].name: Invalid value: \"a=b\": a valid environment variable name must consist only of printable ASCII characters other than '='",
       "env[1].name: Required value",
@@ -58,7 +58,7 @@ describe("the source of a variable is refused", () => {
   });
 });
 
-describe("a source of many variables is refused", () => {
+describe("an envFrom source is refused", () => {
   const configMapRef = { name: "a" };
   it.each([
     [{}, 'envFrom: Invalid value: "": must specify one of: `configMapRef` or `secretRef`'],

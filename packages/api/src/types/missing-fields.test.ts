@@ -34,7 +34,7 @@ describe("a missing required field is checked as an empty one", () => {
   });
 });
 
-describe("the limits of a field hold for pods", () => {
+describe("field limits are enforced for pods", () => {
   const tooMany = 2 ** 31;
   it.each([
     [{ securityContext: { runAsUser: tooMany } }, "securityContext.runAsUser"],

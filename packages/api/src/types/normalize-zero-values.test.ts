@@ -9,7 +9,7 @@ const strip = (type: string, object: object): unknown =>
   normalizeZeroValues<object>(schema, `io.k8s.api.${type}`, object);
 
 describe("normalizeZeroValues()", () => {
-  it("drops zeros that Go cannot tell from absent ones", () => {
+  it("drops zero values that Go cannot distinguish from absent fields", () => {
     const container = { name: "c", image: "x", tty: false, workingDir: "", ports: [], env: [] };
     const spec = { containers: [container], hostNetwork: false, nodeSelector: {} };
     const metadata = { name: "p", labels: {}, generation: 0, ownerReferences: [] };
@@ -63,7 +63,7 @@ describe("normalizeZeroValues()", () => {
     });
   });
 
-  it("adds a spec to an object without one, as Go's struct is never absent", () => {
+  it("adds a missing spec, because Go's struct is never absent", () => {
     expect(strip("core.v1.Pod", { metadata: {} })).toEqual({
       metadata: {},
       spec: { containers: [] },
@@ -78,19 +78,19 @@ describe("normalizeZeroValues()", () => {
     expect(strip("gateway.v1.HTTPRoute", { metadata: {} })).toEqual({ metadata: {} });
   });
 
-  it("keeps zeros in the schema of a custom resource, where each means something", () => {
+  it("keeps zero values in the schema of a custom resource, where they are meaningful", () => {
     const a = { type: "string", default: "", maxLength: 0, "x-kubernetes-list-type": "" };
     const props = { type: "object", properties: { a, b: { default: false }, c: { minimum: 0 } } };
     const type = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
     expect(normalizeZeroValues(schema, type, props)).toBe(props);
   });
 
-  it("keeps what stands in maps, however empty", () => {
+  it("keeps empty values in maps", () => {
     const map = { metadata: { name: "m", annotations: { note: "" } }, data: { "no-text": "" } };
     expect(strip("core.v1.ConfigMap", map)).toBe(map);
   });
 
-  it("returns the same object where nothing goes, and its same parts elsewhere", () => {
+  it("returns the same object if nothing is dropped, and otherwise shares unchanged parts", () => {
     const pod = { metadata: { name: "p", labels: {} }, spec: { containers: [{ name: "c" }] } };
     const stripped = normalizeZeroValues(schema, POD, pod);
     expect(stripped.spec).toBe(pod.spec);

@@ -2,7 +2,7 @@ import { podErrors } from "@sagong/fixtures/pod-errors";
 import { describe, expect, it } from "vitest";
 import { LABEL } from "../testing/name-forms.js";
 
-describe("a pod's place in the network is refused", () => {
+describe("a pod's network settings are refused", () => {
   it.each([
     [{ hostname: "A_b" }, `hostname: Invalid value: "A_b": ${LABEL}`],
     [{ subdomain: "A_b" }, `subdomain: Invalid value: "A_b": ${LABEL}`],

@@ -82,7 +82,7 @@ describe("a pod's spec is refused", () => {
     expect(podErrors(spec)).toEqual(why.map((line) => `spec.${line}`));
   });
 
-  it("but not for what the API server's own defaults add", () => {
+  it("but not for the API server's own default tolerations", () => {
     const operator = "Exists";
     const key = "node.kubernetes.io/not-ready";
     const tolerations = [{ key, operator, effect: "NoExecute", tolerationSeconds: 300 }];
@@ -104,7 +104,7 @@ describe("the rules of a Deployment refuse", () => {
     strategy,
   });
 
-  it("one that says nothing, in Kubernetes' three sentences", () => {
+  it("an empty spec, with Kubernetes' three messages", () => {
     expect(errors({})).toEqual([
       "spec.selector: Required value",
       "spec.template.metadata.labels: Invalid value: null: `selector` does not match template `labels`",
@@ -112,7 +112,7 @@ describe("the rules of a Deployment refuse", () => {
     ]);
   });
 
-  it("a rollout that could never move, and one of no known form", () => {
+  it("a rollout that could never progress, and an unknown strategy", () => {
     expect(errors(rolled({ rollingUpdate: { maxSurge: 0, maxUnavailable: "0%" } }))).toEqual([
       'spec.strategy.rollingUpdate.maxUnavailable: Invalid value: "0%": may not be 0 when `maxSurge` is 0',
     ]);

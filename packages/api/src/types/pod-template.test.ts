@@ -40,11 +40,11 @@ describe("a template is refused", () => {
       },
       "containers[0].livenessProbe.successThreshold: Invalid value: 2: must be 1",
     ],
-  ])("for its pods: %j", (spec, why) => {
+  ])("for an invalid pod spec: %j", (spec, why) => {
     expect(errorsOf(DEPLOYMENT, deployment(spec))).toEqual([`spec.template.spec.${why}`]);
   });
 
-  it("for its own labels and annotations, where Kubernetes says that they stand", () => {
+  it("for invalid labels and annotations, at the field paths that Kubernetes reports", () => {
     const metadata = { labels: { ...matchLabels, a: "b c" }, annotations: { "a b": "x" } };
     expect(errorsOf(DEPLOYMENT, deployment({}, metadata))).toEqual([
       `spec.template.labels: Invalid value: "b c": ${LABEL_VALUE}`,
@@ -52,24 +52,24 @@ describe("a template is refused", () => {
     ]);
   });
 
-  it("but not for spaces around an image, which only its pods are", () => {
+  it("but not for spaces around an image, which are rejected only in pods", () => {
     const containers = [{ name: "main", image: "none " }];
     expect(errorsOf(DEPLOYMENT, deployment({ containers }))).toEqual([]);
   });
 });
 
-describe("what makes pods is refused", () => {
+describe("a workload is refused", () => {
   const NOT_NEGATIVE = "must be greater than or equal to 0";
   const { metadata, spec } = deployment({});
 
-  it("as a deployment with a history of less than nothing", () => {
+  it("if it is a deployment with a negative revisionHistoryLimit", () => {
     const object = { metadata, spec: { ...spec, revisionHistoryLimit: -1 } } as Deployment;
     expect(errorsOf(DEPLOYMENT, object)).toEqual([
       `spec.revisionHistoryLimit: Invalid value: -1: ${NOT_NEGATIVE}`,
     ]);
   });
 
-  it("as one whose selector asks for values of a label that only has to exist", () => {
+  it("if its selector lists values for the Exists operator", () => {
     const selector = {
       matchLabels,
       matchExpressions: [{ key: "app", operator: "Exists", values: ["x"] }],
@@ -81,7 +81,7 @@ describe("what makes pods is refused", () => {
     ]);
   });
 
-  it("as a replica set whose pods are ready before they are", () => {
+  it("if it is a replica set with a negative minReadySeconds", () => {
     const object = { metadata, spec: { ...spec, minReadySeconds: -1 } } as ReplicaSet;
     expect(errorsOf(REPLICA_SET, object)).toEqual([
       `spec.minReadySeconds: Invalid value: -1: ${NOT_NEGATIVE}`,

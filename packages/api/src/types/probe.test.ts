@@ -43,7 +43,7 @@ describe("a probe is refused", () => {
     expect(containerErrors({ livenessProbe })).toEqual([why]);
   });
 
-  it("by what it is for", () => {
+  it("for settings that its probe type does not allow", () => {
     expect(containerErrors({ startupProbe: { exec, successThreshold: 2 } })).toEqual([
       "startupProbe.successThreshold: Invalid value: 2: must be 1",
     ]);
@@ -54,7 +54,7 @@ describe("a probe is refused", () => {
   });
 });
 
-describe("a lifecycle's handler is refused", () => {
+describe("a lifecycle handler is refused", () => {
   it.each([
     [{ preStop: {} }, "lifecycle.preStop: Required value: must specify a handler type"],
     [

@@ -46,13 +46,13 @@ describe("resources are refused", () => {
     expect(containerErrors({ resources })).toEqual(why.map((line) => `resources.${line}`));
   });
 
-  it("when huge pages come without cpu and memory", () => {
+  it("if huge pages are requested without cpu or memory", () => {
     expect(containerErrors({ resources: { limits: { "hugepages-2Mi": "2Mi" } } })).toEqual([
       "resources: Forbidden: HugePages require cpu or memory",
     ]);
   });
 
-  it("when a pod asks for less than its containers", () => {
+  it("if a pod requests less than its containers", () => {
     const containers = [{ name: "c", image: "none", resources: { requests: { cpu: "2" } } }];
     expect(podErrors({ containers, resources: { requests: { cpu: "1" } } })).toEqual([
       'spec.resources.requests[cpu]: Invalid value: "1": must be greater than or equal to aggregate container requests of 2',

@@ -53,7 +53,7 @@ describe("a pod's security context is refused", () => {
       { hostUsers: false, hostNetwork: true },
       "spec.hostNetwork: Forbidden: when `hostUsers` is false",
     ],
-  ])("by what the pod shares with its node: %j", (spec, why) => {
+  ])("for the host namespaces that the pod shares: %j", (spec, why) => {
     expect(podErrors(spec)).toEqual([why]);
   });
 });

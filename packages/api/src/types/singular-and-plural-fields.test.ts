@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { singularAndPlural } from "./singular-and-plural-fields.js";
 
-it("singularAndPlural() believes the single value when it differs from the list", () => {
+it("singularAndPlural() prefers the single value if it differs from the list", () => {
   expect(singularAndPlural("a", ["a", "b"])).toEqual({ first: "a", all: ["a", "b"] });
   expect(singularAndPlural("c", ["a", "b"])).toEqual({ first: "c", all: ["c"] });
   expect(singularAndPlural("c", undefined)).toEqual({ first: "c", all: ["c"] });

@@ -96,7 +96,7 @@ describe("a mount is refused", () => {
     ]);
   });
 
-  it("as well where its volume is, and as a device without a claim", () => {
+  it("if its volume is invalid, and so is a device without a claim", () => {
     const volumes = [{ name: "v", configMap: {} }];
     const volumeMounts = [{ name: "v", mountPath: "/x" }];
     expect(containerErrors({ volumeMounts }, { volumes })).toEqual([

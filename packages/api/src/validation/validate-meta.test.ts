@@ -42,7 +42,7 @@ describe("metadata is refused", () => {
 });
 
 describe("a lease", () => {
-  it("lasts for a time, and changes hands not less than never", () => {
+  it("needs a positive duration and a non-negative number of transitions", () => {
     const spec = { leaseDurationSeconds: 0, leaseTransitions: -1 };
     expect(errorsOf(LEASE, { ...meta({ finalizers: ["foo"] }), spec })).toEqual([
       "spec.leaseDurationSeconds: Invalid value: 0: must be greater than 0",
@@ -52,7 +52,7 @@ describe("a lease", () => {
 });
 
 describe("a namespace", () => {
-  it("has the name of a label, and finalizers with a domain", () => {
+  it("needs a DNS label as its name, and domain-qualified finalizers", () => {
     const metadata = { name: "a.b" };
     expect(errorsOf(NAMESPACE, { metadata, spec: { finalizers: ["foo"] } })).toEqual([
       'metadata.name: Invalid value: "a.b": must not contain dots',

@@ -21,7 +21,7 @@ function errorsOf(
   ];
 }
 
-it("the language is that of the specification, but for departures with a reason", () => {
+it("conforms to the CEL specification, except for documented deviations", () => {
   const errors = errorsOf(getConformanceSuite(), []);
   const departures = DEPARTURES.flatMap(({ cases }) =>
     Object.entries(cases).flatMap(([section, names]) => names.map((name) => `${section}/${name}`)),

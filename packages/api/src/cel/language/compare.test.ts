@@ -52,7 +52,7 @@ describe("sets", () => {
     expect(Counted.comparisons).toBeLessThan(2 * COUNT);
   });
 
-  it("are found by a list in another order", () => {
+  it("match a list with the same items in another order", () => {
     const others = [1n, 2n, 3n, 4n];
     const places = placesOf([[2n, 1n], ...others], [...others, [1n, 2n], setOf([1n, 2n])]);
     expect(places).toEqual([5, 0, 1, 2, 3]);

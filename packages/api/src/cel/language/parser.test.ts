@@ -8,28 +8,28 @@ function resultOf(text: string): unknown {
 }
 
 describe("compile()", () => {
-  it("takes thousands of conditions", () => {
+  it("accepts thousands of conditions", () => {
     expect(resultOf(Array.from({ length: 10_000 }, () => "1 == 1").join("&&"))).toBe(true);
   });
 
   it.each([
-    ["a sum of thousands", "1+".repeat(20_000) + "1", "nested too deep"],
-    ["brackets in brackets", "(".repeat(5_000), "recursion limit exceeded"],
-    ["types that double", `[1]${".map(x, {x: x})".repeat(40)}`, "types that are too large"],
+    ["a sum of thousands of terms", "1+".repeat(20_000) + "1", "nested too deep"],
+    ["deeply nested brackets", "(".repeat(5_000), "recursion limit exceeded"],
+    ["types that double in size", `[1]${".map(x, {x: x})".repeat(40)}`, "types that are too large"],
     [
-      "types that deepen",
+      "types that nest ever deeper",
       `[1]${`.map(x, ${"[".repeat(99)}x${"]".repeat(99)})`.repeat(99)}`,
       "types that are too large",
     ],
     ["an unsigned fraction", "1.5u", "Syntax error"],
     ["an unsigned power", "1e3u", "Syntax error"],
-    ["a text without an end", `"${"a".repeat(200_000)}"`, "code point size exceeds limit"],
+    ["an unterminated string", `"${"a".repeat(200_000)}"`, "code point size exceeds limit"],
   ])("refuses %s", (_, text, error) => {
     expect(resultOf(text)).toContain(error);
   });
 
   it.each(["[x, x]", "{1: x, 2: x}"])(
-    "charges for the comparison of values that double as %s",
+    "charges for comparing values that double in size as %s",
     (pair) => {
       const doubled = `[1]${`.map(x, ${pair})`.repeat(40)}`;
       const compiled = compile(`${doubled} == ${doubled}`, kubernetesEnvironment());
@@ -43,7 +43,7 @@ describe("compile()", () => {
     ["lists that double", `[[1]]${".map(x, x + x)".repeat(40)}`],
     ["strings that double", `['a']${".map(x, '%s%s'.format([x, x]))".repeat(40)}`],
     [
-      "values that deepen",
+      "values that nest ever deeper",
       `[1]${`.map(x, dyn(${"[".repeat(50)}x${"]".repeat(50)}))`.repeat(30)}.flatten(9999)`,
     ],
     [
@@ -57,7 +57,7 @@ describe("compile()", () => {
     expect(evaluate).toThrow("cost limit exceeded");
   });
 
-  it("has the sign of a quantity as a function, as kube-apiserver does", () => {
+  it("provides sign() for quantities as a function, as kube-apiserver does", () => {
     expect(resultOf("sign(quantity('-1'))")).toBe(-1n);
   });
 
@@ -67,12 +67,12 @@ describe("compile()", () => {
     expect(resultOf("{'a': 1}.?b.orValue(1 / 0)")).toEqual({ message: "division by zero" });
   });
 
-  it("a chain of optionals is no longer than it is written", () => {
+  it("does not expand a chain of optionals exponentially", () => {
     const chain = `optional.of(1)${".optMap(x, x + 1)".repeat(100)}.value()`;
     expect(resultOf(chain)).toBe(101n);
   });
 
-  it("shows where an error is, also below wide characters", () => {
+  it("points at the position of an error, even after wide characters", () => {
     expect(resultOf("'한' + nobody")).toBe(
       "ERROR: <input>:1:7: undeclared reference to 'nobody' (in container '')\n | '한' + nobody\n | .．....^",
     );

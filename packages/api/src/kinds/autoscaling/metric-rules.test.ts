@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { FieldErrors } from "../../validation/field-errors.js";
 import { validateScaleTarget } from "./metric-rules.js";
 
-it("validateScaleTarget() wants an API group, except for a ReplicationController", () => {
+it("validateScaleTarget() requires an API group, except for a ReplicationController", () => {
   const errorsOf = (kind: string, apiVersion?: string): readonly string[] => {
     const errors = new FieldErrors();
     validateScaleTarget({ kind, name: "web", apiVersion }, "at", errors);

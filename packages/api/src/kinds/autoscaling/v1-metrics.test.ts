@@ -42,11 +42,11 @@ const SPECS: readonly MetricSpec[] = [
   },
 ];
 
-it.each(SPECS)("a metric comes back from v1 as it was: %j", (spec) => {
+it.each(SPECS)("a metric round-trips through v1: %j", (spec) => {
   expect(metricOf(JSON.parse(JSON.stringify(oldMetricOf(spec))))).toEqual(spec);
 });
 
-it("what was found comes back, with what v1 cannot leave out", () => {
+it("a metric status round-trips through v1, with v1's required fields added", () => {
   const found: MetricStatus = {
     type: "Resource",
     resource: { name: "cpu", current: { averageUtilization: 7 } },

@@ -34,7 +34,7 @@ describe("withAppArmorFields()", () => {
     expect(profileOf(annotation)).toEqual(profile);
   });
 
-  it("leaves the field as it is, and does not repeat the pod's", () => {
+  it("keeps an existing field, and does not repeat the pod-level profile", () => {
     const own = { type: "RuntimeDefault" };
     expect(profileOf("unconfined", { own })).toEqual(own);
     expect(profileOf("unconfined", { ofPod: { type: "Unconfined" } })).toBeUndefined();

@@ -24,11 +24,11 @@ describe("a secret", () => {
       ["metadata.annotations[kubernetes.io/service-account.name]: Required value"],
     ],
     ["example.com/own", []],
-  ])("of type %s has what that type asks for", (type, errors) => {
+  ])("of type %s must have that type's required keys", (type, errors) => {
     expect(errorsOf(SECRET, secret({ type, data: { other: "eA==" } }))).toEqual(errors);
   });
 
-  it("of a registry's credentials is JSON, which no message shows", () => {
+  it("with registry credentials must be JSON, and errors do not show its value", () => {
     const type = "kubernetes.io/dockerconfigjson";
     const data = { ".dockerconfigjson": Buffer.from("{oh").toString("base64") };
     expect(errorsOf(SECRET, secret({ type, data }))).toEqual([
@@ -38,7 +38,7 @@ describe("a secret", () => {
     expect(errorsOf(SECRET, secret({ type, data: good }))).toEqual([]);
   });
 
-  it("holds 1 MiB, counted as bytes and not as base64", () => {
+  it("holds at most 1 MiB, counted in decoded bytes", () => {
     const of = (bytes: number) => secret({ data: { a: Buffer.alloc(bytes).toString("base64") } });
     expect(errorsOf(SECRET, of(1024 * 1024))).toEqual([]);
     expect(errorsOf(SECRET, of(1024 * 1024 + 1))).toEqual([
@@ -46,7 +46,7 @@ describe("a secret", () => {
     ]);
   });
 
-  it("that is immutable stays, and stays immutable", () => {
+  it("that is immutable cannot be changed or made mutable", () => {
     const before = secret({ immutable: true, data: { a: "eA==" } });
     expect(errorsOf(SECRET, secret({ data: { a: "eQ==" } }), before)).toEqual([
       `immutable: ${STAYS}`,
@@ -60,7 +60,7 @@ describe("a secret", () => {
 describe("a config map", () => {
   const map = (more: Partial<ConfigMap>): ConfigMap => ({ metadata, ...more });
 
-  it("that is immutable stays, and stays immutable", () => {
+  it("that is immutable cannot be changed or made mutable", () => {
     const before = map({ immutable: true, data: { a: "b" } });
     expect(errorsOf(CONFIG_MAP, map({ data: { a: "b" } }), before)).toEqual([
       `immutable: ${STAYS}`,
@@ -76,7 +76,7 @@ describe("a config map", () => {
     [".", "must not be '.'"],
     ["..", "must not be '..'"],
     ["..a", "must not start with '..'"],
-  ])("has no key %s", (key, why) => {
+  ])("must not have the key %s", (key, why) => {
     expect(errorsOf(CONFIG_MAP, map({ data: { [key]: "x" } }))).toEqual([
       `data[${key}]: Invalid value: "${key}": ${why}`,
     ]);
@@ -85,7 +85,7 @@ describe("a config map", () => {
     ]);
   });
 
-  it("holds 1 MiB of bytes, neither of letters nor of base64", () => {
+  it("holds at most 1 MiB, counted in bytes rather than characters or base64", () => {
     const binary = Buffer.alloc(900 * 1024).toString("base64");
     expect(errorsOf(CONFIG_MAP, map({ binaryData: { a: binary } }))).toEqual([]);
     const text = "é".repeat(700_000);
@@ -94,7 +94,7 @@ describe("a config map", () => {
     ]);
   });
 
-  it("has each key once", () => {
+  it("must not have duplicate keys", () => {
     const both = map({ data: { a: "b" }, binaryData: { a: "eA==" } });
     expect(errorsOf(CONFIG_MAP, both)).toEqual([
       'data[a]: Invalid value: "a": duplicate of key present in binaryData',

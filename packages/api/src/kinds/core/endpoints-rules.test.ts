@@ -38,7 +38,7 @@ describe("endpoints", () => {
     expect(errorsOf(ENDPOINTS, endpoints(subset))).toEqual(why);
   });
 
-  it("may be on the loopback, where this cluster's pods are", () => {
+  it("may use loopback addresses, because this cluster's pods do", () => {
     const local = [{ ip: "127.0.0.1" }];
     expect(errorsOf(ENDPOINTS, endpoints({ addresses: local, ports }))).toEqual([]);
   });
@@ -80,7 +80,7 @@ describe("an endpoint slice", () => {
     expect(errorsOf(ENDPOINT_SLICE, slice(more))).toEqual(why);
   });
 
-  it("may be on the loopback, and keeps its type of address", () => {
+  it("may use loopback addresses, and cannot change its address type", () => {
     const before = slice({ endpoints: [{ addresses: ["127.0.0.1"] }] });
     expect(errorsOf(ENDPOINT_SLICE, before)).toEqual([]);
     expect(errorsOf(ENDPOINT_SLICE, slice({ addressType: "IPv6" }), before)).toEqual([

@@ -41,7 +41,7 @@ describe("withMatchedLabels()", () => {
     expect(preferred?.podAffinityTerm).toEqual({ ...term, labelSelector: matched });
   });
 
-  it("does so for spread constraints, and leaves alone what selects nothing", () => {
+  it("does the same for spread constraints, and skips terms without a selector", () => {
     const constraint = { maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule" };
     const keyed = { ...constraint, matchLabelKeys: ["hash"] };
     const { spec } = withMatchedLabels(
@@ -54,7 +54,7 @@ describe("withMatchedLabels()", () => {
     ]);
   });
 
-  it("returns a pod without any as it is", () => {
+  it("returns a pod without label keys unchanged", () => {
     const plain = pod({});
     expect(withMatchedLabels(plain)).toBe(plain);
   });

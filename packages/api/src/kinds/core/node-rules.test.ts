@@ -39,7 +39,7 @@ describe("a node is refused", () => {
     expect(errorsOf(NODE, node(spec))).toEqual([why]);
   });
 
-  it("when what others have built on changes, once it is set", () => {
+  it("if podCIDRs or providerID changes after it is set", () => {
     const before = node({ podCIDRs: ["10.0.0.0/24"], providerID: "a" });
     const now = node({ podCIDRs: ["10.1.0.0/24"], providerID: "b" });
     expect(errorsOf(NODE, now, before)).toEqual([

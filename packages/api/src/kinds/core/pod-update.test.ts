@@ -48,7 +48,7 @@ describe("an update of a pod", () => {
       { ...gated, ...placed({ a: "b" }) },
       { ...gated, ...placed({ a: "b", c: "d" }) },
     ],
-  ])("takes %j, then %j", (before, now) => {
+  ])("accepts %j, then %j", (before, now) => {
     expect(errorsOf(POD, pod(now), pod(before))).toEqual([]);
   });
 

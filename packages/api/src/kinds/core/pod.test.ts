@@ -11,7 +11,7 @@ const spec = { containers: [{ name: "c", resources: { limits, requests: { cpu: "
 const schema = loadSchema();
 
 describe("defaults", () => {
-  it("take a pod's requests from its limits, but not a template's", () => {
+  it("set a pod's requests from its limits, but not a template's", () => {
     const pod: Pod = { metadata: { name: "x" }, spec };
     const requests = { cpu: "50m", memory: "1Gi" };
     expect(completed(schema, POD, pod)).toMatchObject({

@@ -41,7 +41,7 @@ describe("a service is refused", () => {
       { trafficDistribution: "Foo" },
       'trafficDistribution: Unsupported value: "Foo": supported values: "PreferClose", "PreferSameNode", "PreferSameZone"',
     ],
-  ])("for how it leads on: %j", (spec, why) => {
+  ])("for its traffic policy or session affinity: %j", (spec, why) => {
     expect(serviceErrors(spec)).toEqual([`spec.${why}`]);
   });
 
@@ -71,7 +71,7 @@ describe("a service is refused", () => {
       { type, clusterIP: "None" },
       `clusterIPs[0]: Invalid value: "None": may not be set to 'None' for LoadBalancer services`,
     ],
-  ])("for what a load balancer is asked: %j", (spec, why) => {
+  ])("for its load balancer settings: %j", (spec, why) => {
     expect(serviceErrors(spec)).toEqual([`spec.${why}`]);
   });
 
@@ -165,7 +165,7 @@ describe("the status of a load balancer", () => {
   });
 });
 
-it("an external name may keep node ports", () => {
+it("an ExternalName service may keep node ports", () => {
   const spec = {
     type: "ExternalName",
     externalName: "a.b",

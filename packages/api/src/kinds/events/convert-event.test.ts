@@ -33,8 +33,8 @@ const coreEvent: fc.Arbitrary<CoreEvent> = fc
       ) as unknown as CoreEvent,
   );
 
-describe("events of two groups", () => {
-  it("there and back is the same event: no field is lost, none is made up", () => {
+describe("conversion between the two event groups", () => {
+  it("round-trips an event without losing or adding fields", () => {
     fc.assert(
       fc.property(coreEvent, (event) => {
         const other = eventsV1Of(event) as Event; // `eventTime` stays optional here.
@@ -44,7 +44,7 @@ describe("events of two groups", () => {
     );
   });
 
-  it("an event about nothing has an empty reference, which core requires", () => {
+  it("gives an event without a subject the empty reference that core requires", () => {
     expect(coreEventOf({ metadata: { name: "e" }, eventTime: "t" }).involvedObject).toEqual({});
   });
 });

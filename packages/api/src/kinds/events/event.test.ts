@@ -24,7 +24,7 @@ describe("events of events.k8s.io/v1", () => {
     ]);
   });
 
-  it("may only get another series", () => {
+  it("allow updates only to the series", () => {
     const series = { count: 2, lastObservedTime: "2026-01-01T00:00:01.000000Z" };
     expect(errorsOf(EVENT_OF_EVENTS, { ...EVENT, series }, EVENT)).toEqual([]);
     expect(errorsOf(EVENT_OF_EVENTS, { ...EVENT, message: "two" }, EVENT)).toEqual([
