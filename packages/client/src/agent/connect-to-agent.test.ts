@@ -56,7 +56,7 @@ async function outcome(
 describe("connectToAgent()", () => {
   const ANY = { ca: undefined };
 
-  it("accepts only the node's certificate of the cluster's CA by default", async () => {
+  it("accepts only the node's certificate from the cluster CA by default", async () => {
     for (const isKubelet of [true, false]) {
       expect(await outcome("node", isKubelet)).toBe(true);
       expect(await outcome("another", isKubelet)).toMatch(/expected that of node "node-1"$/);
@@ -64,17 +64,17 @@ describe("connectToAgent()", () => {
     }
   });
 
-  it("accepts foreign certificates of kubelets if there is no CA for them, but not of agents", async () => {
+  it("accepts foreign certificates from kubelets without a kubelet CA, but not from agents", async () => {
     expect(await outcome("foreign", true, ANY)).toBe(false);
     expect(await outcome("foreign", false, ANY)).toMatch(/certificate/);
   });
 
-  it("never accepts a certificate of the cluster for another node", async () => {
+  it("never accepts a cluster certificate that belongs to another node", async () => {
     for (const kubelets of [ANY, { ca: cluster.ca }, { ca: `${other.ca}${cluster.ca}` }])
       expect(await outcome("another", true, kubelets)).toMatch(/expected that of node "node-1"$/);
   });
 
-  it("verifies kubelets with a CA for them", async () => {
+  it("verifies kubelets against the kubelet CA", async () => {
     expect(await outcome("foreign", true, { ca: other.ca })).toBe(true);
     expect(await outcome("foreign", true, { ca: cluster.ca })).toMatch(/certificate/);
     expect(await outcome("node", true, { ca: cluster.ca })).toBe(true);

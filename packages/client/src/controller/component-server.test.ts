@@ -62,7 +62,7 @@ async function ask(path: string, pair?: KeyPair, headers = {}): Promise<string> 
 }
 
 describe("startComponentServer()", () => {
-  it("tells everybody that it lives, and administrators its figures", async () => {
+  it("serves health checks to everyone, and metrics to administrators", async () => {
     const pairOf = (commonName: string, organization: string): Promise<KeyPair> =>
       pki.clientCertificate(commonName, { commonName, organization });
     expect(await ask("/healthz")).toBe("200 ok");
@@ -84,7 +84,7 @@ describe("startComponentServer()", () => {
     );
   });
 
-  it("serves the metrics to a service account that the cluster allows them, by its token", async () => {
+  it("serves metrics to an authorized service account with a token", async () => {
     const withToken = (token: string): Promise<string> =>
       ask("/metrics", undefined, { authorization: `Bearer ${token}` });
     reviews.length = 0;

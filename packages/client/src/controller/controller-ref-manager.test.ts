@@ -57,7 +57,7 @@ describe("planClaim()", () => {
   });
 
   it.each([undefined, {}, { matchLabels: {} }])(
-    "adopts nothing by the empty selector %j",
+    "adopts nothing with the empty selector %j",
     (empty) => {
       expect(planClaim(owner, empty, all).adopt).toEqual([]);
     },

@@ -29,8 +29,8 @@ describe("planRevision()", () => {
     ["the first template", "a", [], { kind: "create", number: 1 }],
     ["a new template", "c", [b, a], { kind: "create", number: 3 }],
     ["the same template", "b", [b, a], { kind: "keep", revision: b }],
-    ["one that came back", "a", [b, a], { kind: "renew", revision: a, number: 3 }],
-  ])("numbers %s", (_what, image, revisions, expected) => {
+    ["a template that is used again", "a", [b, a], { kind: "renew", revision: a, number: 3 }],
+  ])("numbers the revision for %s", (_what, image, revisions, expected) => {
     expect(planRevision(owner(image), revisions)).toEqual(expected);
   });
 
@@ -48,7 +48,7 @@ describe("planRevision()", () => {
   it.each([
     ["kube-controller-manager before 1.34", { creationTimestamp: null }],
     ["an earlier Sagong", undefined],
-  ])("keeps what %s wrote", (_who, metadata) => {
+  ])("keeps a revision that %s wrote", (_who, metadata) => {
     const template = withClaim(metadata);
     const written = {
       ...template,
@@ -61,7 +61,7 @@ describe("planRevision()", () => {
 });
 
 describe("surplusRevisions()", () => {
-  it("takes the oldest beyond the limit, and none that is in use", () => {
+  it("returns the oldest revisions beyond the limit, except those in use", () => {
     const revisions = [4, 2, 1, 3].map((number) => revision(number, "i"));
     const live = new Set(["i@1", "i@4"]);
     const names = (limit?: number): (string | undefined)[] =>
@@ -71,7 +71,7 @@ describe("surplusRevisions()", () => {
 });
 
 describe("dataOf()", () => {
-  it("is the patch that kubectl compares as text, and gives the template back", () => {
+  it("returns the patch that kubectl compares as text, which restores the template", () => {
     const data = dataOf({ spec: { containers: [{ name: "c", image: "i" }] }, metadata: {} });
     expect(JSON.stringify(data)).toBe(
       '{"spec":{"template":{"$patch":"replace","metadata":{},"spec":{"containers":[{"image":"i","name":"c"}]}}}}',
@@ -86,7 +86,7 @@ describe("revisionHash()", () => {
   it.each([
     [undefined, "79dff7f55b"],
     [1, "79dff7f55c"],
-  ])("is Kubernetes' after %s collisions", (collisions, expected) => {
+  ])("matches Kubernetes after %s collisions", (collisions, expected) => {
     const data = dataOf({
       metadata: {},
       spec: { containers: [{ name: "c", command: ["a && b"] }] },

@@ -4,7 +4,7 @@ import { openMemoryCluster } from "@sagong/insight/fork";
 import { expect, it, type MockInstance, vi } from "vitest";
 import { startElectedComponent } from "./elected-component.js";
 
-it("startElectedComponent() lets go of the cluster each time that it cannot be prepared", async () => {
+it("startElectedComponent() closes its context after each failed preparation", async () => {
   const clock = new VirtualClock();
   const cluster = await openMemoryCluster({ clock });
   await cluster.client.create(NAMESPACES, { metadata: { name: "kube-system" } });

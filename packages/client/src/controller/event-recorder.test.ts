@@ -43,7 +43,7 @@ const countsOf = (events: readonly Event[]): Record<string, number | undefined> 
   Object.fromEntries(events.map(({ message = "", count }) => [message, count]));
 
 describe("EventRecorder", () => {
-  it("record() names Events so that a list of them is in the order of their time", async () => {
+  it("record() names Events so that they sort by time", async () => {
     const said = Array.from({ length: 20 }, (_, i) => ({ reason: `Reason${i}`, message: `${i}` }));
     for (const [i, { reason, message }] of said.entries()) {
       record(message, { reason });
@@ -54,7 +54,7 @@ describe("EventRecorder", () => {
     );
   });
 
-  it("record() writes an Event that names its source and what it is about", async () => {
+  it("record() writes an Event with its source and involved object", async () => {
     record("hello");
     expect(await written()).toMatchObject([
       {
@@ -71,7 +71,7 @@ describe("EventRecorder", () => {
     ]);
   });
 
-  it("record() counts the same sentence up on one Event, and keeps its first time", async () => {
+  it("record() increments the count for a repeated message, and keeps the first timestamp", async () => {
     record("again");
     clock.advance(5_000);
     record("again");
@@ -85,7 +85,7 @@ describe("EventRecorder", () => {
     });
   });
 
-  it("record() keeps objects, types and reasons apart", async () => {
+  it("record() keeps separate Events per object, type and reason", async () => {
     record("same");
     record("same", { about: about("q") });
     record("same", { type: "Warning" });
@@ -93,7 +93,7 @@ describe("EventRecorder", () => {
     expect((await written()).map(({ count }) => count)).toEqual([1, 1, 1, 1]);
   });
 
-  it("record() combines the tenth and further sentences of one reason", async () => {
+  it("record() combines the tenth and later messages with the same reason", async () => {
     for (let i = 1; i <= 14; i++) record(`sentence ${i}`);
     const events = await written();
     expect(events).toHaveLength(10);
@@ -102,14 +102,14 @@ describe("EventRecorder", () => {
     );
   });
 
-  it("record() tells sentences apart again once none came for ten minutes", async () => {
+  it("record() stops combining messages after ten quiet minutes", async () => {
     for (let i = 1; i <= 10; i++) record(`sentence ${i}`);
     clock.advance(600_001);
     record("later");
     expect(countsOf(await written())["later"]).toBe(1);
   });
 
-  it("record() holds an object back after 25, lets one in five minutes through, and counts all", async () => {
+  it("record() throttles an object to one write per five minutes after 25, and counts all", async () => {
     for (let i = 1; i <= 40; i++) record("noise");
     record("calm", { about: about("q") });
     expect(countsOf(await written())).toEqual({ noise: 25, calm: 1 });
@@ -119,7 +119,7 @@ describe("EventRecorder", () => {
     expect(countsOf(await written())["noise"]).toBe(41);
   });
 
-  it("record() still renews a rare cause when events of other reasons have used up their share", async () => {
+  it("record() writes an event with a rare reason while other reasons are throttled", async () => {
     const cause = { type: "Warning", reason: "PortConflict" } as const;
     record("port 80 is taken", cause);
     for (let i = 0; i < 40; i++) record("probe failed", { type: "Warning", reason: "Unhealthy" });
@@ -129,7 +129,7 @@ describe("EventRecorder", () => {
     expect(told).toMatchObject({ count: 2, lastTimestamp: "2026-01-01T00:01:00Z" });
   });
 
-  it("record() renews the events of a crashing pod in turn, two in five minutes", async () => {
+  it("record() updates the events of a crashing pod in turn, two per five minutes", async () => {
     const routine = ["Pulled", "Created", "Started"];
     const warning = { type: "Warning", reason: "BackOff" } as const;
     const crash = (): void => {
@@ -150,13 +150,13 @@ describe("EventRecorder", () => {
     expect(renewed.map(({ length }) => length)).toEqual([2, 2, 2, 2]);
   });
 
-  it("record() writes a new message of a throttled object", async () => {
+  it("record() writes a new message for a throttled object", async () => {
     for (let i = 0; i < 30; i++) record("noise");
     record("stopping", { reason: "Killing" });
     expect(countsOf(await written())["stopping"]).toBe(1);
   });
 
-  it("record() takes over when a state began, and begins a new Event if it began again", async () => {
+  it("record() uses a state's start as first timestamp, and starts a new Event if it recurs", async () => {
     const timesOf = (events: readonly Event[]) =>
       events.map(({ firstTimestamp, count }) => [firstTimestamp, count]);
     clock.advance(60_000);
@@ -171,7 +171,7 @@ describe("EventRecorder", () => {
     ]);
   });
 
-  it("record() keeps quiet where the namespace takes nothing new because it is going", async () => {
+  it("record() logs no error if the namespace is terminating", async () => {
     await cluster.client.create(NAMESPACES, { metadata: { name: "going" } });
     await cluster.client.delete(NAMESPACES, { name: "going" });
     record("Stopping container", { about: { ...about("p"), namespace: "going" } });
@@ -179,7 +179,7 @@ describe("EventRecorder", () => {
     expect(logged).toEqual([]);
   });
 
-  it("record() begins an Event again that has expired", async () => {
+  it("record() recreates an expired Event", async () => {
     record("again");
     const [first] = await written();
     if (!first) throw new Error("no event was written");

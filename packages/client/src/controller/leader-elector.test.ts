@@ -109,7 +109,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, b.elector.close());
   });
 
-  it("a restart with the same identity regains the lease at once, also after a crash", async () => {
+  it("a restart with the same identity regains the lease at once, even after a crash", async () => {
     const crashed = candidate("a");
     await elapse(clock, 5_000);
     crashed.reach = "hangs"; // The crashed elector can never release the lease.
@@ -120,7 +120,7 @@ describe("LeaderElector", () => {
   });
 
   it.each<Reach>(["refuses", "hangs"])(
-    "a leader whose server %s stops before another begins",
+    "a leader whose server %s stops before another one starts",
     async (reach) => {
       const a = candidate("a");
       await elapse(clock, 5_000);
@@ -140,7 +140,7 @@ describe("LeaderElector", () => {
     },
   );
 
-  it("L1: two candidates never lead at once, whatever their connections do", async () => {
+  it("L1: two candidates never lead at once, under any connection faults", async () => {
     const random = seededRandom(7);
     const candidates = [candidate("a"), candidate("b"), candidate("c")];
     let changes = 0;
@@ -163,7 +163,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, Promise.all(candidates.map(({ elector }) => elector.close())));
   });
 
-  it("renews the lease while onStart takes its time", async () => {
+  it("renews the lease during a slow onStart", async () => {
     const a = candidate("a", {
       onStart: () => new Promise((resolve) => void clock.schedule(60_000, resolve)),
     });
@@ -175,7 +175,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, Promise.all([a.elector.close(), b.elector.close()]));
   });
 
-  it("leads on though the answer to one renewal never comes", async () => {
+  it("stays leader if the response to one renewal is lost", async () => {
     const a = candidate("a");
     await elapse(clock, 3_000);
     a.reach = "hangs";
@@ -186,7 +186,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, a.elector.close());
   });
 
-  it("renews a lease that somebody else has written to meanwhile", async () => {
+  it("renews a lease that another client has modified", async () => {
     const a = candidate("a");
     await elapse(clock, 3_000);
     const labelled = await cluster.client.get(LEASES, { namespace: "kube-system", name: "test" });
@@ -198,7 +198,7 @@ describe("LeaderElector", () => {
     await whileElapsing(clock, a.elector.close());
   });
 
-  it("close() ends a start that is under way, and then stops it", async () => {
+  it("close() aborts a start in progress, and then stops the component", async () => {
     let aborted = false;
     const a = candidate("a", {
       onStart: (signal) =>

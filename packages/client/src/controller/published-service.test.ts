@@ -39,7 +39,7 @@ const places = async (): Promise<unknown> => {
   ]);
 };
 
-it("PublishedService makes a service that leads to where the component listens", async () => {
+it("PublishedService creates a service that points to the component's address", async () => {
   await open();
   const { spec } = await cluster.client.get(SERVICES, KEY);
   expect(spec).toMatchObject({ type: "LoadBalancer", ports: [{ port: 80 }, { port: 443 }] });
@@ -50,7 +50,7 @@ it("PublishedService makes a service that leads to where the component listens",
   expect(await places()).toEqual([[["10.0.0.7"], ["http:1", "https:2"]]]);
 });
 
-it("PublishedService makes what is deleted again, and leaves what a person has set", async () => {
+it("PublishedService recreates deleted objects, and keeps a user's settings", async () => {
   await open();
   const { client } = cluster;
   await client.delete(SERVICES, KEY);
@@ -65,7 +65,7 @@ it("PublishedService makes what is deleted again, and leaves what a person has s
   ]);
 });
 
-it("PublishedService leaves a service alone that a person leads to pods", async () => {
+it("PublishedService does not touch a service that a user has pointed at pods", async () => {
   await open();
   const patch = { spec: { selector: { app: "other" }, ports: [{ port: 81, name: "other" }] } };
   await cluster.client.patch(SERVICES, KEY, patch, { type: "merge" });
@@ -80,7 +80,7 @@ it("PublishedService leaves a service alone that a person leads to pods", async 
   expect(await places()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
 });
 
-it("PublishedService takes turns with another that keeps the same service", async () => {
+it("PublishedService does not fight another instance in a tight loop", async () => {
   cluster = await openControllerCluster({
     before: async (client) => {
       await client.create(NAMESPACES, { metadata: { name: KEY.namespace } });
@@ -127,7 +127,7 @@ async function readiness(): Promise<unknown> {
   return items.map(({ endpoints }) => endpoints?.[0]?.conditions?.ready);
 }
 
-it("PublishedService leads to the components on all nodes that are ready", async () => {
+it("PublishedService points to the components on all ready nodes", async () => {
   await openOnNodes();
   expect(await places()).toEqual([
     [["10.0.0.1"], ["http:80"]],
@@ -135,7 +135,7 @@ it("PublishedService leads to the components on all nodes that are ready", async
   ]);
 });
 
-it("withdraw() leads to the other nodes, and gives the proxies time to learn it", async () => {
+it("withdraw() points the service to the other nodes, and waits for the proxies", async () => {
   await openOnNodes();
   let isDone = false;
   const withdrawn = service.withdraw().then(() => (isDone = true));
@@ -152,7 +152,7 @@ it("withdraw() keeps the only endpoint, and does not wait", async () => {
   expect(await readiness()).toEqual([true]);
 });
 
-it("PublishedService leads to no component whose node is gone", async () => {
+it("PublishedService omits a component whose node is gone", async () => {
   const endpoints = [{ addresses: ["10.0.0.9"], nodeName: "gone" }];
   const labels = {
     "kubernetes.io/service-name": KEY.name,

@@ -3,7 +3,7 @@ import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 import { WorkQueue } from "./work-queue.js";
 
-it("a work queue tells what waits, how long, and what is tried again", async () => {
+it("a work queue reports its depth, wait times and retries", async () => {
   const clock = new VirtualClock();
   const registry = new MetricsRegistry();
   let end = (): void => {};

@@ -22,7 +22,7 @@ function gated() {
 }
 
 describe("WorkQueue", () => {
-  it("add() works on a key once, however often it is added before its turn", async () => {
+  it("add() processes a key once, however often it is added while queued", async () => {
     const worked: string[] = [];
     const { queue } = open(async (key) => void worked.push(key));
     for (const key of ["a", "b", "a", "a"]) queue.add(key);
@@ -31,7 +31,7 @@ describe("WorkQueue", () => {
     expect(worked).toEqual(["a", "b"]);
   });
 
-  it("warns once if the user lacks a right", async () => {
+  it("warns once if the user lacks a permission", async () => {
     const clock = new VirtualClock();
     const warned: unknown[] = [];
     const logger = { ...silentLogger, warn: (_: string, fields?: object) => warned.push(fields) };
@@ -44,7 +44,7 @@ describe("WorkQueue", () => {
     expect(warned).toEqual([{ key: "a", failures: 10, error: `nodes "n" is forbidden: ${why}` }]);
   });
 
-  it("add() gives a key that is being worked on one more turn", async () => {
+  it("add() requeues a key that is being processed", async () => {
     const { begun, work, end } = gated();
     const { queue } = open(work);
     queue.add("a");
@@ -58,7 +58,7 @@ describe("WorkQueue", () => {
     expect(begun).toEqual(["a", "a"]);
   });
 
-  it("keeps the order of arrival, and no more at work than there are workers", async () => {
+  it("processes keys in arrival order, with at most one per worker", async () => {
     const { begun, work, end } = gated();
     const { queue } = open(work, 2);
     for (const key of ["a", "b", "c", "d"]) queue.add(key);
@@ -69,7 +69,7 @@ describe("WorkQueue", () => {
     expect(begun).toEqual(["a", "b", "c"]);
   });
 
-  it("retries failed work after 5 ms, doubled each time, and anew after a success", async () => {
+  it("retries with a backoff that doubles from 5 ms and resets after a success", async () => {
     const times: number[] = [];
     let failing = 4;
     const { clock, queue } = open(async () => {
@@ -98,7 +98,7 @@ describe("WorkQueue", () => {
     await queue.close();
   });
 
-  it("addAfter() lets the earliest of several delays count", async () => {
+  it("addAfter() uses the earliest of several delays", async () => {
     const times: number[] = [];
     const { clock, queue } = open(async () => void times.push(clock.monotonicMs()));
     queue.addAfter("a", 500);
@@ -108,7 +108,7 @@ describe("WorkQueue", () => {
     expect(times).toEqual([100]);
   });
 
-  it("rest() gathers what comes for a key that looks at many objects, and holds up no other", async () => {
+  it("rest() coalesces adds for an expensive key without delaying other keys", async () => {
     const worked: string[] = [];
     const { clock, queue } = open(async (key) => {
       worked.push(`${key} ${clock.monotonicMs()}`);
@@ -130,7 +130,7 @@ describe("WorkQueue", () => {
     expect(worked.at(-1)).toBe("large 1030");
   });
 
-  it("close() waits for what is under way, and begins nothing more", async () => {
+  it("close() waits for running work, and starts no more", async () => {
     const { begun, work, end } = gated();
     const { clock, queue } = open(work, 1);
     for (const key of ["a", "b"]) queue.add(key);
@@ -150,7 +150,7 @@ describe("WorkQueue", () => {
     expect(clock.nextAtMs()).toBeUndefined();
   });
 
-  it("Q1 Q2: never works twice on one key at a time, and always once more after the last add()", async () => {
+  it("Q1 Q2: never processes a key concurrently, and always once after its last add()", async () => {
     const step = fc.record({
       key: fc.constantFrom("a", "b", "c"),
       delayMs: fc.option(fc.integer({ min: 0, max: 20 })),

@@ -19,7 +19,7 @@ beforeEach(() => {
 
 describe("ZPages", () => {
   it.each([undefined, "", "text/plain", "*/*", "application/json, */*"])(
-    "statusz() is a text for people when they accept %j",
+    "statusz() returns plain text if the client accepts %j",
     (accept) => {
       clock.advance(3_725_000);
       const { type, body } = pages.statusz(accept);
@@ -30,7 +30,7 @@ describe("ZPages", () => {
     },
   );
 
-  it("statusz() is an object for programs", () => {
+  it("statusz() returns a structured object for programs", () => {
     clock.advance(61_000);
     const { type, headers, body } = pages.statusz(STATUSZ);
     expect([type, headers]).toEqual(["application/json", undefined]);

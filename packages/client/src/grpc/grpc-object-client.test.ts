@@ -40,7 +40,7 @@ describe("createGrpcObjectClient()", () => {
   const connect = (endpoint: string, tls: { ca: string; cert: string; key: string }) =>
     createGrpcObjectClient({ endpoint, tls }, { clock });
 
-  it("acts for the subject of its certificate", async () => {
+  it("acts as the subject of its certificate", async () => {
     const admin = await cluster.clientOf("kubernetes-admin", "system:masters");
     await admin.list(CONFIG_MAPS);
     const eve = await cluster.clientOf("eve", "boaters");
@@ -51,7 +51,7 @@ describe("createGrpcObjectClient()", () => {
     });
   });
 
-  it("cannot connect with the certificate of another cluster's CA, nor to its server", async () => {
+  it("cannot connect if the client or server certificate is from another cluster's CA", async () => {
     const other = await openObjectServiceCluster({ clock });
     const subject = { commonName: "admin", organization: "system:masters" };
     const foreign = await other.pki.clientCertificate("admin", subject);
@@ -87,7 +87,7 @@ describe("createGrpcObjectClient()", () => {
     await server.close();
   });
 
-  it("tries reads again until the server is back, and does not try writes again", async () => {
+  it("retries reads until the server is back, but does not retry writes", async () => {
     await cluster.stop();
     await expect(client.create(CONFIG_MAPS, { metadata: KEY })).rejects.toMatchObject({
       reason: "ServiceUnavailable",
@@ -103,7 +103,7 @@ describe("createGrpcObjectClient()", () => {
     expect(items).toHaveLength(1);
   });
 
-  it("gives up reads when the signal is aborted between attempts", async () => {
+  it("stops retrying reads when the signal is aborted between attempts", async () => {
     await cluster.stop();
     const abort = new AbortController();
     const read = client.get(NAMESPACES, { name: "default" }, { signal: abort.signal });
@@ -113,7 +113,7 @@ describe("createGrpcObjectClient()", () => {
     await client.list(NAMESPACES);
   });
 
-  it("watch() ends normally when the server closes, and goes on from where it was", async () => {
+  it("watch() ends normally when the server closes, and can resume where it stopped", async () => {
     const key = { namespace: "default", name: "watched" };
     const first = client.watch(CONFIG_MAPS, FROM_NOW)[Symbol.asyncIterator]();
     expect((await first.next()).value.type).toBe("BOOKMARK");
@@ -131,7 +131,7 @@ describe("createGrpcObjectClient()", () => {
     await second.return?.();
   });
 
-  it("watch() ends normally when the connection is cut, and throws when there is none", async () => {
+  it("watch() ends normally when the connection breaks, and throws if it cannot connect", async () => {
     const proxy = await openProxy(Number(new URL(cluster.url).port));
     const own = await cluster.pki.clientCertificate("proxied", ADMIN);
     const proxied = connect(`https://127.0.0.1:${proxy.port}`, { ca: cluster.pki.ca, ...own });
@@ -146,7 +146,7 @@ describe("createGrpcObjectClient()", () => {
     await proxied.close();
   });
 
-  it("list() gives a list larger than a message", async () => {
+  it("list() returns a list that is larger than one message", async () => {
     const namespace = "large";
     await client.create(NAMESPACES, { metadata: { name: namespace } });
     const text = "사".repeat(300_000);
@@ -173,7 +173,7 @@ describe("createGrpcObjectClient()", () => {
     });
   });
 
-  it("create() is told of hundreds of faults, as far as they fit", async () => {
+  it("create() receives as many of hundreds of validation errors as fit", async () => {
     const containers = Array.from({ length: 400 }, (_, i) => ({ name: `Not valid ∂ ${i}` }));
     const pod = { metadata: { namespace: "default", name: "bad" }, spec: { containers } };
     await expect(client.create(PODS, pod)).rejects.toMatchObject({

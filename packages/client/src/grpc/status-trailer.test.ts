@@ -7,7 +7,7 @@ import { apiErrorOf, STATUS_TRAILER, toRpcError } from "./status-trailer.js";
 const REASONS = Object.keys(REASON_CODES) as StatusReason[]; // The keys of this table.
 
 describe("toRpcError(), apiErrorOf()", () => {
-  it("apiErrorOf() gives back the very refusal, whatever its text", () => {
+  it("apiErrorOf() recovers the original API error, for any text", () => {
     fc.assert(
       fc.property(
         fc.constantFrom(...REASONS),
@@ -23,14 +23,14 @@ describe("toRpcError(), apiErrorOf()", () => {
     );
   });
 
-  it("toRpcError() says in gRPC's codes roughly what it is", () => {
+  it("toRpcError() maps an API error to the closest gRPC code", () => {
     expect(toRpcError(notFound({ group: "", resource: "pods" }, "a"))).toMatchObject({
       code: StatusCode.notFound,
       message: 'pods "a" not found',
     });
   });
 
-  it("toRpcError() leaves out causes rather than send what no peer takes", () => {
+  it("toRpcError() drops causes that would make the trailer too large", () => {
     const causes = Array.from({ length: 2_000 }, (_, i) => ({
       reason: "FieldValueInvalid",
       field: `spec.containers[${i}].name`,
@@ -45,7 +45,7 @@ describe("toRpcError(), apiErrorOf()", () => {
     expect(got?.details?.causes?.length).toBeGreaterThan(10);
   });
 
-  it("apiErrorOf() takes nothing for a refusal that is none", () => {
+  it("apiErrorOf() ignores errors that are not API errors", () => {
     expect(apiErrorOf(new RpcError(StatusCode.unavailable, "no connection"))).toBeUndefined();
     const trailers = { [STATUS_TRAILER]: Buffer.from("{broken").toString("base64") };
     expect(apiErrorOf(new RpcError(StatusCode.internal, "x", { trailers }))).toBeUndefined();

@@ -45,7 +45,7 @@ describe("WriteBatches", () => {
     return new GrpcObjectClient(channel, { endpoint: "memory", clock });
   };
 
-  it("write() takes those of one turn together, and each gets its own answer", async () => {
+  it("write() batches the writes of one turn, and each gets its own response", async () => {
     await Promise.all(["a", "b"].map((name) => cluster.client.create(PODS, pod(name))));
     const client = connect();
     const bind = (name: string, node: string): Promise<unknown> => {
@@ -68,7 +68,7 @@ describe("WriteBatches", () => {
     expect(bound.items.map(({ spec }) => spec?.nodeName)).toEqual(["node-1", "node-1"]);
   });
 
-  it("write() lets go of a write whose signal is aborted, and of no other", async () => {
+  it("write() cancels only the write whose signal is aborted", async () => {
     const client = connect();
     const abort = new AbortController();
     const options = { signal: abort.signal };
@@ -81,7 +81,7 @@ describe("WriteBatches", () => {
     expect(items.map(({ metadata }) => metadata.name)).toEqual(["kept"]);
   });
 
-  it("a lease is renewed at once, by itself, beside a thousand other writes", async () => {
+  it("renews a lease at once and unbatched, despite a thousand other writes", async () => {
     const client = connect();
     const others = Array.from({ length: 1_000 }, (_, i) =>
       client.create(CONFIG_MAPS, configMap(`c${i}`)),
@@ -91,7 +91,7 @@ describe("WriteBatches", () => {
     expect(called).toEqual(["create", "write", "write", "write", "write"]);
   });
 
-  it("works with a server that does not know the call", async () => {
+  it("works with a server that does not support batches", async () => {
     const client = connect(["write"]);
     for (const names of [
       ["a", "b"],

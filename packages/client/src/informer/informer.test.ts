@@ -92,7 +92,7 @@ const namesOf = (informer: Informer<ConfigMap>): (string | undefined)[] =>
   informer.list().map(({ metadata }) => metadata.name);
 
 describe("Informer", () => {
-  it("tells nobody anything before a first complete set is there", async () => {
+  it("calls no handlers before the initial list is complete", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -106,7 +106,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("begins anew where a first reading was cut off, and forgets its half", async () => {
+  it("restarts an interrupted initial list, and discards the partial result", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     server.next(added("gone", 1), new Error("connection reset"), added("a", 2), synced(9));
@@ -116,7 +116,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("warns once of an error that lasts, and again after a watch has succeeded", async () => {
+  it("warns once about a persistent error, and again after a watch has succeeded", async () => {
     const server = new ScriptedWatches();
     const warned: unknown[] = [];
     const logger = { ...silentLogger, warn: (_: string, fields?: object) => warned.push(fields) };
@@ -131,7 +131,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("follows changes, and tells what was before", async () => {
+  it("follows changes, and passes the previous object to handlers", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -142,7 +142,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("resumes at the last version that it saw, a bookmark's included, without reading again", async () => {
+  it("resumes from the last seen version, including bookmarks, without relisting", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -158,7 +158,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("reads anew after 410 Expired, and tells the difference only as such", async () => {
+  it("relists after 410 Expired, and reports only the differences", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -179,7 +179,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("tells of an object that took another's name as of two: one gone, one new", async () => {
+  it("reports an object that was recreated under the same name as a delete and an add", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -195,7 +195,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("calls handlers in the order in which they came, and goes on past one that throws", async () => {
+  it("calls handlers in registration order, and continues after one throws", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     const called: string[] = [];
@@ -211,7 +211,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("onChange() tells a late handler of everything that is there", async () => {
+  it("onChange() replays existing objects to a late handler", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     server.next(added("a", 1), added("b", 2), synced(2));
@@ -222,7 +222,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("waits longer after each failure in a row, 10 s at most, and is quick again after an event", async () => {
+  it("backs off up to 10 s on consecutive failures, and resets after an event", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     server.next(added("a", 1), synced(1));
@@ -237,7 +237,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("reach() begins its watch anew, and resolves once a bookmark tells that nothing was missed", async () => {
+  it("reach() restarts its watch, and resolves once a bookmark shows that it has caught up", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     server.next(added("a", 1), synced(3));
@@ -256,7 +256,7 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("reach() reads everything anew where the server does not say how far it is", async () => {
+  it("reach() relists if the server does not report its progress", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
@@ -278,7 +278,7 @@ describe("Informer", () => {
     await reached;
   });
 
-  it("close() ends a watch that waits", async () => {
+  it("close() ends a waiting watch", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     await settle();
@@ -294,7 +294,7 @@ describe("Informer on a registry", () => {
   });
   afterEach(() => cluster.close());
 
-  it("comes to hold what the registry holds, whatever happens to its objects and its history", async () => {
+  it("converges to the registry's state after any changes and compactions", async () => {
     const { client } = cluster;
     const random = seededRandom(3);
     const informer = new Informer(

@@ -19,7 +19,7 @@ const step = fc.oneof(
 );
 
 describe("ObjectStore", () => {
-  it("index() finds what a walk over all finds, whatever happened (OI1)", () => {
+  it("index() matches a full scan after any changes (OI1)", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.nat(30), (steps, askedAt) => {
         const store = new ObjectStore<Thing>();
@@ -39,7 +39,7 @@ describe("ObjectStore", () => {
     );
   });
 
-  it("index() keeps the order of things that change", () => {
+  it("index() keeps the order of items that change", () => {
     const store = new ObjectStore<Thing>();
     for (const [i, one] of ["a", "b", "c"].entries())
       store.change(one, { id: i, colours: ["red"] });

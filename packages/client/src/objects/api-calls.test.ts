@@ -19,7 +19,7 @@ async function callsTo(answer: (path: string) => Answer | undefined): Promise<An
 }
 
 describe("ApiCalls", () => {
-  it("list() puts parts together and says what the items are", async () => {
+  it("list() joins pages, and sets the kind of the items", async () => {
     const part = (names: readonly string[], metadata: object): Answer => ({
       body: {
         kind: "ConfigMapList",
@@ -40,21 +40,21 @@ describe("ApiCalls", () => {
     );
   });
 
-  it("tables() takes rows that are null for none", async () => {
+  it("tables() treats null rows as empty", async () => {
     const { calls } = await callsTo(() => ({
       body: { kind: "Table", metadata: {}, columnDefinitions: [{ name: "Name" }], rows: null },
     }));
     for await (const table of calls.tables(CONFIG_MAPS, {})) expect(table.rows).toEqual([]);
   });
 
-  it("tables() refuses a server that does not make them", async () => {
+  it("tables() fails if the server does not support tables", async () => {
     const { calls } = await callsTo(() => ({ body: { kind: "ConfigMapList", items: [] } }));
     await expect(calls.tables(CONFIG_MAPS, {}).next()).rejects.toThrow(
       "does not answer with tables",
     );
   });
 
-  it("watch() ends with the refusal that the stream brings", async () => {
+  it("watch() ends with the error that the stream delivers", async () => {
     const events = [
       { type: "ADDED", object: { metadata: { name: "a" } } },
       { type: "ERROR", object: { reason: "Expired", message: "too old", code: 410 } },
@@ -70,14 +70,14 @@ describe("ApiCalls", () => {
     ]);
   });
 
-  it("hands on the server's warnings", async () => {
+  it("passes on the server's warnings", async () => {
     const headers = { warning: '299 - "v1 ConfigMap is deprecated"' };
     const { calls, warnings } = await callsTo(() => ({ headers, body: { metadata: {} } }));
     await calls.get(CONFIG_MAPS, { namespace: "x", name: "a" });
     expect(warnings).toEqual(["v1 ConfigMap is deprecated"]);
   });
 
-  it("names an answer that is no JSON, and a refusal that is no Status", async () => {
+  it("reports a response that is not JSON, and an error that is not a Status", async () => {
     const { calls } = await callsTo((path) =>
       path.endsWith("/a") ? { body: "<html>" } : undefined,
     );
@@ -91,7 +91,7 @@ describe("ApiCalls", () => {
 });
 
 describe("discover()", () => {
-  it("reads one document a group version where the server does not aggregate them", async () => {
+  it("reads one document per group version if the server lacks aggregated discovery", async () => {
     const documents: Readonly<Record<string, unknown>> = {
       "/api": { kind: "APIVersions", versions: ["v1"] },
       "/apis": {

@@ -73,27 +73,27 @@ describe("whyPodsStop()", () => {
 
   it.each<[string, Life]>([
     ["has restarted", { restarts: 1 }],
-    ["waits for its next start", { isReady: false }],
+    ["is waiting to restart", { isReady: false }],
   ])("names a pod that %s a moment after it was ready", async (_, then) => {
     expect(await look([[{}], [then]])).toEqual([fallen, 2]);
   });
 
-  it("is content when the pods are the same a moment later", async () => {
+  it("reports nothing if the pods are unchanged a moment later", async () => {
     expect(await look([[{}]])).toEqual([undefined, 2]);
   });
 
   it.each<[string, Life]>([
-    ["a probe has said that they work", { hasProbe: true }],
-    ["they have run for long", { ageMs: 2_000 }],
-  ])("waits for nothing where %s", async (_, life) => {
+    ["a probe has reported the pods as ready", { hasProbe: true }],
+    ["the pods have run for a while", { ageMs: 2_000 }],
+  ])("does not wait if %s", async (_, life) => {
     expect(await look([[life]])).toEqual([undefined, 1]);
   });
 
-  it("names a pod by itself that has ended", async () => {
+  it("names a standalone pod that has terminated", async () => {
     expect(await look([[{}], [{ isReady: false, phase: "Failed" }]], PODS)).toEqual([fallen, 2]);
   });
 
-  it("is content with one pod behind a service, and not with one of a deployment's", async () => {
+  it("needs only one ready pod for a service, but all pods for a deployment", async () => {
     const pods = [{ hasProbe: true }, { name: "web-2", isReady: false }];
     expect(await look([pods], SERVICES)).toEqual([undefined, 1]);
     expect((await look([pods]))[0]).toBe("pod web-2 was ready, and did not stay up");

@@ -48,7 +48,7 @@ describe("explainObject()", () => {
     expect(lines.slice(-10)).toEqual(log.slice(-10).map((line) => `  ${line}`));
   });
 
-  it("names the reason of an end that is not the program's own", async () => {
+  it("names the reason if the container was terminated externally", async () => {
     const terminated = (reason: string) => ({
       exitCode: 137,
       reason,
@@ -65,7 +65,7 @@ describe("explainObject()", () => {
     ]);
   });
 
-  it("names the selector of a service that finds no pod", async () => {
+  it("names the selector of a service that matches no pod", async () => {
     const service = { metadata, spec: { selector: { app: "wbe", tier: "front" } } };
     expect(await explain("services", service)).toEqual([
       "no pod has the labels of its selector: app=wbe,tier=front",

@@ -32,13 +32,13 @@ it.each([
   expect(resultOf(MANIFEST.replace(from, to))).toContain(`cannot parse web.yaml: ${why}`);
 });
 
-it("leaves such characters alone in texts", () => {
+it("accepts such characters inside string values", () => {
   const note = "Note:\u00A0“one\u00A0– two”";
   for (const text of [note, `"${note}"`, `|-\n    ${note}`])
     expect(resultOf(MANIFEST.replace('"1"', text))).toMatchObject({ data: { a: note } });
 });
 
-it("reads what other systems save", () => {
+it("reads files saved on other systems", () => {
   const object = resultOf(MANIFEST);
   for (const text of [`\uFEFF${MANIFEST}`, MANIFEST.replaceAll("\n", "\r\n")])
     expect(resultOf(text)).toEqual(object);

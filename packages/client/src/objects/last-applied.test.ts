@@ -17,19 +17,19 @@ describe("withLastApplied()", () => {
     });
   });
 
-  it("records no record of before", () => {
+  it("does not nest an earlier last-applied annotation", () => {
     const once = withLastApplied(MANIFEST);
     expect(withLastApplied(once)).toEqual(once);
   });
 });
 
 describe("lastApplied()", () => {
-  it("reads what was recorded; undefined where nothing was", () => {
+  it("returns the recorded manifest, or undefined if there is none", () => {
     expect(lastApplied(withLastApplied(MANIFEST))).toMatchObject({ data: { html: "<b>" } });
     expect(lastApplied(MANIFEST)).toBeUndefined();
   });
 
-  it.each(["{", "[]", "1"])("refuses the broken record %s", (record) => {
+  it.each(["{", "[]", "1"])("rejects the invalid annotation %s", (record) => {
     const object = { metadata: { name: "a", annotations: { [LAST_APPLIED]: record } } };
     expect(() => lastApplied(object)).toThrow("is not a JSON object");
   });

@@ -14,7 +14,7 @@ function workload(replicas: number, manager: string, ready?: string): Workload {
 }
 
 describe("toldChanges()", () => {
-  it("tells what each change was, whose program made it, and the status apart", () => {
+  it("reports each change with its type and manager, and status changes separately", () => {
     const told = toldChanges({
       changes: [
         { revision: 1, object: workload(1, "kubectl") },
@@ -36,7 +36,7 @@ describe("toldChanges()", () => {
     });
   });
 
-  it("takes the marks of controllers for status", () => {
+  it("treats controllers' annotations as status", () => {
     const mark = "deployment.kubernetes.io/revision";
     const marked = (revision: string, replicas: number): KubeObject => {
       const object = workload(replicas, "kubectl");
@@ -61,7 +61,7 @@ describe("toldChanges()", () => {
     expect(told).toMatchObject({ what: "changed", fields: [{ before: 1, after: 3 }] });
   });
 
-  it("names nobody where the only entry that differs has lost what somebody else took away", () => {
+  it("names no manager if the only changed entry merely lost fields", () => {
     const entry = (fields: object): object => ({
       manager: "kubectl-client-side-apply",
       operation: "Update",

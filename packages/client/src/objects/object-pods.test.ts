@@ -13,7 +13,7 @@ const pod = (
   status: { phase, conditions: [{ type: "Ready", status: isReady ? "True" : "False" }] },
 });
 
-it("prefers pods that work, and pods that stay", async () => {
+it("prefers healthy pods and pods that are not terminating", async () => {
   const items = [
     pod("leaving-pending", "Pending", false, "2026-12-22T06:00:00Z"),
     pod("pending", "Pending", false),

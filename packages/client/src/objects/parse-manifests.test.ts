@@ -12,13 +12,13 @@ const faults = (text: string): readonly string[] =>
 const MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
 
 describe("parseManifests()", () => {
-  it("reads documents and passes over empty ones", () => {
+  it("reads documents and skips empty ones", () => {
     const found = parsed(`---\n# nothing\n---\n${MAP}---\n${MAP.replace("a}", "b}")}...\n`);
     expect(found.map(({ object }) => object.metadata.name)).toEqual(["a", "b"]);
     expect(parseManifests("", "x")).toEqual([]);
   });
 
-  it("reads JSON, also with tabs", () => {
+  it("reads JSON, even with tabs", () => {
     const [found] = parsed(
       '{\n\t"apiVersion": "v1",\n\t"kind": "ConfigMap",\n\t"metadata": {"name": "j"}\n}\n',
     );
@@ -35,14 +35,14 @@ describe("parseManifests()", () => {
     ]);
   });
 
-  it("reads files of Windows and of old Macs, also joined", () => {
+  it("reads files with Windows and classic Mac line endings, even concatenated", () => {
     const joined = `\uFEFF${MAP}\uFEFF---\n${MAP}---\n\uFEFF${MAP}`;
     for (const ends of ["\n", "\r\n", "\r"]) {
       expect(parsed(joined.replaceAll("\n", ends))).toHaveLength(3);
     }
   });
 
-  it("unfolds lists, typed ones and lists in lists", () => {
+  it("flattens lists, including typed and nested lists", () => {
     const text = `apiVersion: v1\nkind: List\nitems:\n- ${MAP.replaceAll("\n", "\n  ")}\n- apiVersion: v1\n  kind: PodList\n  items: [{metadata: {name: p}}]\n`;
     expect(parsed(text).map(({ kind, object }) => `${kind}/${object.metadata.name}`)).toEqual([
       "ConfigMap/a",
@@ -50,7 +50,7 @@ describe("parseManifests()", () => {
     ]);
   });
 
-  it("reads scalars in the sense of YAML 1.1, but neither times nor sixties", () => {
+  it("reads YAML 1.1 scalars, except timestamps and base-60 numbers", () => {
     const [found] = parsed(
       `${MAP}data: {mode: 0644, hex: 0x10, yes: on, time: 2026-01-01T00:00:00Z, port: 22:22, text: "0644"}\n`,
     );
@@ -71,7 +71,7 @@ describe("parseManifests()", () => {
     expect(found?.object).toMatchObject({ data: { a: 1, b: 2 } });
   });
 
-  it("names file, document and line of what YAML cannot be", () => {
+  it("names the file, document and line of a YAML syntax error", () => {
     expect(faults("a: b: c\n")[0]).toMatch(/^cannot parse web.yaml: line 1, column 4: /);
     expect(faults(`${MAP}---\n\tx: 1\n`)[0]).toMatch(
       /^cannot parse web.yaml: document 2, line 5, column 1: Tabs are not allowed/,
@@ -79,7 +79,7 @@ describe("parseManifests()", () => {
     expect(parsed(`${MAP}---\n\tx: 1\n`)).toHaveLength(1);
   });
 
-  it("refuses a key that is there twice", () => {
+  it("rejects a duplicate key", () => {
     expect(faults("a: 1\na: 2\n")[0]).toContain("line 2, column 1: Map keys must be unique");
   });
 
@@ -97,11 +97,11 @@ describe("parseManifests()", () => {
       "apiVersion: v1\nkind: List\nitems: [1]\n",
       "line 1, items[0]: expected an object with apiVersion and kind",
     ],
-  ])("refuses %j in words", (text, fault) => {
+  ])("rejects %j with an explanation", (text, fault) => {
     expect(faults(text)).toEqual([`cannot use web.yaml: ${fault}`]);
   });
 
-  it("refuses aliases that unfold without end", () => {
+  it("rejects aliases that expand endlessly", () => {
     const bomb = `${MAP}a: &a [1,1,1,1,1,1,1,1,1,1]\nb: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a,*a]\nc: &c [*b,*b,*b,*b,*b,*b,*b,*b,*b,*b]\nd: &d [*c,*c,*c,*c,*c,*c,*c,*c,*c,*c]\ne: [*d,*d,*d,*d,*d,*d,*d,*d,*d,*d]\n`;
     expect(faults(bomb)[0]).toContain("Excessive alias count");
   });

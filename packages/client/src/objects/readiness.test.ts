@@ -23,19 +23,14 @@ const condition = (type: string, status: string, message?: string) => ({
 });
 
 it.each<[string, JudgedResource, object, string]>([
-  [
-    "a pod that answers",
-    PODS,
-    { status: { phase: "Running", ...condition("Ready", "True") } },
-    "ready",
-  ],
+  ["a ready pod", PODS, { status: { phase: "Running", ...condition("Ready", "True") } }, "ready"],
   [
     "a pod without a node",
     PODS,
     { status: { phase: "Pending", ...condition("PodScheduled", "False", "no room") } },
     "waiting: it is Pending: no room",
   ],
-  ["a pod that is over", PODS, { status: { phase: "Failed" } }, "failed: it has ended (Failed)"],
+  ["a terminated pod", PODS, { status: { phase: "Failed" } }, "failed: it has ended (Failed)"],
   [
     "a pod without a command, on a node without images",
     PODS,
@@ -43,19 +38,19 @@ it.each<[string, JudgedResource, object, string]>([
     "failed: it can never start",
   ],
   [
-    "a deployment that nobody has seen",
+    "a deployment that its controller has not observed",
     DEPLOYMENTS,
     { metadata: { generation: 2 }, status: { observedGeneration: 1 } },
     "waiting: Waiting for deployment spec update to be observed",
   ],
   [
-    "a deployment that has begun",
+    "a deployment that is rolling out",
     DEPLOYMENTS,
     { spec: { replicas: 2 }, status: { replicas: 2, updatedReplicas: 2, availableReplicas: 1 } },
     "waiting: 1 of 2 updated replicas are available",
   ],
   [
-    "a deployment that gave up",
+    "a deployment past its progress deadline",
     DEPLOYMENTS,
     {
       metadata: { name: "web" },
@@ -64,7 +59,7 @@ it.each<[string, JudgedResource, object, string]>([
     'failed: deployment "web" exceeded its progress deadline',
   ],
   [
-    "a replica set with too few",
+    "a replica set with too few replicas",
     REPLICA_SETS,
     { spec: { replicas: 3 }, status: { replicas: 3, readyReplicas: 1 } },
     "waiting: 1 of 3 pods are ready",
@@ -89,7 +84,7 @@ it.each<[string, JudgedResource, object, string]>([
     "failed: it has failed: why",
   ],
   [
-    "a node that is ill",
+    "a node that is not ready",
     NODES,
     { status: condition("Ready", "False", "no disk") },
     "waiting: its condition Ready is not True: no disk",
@@ -113,13 +108,13 @@ it.each<[string, JudgedResource, object, string]>([
     "waiting: its controller has not seen its last change yet",
   ],
   [
-    "a custom resource that is being worked on",
+    "a custom resource that is being reconciled",
     SITES,
     { status: condition("Reconciling", "True", "copying") },
     "waiting: its controller is working on it: copying",
   ],
   [
-    "a custom resource that cannot go on",
+    "a stalled custom resource",
     SITES,
     { status: condition("Stalled", "True", "no such host") },
     "failed: it is stalled: no such host",

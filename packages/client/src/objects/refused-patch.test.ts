@@ -15,14 +15,14 @@ const ofPatch = (why: string, patch: object = { spec: { 'a": b\\': "\n" } }) =>
 it.each([
   'strict decoding error: unknown field "spec.replicsa", unknown field "spec.foo"',
   "json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32",
-])("a refused patch is told as what its manifest says: %s", (why) => {
+])("a rejected patch is reported as an error in its manifest: %s", (why) => {
   expect(refusedPatch(ofPatch(why), target)).toHaveProperty(
     "message",
     `error when patching "web.yaml": Deployment "web" in version "v1" cannot be handled as a Deployment: ${why}`,
   );
 });
 
-it("a long patch is left out, too", () => {
+it("a long patch is also omitted from the message", () => {
   const error = refusedPatch(ofPatch("no", { a: "x".repeat(100_000) }), target);
   expect(error).toHaveProperty("message", expect.stringMatching(/as a Deployment: no$/));
 });
@@ -32,6 +32,6 @@ it.each([
   invalid('Invalid value: "x": a field of the object itself', "Deployment"),
   invalid("Required value"),
   new Error("lost"),
-])("other refusals stay as they are: %s", (error) => {
+])("other errors are unchanged: %s", (error) => {
   expect(refusedPatch(error, target)).toBe(error);
 });

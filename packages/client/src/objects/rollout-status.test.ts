@@ -26,14 +26,14 @@ describe("deploymentStatus()", () => {
       1,
       'Waiting for deployment "web" rollout to finish: 2 of 3 updated replicas are available...',
     ],
-  ])("of %j waits", (status, generation, text) => {
+  ])("keeps waiting for the status %j", (status, generation, text) => {
     expect(deploymentStatus(deployment(status, generation))).toEqual({
       text: `${text}\n`,
       isDone: false,
     });
   });
 
-  it("is done when all are new and available", () => {
+  it("is done when all replicas are updated and available", () => {
     const status = { updatedReplicas: 3, replicas: 3, availableReplicas: 3 };
     expect(deploymentStatus(deployment(status))).toEqual({
       text: 'deployment "web" successfully rolled out\n',
@@ -66,7 +66,7 @@ describe("daemonSetStatus()", () => {
     expect(daemonSetStatus({ metadata, status: done }).isDone).toBe(true);
   });
 
-  it("refuses what is replaced by hand", () => {
+  it("rejects the OnDelete strategy", () => {
     const spec = { selector: {}, template: {}, updateStrategy: { type: "OnDelete" } };
     expect(() => daemonSetStatus({ metadata, spec, status })).toThrow(
       "only available for RollingUpdate",

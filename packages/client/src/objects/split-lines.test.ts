@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { splitLines } from "./split-lines.js";
 
-it("splitLines() joins what parts of a body cut, also within a character", async () => {
+it("splitLines() joins lines that are split across chunks, even within a character", async () => {
   const bytes = new TextEncoder().encode("one\n뗏목\n\nlast");
   const parts = (async function* () {
     await Promise.resolve();

@@ -10,7 +10,7 @@ const POD_SPEC = "io.k8s.api.core.v1.PodSpec";
 const podPatch = (versions: ThreeWay) => threeWayPatch(versions, { schema, typeName: POD_SPEC });
 
 describe("threeWayPatch() of maps", () => {
-  it("sets what differs, removes what the manifest no longer says, leaves the rest", () => {
+  it("sets changed fields, removes fields dropped from the manifest, and keeps the rest", () => {
     const versions = {
       original: { a: 1, gone: 1, map: { x: 1, y: 1 } },
       modified: { a: 2, new: { deep: true }, map: { x: 1 } },
@@ -24,7 +24,7 @@ describe("threeWayPatch() of maps", () => {
     });
   });
 
-  it("is nothing when the live object has all that the manifest says", () => {
+  it("is empty if the live object already matches the manifest", () => {
     const versions = {
       original: { a: 1, b: 1 },
       modified: { a: { x: [1, 2] } },
@@ -39,12 +39,12 @@ describe("threeWayPatch() of maps", () => {
     expect(threeWayPatch({ original: manifest, modified: manifest, current })).toEqual(manifest);
   });
 
-  it("removes nothing where nothing was ever applied", () => {
+  it("removes nothing if the object was never applied", () => {
     const versions = { original: undefined, modified: { a: 1 }, current: { a: 1, b: 2 } };
     expect(threeWayPatch(versions)).toBeUndefined();
   });
 
-  it("takes null in a manifest for a removal, once", () => {
+  it("treats null in a manifest as a one-time removal", () => {
     const modified = { a: null };
     expect(threeWayPatch({ original: undefined, modified, current: { a: 1 } })).toEqual({
       a: null,
@@ -52,7 +52,7 @@ describe("threeWayPatch() of maps", () => {
     expect(threeWayPatch({ original: modified, modified, current: {} })).toBeUndefined();
   });
 
-  it("replaces lists as a whole where there is no schema", () => {
+  it("replaces whole lists if there is no schema", () => {
     const versions = {
       original: undefined,
       modified: { l: [{ a: 1 }] },
@@ -65,7 +65,7 @@ describe("threeWayPatch() of maps", () => {
 describe("threeWayPatch() of lists with keys", () => {
   const container = (name: string, more: object = {}) => ({ name, image: `${name}:1`, ...more });
 
-  it("changes the item of the same key and leaves what others added", () => {
+  it("changes the item with the same key, and keeps items that others added", () => {
     const current = {
       containers: [container("a", { terminationMessagePath: "/x" }), container("sidecar")],
     };
@@ -77,7 +77,7 @@ describe("threeWayPatch() of lists with keys", () => {
     });
   });
 
-  it("adds and deletes items, inside each other too", () => {
+  it("adds and deletes items, including in nested lists", () => {
     const env = (...names: string[]) => names.map((name) => ({ name, value: "v" }));
     const original = { containers: [container("a", { env: env("X", "Y") }), container("b")] };
     const modified = { containers: [container("c"), container("a", { env: env("Y", "Z") })] };
@@ -98,7 +98,7 @@ describe("threeWayPatch() of lists with keys", () => {
     });
   });
 
-  it("orders items anew without repeating them", () => {
+  it("reorders items without repeating them", () => {
     const current = { containers: [container("a"), container("b")] };
     const modified = { containers: [container("b"), container("a")] };
     expect(podPatch({ original: current, modified, current })).toEqual({
@@ -106,7 +106,7 @@ describe("threeWayPatch() of lists with keys", () => {
     });
   });
 
-  it("retains only the manifest's keys where the schema says so", () => {
+  it("retains only the manifest's keys if the schema has the retainKeys strategy", () => {
     const original = { volumes: [{ name: "v", emptyDir: {} }] };
     const current = { volumes: [{ name: "v", emptyDir: { medium: "Memory" } }] };
     const modified = { volumes: [{ name: "v", configMap: { name: "c" } }] };
@@ -117,7 +117,7 @@ describe("threeWayPatch() of lists with keys", () => {
     expect(strategicMergePatch(schema, POD_SPEC, { document: current, patch })).toEqual(modified);
   });
 
-  it("a strategy that someone tuned by hand is the manifest's again", () => {
+  it("resets a manually tuned strategy to the manifest's", () => {
     const typeName = "io.k8s.api.apps.v1.DeploymentSpec";
     const manifest = { strategy: { type: "RollingUpdate" } };
     const current = { strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 9 } } };
@@ -127,7 +127,7 @@ describe("threeWayPatch() of lists with keys", () => {
     expect(strategicMergePatch(schema, typeName, { document: current, patch })).toEqual(manifest);
   });
 
-  it("sends a map that is replaced as a whole without a directive: the server knows", () => {
+  it("sends an atomic map without a directive, because the server knows to replace it", () => {
     const typeName = "io.k8s.api.policy.v1.PodDisruptionBudgetSpec";
     const selector = (app: string) => ({ selector: { matchLabels: { app } } });
     const versions = { original: selector("a"), modified: selector("b"), current: selector("a") };
@@ -148,14 +148,14 @@ describe("threeWayPatch() of lists with keys", () => {
     );
   });
 
-  it("sends items without their key as they are, for the server to refuse", () => {
+  it("sends items without a merge key unchanged, so that the server rejects them", () => {
     const modified = { containers: [{ image: "x" }] };
     expect(podPatch({ original: undefined, modified, current: { containers: [] } })).toEqual(
       modified,
     );
   });
 
-  it("merges lists of texts that are sets", () => {
+  it("merges string lists that are sets", () => {
     const typeName = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
     const versions = {
       original: { finalizers: ["a/x", "a/old"] },
@@ -193,7 +193,7 @@ describe("threeWayPatch() and strategicMergePatch()", () => {
     { requiredKeys: [] },
   );
 
-  it("together lead to what the manifest says, and then to rest", () => {
+  it("converge on the manifest, after which the patch is empty", () => {
     fc.assert(
       fc.property(spec, spec, spec, (original, modified, current) => {
         const patch = podPatch({ original, modified, current }) ?? {};
@@ -204,7 +204,7 @@ describe("threeWayPatch() and strategicMergePatch()", () => {
     );
   });
 
-  it("make the live object the manifest where no one else wrote", () => {
+  it("make the live object equal the manifest if there is no other writer", () => {
     fc.assert(
       fc.property(spec, spec, (original, modified) => {
         const patch = podPatch({ original, modified, current: original }) ?? {};

@@ -6,7 +6,7 @@ import { waitUntilReady } from "./wait-until-ready.js";
 
 const deployments = { group: "apps", version: "v1", plural: "deployments", isNamespaced: true };
 
-it("says that nobody answered, and not that the object is missing", async () => {
+it("reports an unreachable server rather than a missing object", async () => {
   const clock = new VirtualClock();
   const list = (_resource: unknown, { signal }: { signal: AbortSignal }) =>
     new Promise<never>((_resolve, reject) =>

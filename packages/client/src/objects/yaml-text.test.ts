@@ -42,7 +42,7 @@ describe("yamlText()", () => {
     );
   });
 
-  it("gives back the same value to readers of YAML 1.1 and 1.2", () => {
+  it("writes text that YAML 1.1 and 1.2 parsers read as the same value", () => {
     const misread = fc.constantFrom(
       "y",
       "off",
@@ -79,7 +79,7 @@ describe("yamlText()", () => {
   });
 });
 
-it("withoutManagedFields() takes them from an object and from the items of a list", () => {
+it("withoutManagedFields() strips them from an object and from the items of a list", () => {
   const object = { metadata: { name: "a", managedFields: [{}] } };
   expect(withoutManagedFields(object)).toEqual({ metadata: { name: "a" } });
   expect(withoutManagedFields({ items: [object] })).toEqual({

@@ -17,7 +17,7 @@ const dir = mkdtempSync(`${tmpdir()}/sagong-followed-`);
 const kubeconfig = join(dir, "kubeconfig");
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("followCertificate() has a scheduler's server show the certificate of its renewed kubeconfig", async () => {
+it("followCertificate() makes a scheduler serve its renewed kubeconfig certificate", async () => {
   const clock = new VirtualClock();
   const write = async (): Promise<string> => {
     const pki = await openPki(dir, { clock });

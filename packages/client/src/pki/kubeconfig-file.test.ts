@@ -27,7 +27,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("renewKubeconfig()", () => {
-  it("keeps the namespace that a person has set, and moves to the server's port", () => {
+  it("keeps the user's namespace, and updates the server's port", () => {
     renew(1);
     const text = readFileSync(path, "utf8");
     writeFileSync(
@@ -45,7 +45,7 @@ describe("renewKubeconfig()", () => {
     expect(said).toEqual([]);
   });
 
-  it("keeps contexts, users and the current context of a person as they are written", () => {
+  it("keeps the user's own contexts, users and current context unchanged", () => {
     const own = `apiVersion: v1
 clusters:
   - name: work
@@ -78,7 +78,7 @@ users:
     expect(parse(readFileSync(path, "utf8")).preferences).toEqual({ colors: true });
   });
 
-  it("fills what kubectl leaves when everything is deleted", () => {
+  it("refills a file from which kubectl has deleted everything", () => {
     writeFileSync(path, 'clusters: []\ncontexts: null\ncurrent-context: ""\nusers: []\n');
     renew(1);
     expect(load().server).toBe("https://127.0.0.1:1");
@@ -86,7 +86,7 @@ users:
   });
 
   it.each(["clusters: [", "", "- a list", "users: me", "contexts: [sagong]"])(
-    "replaces a damaged file, and says where its text is: %j",
+    "replaces a damaged file, and reports where the old text is saved: %j",
     (text) => {
       writeFileSync(path, text);
       renew(1);

@@ -26,13 +26,13 @@ const CLAIMS: TokenClaims = {
 
 const keysOf = (key: KeyObject) => [serviceAccountKeyOf(key)];
 
-it("openServiceAccountKey() gives every server of the folder the same key, and nobody else", async () => {
+it("openServiceAccountKey() shares one private key among the servers of a folder", async () => {
   const token = signToken(CLAIMS, serviceAccountKeyOf(openServiceAccountKey(dir)));
   expect(readToken(token, keysOf(openServiceAccountKey(dir)))).toEqual(CLAIMS);
   expect((await stat(join(dir, "sa.key"))).mode & 0o777).toBe(0o600);
 });
 
-it("openServiceAccountKey() takes the RSA key that kubeadm made", async () => {
+it("openServiceAccountKey() accepts an RSA key from kubeadm", async () => {
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2_048 });
   await writeFile(join(dir, "sa.key"), privateKey.export({ type: "pkcs1", format: "pem" }));
   const token = signToken(CLAIMS, serviceAccountKeyOf(openServiceAccountKey(dir)));

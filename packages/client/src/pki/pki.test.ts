@@ -22,7 +22,7 @@ const open = (addresses: readonly string[] = []): Promise<ClusterPki> =>
 const ADMIN = { commonName: "kubernetes-admin", organization: "system:masters" };
 
 describe("openPki()", () => {
-  it("makes a CA and what it signs; keys are for their owner only", async () => {
+  it("creates a CA and its certificates, with owner-only key files", async () => {
     const pki = await open();
     const admin = await pki.clientCertificate("admin", ADMIN);
     const ca = new X509Certificate(pki.ca);
@@ -42,7 +42,7 @@ describe("openPki()", () => {
     expect(statSync(join(dir, "pki")).mode & 0o777).toBe(0o700);
   });
 
-  it("the API server's certificate is for loopback, and where it is reached", async () => {
+  it("the API server's certificate covers loopback and its advertised addresses", async () => {
     const certificate = new X509Certificate((await open(["192.0.2.7", "0.0.0.0"])).apiServer.cert);
     for (const ip of ["127.0.0.1", "::1", "192.0.2.7"]) expect(certificate.checkIP(ip)).toBe(ip);
     expect(certificate.checkIP("0.0.0.0")).toBeUndefined();
@@ -50,7 +50,7 @@ describe("openPki()", () => {
     expect(certificate.checkHost("example.com")).toBeUndefined();
   });
 
-  it("the API server's certificate has further names, and is kept while it has them", async () => {
+  it("the API server's certificate includes extra names, and is kept while it has them", async () => {
     const names = ["api.example.com", "*.example.org"];
     const openNamed = (): Promise<ClusterPki> => openPki(join(dir, "pki"), { clock, names });
     const { apiServer } = await openNamed();
@@ -60,7 +60,7 @@ describe("openPki()", () => {
     expect((await openNamed()).apiServer).toEqual(apiServer);
   });
 
-  it("opened again it is the same, until what is asked for is more", async () => {
+  it("reuses the certificates on reopening, unless more names are requested", async () => {
     const first = await open();
     const again = await open();
     expect(again.ca).toBe(first.ca);
@@ -71,7 +71,7 @@ describe("openPki()", () => {
     expect((await open()).apiServer).toEqual(more.apiServer);
   });
 
-  it("certificates are made anew before their end", async () => {
+  it("renews certificates before they expire", async () => {
     const first = await open();
     clock.advance(300 * DAY_MS);
     expect((await open()).apiServer).toEqual(first.apiServer);
@@ -83,7 +83,7 @@ describe("openPki()", () => {
     );
   });
 
-  it("renews the CA before its end, and old and new certificates are valid together", async () => {
+  it("renews the CA before it expires, and both old and new certificates stay valid", async () => {
     const sentences: string[] = [];
     const openLoud = (): Promise<ClusterPki> =>
       openPki(join(dir, "pki"), { clock, say: (sentence) => sentences.push(sentence) });
@@ -105,7 +105,7 @@ describe("openPki()", () => {
     expect(sentences).toEqual([expect.stringMatching(/ca\.crt is renewed until .*work until /)]);
   });
 
-  it("renews certificates that were made while the clock was ahead, and keeps the CA's key", async () => {
+  it("renews certificates issued while the clock was ahead, and keeps the CA's key", async () => {
     const ahead = new VirtualClock(clock.wallMs() + 14 * DAY_MS);
     const first = await openPki(join(dir, "pki"), { clock: ahead });
     const sentences: string[] = [];
@@ -123,7 +123,7 @@ describe("openPki()", () => {
     expect((await open()).apiServer).toEqual(now.apiServer);
   });
 
-  it("renews a CA that has ended", async () => {
+  it("renews an expired CA", async () => {
     await open();
     clock.advance(4_000 * DAY_MS);
     expect(Date.parse(new X509Certificate((await open()).ca).validTo)).toBeGreaterThan(
@@ -131,7 +131,7 @@ describe("openPki()", () => {
     );
   });
 
-  it("a certificate of another CA, or for another, is not taken", async () => {
+  it("does not reuse a certificate from another CA or for another subject", async () => {
     const pki = await open();
     await pki.clientCertificate("admin", ADMIN);
     const other = await pki.clientCertificate("admin", { ...ADMIN, commonName: "someone" });
@@ -143,7 +143,7 @@ describe("openPki()", () => {
     expect(new X509Certificate(fresh.apiServer.cert).verify(ca.publicKey)).toBe(true);
   });
 
-  it("a node cannot be called so that it gets another's certificate", async () => {
+  it("a node named like a client does not get that client's certificate", async () => {
     const pki = await open();
     const admin = await pki.clientCertificate("admin", ADMIN);
     const node = await pki.nodeCertificate("admin", ["127.0.0.1"]);
@@ -152,7 +152,7 @@ describe("openPki()", () => {
     expect(await pki.clientCertificate("admin", ADMIN)).toEqual(admin);
   });
 
-  it("a CA's key of another kind is refused with what was expected", async () => {
+  it("rejects a CA key of another type, and names the expected type", async () => {
     await open();
     const { privateKey } = generateKeyPairSync("ed25519");
     const path = join(dir, "pki", "ca.key");
@@ -173,13 +173,13 @@ describe("openPki()", () => {
     expect(new X509Certificate(cert).checkPrivateKey(createPrivateKey(key))).toBe(true);
   });
 
-  it("names a CA's key that belongs to another certificate", async () => {
+  it("reports a CA key that belongs to another certificate", async () => {
     const path = join(dir, "pki", "ca.key");
     writeFileSync(path, (await open()).apiServer.key);
     await expect(open()).rejects.toThrow(`Cannot use ${path}: it does not belong to ca.crt`);
   });
 
-  it.each(["ca.crt", "ca.key", "apiserver.crt"])("a damaged %s is named", async (file) => {
+  it.each(["ca.crt", "ca.key", "apiserver.crt"])("reports a damaged %s by name", async (file) => {
     await open();
     const path = join(dir, "pki", file);
     writeFileSync(path, readFileSync(path, "utf8").slice(0, 80));
@@ -194,7 +194,7 @@ describe("makeStoreCertificates()", () => {
   const read = (name: string): X509Certificate =>
     new X509Certificate(readFileSync(join(dir, "etcd", `${name}.crt`)));
 
-  it("makes them of an authority that the cluster's certificates are not of", async () => {
+  it("issues them from a CA that is separate from the cluster's", async () => {
     make();
     const ca = read("ca");
     for (const name of ["member", "apiserver", "admin"]) {

@@ -11,7 +11,7 @@ const WEEK_MS = 604_800_000;
 const dir = mkdtempSync(`${tmpdir()}/sagong-renewed-`);
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("renewCertificates() has a server that runs for years never show a certificate that has ended", async () => {
+it("renewCertificates() keeps a server's certificate valid over years of uptime", async () => {
   const clock = new VirtualClock();
   const open = async (): Promise<KeyPair> => (await openPki(dir, { clock })).apiServer;
   const shown = [await open()];

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
-it("revokeCertificates() adds to the authority's list, which a running server sees within a second", async () => {
+it("revokeCertificates() adds to the CRL, and a running server sees it within a second", async () => {
   const clock = new VirtualClock();
   const pki = await openPki(dir, { clock });
   const { serialNumber } = new X509Certificate(pki.apiServer.cert);
@@ -34,7 +34,7 @@ it("revokeCertificates() adds to the authority's list, which a running server se
   expect([serialNumber, "0A", "0B"].map(isRevoked)).toEqual([true, true, false]);
 });
 
-it("certificateSerials() leaves authorities out", async () => {
+it("certificateSerials() omits CA certificates", async () => {
   const clock = new VirtualClock();
   const pki = await openPki(dir, { clock });
   expect(certificateSerials([dir])).toEqual([new X509Certificate(pki.apiServer.cert).serialNumber]);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { createBoxReader, sealBox } from "./sealed-box.js";
 
-it("opens a letter for its reader alone", () => {
+it("only the recipient can open a sealed message", () => {
   const [reader, other] = [createBoxReader(), createBoxReader()];
   const letter = sealBox("the authority's key", reader.publicKey);
   expect(reader.open(letter)).toBe("the authority's key");
@@ -9,7 +9,7 @@ it("opens a letter for its reader alone", () => {
   expect(JSON.stringify(letter)).not.toContain(Buffer.from("authority").toString("base64"));
 });
 
-it("refuses a letter that was changed on the way", () => {
+it("rejects a message that was modified in transit", () => {
   const reader = createBoxReader();
   const letter = sealBox("the authority's key", reader.publicKey);
   const content = Buffer.from(letter.content, "base64");

@@ -28,19 +28,19 @@ const serverOf = (choice: { kubeconfig?: string; context?: string; KUBECONFIG?: 
   }).server;
 
 describe("findKubeconfig()", () => {
-  it("takes the flag before the environment before the home folder", () => {
+  it("prefers the flag, then the environment, then the home folder", () => {
     expect(serverOf({ kubeconfig: `${home}/a`, KUBECONFIG: `${home}/b` })).toBe("https://a");
     expect(serverOf({ KUBECONFIG: `${home}/b` })).toBe("https://b");
     expect(serverOf({})).toBe("https://home");
   });
 
-  it("takes of several files the first that is there and has the context", () => {
+  it("picks the first of several files that exists and has the context", () => {
     const KUBECONFIG = `${home}/none:${home}/a:${home}/b`;
     expect(serverOf({ KUBECONFIG })).toBe("https://a");
     expect(serverOf({ KUBECONFIG, context: "b" })).toBe("https://b");
   });
 
-  it("finds the account of its pod where there is no file, and leaves the token to each request", () => {
+  it("falls back to the pod's service account, and reads its token per request", () => {
     const accountFolder = `${home}/account`;
     mkdirSync(accountFolder);
     const find = (env: Readonly<Record<string, string>>) =>
@@ -62,7 +62,7 @@ describe("findKubeconfig()", () => {
     expect(() => find({})).toThrow("Cannot find a kubeconfig");
   });
 
-  it("names the file and the fault", () => {
+  it("names the file and the error", () => {
     expect(() => serverOf({ KUBECONFIG: `${home}/none` })).toThrow(
       `Cannot use kubeconfig ${home}/none: ENOENT`,
     );

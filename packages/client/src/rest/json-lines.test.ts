@@ -11,7 +11,7 @@ async function valuesOf(body: Readable): Promise<unknown[]> {
 }
 
 describe("jsonLines()", () => {
-  it("jsonLines() gives every value, however the bytes are cut", async () => {
+  it("jsonLines() yields every value, however the bytes are split", async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(fc.jsonValue(), { maxLength: 8 }),
@@ -43,13 +43,13 @@ describe("jsonLines()", () => {
     expect(await valuesOf(body)).toEqual([{ a: 1 }]);
   });
 
-  it("jsonLines() throws where a whole line is no JSON", async () => {
+  it("jsonLines() throws if a complete line is not JSON", async () => {
     await expect(valuesOf(Readable.from([Buffer.from("{}\nHTTP 502\n")]))).rejects.toThrow(
       SyntaxError,
     );
   });
 
-  it("jsonLines() refuses a line without an end", async () => {
+  it("jsonLines() rejects an endless line", async () => {
     const body = Readable.from(
       (function* chunks() {
         for (let i = 0; i < 20; i++) yield Buffer.alloc(1024 * 1024, "a");

@@ -47,7 +47,7 @@ beforeEach(async () => {
 });
 afterEach(() => close());
 
-it("a read goes on where an idle connection ends under it", async () => {
+it("a read is retried if its idle connection was closed", async () => {
   for (let i = 0; i < 2; i++) {
     expect(await connection.json({ method: "GET", path: "/" })).toEqual({});
   }
@@ -76,7 +76,7 @@ it("a token file is read again for each request", async () => {
   renewed.close();
 });
 
-it("channels end after several pings without an answer, and stay open with answers", async () => {
+it("channels close after several unanswered pings, and stay open if pings are answered", async () => {
   const server = new WebSocketServer({ port: 0, host: "127.0.0.1", autoPong: false });
   onTestFinished(() => server.close());
   await once(server, "listening");

@@ -36,7 +36,7 @@ function textOf(channel: Duplex | undefined): () => string {
 }
 
 describe("openChannels()", () => {
-  it("sorts messages by their first byte, and drops what is nobody's", async () => {
+  it("routes messages by their first byte, and drops those for unknown channels", async () => {
     const { client, channels } = await connected("binary");
     const texts = channels.map((channel) => textOf(channel));
     for (const message of ["\u0000a", "\u0002c", "\u0007x", "", "\u0000b"]) {
@@ -47,7 +47,7 @@ describe("openChannels()", () => {
     expect(String((await once(client, "message"))[0])).toBe("\u0001out");
   });
 
-  it("ends one channel where the client says so, and all with the connection", async () => {
+  it("closes one channel on the client's request, and all with the connection", async () => {
     const { client, channels } = await connected("binary");
     const ended = channels.map(() => vi.fn<() => void>());
     for (const [index, channel] of channels.entries())
@@ -60,7 +60,7 @@ describe("openChannels()", () => {
     await eventually(() => expect(channels.every((one) => one.destroyed)).toBe(true));
   });
 
-  it("speaks base64 with a digit for the channel", async () => {
+  it("supports base64 with a digit as the channel prefix", async () => {
     const { client, channels } = await connected("base64");
     const text = textOf(channels[0]);
     client.send(`0${Buffer.from("höre").toString("base64")}`);
@@ -71,7 +71,7 @@ describe("openChannels()", () => {
     );
   });
 
-  it("makes a client wait whose messages nobody reads, and loses none", async () => {
+  it("applies backpressure to a client whose messages are not read, and loses none", async () => {
     const { client, channels } = await connected("binary");
     const part = Buffer.alloc(64 * 1024);
     for (let i = 0; i < 400; i++) client.send(part);

@@ -33,7 +33,7 @@ async function contents(objects: readonly (readonly [Resource, readonly object[]
   return { names: found.objects.map((one) => one.object.metadata.name), notes: found.notes };
 }
 
-it("deletedContents() leaves to controllers what they make", async () => {
+it("deletedContents() skips objects that controllers create", async () => {
   const ownerReferences = [{ kind: "Deployment", name: "web", uid: "web", controller: true }];
   const { names } = await contents([
     [EVENTS, [object("an-event")]],
@@ -57,7 +57,7 @@ it("deletedContents() puts owners first and quotas last", async () => {
   expect(names).toEqual(["web", "settings", "pod", "quota"]);
 });
 
-it("deletedContents() does not run again what had ended, and says so", async () => {
+it("deletedContents() does not rerun finished workloads, and reports that", async () => {
   const conditions = [{ type: "Complete", status: "True" }];
   const { names, notes } = await contents([
     [JOBS, [object("migrate", { status: { conditions } })]],

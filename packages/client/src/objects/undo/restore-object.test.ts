@@ -32,7 +32,7 @@ function remake(resource: Resource, then: object, now: readonly object[] = []) {
   return restoreObject(resource, then as KubeObject, new CurrentObjects(session));
 }
 
-describe("restoreObject() of a claim", () => {
+describe("restoreObject() for a claim", () => {
   const annotations = { "pv.kubernetes.io/bind-completed": "yes", note: "kept" };
   const claim = {
     metadata: { ...place, name: "orders", uid: "1", annotations },
@@ -46,7 +46,7 @@ describe("restoreObject() of a claim", () => {
     spec: { persistentVolumeReclaimPolicy: "Retain", ...spec },
   });
 
-  it("lets it have another volume if its own is gone", async () => {
+  it("lets the claim bind another volume if its own is gone", async () => {
     const { object, notes } = await remake(PERSISTENT_VOLUME_CLAIMS, claim);
     expect(object).toEqual({
       metadata: { ...place, name: "orders", annotations: { note: "kept" } },
@@ -57,7 +57,7 @@ describe("restoreObject() of a claim", () => {
     ]);
   });
 
-  it("gives back a volume that was kept with its data", async () => {
+  it("rebinds a volume that was retained with its data", async () => {
     const { object, releasedVolume } = await remake(PERSISTENT_VOLUME_CLAIMS, claim, [
       disk({ claimRef }),
     ]);
@@ -68,14 +68,14 @@ describe("restoreObject() of a claim", () => {
   it.each([
     [{ claimRef: { ...claimRef, name: "other" } }, "belongs to the claim shop/other"],
     [{ claimRef, persistentVolumeReclaimPolicy: "Delete" }, "is deleted with its former claim"],
-  ])("does not take a volume with %j", async (spec, why) => {
+  ])("does not rebind a volume with %j", async (spec, why) => {
     const { object, notes } = await remake(PERSISTENT_VOLUME_CLAIMS, claim, [disk(spec)]);
     expect(object).not.toHaveProperty("spec.volumeName");
     expect(notes[0]).toContain(`its volume disk ${why}`);
   });
 });
 
-it("restoreObject() reserves a volume for a claim's name if the claim is another one now", async () => {
+it("restoreObject() reserves a volume by claim name if the claim was recreated", async () => {
   const claimRef = { ...place, name: "orders", uid: "1" };
   const then = { metadata: { name: "disk" }, spec: { claimRef } };
   const claim = (uid: string) => ({
@@ -88,7 +88,7 @@ it("restoreObject() reserves a volume for a claim's name if the claim is another
   expect(other.object).toHaveProperty("spec.claimRef", { ...place, name: "orders" });
 });
 
-it("restoreObject() keeps a service's addresses and ports apart from those that others have", async () => {
+it("restoreObject() gives up a service's addresses and ports that are now in use", async () => {
   const service = (name: string, clusterIP: string, nodePort: number) => ({
     kind: "Service",
     metadata: { ...place, name },
@@ -117,7 +117,7 @@ it("restoreObject() lets the scheduler choose a pod's node, unless its user did"
   ]);
 });
 
-it("restoreObject() drops owners, finalizers and secrets that would never go or come", async () => {
+it("restoreObject() drops stale owners, finalizers and secrets", async () => {
   const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name: "j", uid: "1" }];
   const finalizers = ["batch.kubernetes.io/job-tracking", "foregroundDeletion"];
   const pod = { metadata: { ...place, name: "a", ownerReferences, finalizers } };
@@ -128,7 +128,7 @@ it("restoreObject() drops owners, finalizers and secrets that would never go or 
   expect((await remake(SERVICE_ACCOUNTS, account)).object).not.toHaveProperty("secrets");
 });
 
-it("restoreObject() has a new token made for a service account that is another one now", async () => {
+it("restoreObject() requests a new token if the service account was recreated", async () => {
   const annotations = {
     "kubernetes.io/service-account.name": "ci",
     "kubernetes.io/service-account.uid": "1",
@@ -142,7 +142,7 @@ it("restoreObject() has a new token made for a service account that is another o
   expect(other.object.metadata.annotations).toEqual({ "kubernetes.io/service-account.name": "ci" });
 });
 
-it("restoreObject() takes a job's marks of its former pods away", async () => {
+it("restoreObject() removes a job's generated selector and labels", async () => {
   const labels = { "controller-uid": "1", app: "a" };
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels } } };
   const { object } = await remake(JOBS, { metadata: { ...place, name: "j", labels }, spec });

@@ -17,7 +17,7 @@ function session({ now, changes = [] }: { now?: KubeObject; changes?: readonly o
   return { calls } as never;
 }
 
-it("planUndo() names the command that removes what was made again, and deletes nothing", async () => {
+it("planUndo() suggests a command to remove a recreated object, and deletes nothing", async () => {
   const changes = [{ revision: 1, object: settings }, { revision: 2 }];
   const deleted = await planUndo(session({ changes }), { resource, key }, {});
   expect(deleted.isNew).toBe(true);
@@ -30,7 +30,7 @@ it("planUndo() names the command that removes what was made again, and deletes n
   );
 });
 
-it("planUndo() takes back what somebody changed, and not the scheduler's choice", async () => {
+it("planUndo() reverts a user's change, but not the scheduler's choice", async () => {
   const pod = (labels: object, spec: object) =>
     ({ metadata: { ...key, labels }, spec }) as unknown as KubeObject;
   const versions = [pod({ a: "1" }, {}), pod({ a: "2" }, {}), pod({ a: "2" }, { nodeName: "n" })];
@@ -48,10 +48,7 @@ it.each([
     ', and undo deletes nothing: to remove it, type "sagong delete configmap/settings -n shop"',
   ],
   [undefined, " either: expected a time at which it existed"],
-])(
-  "planUndo() says that there was no such object then, where there is now %j",
-  async (now, rest) => {
-    const asked = planUndo(session(now ? { now } : {}), { resource, key }, { at: "10m" });
-    await expect(asked).rejects.toThrow(`configmap/settings did not exist then${rest}`);
-  },
-);
+])("planUndo() reports that the object did not exist then, if it is now %j", async (now, rest) => {
+  const asked = planUndo(session(now ? { now } : {}), { resource, key }, { at: "10m" });
+  await expect(asked).rejects.toThrow(`configmap/settings did not exist then${rest}`);
+});

@@ -35,7 +35,7 @@ const sent = fc.oneof(
 );
 
 describe("FrameReader", () => {
-  it("reads the same frames however their bytes are cut", () => {
+  it("reads the same frames however their bytes are split", () => {
     fc.assert(
       fc.property(
         fc.array(sent, { maxLength: 10 }),
@@ -54,7 +54,7 @@ describe("FrameReader", () => {
     );
   });
 
-  it("refuses other versions and control frames beyond all headers", () => {
+  it("rejects other versions and oversized control frames", () => {
     const read = (hex: string): Frame[] => [...new FrameReader().read(Buffer.from(hex, "hex"))];
     expect(() => read("8002000100000000")).toThrow("its version is 2, expected 3");
     expect(() => read("8003000100ffffff")).toThrow("it has 16777215 bytes, expected 65536 at most");

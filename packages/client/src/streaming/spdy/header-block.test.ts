@@ -47,7 +47,7 @@ describe("HeaderReader", () => {
     deflate.close();
   });
 
-  it("refuses what is cut off, or grows beyond all headers", async () => {
+  it("rejects truncated and oversized blocks", async () => {
     const block = new HeaderWriter().write(new Map([["a", "b"]]));
     expect(() => new HeaderReader().read(block.subarray(0, -8))).toThrow(/./);
     const bomb = await compress(createDeflate(), Buffer.alloc(1_000_000));

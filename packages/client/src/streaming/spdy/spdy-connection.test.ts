@@ -33,7 +33,7 @@ async function textOf(stream: SpdyStream): Promise<string> {
 }
 
 describe("SpdyConnection", () => {
-  it("carries many streams at once, each half-closed by itself", async () => {
+  it("carries many concurrent streams, each with its own half-close", async () => {
     const { client } = await connected({
       onStream: (stream) => {
         void textOf(stream).then((text) => stream.end(`${stream.headers.get("name")}:${text}`));
@@ -48,7 +48,7 @@ describe("SpdyConnection", () => {
     expect(lengths).toEqual(texts.map((_none, index) => `s${index}:`.length + index * 5_000));
   });
 
-  it("makes a writer wait while nobody reads, and loses nothing", async () => {
+  it("blocks a writer until the peer reads, and loses no data", async () => {
     let theirs: SpdyStream | undefined;
     const { client } = await connected({
       onStream: (stream) => {
@@ -76,7 +76,7 @@ describe("SpdyConnection", () => {
     expect(received).toBe(sent);
   });
 
-  it("refuses streams that are not accepted, and tells of those that are cancelled", async () => {
+  it("refuses streams that are not accepted, and reports cancelled ones", async () => {
     const streams: SpdyStream[] = [];
     const { client } = await connected({
       accepts: (headers) => headers.has("good"),
@@ -90,7 +90,7 @@ describe("SpdyConnection", () => {
     await eventually(() => expect(streams[0]?.destroyed).toBe(true));
   });
 
-  it("a reader that pauses before the end still gets it after the connection has closed", async () => {
+  it("a paused reader still gets the end of its stream after the connection has closed", async () => {
     const { client, sockets } = await connected({
       onStream: (stream) => stream.end("all of it"),
     });
@@ -106,7 +106,7 @@ describe("SpdyConnection", () => {
     await ended;
   });
 
-  it("ends all streams with the connection, and closes it on what is no SPDY", async () => {
+  it("ends all streams with the connection, and closes it on invalid SPDY", async () => {
     const streams: SpdyStream[] = [];
     const { client, sockets } = await connected({
       onStream: (stream) => streams.push(stream.resume()),
