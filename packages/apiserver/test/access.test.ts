@@ -26,10 +26,10 @@ async function grant(name: string, rule: object): Promise<void> {
 const messageOf = (answer: Answer): string => textAt(answer.json(), "message");
 const cannotCreate = 'User "jane" cannot create resource "configmaps" in API group ""';
 
-describe("who may change objects, but not create them", () => {
+describe("a user who may update objects but not create them", () => {
   beforeAll(() => grant("editors", { resources: ["configmaps"], verbs: ["update", "patch"] }));
 
-  it("creates none by server-side apply", async () => {
+  it("cannot create one by server-side apply", async () => {
     const headers = { "content-type": "application/apply-patch+yaml" };
     const apply = (name: string): Promise<Answer> =>
       server.send({
@@ -48,7 +48,7 @@ describe("who may change objects, but not create them", () => {
     expect((await apply("there")).status).toBe(200);
   });
 
-  it("creates none by PUT, of the kinds that a PUT may create", async () => {
+  it("cannot create one by PUT, even for kinds that allow it", async () => {
     await grant("keepers", {
       resources: ["leases"],
       apiGroups: ["coordination.k8s.io"],
@@ -67,7 +67,7 @@ describe("who may change objects, but not create them", () => {
   });
 });
 
-it("exec over a WebSocket needs the right to create, although it is a GET", async () => {
+it("exec over a WebSocket needs the create permission, although it is a GET", async () => {
   await grant("readers", { resources: ["pods/exec"], verbs: ["get"] });
   const answer = await server.send({
     path: "/api/v1/namespaces/default/pods/web/exec?command=true",

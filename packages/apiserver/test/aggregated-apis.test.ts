@@ -79,8 +79,8 @@ const available = async (): Promise<Tree | undefined> => {
 const json = async (path: string, accept = "application/json") =>
   (await server.send({ path, headers: { accept } })).json();
 
-describe("an API of another server", () => {
-  it("is there as soon as its server answers", async () => {
+describe("an aggregated API", () => {
+  it("is available as soon as its server responds", async () => {
     await registerExtension(server.cluster.client, extension, {
       name: "wardle",
       group: "wardle.example.com",
@@ -90,7 +90,7 @@ describe("an API of another server", () => {
     expect(await json(FLUNDERS)).toMatchObject({ kind: "FlunderList", items: [{}] });
   });
 
-  it("gets to know who asks, and believes nobody else", async () => {
+  it("receives the effective user, but not the client's credentials or identity headers", async () => {
     await server.send({
       path: `${FLUNDERS}?limit=5`,
       headers: {
@@ -109,7 +109,7 @@ describe("an API of another server", () => {
     expect(headers).not.toHaveProperty("impersonate-user");
   });
 
-  it("takes what is sent, and tells of changes while they come", async () => {
+  it("receives request bodies, and streams watch events", async () => {
     const sent = await server.send({ method: "POST", path: FLUNDERS, body: { a: 1 } });
     expect(sent.json()).toEqual({ a: 1 });
     const watch = await server.open({ path: `${FLUNDERS}?watch=true` });
@@ -117,12 +117,12 @@ describe("an API of another server", () => {
     watch.stop();
   });
 
-  it("leads no client to another place (CVE-2022-3172)", async () => {
+  it("cannot redirect a client (CVE-2022-3172)", async () => {
     const answer = await server.send({ path: `${API}/away` });
     expect([answer.status, answer.headers.location]).toEqual([502, undefined]);
   });
 
-  it("is in discovery and in OpenAPI, beside our own", async () => {
+  it("appears in discovery and OpenAPI next to the built-in APIs", async () => {
     const groups = at(await json("/apis"), "groups") as Tree[];
     expect(groups.at(-1)).toMatchObject({ name: "wardle.example.com" });
     expect(await json("/apis/wardle.example.com")).toMatchObject({
@@ -147,7 +147,7 @@ describe("an API of another server", () => {
     expect(bytes.includes("example.Flunder")).toBe(true);
   });
 
-  it("goes on in another protocol where its server does", async () => {
+  it("upgrades the connection if its server does", async () => {
     const { ca, cert, key } = server.tls;
     const socket = connect({ port: server.port, host: "127.0.0.1", ca, cert, key });
     socket.write(
@@ -160,7 +160,7 @@ describe("an API of another server", () => {
     socket.destroy();
   });
 
-  it("gets nothing more of a connection whose upgrade it refused (CVE-2018-1002105)", async () => {
+  it("receives nothing more on a connection whose upgrade it refused (CVE-2018-1002105)", async () => {
     const { ca, cert, key } = server.tls;
     const socket = connect({ port: server.port, host: "127.0.0.1", ca, cert, key });
     const closed = once(socket, "close");
@@ -174,7 +174,7 @@ describe("an API of another server", () => {
     expect(heard.match(/HTTP\/1\.1 \d+/g)).toEqual(["HTTP/1.1 404"]);
   });
 
-  it("says why it is not available, and is stale in discovery", async () => {
+  it("reports why it is unavailable, and is marked stale in discovery", async () => {
     const { client } = server.cluster;
     await client.delete(ENDPOINT_SLICES, { namespace: "default", name: "wardle" });
     const spec = { versionPriority: 5, insecureSkipTLSVerify: true, caBundle: null };
@@ -191,7 +191,7 @@ describe("an API of another server", () => {
     expect(at(discovery.at(-1), "versions.0.freshness")).toBe("Stale");
   });
 
-  it("goes with its APIService", async () => {
+  it("is removed with its APIService", async () => {
     await server.cluster.client.delete(API_SERVICES, KEY);
     await expect.poll(async () => (await server.send({ path: FLUNDERS })).status).toBe(404);
     expect(JSON.stringify(await json("/apis"))).not.toContain("wardle");

@@ -38,7 +38,7 @@ testKinds([
   },
 ]);
 
-it("each version of a group that is served is registered once, as local and available", async () => {
+it("each served group version is registered once, as local and available", async () => {
   const server = await openServer();
   const { client, registry } = server.cluster;
   await registerApiServices(client, registry.catalogue);

@@ -69,7 +69,7 @@ describe("apply of lists whose items have keys", () => {
     );
   });
 
-  it("takes an object that has duplicates already, and replaces those that it applies", async () => {
+  it("accepts an object with existing duplicates, and replaces those that it applies", async () => {
     const body = config("old", { env: env("1", "2") });
     expect((await server.send({ method: "POST", path: PODS, body })).status).toBe(201);
     const path = `${PODS}/old`;
@@ -94,7 +94,7 @@ describe("apply of lists whose items have keys", () => {
 });
 
 describe("apply", () => {
-  it("makes what is not there, and changes nothing when it comes again", async () => {
+  it("creates a missing object, and changes nothing when repeated", async () => {
     const path = `${CONFIG_MAPS}/made`;
     const made = await apply(path, data({ a: "1" }, "made"));
     expect(made.status).toBe(201);
@@ -113,7 +113,7 @@ describe("apply", () => {
     expect(again.json()).toEqual(made.json());
   });
 
-  it("an object keeps its name when its only annotation is applied no longer", async () => {
+  it("an object keeps its name when its only annotation is no longer applied", async () => {
     const path = `${CONFIG_MAPS}/noted`;
     const annotations = { note: "x" };
     await apply(path, configMap("noted", { metadata: { name: "noted", annotations } }));
@@ -123,7 +123,7 @@ describe("apply", () => {
     expect(at(bare.json(), "metadata.annotations")).toBeUndefined();
   });
 
-  it("takes YAML, and a dry run writes nothing", async () => {
+  it("accepts YAML, and a dry run writes nothing", async () => {
     const path = `${CONFIG_MAPS}/yaml`;
     const text = "apiVersion: v1\nkind: ConfigMap\ndata:\n  a: one\n";
     const tried = await apply(path, text, "one", "&dryRun=All");
@@ -132,7 +132,7 @@ describe("apply", () => {
     expect((await apply(path, text)).status).toBe(201);
   });
 
-  it("a field that is null belongs to its applier, and has no value but its default", async () => {
+  it("a null field belongs to its applier, and gets only its default value", async () => {
     const path = `${DEPLOYMENTS}/nulled`;
     const spec = (fields: object): object => {
       const whole = deployment("nulled") as { readonly spec: object }; // The fixture always sets `spec`.
@@ -149,7 +149,7 @@ describe("apply", () => {
     ]);
   });
 
-  it("a map that is null keeps what others have in it", async () => {
+  it("a null map keeps the entries of other managers", async () => {
     const path = `${CONFIG_MAPS}/null-map`;
     await apply(path, data({ a: "1" }, "null-map"), "one");
     const both = await apply(path, { ...configMap("null-map"), data: null }, "two");
@@ -157,7 +157,7 @@ describe("apply", () => {
     expect(owners(both.json())).toContain('two Apply: {"f:data":{}}');
   });
 
-  it("what two apply stays when one gives it up, and goes when both do", async () => {
+  it("a field with two appliers is removed only when both omit it", async () => {
     const path = `${CONFIG_MAPS}/shared`;
     await apply(path, data({ both: "1", one: "1" }), "one");
     await apply(path, data({ both: "1", two: "1" }), "two");
@@ -171,7 +171,7 @@ describe("apply", () => {
     expect((await get(path))["data"]).toEqual({ two: "1" });
   });
 
-  it("409 names who has the field, and force takes it over", async () => {
+  it("a 409 names the field's manager, and force takes the field over", async () => {
     const path = `${DEPLOYMENTS}/web`;
     const headers = { "user-agent": "kubectl/v1.35 (linux)" };
     await server.send({ method: "POST", path: DEPLOYMENTS, headers, body: deployment("web") });
@@ -204,7 +204,7 @@ describe("apply", () => {
     expect(second).not.toContain("f:replicas");
   });
 
-  it("merges lists by their keys: containers and ports of others stay", async () => {
+  it("merges lists by their keys, and keeps other managers' containers and ports", async () => {
     const path = `${DEPLOYMENTS}/lists`;
     const containers = (items: readonly object[]): object =>
       deployment("lists", {
@@ -237,7 +237,7 @@ describe("apply", () => {
     ]);
   });
 
-  it("an object of which no account was kept belongs to before-first-apply", async () => {
+  it("an object without managedFields belongs to before-first-apply", async () => {
     const path = `${CONFIG_MAPS}/old`;
     await server.send({ method: "POST", path: CONFIG_MAPS, body: data({ a: "1" }, "old") });
     await merge(path, { metadata: { managedFields: [{}] } });
@@ -254,7 +254,7 @@ describe("apply", () => {
     ]);
   });
 
-  it("the status and the scale are applied apart from the rest", async () => {
+  it("status and scale are applied separately from the rest", async () => {
     const path = `${DEPLOYMENTS}/parts`;
     const typed = { apiVersion: "apps/v1", kind: "Deployment" };
     await apply(path, deployment("parts"));
@@ -273,7 +273,7 @@ describe("apply", () => {
     expect((await apply(`${DEPLOYMENTS}/none/status`, status)).status).toBe(404);
   });
 
-  it("refuses what is not the object that the URL names, and fields that it does not have", async () => {
+  it("rejects an object that does not match the URL, and unknown fields", async () => {
     const path = `${CONFIG_MAPS}/refused`;
     const message = async (config: unknown, query = ""): Promise<unknown> =>
       (await apply(path, config, "one", query)).json()["message"];
@@ -295,7 +295,7 @@ describe("apply", () => {
 });
 
 describe("managedFields", () => {
-  it("say who wrote what, by the name that a client gives or its User-Agent's", async () => {
+  it("name each writer by its fieldManager or User-Agent", async () => {
     const path = `${CONFIG_MAPS}/written`;
     const headers = { "user-agent": "maker/1.0 (linux/amd64)" };
     const body = data({ a: "1", b: "1" }, "written");
@@ -310,7 +310,7 @@ describe("managedFields", () => {
     expect(same.json()).toEqual(changed.json());
   });
 
-  it("of a pod: its status is its kubelet's, its node nobody's", async () => {
+  it("assign a pod's status to its kubelet, and its node name to no manager", async () => {
     await server.send({ method: "POST", path: PODS, body: pod("owned") });
     const target = { kind: "Node", name: "node-1" };
     const binding = { kind: "Binding", apiVersion: "v1", metadata: { name: "owned" }, target };
@@ -321,7 +321,7 @@ describe("managedFields", () => {
     expect(entries.join("\n")).not.toContain("f:nodeName");
   });
 
-  it("that a client sends in a form of its own change nothing, however deep they are", async () => {
+  it("are ignored if a client sends them in an invalid format, at any depth", async () => {
     const path = `${CONFIG_MAPS}/deep`;
     const made = await server.send({
       method: "POST",
@@ -339,7 +339,7 @@ describe("managedFields", () => {
     }
   });
 
-  it("of more than ten updaters: the oldest are merged", async () => {
+  it("merge the oldest updaters if there are more than ten", async () => {
     const path = `${CONFIG_MAPS}/many`;
     await server.send({ method: "POST", path: CONFIG_MAPS, body: data({ a: "1" }, "many") });
     for (let i = 0; i < 15; i++)

@@ -60,14 +60,14 @@ describe("the audit log", () => {
   it.each([
     ["policy", { policy: undefined, file: { path } }, "--audit-policy-file"],
     ["place", { policy: AuditPolicy.parse(POLICY) }, "--audit-log-path"],
-  ])("is not kept without a %s, and the server's own log says so", (_what, settings, flag) => {
+  ])("is not written without a %s, and the server logs that", (_what, settings, flag) => {
     const warn = vi.fn<(message: string) => void>();
     const dependencies = { clock: realClock(), logger: { ...silentLogger, warn }, metrics };
     expect(openAudit(settings, dependencies)).toBeUndefined();
     expect(warn.mock.calls).toEqual([[expect.stringContaining(flag)]]);
   });
 
-  it("tells who deleted an object, and how it ended", async () => {
+  it("records who deleted an object, and the outcome", async () => {
     await server.send({ method: "POST", path: MAPS, body: { metadata: { name: "a" } } });
     await server.send({ method: "DELETE", path: `${MAPS}/a`, headers: { "audit-id": "my-own" } });
     await server.send({ path: `${MAPS}/a?x=%0A` });
@@ -99,7 +99,7 @@ describe("the audit log", () => {
     });
   });
 
-  it("has a secret's name and not its data, at the level Metadata", async () => {
+  it("records a secret's name but not its data at level Metadata", async () => {
     const body = { metadata: { name: "word" }, stringData: { word: "swordfish" } };
     await server.send({ method: "POST", path: SECRETS, body });
     await server.send({ path: `${SECRETS}/word` });
@@ -108,7 +108,7 @@ describe("the audit log", () => {
     expect(JSON.stringify(told)).not.toMatch(/swordfish|c3dvcmRmaXNo/);
   });
 
-  it("tells whom a request was for, and who was refused", async () => {
+  it("records the impersonated user, and denied requests", async () => {
     await server.send({ path: "/healthz" }); // This request is not logged.
     const headers = { "impersonate-user": "bob" };
     await server.send({ path: "/api/v1/nodes", headers });
@@ -128,7 +128,7 @@ describe("the audit log", () => {
     });
   });
 
-  it("tells by which right for certain requests a user was impersonated", async () => {
+  it("records which constrained permission allowed an impersonation", async () => {
     const verbs = ["impersonate:user-info", "impersonate-on:user-info:list"];
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "as" };
     const rules = [{ verbs, apiGroups: ["*"], resources: ["*"] }];
@@ -151,14 +151,14 @@ describe("the audit log", () => {
     });
   });
 
-  it("tells that a watch has begun, and that it ended", async () => {
+  it("records the start and the end of a watch", async () => {
     const watch = await server.open({ path: `${MAPS}?watch=true&timeoutSeconds=1` });
     await watch.rest();
     const told = await events(2);
     expect(told.map(({ stage }) => stage)).toEqual(["ResponseStarted", "ResponseComplete"]);
   });
 
-  it("tells of each object of a transaction", async () => {
+  it("records each object of a transaction", async () => {
     const requests = ["a", "b"].map((name) => ({
       method: "POST",
       path: MAPS,
@@ -170,8 +170,8 @@ describe("the audit log", () => {
   });
 });
 
-describe("events for a webhook", () => {
-  it("come in lists, and are counted where it does not take them", async () => {
+describe("audit events for a webhook", () => {
+  it("are sent in batches, and are counted if the webhook rejects them", async () => {
     const lists: Tree[] = [];
     const hook = await webhookServer((list) => {
       lists.push(list as Tree); // The webhook receives a JSON object.

@@ -65,7 +65,7 @@ describe("autoscalers of two versions", () => {
   const send = async (method: string, path: string, body?: unknown) =>
     (await server.send({ method, path, body })).json();
 
-  it("keep in v1's annotations what v1 cannot say, also when v1 writes them back", async () => {
+  it("keep v2-only fields in v1 annotations, even through a v1 update", async () => {
     const behavior = { scaleDown: { stabilizationWindowSeconds: 60 } };
     const spec = {
       scaleTargetRef: TARGET,
@@ -103,7 +103,7 @@ describe("autoscalers of two versions", () => {
     expect(at(now, "metadata.annotations")).toBeUndefined();
   });
 
-  it("are one object for watches, and one resource for whoever walks all", async () => {
+  it("are one object for watches, and one resource in the list of all resources", async () => {
     const watch = await server.open({
       path: `${V2}?watch=true&fieldSelector=metadata.name%3Dseen`,
     });
@@ -122,7 +122,7 @@ describe("autoscalers of two versions", () => {
     expect(at(group, "versions.1.groupVersion")).toBe("autoscaling/v1");
   });
 
-  it("say which annotation of v1 cannot be read", async () => {
+  it("report which v1 annotation cannot be parsed", async () => {
     const name = "autoscaling.alpha.kubernetes.io/metrics";
     const metadata = { name: "bad", annotations: { [name]: "[" } };
     const spec = { scaleTargetRef: TARGET, maxReplicas: 3 };

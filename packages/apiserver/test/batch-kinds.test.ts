@@ -117,7 +117,7 @@ describe("a job", () => {
       body: JSON.stringify(body),
     });
 
-  it("finds its own pods by labels that the server makes", async () => {
+  it("selects its pods by labels that the server generates", async () => {
     const job = await create("own");
     const uid = textAt(job, "metadata.uid");
     expect(at(job, "spec.selector")).toEqual({
@@ -134,14 +134,14 @@ describe("a job", () => {
     expect(at(read, "metadata.labels")).toEqual(labels);
   });
 
-  it("fails by a condition of its pods that is true where it does not say otherwise", async () => {
+  it("defaults the status of a pod failure condition to True", async () => {
     const rule = { action: "FailJob", onPodConditions: [{ type: "DisruptionTarget" }] };
     const job = await create("failing", { podFailurePolicy: { rules: [rule] } });
     expect(at(job, "spec.podFailurePolicy.rules.0.onPodConditions.0.status")).toBe("True");
     expect(at(job, "spec.podReplacementPolicy")).toBe("Failed");
   });
 
-  it("may be placed elsewhere while it is suspended, and not after", async () => {
+  it("may change its scheduling constraints only while it is suspended", async () => {
     await create("waiting", { suspend: true });
     const nodeSelector = { disk: "ssd" };
     const template = { spec: { nodeSelector } };
@@ -152,7 +152,7 @@ describe("a job", () => {
     expect(textAt(late.json(), "message")).toContain("field is immutable");
   });
 
-  it("may get other resources while it is suspended, but no other program", async () => {
+  it("may change its resources while it is suspended, but not its program", async () => {
     await create("resized", { suspend: true });
     const withMain = (more: object): object => {
       const [main] = JOB.template.spec.containers;
@@ -165,7 +165,7 @@ describe("a job", () => {
     expect(textAt(other.json(), "message")).toContain("field is immutable");
   });
 
-  it("leaves its pods behind where its deletion says nothing of them, with a warning", async () => {
+  it("orphans its pods with a warning if it is deleted without a propagation policy", async () => {
     await create("parent");
     const answer = await server.send({ method: "DELETE", path: `${path}/parent` });
     expect(answer.headers["warning"]).toContain("child pods are preserved by default");
@@ -179,7 +179,7 @@ describe("a job", () => {
     expect(gone.json()).toMatchObject({ kind: "Status", status: "Success" });
   });
 
-  it("is told finished only with all that belongs to it", async () => {
+  it("can be marked finished only with all the required status fields", async () => {
     await create("done");
     const conditions = [{ type: "Complete", status: "True" }];
     const answer = await server.send({

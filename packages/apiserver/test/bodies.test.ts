@@ -40,13 +40,13 @@ describe("bodies that cannot be read", () => {
     ["[]", "the body is array, expected an object"],
     ["null", "the body is null, expected an object"],
     ["7", "the body is number, expected an object"],
-  ])("JSON %j is refused with the place of its error", async (body, why) => {
+  ])("JSON %j is rejected with the position of its error", async (body, why) => {
     expect(await messageOf({ path: CONFIG_MAPS, body })).toBe(
       `400 the object provided is unrecognized (must be of type ConfigMap): ${why}`,
     );
   });
 
-  it("YAML is refused with its line; bombs and bottomless pits too", async () => {
+  it("invalid YAML is rejected with its line, as are bombs and very deep nesting", async () => {
     const type = "application/yaml";
     expect(await messageOf({ path: CONFIG_MAPS, body: "kind: ConfigMap\n  a: b", type })).toMatch(
       /^400 the object provided is unrecognized \(must be of type ConfigMap\): yaml: line [12]: .* \(6b696e643a20436f6e6669674d61700a2020613a2062\)$/,
@@ -84,7 +84,7 @@ describe("bodies that cannot be read", () => {
     );
   });
 
-  it("says what was sent where another kind or version is expected", async () => {
+  it("names the received kind and version if others are expected", async () => {
     const other = JSON.stringify({ ...configMap("x"), kind: "Secret" });
     expect(await messageOf({ path: CONFIG_MAPS, body: other })).toContain(
       'Secret in version "v1" cannot be handled as a ConfigMap',
@@ -125,23 +125,26 @@ describe("strict field validation", () => {
   ];
   const headers = { "content-type": "application/json" };
 
-  it("Strict refuses, and names all", async () => {
+  it("Strict rejects the request, and names all offending fields", async () => {
     const path = `${CONFIG_MAPS}?fieldValidation=Strict`;
     expect(await messageOf({ path, body: BODY })).toBe(
       `400 ConfigMap in version "v1" cannot be handled as a ConfigMap: strict decoding error: ${FAULTS.join(", ")}`,
     );
   });
 
-  it.each(["", "&fieldValidation=Warn"])("Warn, the default, warns of each (%j)", async (query) => {
-    const path = `${CONFIG_MAPS}?dryRun=All${query}`;
-    const answer = await server.send({ method: "POST", path, body: BODY, headers });
-    expect(answer.status).toBe(201);
-    const warning = Buffer.from(String(answer.headers["warning"]), "latin1").toString("utf8");
-    expect(warning).toBe(FAULTS.map((error) => `299 - ${JSON.stringify(error)}`).join(", "));
-    expect(answer.json()["data"]).toEqual({ a: "2" });
-  });
+  it.each(["", "&fieldValidation=Warn"])(
+    "Warn, the default, warns about each field (%j)",
+    async (query) => {
+      const path = `${CONFIG_MAPS}?dryRun=All${query}`;
+      const answer = await server.send({ method: "POST", path, body: BODY, headers });
+      expect(answer.status).toBe(201);
+      const warning = Buffer.from(String(answer.headers["warning"]), "latin1").toString("utf8");
+      expect(warning).toBe(FAULTS.map((error) => `299 - ${JSON.stringify(error)}`).join(", "));
+      expect(answer.json()["data"]).toEqual({ a: "2" });
+    },
+  );
 
-  it("Ignore says nothing, and another word is refused", async () => {
+  it("Ignore reports nothing, and an unknown mode is rejected", async () => {
     const path = `${CONFIG_MAPS}?dryRun=All&fieldValidation=Ignore`;
     const answer = await server.send({ method: "POST", path, body: BODY, headers });
     expect([answer.status, answer.headers["warning"]]).toEqual([201, undefined]);
@@ -150,7 +153,7 @@ describe("strict field validation", () => {
     );
   });
 
-  it("more warnings than a header holds are cut as kube-apiserver cuts them", async () => {
+  it("warnings that exceed the header limit are truncated as in kube-apiserver", async () => {
     const many = Object.fromEntries(Array.from({ length: 500 }, (_, i) => [`unknown${i}`, i]));
     const path = `${CONFIG_MAPS}?dryRun=All`;
     const answer = await server.send({
@@ -164,7 +167,7 @@ describe("strict field validation", () => {
     expect(warning).toContain('unknown field \\"unknown0\\"');
   });
 
-  it("YAML means what it means to kubectl", async () => {
+  it("YAML is interpreted as kubectl interprets it", async () => {
     const headers = { "content-type": "application/yaml" };
     const body = `
 apiVersion: v1
@@ -198,7 +201,7 @@ spec:
     );
   });
 
-  it("patches are held to it too, and refused as Invalid", async () => {
+  it("also applies to patches, which are rejected as Invalid", async () => {
     await server.send({ method: "POST", path: DEPLOYMENTS, body: deployment("patched") });
     const path = `${DEPLOYMENTS}/patched?fieldValidation=Strict`;
     const patch = '{"spec":{"paused":true,"paused":false,"nothing":1}}';
@@ -246,7 +249,7 @@ it.each([
   ["merge-patch+json", '{"spec":{"replicas":2.0}}'],
   ["json-patch+json", '[{"op":"replace","path":"/spec/replicas","value":2.0}]'],
   ["json-patch+json", '[{"op":"add","path":"/spec/replicas","value":3e0}]'],
-])("a %s with %s is refused, also if the value does not change", async (type, body) => {
+])("a %s with %s is rejected, even if the value does not change", async (type, body) => {
   await server.send({
     method: "POST",
     path: DEPLOYMENTS,
@@ -265,29 +268,32 @@ describe("protobuf bodies", () => {
     { readonly path: string; readonly base64: string }
   >; // The file belongs to these tests.
 
-  it.each(Object.entries(recorded))("what kubectl sends for %s is created", async (_name, one) => {
-    const answer = await server.send({
-      method: "POST",
-      path: `${one.path}?fieldManager=kubectl-create&fieldValidation=Strict`,
-      body: Buffer.from(one.base64, "base64"),
-      headers: {
-        "content-type": "application/vnd.kubernetes.protobuf",
-        accept: "application/vnd.kubernetes.protobuf,application/json",
-      },
-    });
-    expect(answer.status).toBe(201);
-    const { kind, value } = decodeProtobuf(server.cluster.schema, answer.bytes);
-    expect(kind).toEqual(expect.any(String));
-    // kubectl sends generation 0, which the server replaces.
-    expect(at(value, "metadata.generation")).not.toBe(0);
-  });
+  it.each(Object.entries(recorded))(
+    "creates the object from kubectl's request for %s",
+    async (_name, one) => {
+      const answer = await server.send({
+        method: "POST",
+        path: `${one.path}?fieldManager=kubectl-create&fieldValidation=Strict`,
+        body: Buffer.from(one.base64, "base64"),
+        headers: {
+          "content-type": "application/vnd.kubernetes.protobuf",
+          accept: "application/vnd.kubernetes.protobuf,application/json",
+        },
+      });
+      expect(answer.status).toBe(201);
+      const { kind, value } = decodeProtobuf(server.cluster.schema, answer.bytes);
+      expect(kind).toEqual(expect.any(String));
+      // kubectl sends generation 0, which the server replaces.
+      expect(at(value, "metadata.generation")).not.toBe(0);
+    },
+  );
 });
 
 describe("bodies that are too large", () => {
   const HUGE = Buffer.alloc(4 * 1024 * 1024, "x");
   const TEXT = "Request entity too large: limit is 3145728";
 
-  it.each([1, 2] as const)("are refused with an answer over HTTP/%d", async (http) => {
+  it.each([1, 2] as const)("are rejected with a response over HTTP/%d", async (http) => {
     const headers = { "content-type": "application/json" };
     const request = { method: "POST", path: CONFIG_MAPS, body: HUGE, headers, http };
     const answer = await server.send(request);
@@ -299,7 +305,7 @@ describe("bodies that are too large", () => {
     expect((await server.send({ path: CONFIG_MAPS, http })).status).toBe(200);
   });
 
-  it("are refused when they turn out so, without a length before", async () => {
+  it("are rejected while streaming if they have no Content-Length", async () => {
     const socket = connectTls({ host: "127.0.0.1", port: server.port, ...server.tls });
     await once(socket, "secureConnect");
     socket.write(`POST ${CONFIG_MAPS} HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n`);
@@ -323,14 +329,14 @@ describe("bodies that are too large", () => {
     session.destroy();
   });
 
-  it("a body of just the limit is read", async () => {
+  it("a body exactly at the limit is read", async () => {
     const body = JSON.stringify(configMap("limit")).padEnd(3_145_728, " ");
     const headers = { "content-type": "application/json" };
     const answer = await server.send({ method: "POST", path: CONFIG_MAPS, body, headers });
     expect(answer.status).toBe(201);
   });
 
-  it("a patch cannot blow up what it is applied to (CVE-2019-1002100)", async () => {
+  it("a patch cannot inflate its target object (CVE-2019-1002100)", async () => {
     await server.send({ method: "POST", path: CONFIG_MAPS, body: configMap("bomb") });
     const first = [{ op: "add", path: "/metadata/annotations", value: { a: "x".repeat(1_000) } }];
     const copies = Array.from({ length: 40 }, (_, i) => ({

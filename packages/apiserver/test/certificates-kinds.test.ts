@@ -75,7 +75,7 @@ testKinds([
   },
 ]);
 
-describe("a request for a certificate", () => {
+describe("a certificate signing request", () => {
   let server: ServerFixture;
   beforeAll(async () => {
     server = await openServer();
@@ -118,7 +118,7 @@ describe("a request for a certificate", () => {
     );
   });
 
-  it("gets its certificate once, from its signer", async () => {
+  it("gets its certificate only once, from its signer", async () => {
     const conditions = [approved];
     expect((await write("status", { conditions, certificate: CERTIFICATE })).status).toBe(200);
     const again = await write("status", { conditions, certificate: base64("other") });

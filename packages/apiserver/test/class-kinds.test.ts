@@ -74,7 +74,7 @@ describe("the priority of a pod", () => {
     return create(PODS, { ...made, spec: { ...made.spec, ...spec } });
   };
 
-  it("is that of its class", async () => {
+  it("is the value of its class", async () => {
     await create(CLASSES, { metadata: { name: "high" }, value: 70, preemptionPolicy: "Never" });
     expect(await created("important", { priorityClassName: "high" })).toMatchObject({
       spec: { priority: 70, preemptionPolicy: "Never" },
@@ -86,7 +86,7 @@ describe("the priority of a pod", () => {
     });
   });
 
-  it("stays when who writes the pod back leaves it out", async () => {
+  it("is kept if an update omits it", async () => {
     const [path, method] = [`${PODS}/important`, "PATCH"];
     const headers = { "content-type": "application/merge-patch+json" };
     const body = { spec: { priority: null, preemptionPolicy: null } };
@@ -95,7 +95,7 @@ describe("the priority of a pod", () => {
     });
   });
 
-  it("is that of the default class where it names none, and there is one default at most", async () => {
+  it("comes from the default class if it names none, and only one default may exist", async () => {
     expect(at(await created("early", {}), "spec.priority")).toBe(0);
     const normal = { metadata: { name: "normal" }, value: 7, globalDefault: true };
     await create(CLASSES, normal);

@@ -54,12 +54,12 @@ describe("the controller manager at the object service", () => {
     message: expect.stringContaining(`User "${who}" cannot`) as string,
   });
 
-  it("does each controller's work in its name", async () => {
+  it("does each controller's work under that controller's identity", async () => {
     await as("root-ca-cert-publisher").create(CONFIG_MAPS, MAP);
     await as("generic-garbage-collector").delete(CONFIG_MAPS, KEY);
   });
 
-  it("is refused what is another controller's, alone and among writes that travel together", async () => {
+  it("is denied another controller's writes, both alone and in a batch", async () => {
     const deployments = as("deployment-controller");
     const who = refusal("system:serviceaccount:kube-system:deployment-controller");
     await expect(deployments.list(SECRETS)).rejects.toMatchObject(who);
@@ -76,7 +76,7 @@ describe("the controller manager at the object service", () => {
     expect(third).toMatchObject({ reason: { reason: "NotFound" } });
   });
 
-  it("does none of it itself, and speaks for nobody else", async () => {
+  it("has no such permissions itself, and cannot impersonate other users", async () => {
     const who = refusal("system:kube-controller-manager");
     await manager.list(PODS);
     await expect(manager.create(CONFIG_MAPS, MAP)).rejects.toMatchObject(who);

@@ -146,14 +146,14 @@ testKinds([
   },
 ]);
 
-describe("core kinds that are stored nowhere", () => {
+describe("core kinds that are not stored", () => {
   let server: ServerFixture;
   beforeAll(async () => {
     server = await openServer();
   });
   afterAll(() => server.close());
 
-  it("component statuses tell of the store, the scheduler and the controllers", async () => {
+  it("component statuses report on the store, the scheduler and the controllers", async () => {
     const lease = (name: string, renewTime: string) => ({
       metadata: { name, namespace: "kube-system" },
       spec: { holderIdentity: `${name}-1`, leaseDurationSeconds: 15, renewTime },
@@ -182,7 +182,7 @@ describe("core kinds that are stored nowhere", () => {
     expect(cached.json()["items"]).toHaveLength(3);
   });
 
-  it("a binding gives the pod of its name a node", async () => {
+  it("a binding assigns a node to the pod with the same name", async () => {
     await server.send({ method: "POST", path: PODS, body: pod("placed") });
     const body = { metadata: { name: "placed" }, target: { kind: "Node", name: "node-1" } };
     const path = `${NAMESPACE}/bindings`;

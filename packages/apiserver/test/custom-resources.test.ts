@@ -161,7 +161,7 @@ describe("requests for a custom resource", () => {
       await send("POST", path("gadgets"), object("Gadget", image, { image }));
   });
 
-  it("are told what its schema does not have, or refused", async () => {
+  it("get a warning or an error for fields that the schema lacks", async () => {
     const odd = object("Gadget", "odd", { image: "x", imagee: "y" });
     const warned = await send("POST", `${path("gadgets")}?dryRun=All`, odd);
     expect(warned.headers["warning"]).toBe('299 - "unknown field \\"spec.imagee\\""');
@@ -188,7 +188,7 @@ describe("requests for a custom resource", () => {
     expect(at(table, "rows.0.cells")).toEqual(["x", "x", null]);
   });
 
-  it("select by the fields that it offers", async () => {
+  it("can select by its selectable fields", async () => {
     const found = await send("GET", `${path("gadgets")}?fieldSelector=spec.image%3Dy`);
     expect(found.json()).toMatchObject({
       kind: "GadgetList",
@@ -198,7 +198,7 @@ describe("requests for a custom resource", () => {
     expect(textAt(other.json(), "message")).toBe("field label not supported: spec.port");
   });
 
-  it("scale it where its definition says", async () => {
+  it("scale it through the paths in its definition", async () => {
     const scaled = await patch(`${path("gadgets", "x")}/scale`, { spec: { replicas: 4 } });
     expect(scaled.json()).toMatchObject({ kind: "Scale", spec: { replicas: 4 } });
     expect((await send("GET", path("gadgets", "x"))).json()).toMatchObject({
@@ -211,7 +211,7 @@ describe("requests for a custom resource", () => {
     );
   });
 
-  it("are JSON or YAML, and no strategic merge", async () => {
+  it("accept JSON and YAML, but not a strategic merge patch", async () => {
     const merged = await patch(path("gadgets", "x"), {}, "strategic-merge-patch+json");
     expect(merged.status).toBe(415);
     expect(textAt(merged.json(), "message")).toBe(
@@ -233,7 +233,7 @@ describe("requests for a custom resource", () => {
     expect(chosen.headers["content-type"]).toBe("application/json");
   });
 
-  it("apply it by the list types of its schema", async () => {
+  it("apply it according to the list types of its schema", async () => {
     const apply = (manager: string, spec: Tree): Promise<Answer> => {
       const body = object("Gadget", "applied", { image: "x", ...spec });
       const place = `${path("gadgets", "applied")}?fieldManager=${manager}`;
@@ -254,7 +254,7 @@ describe("requests for a custom resource", () => {
 });
 
 describe("a definition", () => {
-  it("is in discovery and OpenAPI once it is established, and gone with its deletion", async () => {
+  it("appears in discovery and OpenAPI once established, and disappears when deleted", async () => {
     await define("things", "Thing");
     await send("POST", path("things"), object("Thing", "a", { image: "x" }));
     const list = (await send("GET", "/apis/example.com/v1")).json();
@@ -282,7 +282,7 @@ describe("a definition", () => {
     expect((await send("GET", path("things"))).json()).toMatchObject({ items: [] });
   });
 
-  it("waits for names that another has", async () => {
+  it("waits while another definition has its names", async () => {
     await define("firsts", "First");
     const second = definition("seconds", "First");
     expect((await send("POST", DEFINITIONS, second)).status).toBe(201);
@@ -299,7 +299,7 @@ describe("a definition", () => {
     expect((await send("GET", path("seconds"))).status).toBe(200);
   });
 
-  it("keeps scope and kind, and versions in which objects may be kept", async () => {
+  it("cannot change its scope or kind, or drop a stored version", async () => {
     await define("keeps", "Keep");
     const change = async (spec: Tree): Promise<string> =>
       textAt((await patch(`${DEFINITIONS}/keeps.example.com`, { spec })).json(), "message");
@@ -311,7 +311,7 @@ describe("a definition", () => {
     );
   });
 
-  it("serves several versions, and takes one away", async () => {
+  it("serves several versions, and can stop serving one", async () => {
     const old = { ...VERSION, name: "v1beta1", storage: false, deprecated: true };
     await define("multis", "Multi", {}, [VERSION, old]);
     await send("POST", path("multis"), object("Multi", "a", { image: "x" }));
@@ -329,7 +329,7 @@ describe("a definition", () => {
   });
 });
 
-it("an object is kept in the new version once it is written, though nothing of it changes", async () => {
+it("an object moves to the new storage version on any write, even a no-op", async () => {
   const next = { ...VERSION, name: "v2" };
   await define("moves", "Move", {}, [VERSION, { ...next, storage: false }]);
   const made = await send("POST", path("moves"), object("Move", "a", { image: "x" }));
@@ -373,7 +373,7 @@ describe("versions that a webhook converts", () => {
     schema: { openAPIV3Schema: { type: "object", properties: { spec } } },
   });
 
-  it("are written and read in each, and the webhook's refusal is told", async () => {
+  it("can each be written and read, and the webhook's error is reported", async () => {
     let refusal: string | undefined;
     const hook = await webhookServer((question) => {
       const { request, ...type } = question as Review; // Format of the webhook's request.
@@ -415,8 +415,8 @@ describe("versions that a webhook converts", () => {
   });
 });
 
-describe("a definition of what this server has without it", () => {
-  it("is taken, changes nothing, and goes without the objects", async () => {
+describe("a definition for a built-in resource", () => {
+  it("is accepted, has no effect, and can be deleted without deleting the objects", async () => {
     const gateways = "/apis/gateway.networking.k8s.io/v1/gatewayclasses";
     const made = { metadata: { name: "mine" }, spec: { controllerName: "example.com/a" } };
     expect((await send("POST", gateways, made)).status).toBe(201);

@@ -102,7 +102,7 @@ it.each<readonly [change: Tree, message: string]>([
   expect(answer.status).toBe(422);
 });
 
-it("a definition of a group of Kubernetes' own says whether it was approved", async () => {
+it("a definition in a Kubernetes group reports whether it was approved", async () => {
   const group = "widgets.k8s.io";
   const path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
   const spec = { ...DEFINITION.spec, group };

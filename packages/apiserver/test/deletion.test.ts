@@ -22,7 +22,7 @@ async function runningPod(name: string): Promise<string> {
 }
 
 describe("DELETE", () => {
-  it("in the background lets go what was to wait for its dependents", async () => {
+  it("with background propagation ends a pending foreground deletion", async () => {
     await send("POST", DEPLOYMENTS, deployment("web"));
     const path = `${DEPLOYMENTS}/web`;
     const waiting = await remove(path, { propagationPolicy: "Foreground" });
@@ -31,7 +31,7 @@ describe("DELETE", () => {
     expect((await send("GET", path)).status).toBe(404);
   });
 
-  it("with a grace period below zero gives a pod a second, not none", async () => {
+  it("with a negative grace period gives a pod one second", async () => {
     const path = await runningPod("negative");
     const going = await remove(path, { gracePeriodSeconds: -1 });
     expect(at(going, "metadata.deletionGracePeriodSeconds")).toBe(1);
@@ -63,7 +63,7 @@ describe("DELETE", () => {
     expect(endMs(first) - endMs(second)).toBe(100_000);
   });
 
-  it("raises the generation, so that controllers have something to do", async () => {
+  it("increments the generation once, so that controllers notice", async () => {
     await send("POST", PODS, pod("held", { finalizers: ["example.com/hold"] }));
     const going = await remove(`${PODS}/held`);
     expect(at(going, "metadata.generation")).toBe(2);
@@ -74,7 +74,7 @@ describe("DELETE", () => {
     ["services", { spec: { ports: [{ port: 80 }] } }, "Service"],
     ["serviceaccounts", {}, "ServiceAccount"],
     ["configmaps", {}, "Status"],
-  ])("of %s answers with what its clients read", async (resource, more, kind) => {
+  ])("of %s returns the kind that its clients expect", async (resource, more, kind) => {
     const path = `/api/v1/namespaces/default/${resource}`;
     await send("POST", path, { metadata: { name: "gone" }, ...more });
     expect(await remove(`${path}/gone`)).toMatchObject({ kind });
@@ -82,7 +82,7 @@ describe("DELETE", () => {
 });
 
 describe("an eviction", () => {
-  it("is told as the reason why the pod goes", async () => {
+  it("is recorded as the reason for the pod's termination", async () => {
     const path = await runningPod("evicted");
     const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: "evicted" } };
     expect((await send("POST", `${path}/eviction`, eviction)).status).toBe(201);

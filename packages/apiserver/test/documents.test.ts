@@ -17,7 +17,7 @@ async function get(path: string, headers: Record<string, string> = {}): Promise<
 }
 
 describe("discovery", () => {
-  it("lists versions, groups, and each group's resources in the legacy form", async () => {
+  it("lists versions, groups and each group's resources in the legacy format", async () => {
     expect(await get("/api")).toMatchObject({ kind: "APIVersions", versions: ["v1"] });
     const groups = await get("/apis");
     expect(groups).toMatchObject({ kind: "APIGroupList" });
@@ -43,7 +43,7 @@ describe("discovery", () => {
     expect(eviction).toMatchObject({ kind: "Eviction", group: "policy", version: "v1" });
   });
 
-  it("names the address at which pods reach the server, also for its token keys", async () => {
+  it("advertises the address at which pods reach the server, also for its token keys", async () => {
     const address = `[fd00::1]:${server.port}`;
     const { serverAddressByClientCIDRs: served } = await get("/api");
     expect(served).toEqual([{ clientCIDR: "0.0.0.0/0", serverAddress: address }]);
@@ -51,7 +51,7 @@ describe("discovery", () => {
     expect(issuer["jwks_uri"]).toBe(`https://${address}/openid/v1/jwks`);
   });
 
-  it("names every path at the root, and each is there", async () => {
+  it("lists every root path, and each of them exists", async () => {
     const { paths } = await get("/");
     expect(paths).toEqual(expect.arrayContaining(["/api/v1", "/apis/apps/v1", "/version"]));
     for (const path of paths as string[]) {
@@ -59,27 +59,30 @@ describe("discovery", () => {
     }
   });
 
-  it.each(["v2", "v2beta1"])("gives both lists aggregated as %s, and names the form", async (v) => {
-    const accept = `application/json;g=apidiscovery.k8s.io;v=${v};as=APIGroupDiscoveryList`;
-    const answer = await server.send({ path: "/apis", headers: { accept } });
-    expect(answer.headers["content-type"]).toBe(accept);
-    expect(answer.headers.vary).toBe("Accept");
-    const list = answer.json();
-    expect(list).toMatchObject({
-      kind: "APIGroupDiscoveryList",
-      apiVersion: `apidiscovery.k8s.io/${v}`,
-    });
-    const apps = (list["items"] as Tree[]).find((item) => at(item, "metadata.name") === "apps");
-    const resources = at(apps, "versions.0.resources") as Tree[];
-    expect(resources.find(({ resource }) => resource === "deployments")).toMatchObject({
-      resource: "deployments",
-      responseKind: { group: "apps", version: "v1", kind: "Deployment" },
-      scope: "Namespaced",
-      singularResource: "deployment",
-    });
-  });
+  it.each(["v2", "v2beta1"])(
+    "serves both lists aggregated as %s, and names the format",
+    async (v) => {
+      const accept = `application/json;g=apidiscovery.k8s.io;v=${v};as=APIGroupDiscoveryList`;
+      const answer = await server.send({ path: "/apis", headers: { accept } });
+      expect(answer.headers["content-type"]).toBe(accept);
+      expect(answer.headers.vary).toBe("Accept");
+      const list = answer.json();
+      expect(list).toMatchObject({
+        kind: "APIGroupDiscoveryList",
+        apiVersion: `apidiscovery.k8s.io/${v}`,
+      });
+      const apps = (list["items"] as Tree[]).find((item) => at(item, "metadata.name") === "apps");
+      const resources = at(apps, "versions.0.resources") as Tree[];
+      expect(resources.find(({ resource }) => resource === "deployments")).toMatchObject({
+        resource: "deployments",
+        responseKind: { group: "apps", version: "v1", kind: "Deployment" },
+        scope: "Namespaced",
+        singularResource: "deployment",
+      });
+    },
+  );
 
-  it("answers 304 to whom has the document already", async () => {
+  it("answers 304 if the client already has the document", async () => {
     const first = await server.send({ path: "/apis", headers: { accept: AGGREGATED } });
     const etag = String(first.headers.etag);
     const again = await server.send({
@@ -109,7 +112,7 @@ describe("discovery", () => {
 });
 
 describe("OpenAPI v3", () => {
-  it("has an index whose URLs name a document that never changes", async () => {
+  it("has an index whose URLs point to immutable documents", async () => {
     const index = await get("/openapi/v3");
     const url =
       String(at(index, "paths.apis/apps/v1")) &&
@@ -164,7 +167,7 @@ describe("OpenAPI v2", () => {
 });
 
 describe("health, version and metrics", () => {
-  it("tells version and health to those without a certificate", async () => {
+  it("serves version and health to clients without a certificate", async () => {
     const version = await server.send({ path: "/version", as: "nobody" });
     expect(version.json()).toMatchObject({ major: "1", minor: "36" });
     for (const path of ["/healthz", "/livez", "/readyz", "/readyz/etcd", "/livez/ping"])
@@ -177,7 +180,7 @@ describe("health, version and metrics", () => {
     expect((await server.send({ path: "/readyz", as: "nobody", method: "POST" })).status).toBe(405);
   });
 
-  it("shows its state and its flags at /statusz and /flagz to users with the right", async () => {
+  it("serves /statusz and /flagz to authorized users", async () => {
     const text = await server.send({ path: "/statusz" });
     expect(text.headers["content-type"]).toBe("text/plain; charset=utf-8");
     expect(text.text).toContain("\napiserver statusz\n");
@@ -193,7 +196,7 @@ describe("health, version and metrics", () => {
     expect((await server.send({ path: "/statusz", as: "nobody" })).status).toBe(403);
   });
 
-  it("counts requests by verb, resource and code, in Prometheus' text", async () => {
+  it("counts requests by verb, resource and code, in Prometheus text format", async () => {
     await server.send({ path: "/api/v1/namespaces/default/configmaps/none" });
     await server.send({ path: "/api/v1/namespaces/default/configmaps/some-other-name" });
     await server.send({ path: "/apis/made-up-by-a-client/v1/things", method: "GET" });

@@ -31,7 +31,7 @@ function event(name: string, more: object = {}): object {
 }
 
 describe("events of both groups", () => {
-  it("written through events.k8s.io are read in core's form", async () => {
+  it("written through events.k8s.io can be read in the core format", async () => {
     const made = await create(GROUP, event("new"));
     expect(made.status).toBe(201);
     expect(made.json()).toMatchObject({
@@ -55,7 +55,7 @@ describe("events of both groups", () => {
     expect(core["metadata"]).toEqual(made.json()["metadata"]);
   });
 
-  it("written through core are read in the group's form", async () => {
+  it("written through core can be read in the events.k8s.io format", async () => {
     const body = {
       metadata: { name: "old" },
       involvedObject: POD,
@@ -115,7 +115,7 @@ describe("events of both groups", () => {
     group.stop();
   });
 
-  it("a series goes on by patch, and the rest may not change", async () => {
+  it("a patch can extend a series, but not change other fields", async () => {
     await create(GROUP, event("series"));
     const path = `${GROUP}/series`;
     const headers = { "content-type": "application/strategic-merge-patch+json" };
@@ -175,7 +175,7 @@ describe("events of both groups", () => {
     expect(await names()).toEqual([]);
   });
 
-  it("events.k8s.io wants more than core, and says what", async () => {
+  it("events.k8s.io requires more fields than core, and names them", async () => {
     const bad = await create(GROUP, {
       metadata: { name: "bad" },
       regarding: POD,
@@ -200,7 +200,7 @@ describe("events of both groups", () => {
     );
   });
 
-  it("a strange field of either form is unknown in the other", async () => {
+  it("a field specific to one format is unknown in the other", async () => {
     const path = `${GROUP}?fieldValidation=Strict`;
     const answer = await create(path, event("strict", { message: "core's name" }));
     expect(textAt(answer.json(), "message")).toContain('unknown field "message"');

@@ -68,7 +68,7 @@ async function allowed(name: string, count: number): Promise<void> {
 const evict = (name: string, query = ""): Promise<Answer> =>
   send("POST", `${PODS}/${name}/eviction${query}`, { metadata: { name } });
 
-it("of all pods at once, only as many go as the budget allows", async () => {
+it("concurrent evictions of all pods remove only as many as the budget allows", async () => {
   const names = await runPods("many", 30);
   await protect("many", "many", { minAvailable: 5 });
   await allowed("many", 25);
@@ -109,7 +109,7 @@ it("a pod that two budgets select is not evicted", async () => {
   ]);
 });
 
-it("a pod that waits for its node goes, whatever its budget says", async () => {
+it("a pending pod is evicted regardless of its budget", async () => {
   await send("POST", PODS, pod("waiting", { labels: { app: "waiting" } }));
   await protect("waiting", "waiting", { minAvailable: 1 });
   expect((await evict("waiting")).status).toBe(201);

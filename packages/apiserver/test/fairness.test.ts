@@ -8,7 +8,7 @@ const GROUP = "/apis/flowcontrol.apiserver.k8s.io/v1";
 let server: ServerFixture | undefined;
 afterEach(() => server?.close());
 
-it("flow schemas are there as objects, and answers name the one that they went by", async () => {
+it("flow schemas exist as objects, and responses name the schema that matched", async () => {
   const clock = realClock();
   let opened: OpenedFairness | undefined;
   server = await openServer(

@@ -53,7 +53,7 @@ export function testKinds(cases: readonly KindCase[]): void {
       const named: Tree = { ...object, metadata: { ...object.metadata, name } };
       const own = `${path}/${name}`;
 
-      it("are taken, filled in, and shown", async () => {
+      it("are accepted, defaulted and displayed", async () => {
         const made = await send("POST", path, named);
         expect(made.json()).toMatchObject(more.filled ?? object);
         expect(made.status).toBe(201);
@@ -73,23 +73,26 @@ export function testKinds(cases: readonly KindCase[]): void {
         expect(answer.status).toBe(422);
       });
 
-      it.each(byMessage(fixed))("do not change: %s", async (message, change) => {
+      it.each(byMessage(fixed))("have immutable fields: %s", async (message, change) => {
         const answer = await patch(own, change);
         expect(at(answer.json(), "message")).toContain(message);
         expect(answer.status).toBe(422);
       });
 
-      it.each(status ? [status] : [])("have a status of its own writing: %j", async (status) => {
-        const before = (await send("GET", own)).json();
-        const answer = (await patch(`${own}/status`, { status, spec: null })).json();
-        expect(answer["status"]).toMatchObject(status ?? {});
-        expect(answer["spec"]).toEqual(before["spec"]);
-        expect(at(answer, "metadata.generation")).toBe(at(before, "metadata.generation"));
-        const kept = (await patch(own, { status: null })).json();
-        expect(kept["status"]).toMatchObject((more.isStatusOpen ? {} : status) ?? {});
-      });
+      it.each(status ? [status] : [])(
+        "have a status that only the status subresource can write: %j",
+        async (status) => {
+          const before = (await send("GET", own)).json();
+          const answer = (await patch(`${own}/status`, { status, spec: null })).json();
+          expect(answer["status"]).toMatchObject(status ?? {});
+          expect(answer["spec"]).toEqual(before["spec"]);
+          expect(at(answer, "metadata.generation")).toBe(at(before, "metadata.generation"));
+          const kept = (await patch(own, { status: null })).json();
+          expect(kept["status"]).toMatchObject((more.isStatusOpen ? {} : status) ?? {});
+        },
+      );
 
-      it("that lack any part of theirs are answered all the same", async () => {
+      it("cause no server error if any field is missing", async () => {
         for (const partial of withoutEach({ ...object, metadata: object.metadata ?? {} })) {
           const metadata = { ...(partial["metadata"] as Tree | undefined), name }; // Metadata is an object.
           const answer = await server.send({
@@ -103,7 +106,7 @@ export function testKinds(cases: readonly KindCase[]): void {
         }
       });
 
-      it("are listed, and go when they are deleted", async () => {
+      it("can be listed and deleted", async () => {
         expect(at((await send("GET", path)).json(), "items.0.metadata.name")).toBe(name);
         const deleted = await send("DELETE", `${own}?propagationPolicy=Background`);
         expect(deleted.status).toBe(200);

@@ -91,7 +91,7 @@ it("logs come from a kubelet with a certificate of its own", async () => {
   expect((await server.send({ path: `${PODS}/web/log` })).text).toBe("a line\n");
 });
 
-it("exec over a WebSocket reaches the kubelet over SPDY, with the input's end and the exit code", async () => {
+it("exec over a WebSocket reaches the kubelet over SPDY, with stdin EOF and exit code", async () => {
   upgrades = [];
   const query = "command=cat&stdin=true&stdout=true&stderr=true";
   const url = `wss://127.0.0.1:${server.port}${PODS}/web/exec?${query}`;

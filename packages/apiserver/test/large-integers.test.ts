@@ -119,7 +119,7 @@ describe("an integer above 2^53", () => {
     expect(await accepted(send("POST", COUNTERS, whole))).toContain(`"ratio":1`);
   });
 
-  it("keeps its digits in Kubernetes' own kinds, in protobuf too", async () => {
+  it("keeps its digits in built-in kinds, including in protobuf", async () => {
     const tolerations = `[{"key": "a", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": ${LARGE}}]`;
     const pod = `{"metadata": {"name": "p"}, "spec": {"containers": [{"name": "c", "image": "i"}], "tolerations": ${tolerations}}}`;
     expect(await accepted(send("POST", PODS, pod))).toContain(`"tolerationSeconds":${LARGE}`);

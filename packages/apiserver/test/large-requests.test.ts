@@ -88,7 +88,7 @@ describe("a body with too many values", () => {
   });
 });
 
-it("refuses more list items than can get an owner", async () => {
+it("rejects an object with more than 20,000 list items", async () => {
   const finalizers = Array.from({ length: 20_001 }, (_, i) => `a.b/f${i}`);
   const body = { metadata: { name: "b", finalizers } };
   expect(await refusalOf(`POST ${CONFIG_MAPS}`, "application/json", body)).toMatch(
@@ -104,7 +104,7 @@ it("refuses a quantity with too many digits", async () => {
   );
 });
 
-it("takes a body with a duplicate field and without its kind", async () => {
+it("accepts a body with a duplicate field and without its kind", async () => {
   const body = '{"metadata":{"name":"twice"},"data":{},"data":{}}';
   expect((await server.send({ method: "POST", path: CONFIG_MAPS, body })).status).toBe(201);
 });

@@ -15,7 +15,7 @@ const TIMEOUT = {
 };
 
 describe("the request timeout", () => {
-  it("answers 504 where a body does not come, and cuts off whoever goes on", async () => {
+  it("answers 504 if the body does not arrive, and disconnects a client that keeps sending", async () => {
     server = await openServer({ requestTimeoutMs: 100 });
     const socket = connectTls({ host: "127.0.0.1", port: server.port, ...server.tls });
     await once(socket, "secureConnect");
@@ -40,7 +40,7 @@ describe("the request timeout", () => {
     expect(list["items"]).toEqual([]);
   });
 
-  it("is shorter where the client says so, and a duration that is none is refused", async () => {
+  it("can be shortened by the client, and an invalid duration is rejected", async () => {
     server = await openServer();
     const socket = connectTls({ host: "127.0.0.1", port: server.port, ...server.tls });
     await once(socket, "secureConnect");
@@ -74,7 +74,7 @@ describe("the request timeout", () => {
 });
 
 describe("the limits of requests in flight", () => {
-  it("answers 429 with Retry-After beyond them, and counts those that leave", async () => {
+  it("answer 429 with Retry-After when exceeded, and release the slots of aborted requests", async () => {
     server = await openServer({ limits: { maxReads: 10, maxWrites: 1 }, requestTimeoutMs: 5_000 });
     const session = connectHttp2(`https://127.0.0.1:${server.port}`, server.tls);
     // This write stays in progress, because its body has not ended.
@@ -105,7 +105,7 @@ describe("the limits of requests in flight", () => {
     session.destroy();
   });
 
-  it("Node warns of no leak where many are under way", async () => {
+  it("cause no Node.js leak warning with many requests in flight", async () => {
     const warnings: string[] = [];
     const note = (warning: Error): number => warnings.push(String(warning));
     process.on("warning", note);
@@ -120,7 +120,7 @@ describe("the limits of requests in flight", () => {
     expect(warnings).toEqual([]);
   });
 
-  it("does not count watches as reads", async () => {
+  it("do not count watches as reads", async () => {
     server = await openServer({ limits: { maxReads: 1, maxWrites: 1 } });
     const watches: Lines[] = [];
     for (let i = 0; i < 3; i++)

@@ -47,7 +47,7 @@ it.each([
   expect(Buffer.concat(messages).toString("utf8")).toBe("container is alive: ü\n");
 });
 
-it("a client that wants unknown protocols only is refused", async () => {
+it("a client that offers only unknown protocols is rejected", async () => {
   const socket = connect(["v5.channel.k8s.io"]);
   // Event of `ws`.
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];

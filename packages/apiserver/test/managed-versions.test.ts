@@ -131,7 +131,7 @@ function owners(answer: Answer): Tree {
   );
 }
 
-it("a field that another has set in another version is a conflict, named as it is called there", async () => {
+it("a field that another manager set in another version conflicts under its name there", async () => {
   const name = "conflict";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1 } });
   const own = { name, version: "v2", spec: { target: { host: "a" }, replicas: 2 } } as const;
@@ -149,7 +149,7 @@ it("a field that another has set in another version is a conflict, named as it i
   expect((await get(name)).json()).toMatchObject({ spec: { host: "a", size: 2 } });
 });
 
-it("a field that is applied no longer goes, unless another has it in another version", async () => {
+it("an omitted field is removed unless another manager owns it in another version", async () => {
   const name = "dropped";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1, note: "x" } });
   await apply("two", { name, version: "v2", spec: { target: { host: "a" } } });
@@ -161,7 +161,7 @@ it("a field that is applied no longer goes, unless another has it in another ver
   });
 });
 
-it("who goes on in another version takes back what it applied in the former", async () => {
+it("a manager that switches versions gives up the fields that it applied in the old one", async () => {
   const name = "moved";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1, note: "x" } });
   const moved = await apply("one", { name, version: "v2", spec: { target: { host: "a" } } });
@@ -170,7 +170,7 @@ it("who goes on in another version takes back what it applied in the former", as
   expect(owners(moved)).toEqual({ "one v2": { "f:target": { "f:host": {} } } });
 });
 
-it("an update in another version takes the fields that it changes, and no others", async () => {
+it("an update in another version takes over only the fields that it changes", async () => {
   const name = "updated";
   await apply("one", { name, version: "v1", spec: { host: "a", size: 1 } });
   const updated = await merge("two", { name, version: "v2", spec: { replicas: 3 } });
@@ -182,7 +182,7 @@ it("an update in another version takes the fields that it changes, and no others
   expect(owners(removed)).toEqual({ "two v2": { "f:replicas": {} } });
 });
 
-it("an update is written though its other versions cannot be compared", async () => {
+it("an update is written even if its other versions cannot be compared", async () => {
   const name = "unconverted";
   await apply("one", { name, version: "v1", spec: { host: "a" } });
   await apply("two", { name, version: "v2", spec: { replicas: 1 } });

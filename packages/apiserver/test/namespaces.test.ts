@@ -20,7 +20,7 @@ const namespace = (name: string): object => ({
 });
 
 describe("a namespace", () => {
-  it("that was replaced by its manifest still waits for what is in it when it is deleted", async () => {
+  it("that was replaced by its manifest still waits for its contents when it is deleted", async () => {
     await send("POST", NAMESPACES, namespace("full"));
     await send("POST", `${NAMESPACES}/full/configmaps`, configMap("kept"));
     const replaced = await send("PUT", `${NAMESPACES}/full`, namespace("full"));
@@ -33,7 +33,7 @@ describe("a namespace", () => {
     expect((await send("GET", `${NAMESPACES}/full`)).status).toBe(404);
   });
 
-  it("that is going takes nothing new, events neither", async () => {
+  it("that is terminating accepts no new objects, not even events", async () => {
     await send("POST", NAMESPACES, namespace("going"));
     await send("DELETE", `${NAMESPACES}/going`);
     const event = { metadata: { name: "late" }, involvedObject: { namespace: "going" } };
@@ -44,7 +44,7 @@ describe("a namespace", () => {
     });
   });
 
-  it("is named by a label, also where the server made its name", async () => {
+  it("has its name as a label, even if the name was generated", async () => {
     const body = { metadata: { generateName: "made-" } };
     const made = (await send("POST", NAMESPACES, body)).json();
     const name = textAt(made, "metadata.name");
@@ -53,7 +53,7 @@ describe("a namespace", () => {
   });
 });
 
-describe("an object that was made by PUT", () => {
+describe("creating an object by PUT", () => {
   it.each([
     ["/api/v1/namespaces/default/services", { spec: { ports: [{ port: 80 }] } }],
     ["/api/v1/namespaces/default/endpoints", {}],
@@ -62,18 +62,18 @@ describe("an object that was made by PUT", () => {
       "/api/v1/namespaces/default/events",
       { involvedObject: { kind: "Pod", name: "p", namespace: "default" } },
     ],
-  ])("is there afterwards: %s", async (path, more) => {
+  ])("works for %s", async (path, more) => {
     const made = await send("PUT", `${path}/new`, { metadata: { name: "new" }, ...more });
     expect(made.status).toBe(201);
     expect((await send("GET", `${path}/new`)).status).toBe(200);
   });
 
-  it("is none where the kind is made by POST only", async () => {
+  it("fails for kinds that can be created only by POST", async () => {
     expect((await send("PUT", `${CONFIG_MAPS}/new`, configMap("new"))).status).toBe(404);
   });
 });
 
-it("a lease is replaced only by who says which version of it", async () => {
+it("replacing a lease requires a resourceVersion", async () => {
   const path = "/apis/coordination.k8s.io/v1/namespaces/default/leases";
   const lease = { metadata: { name: "mine" } };
   const made = (await send("POST", path, lease)).json();

@@ -49,7 +49,7 @@ const of = (describedObject: { apiVersion?: string; kind: string }): MetricSpec 
   },
 });
 
-it("ExternalMetrics finds what an object, a namespace and pods are measured by", async () => {
+it("ExternalMetrics finds the metrics of an object, a namespace and pods", async () => {
   const { registry, schema, client: admin } = server.cluster;
   const remote = server.remote;
   const clock = server.clock;

@@ -18,7 +18,7 @@ async function patch(path: string, type: string, body: unknown): Promise<Answer>
 }
 
 describe("patch", () => {
-  it("JSON patch, in its order, with test", async () => {
+  it("JSON patch: applies operations in order, including test", async () => {
     await create(CONFIG_MAPS, configMap("json"));
     const path = `${CONFIG_MAPS}/json`;
     const done = await patch(path, "json-patch", [
@@ -57,7 +57,7 @@ describe("patch", () => {
     ).toEqual(["other"]);
   });
 
-  it("strategic merge patch: lists are merged by key, in the order asked for", async () => {
+  it("strategic merge patch: lists are merged by key, in the requested order", async () => {
     await create(DEPLOYMENTS, deployment("smp"));
     const path = `${DEPLOYMENTS}/smp`;
     const done = await patch(path, "strategic-merge-patch", {
@@ -84,7 +84,7 @@ describe("patch", () => {
     expect(at(removed.json(), "spec.template.spec.containers.length")).toBe(1);
   });
 
-  it("strategic merge patch: ignores the kind, which is that of the URL", async () => {
+  it("strategic merge patch: ignores the kind in the body, and uses the URL's", async () => {
     await create(DEPLOYMENTS, deployment("kind"));
     const scale = { apiVersion: "apps/v1", kind: "Deployment", spec: { replicas: 2 } };
     const path = `${DEPLOYMENTS}/kind/scale`;
@@ -95,31 +95,34 @@ describe("patch", () => {
     expect((await patch(path, "merge-patch", scale)).status).toBe(400);
   });
 
-  it.each(["", "/scale", "/status"])("refuses the place of another object: %s", async (part) => {
-    const name = `place${part.replace("/", "-")}`;
-    await create(DEPLOYMENTS, deployment(name));
-    const url = `${DEPLOYMENTS}/${name}${part}`;
-    expect((await patch(url, "merge-patch", { metadata: { name: "other" } })).json()).toMatchObject(
-      {
+  it.each(["", "/scale", "/status"])(
+    "rejects a name or namespace that differs from the URL: %s",
+    async (part) => {
+      const name = `place${part.replace("/", "-")}`;
+      await create(DEPLOYMENTS, deployment(name));
+      const url = `${DEPLOYMENTS}/${name}${part}`;
+      expect(
+        (await patch(url, "merge-patch", { metadata: { name: "other" } })).json(),
+      ).toMatchObject({
         code: 400,
         message: `the name of the object (other) does not match the name on the URL (${name})`,
-      },
-    );
-    const moved = await patch(url, "merge-patch", { metadata: { namespace: "other" } });
-    expect(moved.json()).toMatchObject({
-      code: 400,
-      message:
-        "the namespace of the provided object does not match the namespace sent on the request",
-    });
-  });
+      });
+      const moved = await patch(url, "merge-patch", { metadata: { namespace: "other" } });
+      expect(moved.json()).toMatchObject({
+        code: 400,
+        message:
+          "the namespace of the provided object does not match the namespace sent on the request",
+      });
+    },
+  );
 
-  it("a version in the patch must be the present one", async () => {
+  it("a resourceVersion in the patch must be the current one", async () => {
     await create(CONFIG_MAPS, configMap("pv"));
     const old = { metadata: { resourceVersion: "1" }, data: { b: "2" } };
     expect((await patch(`${CONFIG_MAPS}/pv`, "merge-patch", old)).status).toBe(409);
   });
 
-  it("writers of different fields at once all get through", async () => {
+  it("concurrent patches of different fields all succeed", async () => {
     await create(CONFIG_MAPS, configMap("many"));
     const path = `${CONFIG_MAPS}/many`;
     const fields = Array.from({ length: 15 }, (_, i) => `f${i}`);
@@ -132,7 +135,7 @@ describe("patch", () => {
     );
   });
 
-  it("cannot rename, move, or touch what is the server's", async () => {
+  it("cannot rename or move an object, or change server-managed fields", async () => {
     const made = (await create(CONFIG_MAPS, configMap("fixed"))).json();
     const path = `${CONFIG_MAPS}/fixed`;
     const renamed = await patch(path, "merge-patch", { metadata: { name: "other" } });

@@ -33,7 +33,7 @@ function patch(path: string, body: object): Promise<Answer> {
 }
 
 describe("a new pod", () => {
-  it("whose requests are its limits in other words is Guaranteed, and shows both alike", async () => {
+  it("is Guaranteed if its requests equal its limits in another notation", async () => {
     const limits = { cpu: "1", memory: "1Gi" };
     const requests = { cpu: "1000m", memory: "1024Mi" };
     const made = await created({ containers: [{ ...MAIN, resources: { limits, requests } }] });
@@ -41,7 +41,7 @@ describe("a new pod", () => {
     expect(at(made, "spec.containers.0.resources.requests")).toEqual(limits);
   });
 
-  it("gets every default of a type, wherever the type stands", async () => {
+  it("gets the defaults of every nested type", async () => {
     const fieldRef = { fieldPath: "metadata.name" };
     const resourceFieldRef = { containerName: "main", resource: "limits.cpu" };
     const made = await created({
@@ -70,7 +70,7 @@ describe("a new pod", () => {
     ]);
   });
 
-  it("that a kubelet mirrors from a file stays as it is, and is nobody's", async () => {
+  it("that is a mirror pod gets no additions, and may not have a service account", async () => {
     const mirror = (spec: object) => {
       const { metadata, ...rest } = pod("mirror") as { metadata: object; spec: object };
       const annotations = { "kubernetes.io/config.mirror": "1" };
@@ -98,7 +98,7 @@ describe("a new pod", () => {
     expect(at(other, "spec.imagePullSecrets")).toEqual(own);
   });
 
-  it("that is gated says so, whoever schedules it, and cannot be bound", async () => {
+  it("with scheduling gates reports that, with any scheduler, and cannot be bound", async () => {
     const gates = { schedulingGates: [{ name: "example.com/wait" }], schedulerName: "other" };
     const made = await created(gates, "gated");
     expect(at(made, "status.conditions.0")).toMatchObject({
@@ -111,7 +111,7 @@ describe("a new pod", () => {
     );
   });
 
-  it("whose name makes an odd host name is taken with a warning", async () => {
+  it("whose name is an unusual host name is accepted with a warning", async () => {
     const answer = await send("POST", PODS, pod("web.v1"));
     expect(answer.status).toBe(201);
     expect(answer.headers["warning"]).toContain("used in the Pod's hostname");
@@ -119,7 +119,7 @@ describe("a new pod", () => {
 });
 
 describe("a binding", () => {
-  it("brings its labels and annotations to the pod", async () => {
+  it("copies its labels and annotations to the pod", async () => {
     await created({}, "marked");
     const metadata = { name: "marked", labels: { zone: "a" }, annotations: { by: "me" } };
     expect((await bind("marked", { metadata })).status).toBe(201);
@@ -129,7 +129,7 @@ describe("a binding", () => {
     });
   });
 
-  it("to something that is no node is refused", async () => {
+  it("to a target that is not a node is rejected", async () => {
     await created({}, "astray");
     const refused = await bind("astray", { target: { kind: "Foo", name: "x" } });
     expect(textAt(refused.json(), "message")).toContain('target.kind: Unsupported value: "Foo"');
@@ -137,7 +137,7 @@ describe("a binding", () => {
 });
 
 describe("a template", () => {
-  it("is left without what only pods get", async () => {
+  it("does not get the defaults that apply only to pods", async () => {
     const ports = [{ containerPort: 80 }];
     const spec = { hostNetwork: true, containers: [{ ...MAIN, ports }] };
     const template = { metadata: { labels: { app: "host" } }, spec };
@@ -151,7 +151,7 @@ describe("a template", () => {
 });
 
 describe("a status", () => {
-  it("is written with labels and annotations: agents mark what they report of", async () => {
+  it("update can change labels and annotations, but not the spec", async () => {
     await send("POST", "/api/v1/nodes", { metadata: { name: "node-1" } });
     const marked = await patch("/api/v1/nodes/node-1/status", {
       metadata: { annotations: { a: "b" } },
@@ -161,7 +161,7 @@ describe("a status", () => {
     expect(at(marked.json(), "spec.unschedulable")).toBeUndefined();
   });
 
-  it("that cannot be true is refused", async () => {
+  it("with invalid values is rejected", async () => {
     await send("POST", DEPLOYMENTS, deployment("counted"));
     const path = `${DEPLOYMENTS}/counted/status`;
     const refused = await patch(path, { status: { replicas: -1 } });
@@ -174,7 +174,7 @@ describe("a status", () => {
 });
 
 describe("metadata.generation", () => {
-  it("rises with a deployment's annotations, but not with what its controller notes", async () => {
+  it("increases with a deployment's annotations, except those of its controller", async () => {
     await send("POST", DEPLOYMENTS, deployment("noted"));
     const path = `${DEPLOYMENTS}/noted`;
     const annotations = { metadata: { annotations: { a: "b" } } };
@@ -183,7 +183,7 @@ describe("metadata.generation", () => {
     expect(at((await patch(`${path}/status`, noted)).json(), "metadata.generation")).toBe(2);
   });
 
-  it("counts what endpoint slices hold", async () => {
+  it("increases when the content of an endpoint slice changes", async () => {
     const path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
     const slice = { metadata: { name: "s" }, addressType: "IPv4", endpoints: [], ports: [{}] };
     const made = (await send("POST", path, slice)).json();
@@ -205,7 +205,7 @@ describe("a resize", () => {
   };
   const sizeOf = (cpu: string): object => ({ resources: { requests: { cpu } } });
 
-  it("gives a pod that waits for a node any size", async () => {
+  it("allows any size for an unscheduled pod", async () => {
     await created(sized("1"), "waiting");
     const resized = (await resize("waiting", "3")).json();
     expect(at(resized, "spec.containers.0.resources.requests.cpu")).toBe("3");
@@ -213,7 +213,7 @@ describe("a resize", () => {
     expect(at(resized, "metadata.generation")).toBe(2);
   });
 
-  it("of a pod that runs is a wish, which its node answers", async () => {
+  it("of a running pod sets the desired size, which its node then handles", async () => {
     const status = { allocatable: { cpu: "4", memory: "1Gi" } };
     await send("POST", "/api/v1/nodes", { metadata: { name: "large" }, status });
     await created(sized("2"), "running");
@@ -233,7 +233,7 @@ describe("a resize", () => {
     );
   });
 
-  it("that names no amount any more is refused", async () => {
+  it("that removes a resource amount is rejected", async () => {
     await created(
       { containers: [{ ...MAIN, resources: { requests: { cpu: "1", memory: "1Gi" } } }] },
       "less",
@@ -250,7 +250,7 @@ describe("a resize", () => {
     expect(at(resized, "spec.initContainers.0.resources.requests.cpu")).toBe("2");
   });
 
-  it("with other resources or containers is refused", async () => {
+  it("that changes other resources or containers is refused", async () => {
     await created({}, "whole");
     const refused = async (spec: object): Promise<string> =>
       textAt((await patch(`${PODS}/whole/resize`, { spec })).json(), "message");
@@ -273,7 +273,7 @@ describe("ephemeral containers", () => {
     });
   const debug = { name: "debug", image: "busybox", targetContainerName: "main" };
 
-  it("are added to a pod, with all else as it was", async () => {
+  it("are added to a pod without changing anything else", async () => {
     await created({}, "looked-at");
     const pod = (await extend("looked-at", [debug])).json();
     expect(at(pod, "spec.ephemeralContainers.0")).toMatchObject({
@@ -285,7 +285,7 @@ describe("ephemeral containers", () => {
     expect((await extend("looked-at", [debug, { ...debug, name: "more" }])).status).toBe(200);
   });
 
-  it("are neither changed nor removed", async () => {
+  it("cannot be changed or removed", async () => {
     await created({}, "kept");
     await extend("kept", [debug]);
     const changed = await extend("kept", [{ ...debug, image: "other" }]);
@@ -298,14 +298,14 @@ describe("ephemeral containers", () => {
   });
 });
 
-it("a new node takes no pods before it is ready", async () => {
+it("a new node accepts no pods before it is ready", async () => {
   const made = await send("POST", "/api/v1/nodes", { metadata: { name: "new" } });
   expect(at(made.json(), "spec.taints")).toEqual([
     { key: "node.kubernetes.io/not-ready", effect: "NoSchedule" },
   ]);
 });
 
-it("whoever asks for endpoints is told what replaces them", async () => {
+it("a request for endpoints gets a deprecation warning that names the replacement", async () => {
   const answer = await send("GET", "/api/v1/namespaces/default/endpoints");
   expect(answer.headers["warning"]).toContain("use discovery.k8s.io/v1 EndpointSlice");
 });

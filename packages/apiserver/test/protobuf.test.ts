@@ -29,7 +29,7 @@ function decoded({ headers, bytes }: Answer): Tree {
 
 describe("protobuf answers", () => {
   it.each([`${PODS}/p1`, PODS, `${PODS}?limit=1`, "/api/v1/namespaces", "/api/v1/nodes"])(
-    "GET %s is what JSON says",
+    "GET %s returns the same object as JSON",
     async (path) => {
       const json = (await get(path, {})).json();
       // Protobuf messages omit empty lists.
@@ -38,7 +38,7 @@ describe("protobuf answers", () => {
     },
   );
 
-  it("a new object, and what is deleted", async () => {
+  it("encode created and deleted objects", async () => {
     const body = configMap("new");
     const created = await server.send({ method: "POST", path: CONFIG_MAPS, body, headers: FIRST });
     expect(created.status).toBe(201);
@@ -48,25 +48,28 @@ describe("protobuf answers", () => {
     expect(decoded(deleted)).toMatchObject({ kind: "Status", status: "Success" });
   });
 
-  it.each([FIRST, {}])("a revision's data in the bytes that Go writes: %j", async (headers) => {
-    const revisions = "/apis/apps/v1/namespaces/default/controllerrevisions";
-    const data = { spec: { command: "a && b <c>" } };
-    const body = { metadata: { name: "web-1" }, revision: 1, data };
-    await server.send({ method: "POST", path: revisions, body });
-    const { bytes } = await get(`${revisions}/web-1`, headers);
-    expect(Buffer.from(bytes).toString("latin1")).toContain(
-      String.raw`{"spec":{"command":"a \u0026\u0026 b \u003cc\u003e"}}`,
-    );
-  });
+  it.each([FIRST, {}])(
+    "encode a revision's data with the same bytes as Go: %j",
+    async (headers) => {
+      const revisions = "/apis/apps/v1/namespaces/default/controllerrevisions";
+      const data = { spec: { command: "a && b <c>" } };
+      const body = { metadata: { name: "web-1" }, revision: 1, data };
+      await server.send({ method: "POST", path: revisions, body });
+      const { bytes } = await get(`${revisions}/web-1`, headers);
+      expect(Buffer.from(bytes).toString("latin1")).toContain(
+        String.raw`{"spec":{"command":"a \u0026\u0026 b \u003cc\u003e"}}`,
+      );
+    },
+  );
 
-  it("refusals, also of paths that are not served", async () => {
+  it("encode errors, including those for unknown paths", async () => {
     const missing = await get(`${PODS}/none`, FIRST);
     expect(missing.status).toBe(404);
     expect(decoded(missing)).toMatchObject({ reason: "NotFound", details: { name: "none" } });
     expect(decoded(await get("/apis/none/v1/nothing", FIRST))).toMatchObject({ code: 404 });
   });
 
-  it("only metadata", async () => {
+  it("can hold only metadata", async () => {
     const as = (kind: string) => ({ accept: `${PROTOBUF};as=${kind};g=meta.k8s.io;v=v1` });
     const one = decoded(await get(`${PODS}/p1`, as("PartialObjectMetadata")));
     expect(one).toMatchObject({ kind: "PartialObjectMetadata", metadata: { name: "p1" } });
@@ -78,7 +81,7 @@ describe("protobuf answers", () => {
     ]);
   });
 
-  it("there is none of Tables: JSON where the client takes it, else 406 before anything is done", async () => {
+  it("are unavailable for Tables: JSON if accepted, otherwise 406 before any write", async () => {
     const table = "as=Table;v=v1;g=meta.k8s.io";
     const both = await get(PODS, {
       accept: `${PROTOBUF};${table},application/json;${table}`,
@@ -91,7 +94,7 @@ describe("protobuf answers", () => {
     expect((await get(`${CONFIG_MAPS}/never`, {})).status).toBe(404);
   });
 
-  it("watches are frames, each with its length before it", async () => {
+  it("encode watches as length-prefixed frames", async () => {
     const path = `${PODS}?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const begun = await server.begin({ path, headers: ONLY });
     expect(begun.headers["content-type"]).toBe(`${PROTOBUF};stream=watch`);
@@ -110,7 +113,7 @@ describe("protobuf answers", () => {
     begun.destroy();
   });
 
-  it("watches of metadata, for clients that need no more", async () => {
+  it("encode metadata-only watches", async () => {
     const accept = `${PROTOBUF};as=PartialObjectMetadata;g=meta.k8s.io;v=v1`;
     const begun = await server.begin({ path: `${PODS}?watch=true`, headers: { accept } });
     const { value } = await frames(begun).next();
@@ -125,7 +128,7 @@ describe("protobuf answers", () => {
     begun.destroy();
   });
 
-  it("a watch that is too old says so in a frame", async () => {
+  it("report an expired watch in a frame", async () => {
     const path = "/api/v1/serviceaccounts?watch=true&resourceVersion=1";
     const begun = await server.begin({ path, headers: ONLY });
     const { value } = await frames(begun).next();
@@ -135,7 +138,7 @@ describe("protobuf answers", () => {
 });
 
 describe("YAML", () => {
-  it("is for whole answers, and not for watches", async () => {
+  it("is available for complete responses, but not for watches", async () => {
     const headers = { accept: "application/yaml" };
     const watch = await get(`${PODS}?watch=true`, headers);
     expect([watch.status, parse(watch.text)]).toMatchObject([
@@ -174,7 +177,7 @@ async function* frames({ body }: Begun): AsyncGenerator<FramedEvent> {
 }
 
 describe("large lists", () => {
-  it("come whole, gzipped or not, and end with a client that leaves", async () => {
+  it("arrive complete with or without gzip, and stop when the client disconnects", async () => {
     const data = { large: "x".repeat(100_000) };
     for (let i = 0; i < 20; i++)
       await server.send({ method: "POST", path: CONFIG_MAPS, body: configMap(`l${i}`, { data }) });

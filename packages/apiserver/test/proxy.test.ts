@@ -95,18 +95,18 @@ describe("pods/proxy", () => {
     expect(asked?.request.headers.authorization).toBeUndefined();
   });
 
-  it("takes the first declared port, and HEAD, DELETE and OPTIONS", async () => {
+  it("uses the first declared port, and forwards HEAD, DELETE and OPTIONS", async () => {
     for (const method of ["HEAD", "DELETE", "OPTIONS", "PUT", "POST"]) {
       expect((await get(`${PODS}/web/proxy/x`, { method })).status).toBe(207);
       expect(asked?.request.method).toBe(method);
     }
   });
 
-  it("speaks TLS where the name begins with https", async () => {
+  it("uses TLS if the name begins with https", async () => {
     expect((await get(`${PODS}/https:web:8443/proxy/`)).text).toBe("by TLS");
   });
 
-  it("leads back to itself by redirects and links", async () => {
+  it("rewrites redirects and links to point to the proxy", async () => {
     const proxy = `${PODS}/web/proxy`;
     const bare = await get(`${proxy}?x=1`);
     expect([bare.status, bare.headers.location]).toEqual([301, `${proxy}/?x=1`]);
@@ -118,17 +118,20 @@ describe("pods/proxy", () => {
     expect(gunzipSync(packed).toString()).toBe(page);
   });
 
-  it.each([1, 2] as const)("answers with an error for half a body over HTTP/%s", async (http) => {
-    const paths = Array.from({ length: 30 }, (_none, i) => (i % 2 === 0 ? "broken" : "whole"));
-    const answers = await Promise.all(
-      paths.map((path) =>
-        get(`${PODS}/web/proxy/${path}`, { http, method: "POST", body: "whole" }),
-      ),
-    );
-    const seen = answers.map(({ status, text }) => (status === 503 ? "broken" : text));
-    expect(seen).toEqual(paths);
-    expect(textAt(answers[0]?.json(), "message")).toBe("error trying to reach service: aborted");
-  });
+  it.each([1, 2] as const)(
+    "answers with an error for a truncated body over HTTP/%s",
+    async (http) => {
+      const paths = Array.from({ length: 30 }, (_none, i) => (i % 2 === 0 ? "broken" : "whole"));
+      const answers = await Promise.all(
+        paths.map((path) =>
+          get(`${PODS}/web/proxy/${path}`, { http, method: "POST", body: "whole" }),
+        ),
+      );
+      const seen = answers.map(({ status, text }) => (status === 503 ? "broken" : text));
+      expect(seen).toEqual(paths);
+      expect(textAt(answers[0]?.json(), "message")).toBe("error trying to reach service: aborted");
+    },
+  );
 
   it("carries a WebSocket", async () => {
     const sockets = new WebSocketServer({ server: web });
@@ -143,7 +146,7 @@ describe("pods/proxy", () => {
     sockets.close();
   });
 
-  it("says in a Status what is wrong", async () => {
+  it("reports errors as a Status", async () => {
     const cases = [
       [
         "silent:81/proxy/",
@@ -164,7 +167,7 @@ describe("pods/proxy", () => {
     }
   });
 
-  it("is nobody's who may not", async () => {
+  it("is denied to unauthorized users", async () => {
     expect((await get(`${PODS}/web/proxy/`, { as: "stranger" })).status).toBe(403);
   });
 });
@@ -180,7 +183,7 @@ describe("services/proxy", () => {
   };
   const targetRef = { kind: "Pod", namespace: "default", name: "web" };
 
-  it("leads to a ready pod behind it, by the port's name and number", async () => {
+  it("forwards to a ready pod, by port name or number", async () => {
     await expose("front", { addresses: ["10.0.0.0"], targetRef });
     for (const port of ["http", "80"]) {
       expect((await get(`${SERVICES}/http:front:${port}/proxy/x`)).status).toBe(207);
@@ -189,7 +192,7 @@ describe("services/proxy", () => {
     expect(textAt(missing, "message")).toBe('no service port 81 found for service "front"');
   });
 
-  it("leads nowhere by endpoints that are no pod's, or not ready", async () => {
+  it("does not forward to endpoints that are not pods or are not ready", async () => {
     const none = { addresses: ["127.0.0.1"] };
     const endpoints = [
       none,
@@ -206,7 +209,7 @@ describe("services/proxy", () => {
 });
 
 describe("nodes/proxy", () => {
-  it("leads to what the agent has to read, and to no other port of its machine", async () => {
+  it("forwards to the agent's read-only paths, and to no other port on its machine", async () => {
     const healthy = await get("/api/v1/nodes/node-1/proxy/healthz");
     expect([healthy.status, healthy.text]).toEqual([200, "ok"]);
     const pods = (await get(`/api/v1/nodes/node-1:${agent.port}/proxy/pods`)).json();
@@ -215,7 +218,7 @@ describe("nodes/proxy", () => {
     expect(other).toMatchObject({ code: 400, message: "address not allowed" });
   });
 
-  it("gives neither writes nor streams", async () => {
+  it("allows neither writes nor streams", async () => {
     const path = "/api/v1/nodes/node-1/proxy/exec/default/web/main?command=true&output=1";
     expect((await get(path, { method: "POST" })).status).toBe(405);
     const socket = new WebSocket(`wss://127.0.0.1:${server.port}${path}`, server.tls);

@@ -17,7 +17,7 @@ const LOOPBACK = Object.values(networkInterfaces()).some((all) =>
   ? "::1"
   : "127.0.0.1";
 
-it("an API server that says it is ready has the first namespaces", async () => {
+it("a ready API server has created the initial namespaces", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-ready-"));
   const store = await openOneMemberStore();
   const server = await startApiServer(

@@ -44,7 +44,7 @@ async function refusal(query: string, path: string = CONFIG_MAPS): Promise<Tree>
 }
 
 describe("lists", () => {
-  it("are of one namespace or of all, in order of keys, items without kinds", async () => {
+  it("cover one namespace or all, in key order, with items that have no kind", async () => {
     const own = await list("");
     expect(own).toMatchObject({ kind: "ConfigMapList", apiVersion: "v1" });
     expect(names(own)).toEqual(["a", "b", "c", "d", "e"]);
@@ -74,7 +74,7 @@ describe("lists", () => {
     expect(names(await list(query, path))).toEqual(expected);
   });
 
-  it("refuses selectors that it cannot keep to", async () => {
+  it("reject unsupported selectors", async () => {
     expect(await refusal("fieldSelector=data.a%3D1")).toMatchObject({
       code: 400,
       message: expect.stringContaining('"data.a" is not a known field selector') as unknown,
@@ -89,7 +89,7 @@ describe("pages", () => {
     expect(names(await list("limit=-1"))).toEqual(names(await list("")));
   });
 
-  it("are all of one version, whatever is written meanwhile", async () => {
+  it("all have the same version despite concurrent writes", async () => {
     const first = await list("limit=2");
     expect(names(first)).toEqual(["a", "b"]);
     expect(at(first, "metadata.remainingItemCount")).toBe(3);
@@ -106,7 +106,7 @@ describe("pages", () => {
     await server.send({ method: "DELETE", path: `${CONFIG_MAPS}/bb` });
   });
 
-  it("with selectors are filled, and not counted", async () => {
+  it("with selectors are filled, and have no remaining count", async () => {
     const first = await list("limit=2&labelSelector=kind%3Dother");
     expect(names(first)).toEqual(["c", "d"]);
     expect(at(first, "metadata.remainingItemCount")).toBeUndefined();
@@ -116,7 +116,7 @@ describe("pages", () => {
     expect(at(rest, "metadata.continue")).toBeUndefined();
   });
 
-  it("a token leads nowhere but on in its own list", async () => {
+  it("a continue token works only for its own list", async () => {
     const first = await list("limit=1");
     const token = textAt(first, "metadata.continue");
     const query = `continue=${encodeURIComponent(token)}`;
@@ -134,7 +134,7 @@ describe("pages", () => {
     });
   });
 
-  it("of a version that is compacted answer 410, with a token for the rest as it is now", async () => {
+  it("of a compacted version answer 410, with a token to continue at the current version", async () => {
     const first = await list("limit=2");
     await create(CONFIG_MAPS, configMap("cc"));
     server.cluster.storage.compact();
@@ -152,7 +152,7 @@ describe("pages", () => {
 });
 
 describe("resource versions", () => {
-  it("0 is whatever is there, N not older than N, Exact just N", async () => {
+  it("0 means any version, N means not older than N, and Exact means exactly N", async () => {
     const before = await list("");
     const version = textAt(before, "metadata.resourceVersion");
     await create(CONFIG_MAPS, configMap("rv"));
@@ -167,7 +167,7 @@ describe("resource versions", () => {
     await server.send({ method: "DELETE", path: `${CONFIG_MAPS}/rv` });
   });
 
-  it("a version of the future is a Timeout with its cause", async () => {
+  it("a future version is a Timeout with its cause", async () => {
     expect(await refusal("resourceVersion=1000000&limit=5")).toMatchObject({
       code: 504,
       reason: "Timeout",
@@ -212,7 +212,7 @@ describe("resource versions", () => {
 });
 
 describe("resource versions of a list with a limit", () => {
-  it("N is just that version, and 0 the whole list, as kube-apiserver has it", async () => {
+  it("N means exactly that version, and 0 returns the whole list, as in kube-apiserver", async () => {
     const before = textAt(await list(""), "metadata.resourceVersion");
     await create(CONFIG_MAPS, configMap("aa"));
     expect(names(await list(`resourceVersion=${before}&limit=2`))).toEqual(["a", "b"]);
@@ -227,7 +227,7 @@ describe("resource versions of a list with a limit", () => {
 });
 
 describe("resource versions of one object", () => {
-  it("are not older than N, and a Timeout where N is yet to come", async () => {
+  it("are not older than N, and time out if N is in the future", async () => {
     const path = `${CONFIG_MAPS}/a`;
     const now = textAt((await get(path)).json(), "metadata.resourceVersion");
     for (const version of ["", "0", now]) {
@@ -241,7 +241,7 @@ describe("resource versions of one object", () => {
     expect((await get(`${path}?resourceVersion=x`)).status).toBe(400);
   });
 
-  it("a read after a write sees it, whoever wrote", async () => {
+  it("a read sees an earlier write from any writer", async () => {
     await list("");
     for (let i = 0; i < 20; i++) {
       await create(CONFIG_MAPS, configMap(`seen-${i}`));
@@ -253,7 +253,7 @@ describe("resource versions of one object", () => {
   });
 });
 
-describe("forms", () => {
+describe("response formats", () => {
   const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
   it("a Table has columns, cells, and metadata of each object", async () => {
@@ -283,7 +283,7 @@ describe("forms", () => {
     expect((at(table, "rows.0.cells") as unknown[]).slice(0, 3)).toEqual(["scaled", 3, 0]);
   });
 
-  it("a Table of one object, with the object or without", async () => {
+  it("a Table of one object can include or omit the object", async () => {
     const whole = await get(`${PODS}/p1?includeObject=Object`, { accept: TABLE });
     expect(at(whole.json(), "rows.0.object.kind")).toBe("Pod");
     const none = await get(`${PODS}/p1?includeObject=None`, { accept: TABLE });
@@ -292,7 +292,7 @@ describe("forms", () => {
     expect(wrong.status).toBe(400);
   });
 
-  it("only metadata", async () => {
+  it("a response can hold only metadata", async () => {
     const accept = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
     const answer = await get(CONFIG_MAPS, { accept });
     expect(answer.json()).toMatchObject({ kind: "PartialObjectMetadataList" });
@@ -303,7 +303,7 @@ describe("forms", () => {
     expect(at(answer.json(), "items.0.data")).toBeUndefined();
   });
 
-  it("YAML, and JSON to look at", async () => {
+  it("a response can be YAML or pretty-printed JSON", async () => {
     const yaml = await get(`${CONFIG_MAPS}/a`, { accept: "application/yaml" });
     expect(yaml.headers["content-type"]).toBe("application/yaml");
     expect(yaml.text).toContain("kind: ConfigMap\n");
@@ -311,7 +311,7 @@ describe("forms", () => {
     expect(pretty.text).toContain('\n  "kind": "ConfigMap",\n');
   });
 
-  it("large answers are gzipped for those who take it", async () => {
+  it("large responses are gzipped for clients that accept it", async () => {
     const data = { large: "x".repeat(200_000) };
     await create(CONFIG_MAPS, configMap("large", { data }));
     const plain = await get(`${CONFIG_MAPS}/large`);

@@ -33,14 +33,14 @@ async function refused(request: SentRequest): Promise<Tree> {
 }
 
 describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
-  it("401: for a token that nobody knows", async () => {
+  it("401: for an unknown token", async () => {
     const headers = { authorization: "Bearer unknown" };
     expect(await refused({ path: CONFIG_MAPS, as: "nobody", headers, http })).toEqual(
       failure(401, "Unauthorized", "Unauthorized"),
     );
   });
 
-  it("403: for whoever does not say who they are", async () => {
+  it("403: for an anonymous user", async () => {
     expect(await refused({ path: CONFIG_MAPS, as: "nobody", http })).toEqual(
       failure(
         403,
@@ -132,21 +132,24 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     ["/apis/authentication.k8s.io/v1/tokenreviews", { spec: { token: "x" } }],
     ["/api/v1/namespaces/default/bindings", { metadata: { name: "x" }, target: { name: "y" } }],
     ["/api/v1/namespaces/default/serviceaccounts/default/token", { spec: { audiences: [] } }],
-  ])("406: POST %s as a Table, unless the client takes another form, too", async (path, body) => {
-    const table = "application/json;as=Table;v=v1;g=meta.k8s.io";
-    const message =
-      "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
-    const request = { method: "POST", path, body, http };
-    expect(await refused({ ...request, headers: { accept: table } })).toEqual(
-      failure(406, "NotAcceptable", message),
-    );
-    const accept = `${table},application/json`;
-    const either = await server.send({ ...request, headers: { accept } });
-    expect(either.status).not.toBe(406);
-    expect(either.json()["kind"]).not.toBe("Table");
-  });
+  ])(
+    "406: POST %s as a Table, unless the client also accepts another format",
+    async (path, body) => {
+      const table = "application/json;as=Table;v=v1;g=meta.k8s.io";
+      const message =
+        "only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf";
+      const request = { method: "POST", path, body, http };
+      expect(await refused({ ...request, headers: { accept: table } })).toEqual(
+        failure(406, "NotAcceptable", message),
+      );
+      const accept = `${table},application/json`;
+      const either = await server.send({ ...request, headers: { accept } });
+      expect(either.status).not.toBe(406);
+      expect(either.json()["kind"]).not.toBe("Table");
+    },
+  );
 
-  it("406: where no form that is accepted can be given", async () => {
+  it("406: if no accepted format is available", async () => {
     const headers = { accept: "image/png" };
     expect(await refused({ path: CONFIG_MAPS, headers, http })).toEqual(
       failure(
@@ -187,7 +190,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     );
   });
 
-  it("415: for a body of an unknown form, and for a patch of one", async () => {
+  it("415: for a body or a patch with an unknown media type", async () => {
     const headers = { "content-type": "text/plain" };
     expect(await refused({ method: "POST", path: CONFIG_MAPS, body: "x", headers, http })).toEqual(
       failure(
@@ -209,7 +212,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
     });
   });
 
-  it("422: with one cause an error, each with its field", async () => {
+  it("422: with one cause per error, each with its field", async () => {
     const broken = deployment("Web", { replicas: -1, selector: { matchLabels: { app: "other" } } });
     const status = await refused({ method: "POST", path: DEPLOYMENTS, body: broken, http });
     expect(status).toMatchObject({
@@ -236,7 +239,7 @@ describe.each([1, 2] as const)("refusals over HTTP/%d", (http) => {
   });
 });
 
-describe("URLs that are none", () => {
+describe("invalid URLs", () => {
   it.each([
     ["//", 404],
     ["/api/v1/namespaces/default/configmaps/%zz", 400],
@@ -253,7 +256,7 @@ describe("URLs that are none", () => {
     expect((await server.send({ path: "/api/v1/namespaces/default" })).status).toBe(200);
   });
 
-  it("a target that is no URL at all leaves the server standing", async () => {
+  it("a request target that is not a URL does not crash the server", async () => {
     for (const target of ["//", "*", "http://", "?", "%", "/api/v1/namespaces/\u00e9"]) {
       const socket = connectTls({ host: "127.0.0.1", port: server.port, ...server.tls });
       await once(socket, "secureConnect");
@@ -267,7 +270,7 @@ describe("URLs that are none", () => {
 });
 
 describe("headers", () => {
-  it("echoes the Audit-Id, or makes one, and forbids caching", async () => {
+  it("echoes or generates the Audit-Id, and forbids caching", async () => {
     const headers = { "audit-id": "mine" };
     const answer = await server.send({ path: "/api/v1/namespaces", headers });
     expect(answer.headers["audit-id"]).toBe("mine");

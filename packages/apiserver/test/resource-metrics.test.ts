@@ -44,7 +44,7 @@ const get = async (path: string): Promise<Tree> =>
   (await server.send({ path: METRICS + path })).json();
 
 describe("metrics.k8s.io", () => {
-  it("tells what nodes and pods use, of those whose containers are all known", async () => {
+  it("reports the usage of nodes, and of pods that have metrics for all containers", async () => {
     const nodes = await get("/nodes");
     expect(nodes).toMatchObject({ kind: "NodeMetricsList", apiVersion: "metrics.k8s.io/v1beta1" });
     expect(at(nodes, "items.0.usage")).toEqual({ cpu: "1500000000n", memory: "2Ki" });
@@ -61,7 +61,7 @@ describe("metrics.k8s.io", () => {
     expect(await get("/namespaces/other/pods/web")).toMatchObject({ code: 404 });
   });
 
-  it("is discovered, and has no schema to mislead clients", async () => {
+  it("appears in discovery, and publishes no misleading schema", async () => {
     const list = await get("");
     expect(at(list, "resources.0")).toMatchObject({ name: "nodes", verbs: ["get", "list"] });
     const { status } = await server.send({ path: `/openapi/v3${METRICS}` });

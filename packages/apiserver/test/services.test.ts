@@ -23,7 +23,7 @@ function patch(name: string, spec: object): Promise<Answer> {
 const PORTS = [{ port: 80 }];
 
 describe("a service", () => {
-  it("gets node ports when it becomes a NodePort, and gives them back when it is one no more", async () => {
+  it("gets node ports when it becomes a NodePort, and releases them on a type change", async () => {
     const ip = at((await create("typed", { ports: PORTS })).json(), "spec.clusterIP");
     const changed = (await patch("typed", { type: "NodePort" })).json();
     const [port] = at(changed, "spec.ports") as { nodePort: number }[]; // Format of a Service.
@@ -54,7 +54,7 @@ describe("a service", () => {
     ]);
   });
 
-  it("may have one node port for TCP and UDP, as DNS has, and is given one where it names none", async () => {
+  it("may share one node port between TCP and UDP, and gets one if it names none", async () => {
     const both = (nodePort?: number): object[] => [
       { name: "tcp", port: 53, protocol: "TCP", nodePort },
       { name: "udp", port: 53, protocol: "UDP", nodePort },
@@ -76,7 +76,7 @@ describe("a service", () => {
     expect(at(again.json(), "spec")).toEqual(at(made, "spec"));
   });
 
-  it("of type LoadBalancer says that it takes node ports, and takes none where it says so", async () => {
+  it("of type LoadBalancer allocates node ports by default, and none if that is disabled", async () => {
     const local = { type: "LoadBalancer", externalTrafficPolicy: "Local", ports: PORTS };
     const made = (await create("balanced", local)).json();
     expect(at(made, "spec.allocateLoadBalancerNodePorts")).toBe(true);
@@ -86,17 +86,17 @@ describe("a service", () => {
     expect(at(other, "spec.ports.0.nodePort")).toBeUndefined();
   });
 
-  it("remembers its clients for three hours where it is not told how long", async () => {
+  it("has a default session affinity timeout of three hours", async () => {
     const made = await create("sticky", { sessionAffinity: "ClientIP", ports: PORTS });
     expect(at(made.json(), "spec.sessionAffinityConfig.clientIP.timeoutSeconds")).toBe(10_800);
   });
 
-  it("with external addresses says how its traffic from outside goes", async () => {
+  it("with external IPs gets a default external traffic policy", async () => {
     const made = await create("outside", { externalIPs: ["192.0.2.1"], ports: PORTS });
     expect(at(made.json(), "spec.externalTrafficPolicy")).toBe("Cluster");
   });
 
-  it("without address and selector is for endpoints of both families", async () => {
+  it("that is headless and has no selector gets both IP families", async () => {
     const made = await create("open", { clusterIP: "None" });
     expect(at(made.json(), "spec")).toMatchObject({
       clusterIPs: ["None"],
@@ -105,7 +105,7 @@ describe("a service", () => {
     });
   });
 
-  it("shows an address and a port in a dry run, and takes neither", async () => {
+  it("shows an address and a port in a dry run, but allocates neither", async () => {
     const spec = { type: "NodePort", ports: [{ port: 80, nodePort: 30_777 }] };
     const body = { metadata: { name: "tried" }, spec };
     const path = `${SERVICES}?dryRun=All`;
@@ -115,7 +115,7 @@ describe("a service", () => {
     expect(real.status).toBe(201);
   });
 
-  it("gives its address back when it becomes an ExternalName", async () => {
+  it("releases its address when it becomes an ExternalName", async () => {
     const ip = at((await create("named", { ports: PORTS })).json(), "spec.clusterIP");
     const named = await patch("named", { type: "ExternalName", externalName: "example.com" });
     for (const field of ["clusterIP", "clusterIPs", "ipFamilies", "ipFamilyPolicy"])

@@ -24,7 +24,7 @@ const listPods = (token: string): Promise<Answer> =>
   server.send({ path: PODS, as: "nobody", headers: { authorization: `Bearer ${token}` } });
 
 describe("a token of a service account", () => {
-  it("says who asks, and may do nothing before roles decide", async () => {
+  it("authenticates its account, which has no permissions without roles", async () => {
     const issued = (await request()).json();
     expect(issued).toMatchObject({
       kind: "TokenRequest",
@@ -53,7 +53,7 @@ describe("a token of a service account", () => {
     });
   });
 
-  it("is for its audience only", async () => {
+  it("is valid only for its audience", async () => {
     const token = textAt((await request({ audiences: ["vault"] })).json(), "status.token");
     expect((await listPods(token)).status).toBe(401);
     expect(await review(token)).toEqual({
@@ -65,7 +65,7 @@ describe("a token of a service account", () => {
     expect(await review(token, ["vault", "other"])).toMatchObject({ audiences: ["vault"] });
   });
 
-  it("that was changed is none", async () => {
+  it("is rejected if it was modified", async () => {
     const token = textAt((await request()).json(), "status.token");
     const [head = "", , signature = ""] = token.split(".");
     const claims = Buffer.from(JSON.stringify({ sub: "system:admin" })).toString("base64url");
@@ -74,7 +74,7 @@ describe("a token of a service account", () => {
       expect((await listPods(forged)).status).toBe(401);
   });
 
-  it("ends with the pod that it is bound to", async () => {
+  it("becomes invalid when its bound pod is deleted", async () => {
     await post(PODS, {
       ...pod("runner"),
       spec: { ...(pod("runner") as { spec: object }).spec, serviceAccountName: "ci" },
@@ -91,7 +91,7 @@ describe("a token of a service account", () => {
     });
   });
 
-  it("ends with its account, also where another takes the name", async () => {
+  it("becomes invalid when its account is deleted, even if the name is reused", async () => {
     await post(ACCOUNTS, { metadata: { name: "old" } });
     const token = textAt((await post(`${ACCOUNTS}/old/token`, {})).json(), "status.token");
     await server.send({ method: "DELETE", path: `${ACCOUNTS}/old` });
@@ -99,7 +99,7 @@ describe("a token of a service account", () => {
     expect((await listPods(token)).status).toBe(401);
   });
 
-  it("lasts at least ten minutes, and is for an account that is there", async () => {
+  it("lasts at least ten minutes, and requires an existing account", async () => {
     expect(at((await request({ expirationSeconds: 60 })).json(), "message")).toContain(
       "spec.expirationSeconds: Invalid value: 60: may not specify a duration less than 10 minutes",
     );
@@ -107,14 +107,14 @@ describe("a token of a service account", () => {
   });
 });
 
-describe("a review of somebody's access", () => {
+describe("a subject access review", () => {
   const GROUP = "/apis/authorization.k8s.io/v1";
   const resourceAttributes = { verb: "list", resource: "pods", namespace: "default" };
 
   it.each([
     [["system:masters"], true],
     [["developers"], false],
-  ])("of the groups %j answers as the server would: %s", async (groups, allowed) => {
+  ])("for the groups %j answers as the server would: %s", async (groups, allowed) => {
     const spec = { user: "jane", groups, resourceAttributes };
     for (const path of [
       `${GROUP}/subjectaccessreviews`,
@@ -123,7 +123,7 @@ describe("a review of somebody's access", () => {
       expect(at((await post(path, { spec })).json(), "status.allowed")).toBe(allowed);
   });
 
-  it("that asks nothing, or of another namespace, is refused", async () => {
+  it("without attributes or for another namespace is rejected", async () => {
     const nothing = await post(`${GROUP}/subjectaccessreviews`, { spec: { user: "jane" } });
     expect(at(nothing.json(), "message")).toContain(
       "exactly one of nonResourceAttributes or resourceAttributes must be specified",

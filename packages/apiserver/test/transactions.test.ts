@@ -37,7 +37,7 @@ async function statusOf(path: string): Promise<number> {
 }
 
 describe("a transaction", () => {
-  it("stores all of its objects at one version, in a namespace that is made with them", async () => {
+  it("stores all its objects at one version, including their new namespace", async () => {
     const answer = await send([
       namespace("one"),
       post(mapsOf("one"), configMap("a")),
@@ -54,7 +54,7 @@ describe("a transaction", () => {
     });
   });
 
-  it("stores nothing where one is refused, and says which", async () => {
+  it("stores nothing if one object is rejected, and names that object", async () => {
     const answer = await send([
       namespace("two"),
       post(mapsOf("two"), configMap("a")),
@@ -67,7 +67,7 @@ describe("a transaction", () => {
     expect(await statusOf("/api/v1/namespaces/two")).toBe(404);
   });
 
-  it("changes and deletes as well, and gives back what nobody got", async () => {
+  it("can also update and delete, and releases its allocations on failure", async () => {
     const service = (name: string): unknown => ({
       metadata: { name },
       spec: { type: "NodePort", ports: [{ port: 80, nodePort: 30_777 }] },
@@ -111,7 +111,7 @@ describe("a transaction", () => {
     expect((await send(maps(2))).status).toBe(200);
   });
 
-  it("charges a quota of its own, together with the objects that exist", async () => {
+  it("is charged to a quota that it creates, together with the existing objects", async () => {
     await send([namespace("own"), post(mapsOf("own"), configMap("old"))]);
     const quotas = "/api/v1/namespaces/own/resourcequotas";
     const spec = (count: number) => ({ hard: { "count/configmaps": String(count) } });
@@ -129,7 +129,7 @@ describe("a transaction", () => {
     expect((await send([raise, ...maps("c")])).status).toBe(200);
   });
 
-  it("applies its own limit range and admission policy, but calls no webhook of its own", async () => {
+  it("applies a limit range and admission policy that it creates, but not a new webhook", async () => {
     const limits = [{ type: "Container", default: { cpu: "1" } }];
     const range = post("/api/v1/namespaces/default/limitranges", {
       metadata: { name: "usual" },
@@ -170,7 +170,7 @@ describe("a transaction", () => {
     expect((await send([policy, binding, web], { query })).text).toContain("no pods here");
   });
 
-  it("is not stored through a path of the past", async () => {
+  it("cannot be sent to a history path", async () => {
     const body = { requests: [namespace("late")] };
     const answer = await server.send({
       method: "POST",
@@ -181,14 +181,14 @@ describe("a transaction", () => {
     expect(await statusOf("/api/v1/namespaces/late")).toBe(404);
   });
 
-  it("is tried, and nothing is stored", async () => {
+  it("stores nothing in a dry run", async () => {
     const parts = [namespace("three"), post(mapsOf("three"), configMap("a"))];
     const answer = await send(parts, { query: "?dryRun=All" });
     expect(answer.status).toBe(200);
     expect(await statusOf("/api/v1/namespaces/three")).toBe(404);
   });
 
-  it("asks for the right to each object", async () => {
+  it("requires permission for each object", async () => {
     const answer = await send([post(mapsOf("default"), configMap("hers"))], { as: "stranger" });
     expect(answer.status).toBe(403);
     expect(answer.text).toContain('User \\"jane\\" cannot create resource \\"configmaps\\"');
@@ -196,7 +196,7 @@ describe("a transaction", () => {
   });
 
   it.each([
-    ["a body that is no JSON", "{", "the body is no JSON"],
+    ["a body that is not JSON", "{", "the body is no JSON"],
     ["no requests", "{}", 'expected {"requests"'],
     [
       "a request without a path",
@@ -204,7 +204,7 @@ describe("a transaction", () => {
       "requests[0]: expected method",
     ],
     [
-      "more than a thousand",
+      "more than a thousand requests",
       JSON.stringify({ requests: Array.from({ length: 1_001 }, () => namespace("a")) }),
       "expected at most 1000",
     ],
@@ -215,7 +215,7 @@ describe("a transaction", () => {
       "cannot be a part",
     ],
     [
-      "a transaction",
+      "a nested transaction",
       asBody("POST", "/sagong/transaction"),
       "could not find the requested resource",
     ],
@@ -228,13 +228,13 @@ describe("a transaction", () => {
   });
 });
 
-describe("the past", () => {
-  it("is refused by a server that keeps none", async () => {
+describe("a request for history", () => {
+  it("is rejected by a server that keeps no history", async () => {
     const answer = await server.send({ path: "/sagong/at/10m/api/v1/pods" });
     expect(answer.status).toBe(501);
   });
 
-  it("wants the right to read the present", async () => {
+  it("requires permission to read the current object", async () => {
     const path = "/sagong/history/api/v1/namespaces/default/configmaps/a";
     expect((await server.send({ path, as: "stranger" })).status).toBe(403);
   });

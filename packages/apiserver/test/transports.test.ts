@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 describe.each(VARIANTS)("the API server over $transport, HTTP/$http", ({ transport, http }) => {
-  it("takes a body of nearly 3 MiB, and gives it back", async () => {
+  it("accepts and returns a body of nearly 3 MiB", async () => {
     server = await openServer({ transport });
     const data = { large: "x".repeat(900_000) };
     const body = { ...configMap("large"), data, annotations: "y".repeat(2_100_000) };
@@ -32,7 +32,7 @@ describe.each(VARIANTS)("the API server over $transport, HTTP/$http", ({ transpo
     expect(textAt(got, "data.large")).toBe(data.large);
   });
 
-  it("refuses a larger one", async () => {
+  it("rejects a larger body", async () => {
     server = await openServer({ transport });
     const body = `{"x":"${"y".repeat(3_200_000)}"}`;
     const headers = { "content-type": "application/json" };
@@ -40,7 +40,7 @@ describe.each(VARIANTS)("the API server over $transport, HTTP/$http", ({ transpo
     expect(answer.status).toBe(413);
   });
 
-  it("goes on when a watch was left", async () => {
+  it("keeps working after a client abandons a watch", async () => {
     server = await openServer({ transport });
     const watch = await server.open({ path: `${CONFIG_MAPS}?watch=true`, http });
     await server.send({ method: "POST", path: CONFIG_MAPS, body: configMap("a"), http });
@@ -51,7 +51,7 @@ describe.each(VARIANTS)("the API server over $transport, HTTP/$http", ({ transpo
 });
 
 describe.each(TRANSPORTS)("the API server over %s", (transport) => {
-  it("passes on a log that is followed, line by line, and leaves when its reader does", async () => {
+  it("streams a followed log line by line, and stops when its reader disconnects", async () => {
     server = await openServer({ transport });
     const left = vi.fn<() => void>();
     let say: (line: string) => void = () => {};

@@ -13,7 +13,7 @@ const UNATTENDED: KindDefinition = {
   unattended: true,
 };
 
-it("whoever creates an object that no controller acts on is told so, once", async () => {
+it("creating an object that no controller acts on returns one warning", async () => {
   const server = await openServer();
   server.cluster.registry.catalogue.add(UNATTENDED);
   const path = "/apis/example.com/v1/namespaces/default/plans";
@@ -42,7 +42,7 @@ it("whoever creates an object that no controller acts on is told so, once", asyn
   await server.close();
 });
 
-it("whoever creates a network policy is told so unless all nodes hold their pods to it", async () => {
+it("creating a network policy returns a warning unless all nodes enforce it", async () => {
   const server = await openServer();
   const { client } = server.cluster;
   const warningOf = async (name: string): Promise<unknown> => {

@@ -16,7 +16,7 @@ afterAll(() => server.close());
 const connect = (query: string): WebSocket =>
   new WebSocket(`wss://127.0.0.1:${server.port}${CONFIG_MAPS}?watch=true${query}`, server.tls);
 
-it("an event is a message, and a client that closes ends its watch", async () => {
+it("sends each event as a message, and ends the watch when the client closes", async () => {
   const socket = connect("");
   const seen: unknown[] = [];
   socket.on("message", (data: Buffer, isBinary) => {
@@ -38,12 +38,12 @@ it("an event is a message, and a client that closes ends its watch", async () =>
   });
 });
 
-it("ends when its time is over", async () => {
+it("ends at its timeout", async () => {
   const socket = connect("&timeoutSeconds=1");
   await once(socket, "close");
 });
 
-it("a watch that is refused is answered as any request", async () => {
+it("a rejected watch gets a normal HTTP error response", async () => {
   const socket = connect("&labelSelector=a%3D%3D%3D");
   // Event of `ws`.
   const [, answer] = (await once(socket, "unexpected-response")) as [unknown, IncomingMessage];

@@ -58,7 +58,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
       ...(accept === undefined ? {} : { headers: { accept } }),
     });
 
-  it("give what is there, then every change in order", async () => {
+  it("deliver the existing objects, then every change in order", async () => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "");
@@ -78,7 +78,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("from a version give what came after it, and nothing twice", async () => {
+  it("from a version deliver each later change once", async () => {
     const path = await collection();
     await create(path, "a");
     const version = await versionOf(path);
@@ -94,7 +94,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("from version 0 begin with what is there", async () => {
+  it("from version 0 begin with the existing objects", async () => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "resourceVersion=0");
@@ -102,7 +102,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("sendInitialEvents: what is there, the mark, then changes", async () => {
+  it("with sendInitialEvents deliver existing objects, a bookmark and then changes", async () => {
     const path = await collection();
     await create(path, "a");
     await create(path, "b");
@@ -134,7 +134,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("sendInitialEvents=false begins now", async () => {
+  it("with sendInitialEvents=false start at the current version", async () => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "sendInitialEvents=false&resourceVersionMatch=NotOlderThan");
@@ -143,7 +143,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("with a selector turn coming and going into ADDED and DELETED", async () => {
+  it("with a selector report objects that start or stop matching as ADDED or DELETED", async () => {
     const path = await collection();
     await create(path, "a", { color: "red" });
     const watch = await open(path, "labelSelector=color%3Dblue");
@@ -165,7 +165,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("of one object by its name, and by a field selector", async () => {
+  it("can select one object by its name or by a field selector", async () => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "fieldSelector=metadata.name%3Db");
@@ -177,7 +177,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     single.stop();
   });
 
-  it("by the path of old clients are the same", async () => {
+  it("work the same through the legacy watch path", async () => {
     const path = await collection();
     await create(path, "a");
     await create(path, "b");
@@ -194,7 +194,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     expect((await server.send({ method: "DELETE", path: old, http })).status).toBe(405);
   });
 
-  it("give Tables where Tables are asked for", async () => {
+  it("deliver Tables on request", async () => {
     const path = await collection();
     const accept = "application/json;as=Table;v=v1;g=meta.k8s.io";
     const query =
@@ -215,7 +215,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     watch.stop();
   });
 
-  it("end when their time is over", async () => {
+  it("end at their timeout", async () => {
     const path = await collection();
     await create(path, "a");
     const watch = await open(path, "timeoutSeconds=1");
@@ -223,7 +223,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     expect(events.map(brief)).toEqual([["ADDED", "a"]]);
   });
 
-  it("from a version that is too old answer 200 and one ERROR event: the client reads anew", async () => {
+  it("from an expired version answer 200 with one ERROR event", async () => {
     const path = (await collection()).replace("configmaps", "serviceaccounts");
     const watch = await open(path, "resourceVersion=1");
     expect(watch.status).toBe(200);
@@ -243,7 +243,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     ]);
   });
 
-  it("from a version that is yet to come wait for it", async () => {
+  it("from a future version wait for it", async () => {
     const path = await collection();
     const created = await create(path, "a");
     const next = Number(textAt(created, "metadata.resourceVersion")) + 2;
@@ -276,7 +276,7 @@ describe.each([1, 2] as const)("watches over HTTP/%d", (http) => {
     expect(textAt(answer.json(), "message")).toContain(message);
   });
 
-  it("many watchers of one collection see one order", async () => {
+  it("many watchers of one collection see the same order", async () => {
     const path = await collection();
     const watches = await Promise.all(Array.from({ length: 5 }, () => open(path, "")));
     const names = Array.from({ length: 20 }, (_, i) => `n${i}`);
@@ -293,7 +293,7 @@ const LARGE_TIMEOUT_MS = 120_000;
 
 describe("watches that are not read", () => {
   it(
-    "are cut off, and hold up nobody",
+    "are disconnected, and block no other client",
     async () => {
       const path = await collection();
       const outgoing = httpsRequest({

@@ -18,7 +18,7 @@ async function patch(path: string, type: string, body: unknown): Promise<Answer>
 }
 
 describe("create", () => {
-  it("answers 201 with what only the server knows", async () => {
+  it("answers 201 with the server-generated fields", async () => {
     const answer = await create(`${CONFIG_MAPS}?fieldManager=test`, configMap("new"));
     expect(answer.status).toBe(201);
     expect(answer.json()).toEqual({
@@ -37,7 +37,7 @@ describe("create", () => {
     expect((await get(`${CONFIG_MAPS}/new`)).json()).toEqual(answer.json());
   });
 
-  it("takes neither uid nor times nor status from the client", async () => {
+  it("ignores the client's uid, timestamps and status", async () => {
     const metadata = {
       name: "own",
       uid: "mine",
@@ -59,7 +59,7 @@ describe("create", () => {
     });
   });
 
-  it("generateName makes names that differ, and a name is required otherwise", async () => {
+  it("generateName creates unique names, and a name is required without it", async () => {
     const body = configMap("", { metadata: { generateName: "gen-" } });
     const names = new Set<string>();
     for (let i = 0; i < 5; i++)
@@ -74,7 +74,7 @@ describe("create", () => {
     });
   });
 
-  it("defaults what is left out", async () => {
+  it("defaults omitted fields", async () => {
     const made = (await create(DEPLOYMENTS, deployment("defaulted"))).json();
     expect(at(made, "spec")).toMatchObject({
       replicas: 1,
@@ -93,7 +93,7 @@ describe("create", () => {
     });
   });
 
-  it("dryRun=All does all but store", async () => {
+  it("dryRun=All does everything except storing", async () => {
     const answer = await create(`${CONFIG_MAPS}?dryRun=All`, configMap("dry"));
     expect(answer.status).toBe(201);
     expect((await get(`${CONFIG_MAPS}/dry`)).status).toBe(404);
@@ -107,7 +107,7 @@ describe("create", () => {
 });
 
 describe("update", () => {
-  it("replaces, and keeps uid and creation", async () => {
+  it("replaces the object, and keeps its uid and creation time", async () => {
     const made = (await create(CONFIG_MAPS, configMap("put"))).json();
     const path = `${CONFIG_MAPS}/put`;
     const body = { ...made, data: { b: "2" } };
@@ -129,14 +129,14 @@ describe("update", () => {
     expect(put.json()).toEqual(made);
   });
 
-  it("another uid is another object", async () => {
+  it("a different uid is a conflict", async () => {
     await create(CONFIG_MAPS, configMap("uid"));
     const body = configMap("uid", { metadata: { name: "uid", uid: "other" } });
     const put = await server.send({ method: "PUT", path: `${CONFIG_MAPS}/uid`, body });
     expect(put.json()).toMatchObject({ code: 409, reason: "Conflict" });
   });
 
-  it("spec and status are written apart, and only the spec counts as a generation", async () => {
+  it("spec and status are written separately, and only the spec changes the generation", async () => {
     const made = (await create(DEPLOYMENTS, deployment("apart"))).json();
     const path = `${DEPLOYMENTS}/apart`;
     const body = {
@@ -159,7 +159,7 @@ describe("update", () => {
     expect(at(status.json(), "metadata.generation")).toBe(2);
   });
 
-  it("does not mind the order of fields in what may not change", async () => {
+  it("ignores the order of keys in immutable fields", async () => {
     const labels = { app: "order", tier: "a" };
     const spec = { selector: { matchLabels: labels } };
     const template = { metadata: { labels }, spec: { containers: [{ name: "c", image: "i" }] } };
@@ -194,7 +194,7 @@ describe("update", () => {
   });
 });
 
-describe("create of a pod", () => {
+describe("creating a pod", () => {
   const created = async (spec: object): Promise<Tree> =>
     (
       await create(PODS, {
@@ -203,7 +203,7 @@ describe("create of a pod", () => {
       })
     ).json();
 
-  it("is refused where its service account or priority class is not there", async () => {
+  it("is rejected if its service account or priority class does not exist", async () => {
     expect(textAt(await created({ serviceAccountName: "robot" }), "message")).toMatch(
       /^pods "admitted-" is forbidden: error looking up service account default\/robot: serviceaccount "robot" not found$/,
     );
@@ -215,7 +215,7 @@ describe("create of a pod", () => {
     });
   });
 
-  it("has its service account and the priority that its class stands for", async () => {
+  it("sets its service account and the priority of its class", async () => {
     await create("/api/v1/namespaces/default/serviceaccounts", { metadata: { name: "robot" } });
     const spec = { serviceAccountName: "robot", priorityClassName: "system-node-critical" };
     expect(await created(spec)).toMatchObject({
@@ -240,7 +240,7 @@ describe("delete", () => {
     expect((await get(`${CONFIG_MAPS}/gone`)).status).toBe(404);
   });
 
-  it("a finalizer holds the object, and its removal lets it go", async () => {
+  it("a finalizer blocks the deletion until it is removed", async () => {
     const metadata = { name: "held", finalizers: ["example.com/wait"] };
     await create(CONFIG_MAPS, configMap("held", { metadata }));
     const path = `${CONFIG_MAPS}/held`;
@@ -276,14 +276,17 @@ describe("delete", () => {
     });
   });
 
-  it.each(["v1", "meta.k8s.io/v1", "apps/v1"])("takes DeleteOptions of %s", async (apiVersion) => {
-    await create(DEPLOYMENTS, deployment("options"));
-    const body = { kind: "DeleteOptions", apiVersion, propagationPolicy: "Background" };
-    expect((await remove(`${DEPLOYMENTS}/options`, body)).status).toBe(200);
-    expect((await get(`${DEPLOYMENTS}/options`)).status).toBe(404);
-  });
+  it.each(["v1", "meta.k8s.io/v1", "apps/v1"])(
+    "accepts DeleteOptions of %s",
+    async (apiVersion) => {
+      await create(DEPLOYMENTS, deployment("options"));
+      const body = { kind: "DeleteOptions", apiVersion, propagationPolicy: "Background" };
+      expect((await remove(`${DEPLOYMENTS}/options`, body)).status).toBe(200);
+      expect((await get(`${DEPLOYMENTS}/options`)).status).toBe(404);
+    },
+  );
 
-  it("preconditions and dryRun are kept to", async () => {
+  it("honours preconditions and dryRun", async () => {
     const made = (await create(CONFIG_MAPS, configMap("pre"))).json();
     const path = `${CONFIG_MAPS}/pre`;
     expect((await remove(path, { preconditions: { resourceVersion: "1" } })).status).toBe(409);
@@ -294,7 +297,7 @@ describe("delete", () => {
     expect((await get(path)).status).toBe(404);
   });
 
-  it("a pod on a node gets its grace, which a second deletion can only shorten", async () => {
+  it("a scheduled pod gets its grace period, which a second deletion can only shorten", async () => {
     await create(PODS, pod("graceful"));
     await create(`${PODS}/graceful/binding`, { target: { name: "node-1" } });
     const path = `${PODS}/graceful`;
@@ -308,7 +311,7 @@ describe("delete", () => {
     expect((await get(path)).status).toBe(404);
   });
 
-  it("deletecollection deletes what the selector matches, and gives it back", async () => {
+  it("deletecollection deletes and returns the objects that the selector matches", async () => {
     for (const name of ["c1", "c2", "c3"]) {
       const labels = { group: name === "c3" ? "other" : "mine" };
       await create(CONFIG_MAPS, configMap(name, { metadata: { name, labels } }));
@@ -321,16 +324,19 @@ describe("delete", () => {
     expect((await get(`${CONFIG_MAPS}/c3`)).status).toBe(200);
   });
 
-  it.each(["default", "kube-system", "kube-public"])("namespace %s stays", async (name) => {
-    await create("/api/v1/namespaces", { metadata: { name } });
-    expect((await remove(`/api/v1/namespaces/${name}`)).json()).toMatchObject({
-      code: 403,
-      reason: "Forbidden",
-      message: `namespaces "${name}" is forbidden: this namespace may not be deleted`,
-    });
-  });
+  it.each(["default", "kube-system", "kube-public"])(
+    "namespace %s cannot be deleted",
+    async (name) => {
+      await create("/api/v1/namespaces", { metadata: { name } });
+      expect((await remove(`/api/v1/namespaces/${name}`)).json()).toMatchObject({
+        code: 403,
+        reason: "Forbidden",
+        message: `namespaces "${name}" is forbidden: this namespace may not be deleted`,
+      });
+    },
+  );
 
-  it("a namespace that is going takes nothing new, and says why", async () => {
+  it("a terminating namespace rejects new objects, and explains why", async () => {
     await create("/api/v1/namespaces", { metadata: { name: "going" } });
     const going = await remove("/api/v1/namespaces/going");
     expect(at(going.json(), "status.phase")).toBe("Terminating");
@@ -349,7 +355,7 @@ describe("delete", () => {
 });
 
 describe("owner references", () => {
-  it("are kept as given, and checked", async () => {
+  it("are stored as given, and validated", async () => {
     const owner = {
       apiVersion: "v1",
       kind: "ConfigMap",
@@ -374,7 +380,7 @@ describe("owner references", () => {
 });
 
 describe("self reviews", () => {
-  it("say who asks", async () => {
+  it("return the caller's identity", async () => {
     const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
     const answer = await create(path, { kind: "SelfSubjectReview" });
     expect(at(answer.json(), "status.userInfo")).toEqual({

@@ -24,7 +24,7 @@ function signing(name: string, more: Partial<AdmissionPlugin> = {}): AdmissionPl
 }
 
 describe("AdmissionChain.admit()", () => {
-  it("hands the object from plug-in to plug-in, past those that it does not concern", async () => {
+  it("passes the object through the plug-ins, and skips those that do not apply", async () => {
     const chain = new AdmissionChain([
       signing("a"),
       signing("b", { operations: ["update"] }),
@@ -36,7 +36,7 @@ describe("AdmissionChain.admit()", () => {
     expect((await chain.admit({ ...CREATION, context }, READER)).metadata.name).toBe("");
   });
 
-  it("runs once more, and no oftener, where a plug-in asks for that", async () => {
+  it("reruns exactly once if a plug-in requests it", async () => {
     const seen: boolean[] = [];
     const restless = signing("b", {
       admit: ({ object, rounds }) => {

@@ -4,7 +4,7 @@ import { wantsToken, withToken } from "./automount-token.js";
 const PLACE = "/var/run/secrets/kubernetes.io/serviceaccount";
 const newName = (base: string): string => `${base}x`;
 
-it("withToken() mounts one volume in all containers but those that have their own there", () => {
+it("withToken() mounts the token in all containers that have no mount at that path", () => {
   const own = { name: "own", mountPath: PLACE };
   const spec = withToken(
     {
@@ -24,7 +24,7 @@ it("withToken() mounts one volume in all containers but those that have their ow
   expect(withToken(copy, () => "other").volumes).toEqual(spec.volumes);
 });
 
-it("wantsToken() asks the pod, then its account", () => {
+it("wantsToken() checks the pod, then its service account", () => {
   const pod = (automountServiceAccountToken?: boolean) => ({
     metadata: {},
     spec: { containers: [], automountServiceAccountToken },

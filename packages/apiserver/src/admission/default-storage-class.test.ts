@@ -3,7 +3,7 @@ import { VirtualClock } from "@sagong/base";
 import { openMemoryCluster, settle, whileElapsing } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
-it("a claim gets the default class where it names neither class nor volume", async () => {
+it("a claim gets the default class if it names neither a class nor a volume", async () => {
   const clock = new VirtualClock();
   const cluster = await whileElapsing(clock, openMemoryCluster({ clock }));
   const { client } = cluster;

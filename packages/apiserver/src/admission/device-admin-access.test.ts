@@ -3,7 +3,7 @@ import { VirtualClock } from "@sagong/base";
 import { openMemoryCluster, whileElapsing } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
 
-it("only a labelled namespace may look after devices that others have", async () => {
+it("only a labelled namespace may request admin access to devices", async () => {
   const clock = new VirtualClock();
   const cluster = await whileElapsing(clock, openMemoryCluster({ clock }));
   const labels = { "resource.kubernetes.io/admin-access": "true" };

@@ -16,31 +16,31 @@ const rangeOf = (...limits: readonly LimitRangeItem[]) => ({ metadata: {}, spec:
 describe("whyPodRefused()", () => {
   it.each<readonly [string, Partial<Lists>, Omit<LimitRangeItem, "type">, readonly string[]]>([
     [
-      "less than the least",
+      "a request below the minimum",
       { requests: { cpu: "50m" } },
       { min: { cpu: "100m" } },
       ["minimum cpu usage per Container is 100m, but request is 50m"],
     ],
     [
-      "no request",
+      "a missing request",
       {},
       { min: { cpu: "100m" } },
       ["minimum cpu usage per Container is 100m.  No request is specified"],
     ],
     [
-      "a limit below the least",
+      "a limit below the minimum",
       { requests: { cpu: "1" }, limits: { cpu: "50m" } },
       { min: { cpu: "100m" } },
       ["minimum cpu usage per Container is 100m, but limit is 50m"],
     ],
     [
-      "more than the most",
+      "a value above the maximum",
       { limits: { memory: "2Gi" } },
       { max: { memory: "1Gi" } },
       ["maximum memory usage per Container is 1Gi, but limit is 2Gi"],
     ],
     [
-      "no limit",
+      "a missing limit",
       { requests: { memory: "2Gi" } },
       { max: { memory: "1Gi" } },
       ["maximum memory usage per Container is 1Gi.  No limit is specified"],
@@ -60,7 +60,7 @@ describe("whyPodRefused()", () => {
       ],
     ],
     [
-      "several at once",
+      "several violations at once",
       { requests: { cpu: "2", memory: "1Mi" }, limits: { cpu: "3", memory: "1Mi" } },
       { min: { memory: "4Mi" }, max: { cpu: "1" } },
       [
@@ -69,17 +69,17 @@ describe("whyPodRefused()", () => {
       ],
     ],
     [
-      "what is exactly at its bounds",
+      "nothing for values exactly at the bounds",
       { requests: { cpu: "500m" }, limits: { cpu: "1" } },
       { min: { cpu: "0.5" }, max: { cpu: "1000m" }, maxLimitRequestRatio: { cpu: "2" } },
       [],
     ],
-  ])("tells of %s", (_, resources, limit, errors) => {
+  ])("reports %s", (_, resources, limit, errors) => {
     const range = rangeOf({ type: "Container", ...limit });
     expect(whyPodRefused(podOf(resources), range)).toEqual(errors);
   });
 
-  it("adds up containers where the range is of pods", () => {
+  it("sums the containers for a limit of type Pod", () => {
     const half = { requests: { memory: "512Mi" }, limits: { memory: "768Mi" } };
     const range = rangeOf({ type: "Pod", max: { memory: "1Gi" } });
     expect(whyPodRefused(podOf(half), range)).toEqual([]);
@@ -94,7 +94,7 @@ describe("whyClaimRefused()", () => {
     ["1Gi", ["minimum storage usage per PersistentVolumeClaim is 2Gi, but request is 1Gi"]],
     ["3Gi", []],
     ["9Gi", ["maximum storage usage per PersistentVolumeClaim is 5Gi, but request is 9Gi"]],
-  ])("asks what a claim of %s asks for", (storage, errors) => {
+  ])("checks a storage request of %s against the range", (storage, errors) => {
     const claim: PersistentVolumeClaim = {
       metadata: {},
       spec: { resources: { requests: { storage } } },

@@ -25,7 +25,7 @@ function run(spec: Partial<PodSpec> = {}): Promise<Pod> {
   return cluster.client.create(PODS, { metadata: KEY, spec: { containers, ...spec } });
 }
 
-it("a container that asks for nothing gets the defaults of its namespace, and says so", async () => {
+it("a container without resources gets its namespace's defaults and an annotation", async () => {
   await limit({
     type: "Container",
     default: { cpu: "1", memory: "1Gi" },
@@ -49,7 +49,7 @@ it("a container that asks for nothing gets the defaults of its namespace, and sa
   });
 });
 
-it("a pod outside the limits is refused with all that is wrong of it", async () => {
+it("a pod outside the limits is rejected with all its violations", async () => {
   await limit({ type: "Container", max: { cpu: "1", memory: "1Gi" } });
   const resources = { limits: { cpu: "2", memory: "2Gi" } };
   await expect(run({ containers: [{ name: "main", image: "i", resources }] })).rejects.toThrow(
@@ -57,7 +57,7 @@ it("a pod outside the limits is refused with all that is wrong of it", async () 
   );
 });
 
-it("a pod that is there can be changed when the limits have become closer, but not resized past them", async () => {
+it("an existing pod can be updated after limits tighten, but not resized past them", async () => {
   const sized = (cpu: string): PodSpec => ({
     containers: [{ name: "main", image: "i", resources: { limits: { cpu }, requests: { cpu } } }],
   });
@@ -72,7 +72,7 @@ it("a pod that is there can be changed when the limits have become closer, but n
   await cluster.client.patch(PODS, KEY, { spec: sized("500m") }, resize);
 });
 
-it("a claim asks for no more storage than the limits of its namespace let it", async () => {
+it("a claim cannot request more storage than its namespace's limits allow", async () => {
   await limit({ type: "PersistentVolumeClaim", max: { storage: "5Gi" } });
   const resources = { requests: { storage: "9Gi" } };
   const spec = { accessModes: ["ReadWriteOnce"], resources };

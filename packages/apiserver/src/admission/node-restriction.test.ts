@@ -22,7 +22,7 @@ it("a node writes its own Node and no other", async () => {
   await expect(b.patch(NODES, { name: "a" }, { status: {} }, options)).rejects.toThrow(refusal);
 });
 
-it("a node asks for its own certificates, and decides on none", async () => {
+it("a node can request only its own certificates, and cannot approve any", async () => {
   const signerName = "kubernetes.io/kube-apiserver-client-kubelet";
   const spec = { request: NODE_REQUEST, signerName, usages: ["client auth", "digital signature"] };
   const request = { metadata: { name: "x" }, spec };
@@ -43,7 +43,7 @@ it("a node renews its own lease", async () => {
   await expect(clientOf("b").create(LEASES, lease)).rejects.toThrow("can only access node lease");
 });
 
-it("a node gives itself no labels, taints or owners that draw pods to it or set it free", async () => {
+it("a node cannot set restricted labels, taints or owners on itself", async () => {
   const forbidden = {
     "node-role.kubernetes.io/control-plane": "",
     "a.node-restriction.kubernetes.io/b": "1",
@@ -65,7 +65,7 @@ it("a node gives itself no labels, taints or owners that draw pods to it or set 
   await patch({ metadata: { labels: { "example.com/disk": "slow" } } });
 });
 
-it("a node makes pods of its own files only, and none that opens something to it", async () => {
+it("a node can create only mirror pods, and none that give it access to other objects", async () => {
   await clientOf("d").create(NODES, { metadata: { name: "d" } });
   const containers = [{ name: "main", image: "a" }];
   const owner = { apiVersion: "v1", kind: "Node", name: "d", uid: "1", controller: true };

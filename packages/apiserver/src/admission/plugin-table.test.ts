@@ -42,8 +42,8 @@ const only = (name: string, configuration?: unknown): AdmissionSettings => ({
   configurations: new Map([[name, configuration]]),
 });
 
-describe("plug-ins that run anyway", () => {
-  it("RuntimeClass gives a pod what its class costs, and sends it where that runs", async () => {
+describe("default plug-ins", () => {
+  it("RuntimeClass adds the class's overhead and scheduling rules to a pod", async () => {
     const { create, pod } = await cluster();
     const scheduling = {
       nodeSelector: { vm: "yes" },
@@ -67,7 +67,7 @@ describe("plug-ins that run anyway", () => {
     );
   });
 
-  it("DefaultTolerationSeconds adds to a pod that is written again without its defaults", async () => {
+  it("DefaultTolerationSeconds restores default tolerations that an update omits", async () => {
     const { client, pod } = await cluster();
     const tolerations = [{ key: "a", operator: "Exists" }];
     const made = await pod({ tolerations });
@@ -76,7 +76,7 @@ describe("plug-ins that run anyway", () => {
     expect(await client.update(PODS, sent)).toEqual(made);
   });
 
-  it("StorageObjectInUseProtection keeps a claim that is used", async () => {
+  it("StorageObjectInUseProtection protects a claim that is in use", async () => {
     const { create } = await cluster();
     const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
     const claim = await create(PERSISTENT_VOLUME_CLAIMS, {
@@ -86,7 +86,7 @@ describe("plug-ins that run anyway", () => {
     expect(claim.metadata.finalizers).toEqual(["kubernetes.io/pvc-protection"]);
   });
 
-  it("PodTopologyLabels tells a pod the zone of its node", async () => {
+  it("PodTopologyLabels copies the node's zone to the pod", async () => {
     const { client, create, pod } = await cluster();
     const labels = { "topology.kubernetes.io/zone": "a", other: "b" };
     await create(NODES, { metadata: { name: "n", labels } });
@@ -95,7 +95,7 @@ describe("plug-ins that run anyway", () => {
     expect(metadata.labels).toEqual({ "topology.kubernetes.io/zone": "a" });
   });
 
-  it("StartOrder closes a gate for a pod that waits for others, and names a typing error", async () => {
+  it("StartOrder gates a pod that waits for others, and reports a typo", async () => {
     const { create } = await cluster();
     const pod = (text: string): Promise<Pod> =>
       create(PODS, {
@@ -108,19 +108,19 @@ describe("plug-ins that run anyway", () => {
     expect((await pod("db, migrate=complete")).spec?.schedulingGates).toEqual([{ name: WAIT_FOR }]);
   });
 
-  it("can be switched off", async () => {
+  it("can be disabled", async () => {
     const { pod } = await cluster({ disabled: ["RuntimeClass"] });
     expect((await pod({ runtimeClassName: "none" })).spec?.runtimeClassName).toBe("none");
   });
 });
 
-describe("plug-ins that are switched on", () => {
+describe("optional plug-ins", () => {
   it("AlwaysPullImages", async () => {
     const { pod } = await cluster(only("AlwaysPullImages"));
     expect((await pod({})).spec?.containers[0]?.imagePullPolicy).toBe("Always");
   });
 
-  it("NamespaceAutoProvision makes a namespace that is written to", async () => {
+  it("NamespaceAutoProvision creates a missing namespace on a write", async () => {
     const { client, create } = await cluster(only("NamespaceAutoProvision"));
     await create(CONFIG_MAPS, { metadata: { namespace: "new", name: "a" } });
     expect((await client.get(NAMESPACES, { name: "new" })).metadata.name).toBe("new");
@@ -141,7 +141,7 @@ describe("plug-ins that are switched on", () => {
     );
   });
 
-  it("PodTolerationRestriction lets a namespace's pods tolerate no more than they may", async () => {
+  it("PodTolerationRestriction limits pods to the tolerations that their namespace allows", async () => {
     const allowed = [
       { operator: "Exists", effect: "NoExecute" },
       { key: "a", operator: "Exists" },
@@ -158,7 +158,7 @@ describe("plug-ins that are switched on", () => {
     );
   });
 
-  it("EventRateLimit takes so many events and no more", async () => {
+  it("EventRateLimit rejects events above the limit", async () => {
     const limits = [{ type: "Namespace", qps: 1, burst: 2 }];
     const { create } = await cluster(only("EventRateLimit", { limits }));
     const involvedObject = { kind: "Pod", namespace: "default", name: "p" };
@@ -183,7 +183,7 @@ describe("plug-ins that are switched on", () => {
     ).rejects.toThrow("Use of external IPs is denied by admission control");
   });
 
-  it("one that Sagong does not have is refused by its name", () => {
+  it("an unknown plug-in is rejected by name", () => {
     const create = (name: string) => () =>
       createAdmission({ enabled: [name] }, { logger: silentLogger });
     expect(create("ImagePolicyWebhook")).toThrow('plugin "ImagePolicyWebhook" is not in Sagong');

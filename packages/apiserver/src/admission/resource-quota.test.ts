@@ -53,14 +53,14 @@ const sized = (requests: List, limits: List = {}): object => ({
 describe("chargeQuotas()", () => {
   it.each<readonly [string, unknown, object, ResourceQuota, unknown]>([
     [
-      "adds what a pod asks for to what is used",
+      "adds a pod's requests to the usage",
       POD,
       sized({ cpu: "500m", memory: "1Gi" }, { memory: "2Gi" }),
       quotaOf({ pods: "5", cpu: "2", "limits.memory": "4Gi" }, { cpu: "1", pods: "2" }),
       { pods: "3", cpu: "1500m", "limits.memory": "2Gi" },
     ],
     [
-      "names all that is exceeded, and no more",
+      "names exactly the exceeded resources",
       POD,
       sized({ cpu: "1500m", memory: "1Gi" }),
       quotaOf(
@@ -73,7 +73,7 @@ describe("chargeQuotas()", () => {
       "exceeded quota: team, requested: requests.cpu=1500m,requests.memory=1Gi, used: requests.cpu=1,requests.memory=512Mi, limited: requests.cpu=2,requests.memory=1Gi",
     ],
     [
-      "wants each container to say what is counted",
+      "requires each container to specify the counted resources",
       POD,
       {
         spec: {
@@ -87,7 +87,7 @@ describe("chargeQuotas()", () => {
       "failed quota: team: must specify limits.memory for: a,b; requests.cpu for: b",
     ],
     [
-      "refuses while nobody has counted yet",
+      "rejects while the quota's usage is unknown",
       POD,
       sized({}),
       { ...quotaOf({ pods: "5" }), status: { hard: { pods: "5" } } },
@@ -101,7 +101,7 @@ describe("chargeQuotas()", () => {
       { "requests.example.com/gpu": "2" },
     ],
     [
-      "passes over pods out of its scopes",
+      "skips pods outside its scopes",
       POD,
       sized({ cpu: "1" }),
       quotaOf({ pods: "0" }, {}, { scopes: ["BestEffort"] }),
@@ -123,7 +123,7 @@ describe("chargeQuotas()", () => {
       "exceeded quota: team, requested: pods=1, used: pods=0, limited: pods=0",
     ],
     [
-      "counts node ports as a service will have them",
+      "counts the node ports that a service will get",
       SERVICE,
       { spec: { type: "LoadBalancer", ports: [{ port: 80 }, { port: 81 }] } },
       quotaOf({ "services.nodeports": "2", "services.loadbalancers": "1", services: "3" }),
@@ -140,7 +140,7 @@ describe("chargeQuotas()", () => {
       "exceeded quota: team, requested: gold.storageclass.storage.k8s.io/requests.storage=2Gi, used: gold.storageclass.storage.k8s.io/requests.storage=0, limited: gold.storageclass.storage.k8s.io/requests.storage=1Gi",
     ],
     [
-      "counts the devices of a claim by class, and the most of those that stand in for each other",
+      "counts a claim's devices by class, using the maximum of alternatives",
       RESOURCE_CLAIM,
       {
         spec: {
@@ -177,7 +177,7 @@ describe("chargeQuotas()", () => {
     expect(chargeFor(kind, object, { quota })).toEqual(expected);
   });
 
-  it("charges a change with the difference only", () => {
+  it("charges only the difference for an update", () => {
     const quota = quotaOf({ pods: "1", "requests.cpu": "2" }, { pods: "1", "requests.cpu": "1" });
     const before = { metadata: {}, ...sized({ cpu: "1" }) };
     const resize = { quota, before, subresource: "resize" };

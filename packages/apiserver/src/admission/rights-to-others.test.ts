@@ -50,7 +50,7 @@ describe("OwnerReferencesPermissionEnforcement", () => {
     },
   });
 
-  it("lets only those name an owner who may delete the object", async () => {
+  it("requires delete permission on an object to set its owner", async () => {
     const refused = judge(OWNER_REFERENCES, { kind, object: owned() }, []);
     await expect(refused).rejects.toThrow("cannot set an ownerRef on a resource you can't delete");
     await judge(OWNER_REFERENCES, { kind, object: owned() }, ["delete configmaps a"]);
@@ -58,7 +58,7 @@ describe("OwnerReferencesPermissionEnforcement", () => {
     await judge(OWNER_REFERENCES, { kind, object: owned(), before: owned() }, []);
   });
 
-  it("lets only those hold up an owner who may write its finalizers", async () => {
+  it("requires permission on the owner's finalizers to block its deletion", async () => {
     const write = { kind, object: owned(true) };
     const may = ["delete configmaps a"];
     await expect(judge(OWNER_REFERENCES, write, may)).rejects.toThrow(
@@ -77,7 +77,7 @@ describe("certificates of a signer", () => {
     [CERTIFICATE_APPROVAL, "approval", "approve", "approve requests"],
     [CERTIFICATE_SIGNING, "status", "sign", "sign requests"],
   ])(
-    "are decided on by who has a right to the signer: %o",
+    "need a permission on the signer to be approved or signed: %o",
     async (plugin, subresource, verb, what) => {
       const write = {
         kind,
@@ -113,7 +113,7 @@ describe("the status of a claim", () => {
     object: claim(now),
   });
 
-  it("gets its devices from those who may bind claims", async () => {
+  it("can be given devices only by users who may bind claims", async () => {
     const bind = write({}, { allocation });
     await expect(judge(RESOURCE_CLAIM_STATUS, bind, [])).rejects.toThrow(
       'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding"',
@@ -122,7 +122,7 @@ describe("the status of a claim", () => {
     await judge(RESOURCE_CLAIM_STATUS, write({ allocation }, { allocation }), []);
   });
 
-  it("hears of a device from its driver only, which may be limited to its own node", async () => {
+  it("accepts device status only from the driver, which may be limited to its own node", async () => {
     const report = write({ allocation }, { allocation, devices: [device] });
     const onNode = (node: string): User => ({
       name: "system:serviceaccount:gpu:driver",

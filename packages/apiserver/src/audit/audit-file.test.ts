@@ -10,7 +10,7 @@ const path = join(folder, "audit.log");
 afterEach(() => rmSync(folder, { recursive: true }));
 
 describe("AuditFile", () => {
-  it("keeps the order of events, also of one that is larger than what is written together", async () => {
+  it("keeps the order of events, even if one is larger than a write batch", async () => {
     const clock = new VirtualClock();
     const file = new AuditFile(
       { path },

@@ -18,7 +18,7 @@ function levelOf(rules: string, request: AuditedRequest): string | undefined {
 }
 
 describe("AuditPolicy", () => {
-  it("goes by the first rule that is about a request", () => {
+  it("uses the first rule that matches a request", () => {
     const rules = "{ level: None, users: [jane] }, { level: Metadata }";
     expect(levelOf(rules, about("pods"))).toBeUndefined();
     const other = { name: "joe", groups: [] };
@@ -40,11 +40,11 @@ describe("AuditPolicy", () => {
     ["nonResourceURLs: ['/healthz*']", asks("/healthz/etcd"), true],
     ["nonResourceURLs: ['/healthz*']", about("pods"), false],
     ["nonResourceURLs: ['*']", asks("/metrics"), true],
-  ])("{ %s } of a request: %#", (rule, request, isMeant) => {
+  ])("matches { %s } against a request: %#", (rule, request, isMeant) => {
     expect(levelOf(`{ level: Request, ${rule} }`, request)).toBe(isMeant ? "Request" : undefined);
   });
 
-  it("joins the stages that are left out, and lets a rule decide about managed fields", () => {
+  it("merges the omitted stages, and lets a rule override omitManagedFields", () => {
     const policy = AuditPolicy.parse(
       `${HEAD} omitStages: [RequestReceived], omitManagedFields: true,
         rules: [{ level: Request, omitStages: [ResponseStarted], omitManagedFields: false }] }`,

@@ -54,7 +54,7 @@ const plain = fc.string({ unit: fc.constantFrom("w", "1", "/", ":", " ") });
 const any = fc.string({ unit: "binary" });
 
 describe("encodeEvent()", () => {
-  it("is what JSON.stringify makes of the event, whatever users write", () => {
+  it("matches JSON.stringify for any user input", () => {
     fc.assert(
       fc.property(fc.oneof(eventsOf(plain), eventsOf(any)), (one) => {
         const given = one as AuditEvent;

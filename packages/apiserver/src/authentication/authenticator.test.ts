@@ -29,13 +29,13 @@ const chain = new AuthenticatorChain({
 const known = (parts: SentParts) => chain.userOf(sentRequest(parts));
 
 describe("AuthenticatorChain", () => {
-  it("knows the bearer of a token, who belongs to all who are known", async () => {
+  it("authenticates a bearer token, and adds the group system:authenticated", async () => {
     const user = { name: "ada", groups: ["staff", "system:authenticated"] };
     for (const authorization of ["Bearer good", "bearer good", " Bearer  good "])
       expect(await known({ headers: { authorization } })).toEqual(user);
   });
 
-  it("forgives a certificate that has ended where a token says the same user", async () => {
+  it("ignores an expired certificate if a valid token is also sent", async () => {
     const shownCertificate = { raw: new Uint8Array(), fault: "CERT_HAS_EXPIRED" };
     const headers = { authorization: "Bearer good" };
     expect(await known({ headers, shownCertificate })).toMatchObject({ name: "ada" });
@@ -43,7 +43,7 @@ describe("AuthenticatorChain", () => {
     expect(refusals.pop()).toContain("CERT_HAS_EXPIRED");
   });
 
-  it("takes nobody with a wrong token for an unknown user", async () => {
+  it("does not treat an invalid token as anonymous", async () => {
     for (const [token, why] of [
       ["bad", "invalid bearer token"],
       ["old", "it has expired"],
@@ -54,7 +54,7 @@ describe("AuthenticatorChain", () => {
     }
   });
 
-  it("lets unknown users in where it is told to, and not below", async () => {
+  it("allows anonymous users on the configured paths, but not on their subpaths", async () => {
     expect(await known({ url: "/livez?verbose" })).toBe(ANONYMOUS);
     const headers = { authorization: "Basic YTpi" };
     expect(await known({ url: "/livez", headers })).toBe(ANONYMOUS);
@@ -67,7 +67,7 @@ describe("a token in a WebSocket's protocols", () => {
   const open = (value: string) =>
     known({ isUpgrade: true, headers: { "sec-websocket-protocol": value } });
 
-  it("says who opens it, beside a protocol that is meant", async () => {
+  it("authenticates the user, and is removed from the list of protocols", async () => {
     expect(await open(`${protocol}, v5.channel.k8s.io`)).toMatchObject({ name: "ada" });
     expect(protocolsWithoutToken(`${protocol}, v5.channel.k8s.io`)).toBe("v5.channel.k8s.io");
   });
@@ -122,7 +122,7 @@ describe("a front proxy", () => {
     "x-remote-extra-example.com%2fscope": ["read", "write"],
   };
 
-  it("tells who has asked it, field by field", async () => {
+  it("passes on the original user in request headers", async () => {
     expect(await from(proxies, "front", headers)).toEqual({
       name: "eve",
       uid: "7",
@@ -131,7 +131,7 @@ describe("a front proxy", () => {
     });
   });
 
-  it("is nobody itself, and is believed by its certificate only", async () => {
+  it("has no identity itself, and is trusted only by its certificate", async () => {
     await expect(from(proxies, "front")).rejects.toThrow("Unauthorized");
     await expect(from(proxies, "kubernetes-admin", headers)).rejects.toThrow("Unauthorized");
     expect(refusals.pop()).toContain("cn=kubernetes-admin is not in the allowed list");

@@ -9,7 +9,7 @@ const ADMIN = { name: "admin", groups: ["system:masters", "system:authenticated"
 const ADA = { name: "ada", groups: ["system:authenticated"] };
 
 describe("impersonated()", () => {
-  it("is undefined if the request names nobody else", () => {
+  it("is undefined if the request has no impersonation headers", () => {
     expect(impersonated(ADMIN, { accept: "*/*" }, only(ADMIN_ACCESS))).toBeUndefined();
   });
 
@@ -47,11 +47,11 @@ describe("impersonated()", () => {
       { "impersonate-user": "eve", "impersonate-group": "system:unauthenticated" },
       { name: "eve", groups: ["system:unauthenticated"] },
     ],
-  ])("takes %j for the other", async (headers, user) => {
+  ])("impersonates the user in %j", async (headers, user) => {
     expect(await impersonated(ADMIN, headers, only(ADMIN_ACCESS))).toEqual({ user });
   });
 
-  it("refuses those who may not, and groups without a user", async () => {
+  it("rejects callers without permission, and groups without a user", async () => {
     await expect(
       impersonated(ADA, { "impersonate-user": "admin" }, only(ADMIN_ACCESS)),
     ).rejects.toThrow(
@@ -62,7 +62,7 @@ describe("impersonated()", () => {
     );
   });
 
-  it("asks for each group, uid and extra value besides the user", async () => {
+  it("authorizes each group, uid and extra value in addition to the user", async () => {
     const verbs = ["impersonate"];
     const identities = "authentication.k8s.io";
     const authorizer = allowing([
@@ -87,7 +87,7 @@ describe("impersonated()", () => {
   });
 });
 
-describe("impersonated() with rights for certain requests", () => {
+describe("impersonated() with constrained impersonation", () => {
   const PODS = { group: "", resource: "pods", namespace: "shop" };
   const LIST = { ...PODS, verb: "list" };
   const IDENTITIES = ["authentication.k8s.io"];
@@ -116,7 +116,7 @@ describe("impersonated() with rights for certain requests", () => {
       { "impersonate-user": "system:node:n1" },
       ["system:nodes", "system:authenticated"],
     ],
-  ])("allows only these, as %s", async (mode, resource, headers, groups) => {
+  ])("allows only the permitted requests in mode %s", async (mode, resource, headers, groups) => {
     const authorizer = allowing([listAs(mode), identity(mode, resource)]);
     const as = async (attributes: AccessAttributes) =>
       impersonated(ADA, headers, () => ({ authorizer, attributes }));
@@ -133,7 +133,7 @@ describe("impersonated() with rights for certain requests", () => {
     ).rejects.toThrow(`cannot impersonate:${mode} resource "${resource}"`);
   });
 
-  it("lets a service account be the node that its pod runs on, and no other", async () => {
+  it("lets a service account impersonate only the node that its pod runs on", async () => {
     const mode = "associated-node";
     const authorizer = allowing([listAs(mode), identity(mode, "nodes")]);
     const agent = {

@@ -48,7 +48,7 @@ const pem = () =>
     .toString();
 
 describe("tokens of service accounts", () => {
-  it("go on while a new key and a new issuer take over", async () => {
+  it("stay valid during a rotation of key and issuer", async () => {
     const [old, key] = [pem(), pem()];
     const before = await open({
       serviceAccounts: { issuers: ["https://old"], signingKey: old, maxTokenSeconds: 7_200 },
@@ -75,7 +75,7 @@ describe("tokens of service accounts", () => {
     expect(await last.tokens.userOf(token, [])).toBeUndefined();
   });
 
-  it("can be verified by others, who read the keys", async () => {
+  it("can be verified by third parties with the published keys", async () => {
     const { tokens, openId } = await open({ serviceAccounts: { issuers: ["https://here"] } });
     const options = { ...openId, address: "10.0.0.1:6443" };
     const configuration = openIdDocument(OPENID_CONFIGURATION_PATH, options);
@@ -97,8 +97,8 @@ describe("tokens of service accounts", () => {
   });
 });
 
-describe("a webhook for tokens", () => {
-  it("is asked once for a while, and says for whom a token is", async () => {
+describe("a token webhook", () => {
+  it("identifies the token's user, and its answer is cached", async () => {
     const server = await webhookServer((question) => {
       const { spec } = question as { spec: { token: string } };
       if (spec.token !== "good") return { status: { authenticated: false, error: "unknown here" } };
@@ -130,7 +130,7 @@ describe("a webhook for tokens", () => {
 });
 
 describe("openAuthentication()", () => {
-  it("reads where unknown users are let in, and refuses to be told twice", async () => {
+  it("reads the anonymous paths, and rejects anonymous settings from two sources", async () => {
     const configurationFile = join(pkiDir, "authentication.yaml");
     const write = (text: string) => {
       writeFileSync(configurationFile, `apiVersion: apiserver.config.k8s.io/v1\n${text}`);
@@ -157,7 +157,7 @@ describe("openAuthentication()", () => {
     );
   });
 
-  it("goes by its configuration file as that changes, and by the old one while it is wrong", async () => {
+  it("reloads its configuration file, and keeps the old one while the file is invalid", async () => {
     const configurationFile = join(pkiDir, "changing.yaml");
     const write = (text: string) =>
       writeFileSync(
@@ -191,7 +191,7 @@ describe("openAuthentication()", () => {
     opened.close();
   });
 
-  it("lets no client of the cluster tell who others are", async () => {
+  it("rejects a request header CA that overlaps with the client CA", async () => {
     const requestHeader = {
       clientCa: clusterCa,
       allowedNames: [],

@@ -22,7 +22,7 @@ describe("TokenFile", () => {
     expect(file.userOf("t")).toBeUndefined();
   });
 
-  it("warns of lines that let nobody in, or another than before", () => {
+  it("warns about empty and duplicate tokens", () => {
     const warnings: string[] = [];
     expect(open(",a,1\nt,b,2\nt,c,3\n", warnings).userOf("t")?.name).toBe("c");
     expect(warnings).toEqual([

@@ -20,7 +20,7 @@ function write(...types: readonly string[]): void {
   );
 }
 
-it("others decide when the file says so, and the same as before while it is wrong", async () => {
+it("reloads the authorizers from the file, and keeps the old ones while it is invalid", async () => {
   const clock = new VirtualClock();
   const errors: unknown[] = [];
   const logger = {

@@ -70,7 +70,7 @@ async function open(webhook: object): Promise<Authorizer> {
 const JANE = { name: "jane", groups: ["developers"] };
 const LOGS = { verb: "get", group: "", version: "v1", resource: "pods/log", name: "web" };
 
-it("a webhook is asked once about the same, with all that the request is", async () => {
+it("a webhook gets all request attributes, and its decision is cached", async () => {
   const webhook = await open({});
   questions.length = 0;
   for (const _ of [1, 2])
@@ -102,7 +102,7 @@ it("a webhook is asked once about the same, with all that the request is", async
   });
 });
 
-it("a webhook is not asked about what its conditions leave out", async () => {
+it("a webhook is not called for requests that its conditions exclude", async () => {
   const expression =
     "has(request.resourceAttributes) && request.resourceAttributes.namespace != ''";
   const webhook = await open({ matchConditions: [{ expression }] });
@@ -119,7 +119,7 @@ it("a webhook is not asked about what its conditions leave out", async () => {
   );
 });
 
-it("who cannot be asked refuses, or leaves it to the others, as its policy says", async () => {
+it("an unreachable webhook denies or has no opinion, according to its failure policy", async () => {
   const gone = await webhookServer(() => undefined);
   await gone.close();
   const path = join(dir, "gone");
@@ -142,7 +142,7 @@ it("who cannot be asked refuses, or leaves it to the others, as its policy says"
   }
 });
 
-it("a configuration is refused with all that is wrong", () => {
+it("an invalid configuration is rejected with all its errors", () => {
   expect(() => read([])).toThrow(
     "authorizers: Required value: at least one authorization mode must be defined",
   );

@@ -86,11 +86,14 @@ describe("PriorityAndFairness", () => {
     ["a pod", asks("system:serviceaccount:shop:web", ["system:serviceaccounts"]), "workload-low"],
     ["a person", asks("jane", []), "global-default"],
     ["a probe", asks("x", [], { info: undefined, path: "/readyz", verb: "get" }), "exempt"],
-  ])("without any objects in the store, %s has the level of Kubernetes", (_who, request, name) => {
-    expect(opened(600).fairness.flowOf(request).level.name).toBe(name);
-  });
+  ])(
+    "assigns %s the same level as Kubernetes if the store has no objects",
+    (_who, request, name) => {
+      expect(opened(600).fairness.flowOf(request).level.name).toBe(name);
+    },
+  );
 
-  it("gives a seat at once where there is one, and lets others wait for it", async () => {
+  it("grants a free seat at once, and queues other requests", async () => {
     const { fairness } = opened(2, [level("a", 0), level("b", 0)], [schema("a"), schema("b")]);
     const leave = enter(fairness, asks("a", []));
     expect(leave).toBeTypeOf("function");
@@ -102,7 +105,7 @@ describe("PriorityAndFairness", () => {
     expect(await waiting).toBeTypeOf("function");
   });
 
-  it("lends what a level does not use, and gives it back to who owns it", () => {
+  it("lends a level's unused seats, and returns them when the level needs them", () => {
     const { fairness } = opened(4, [level("a", 0), level("b", 50)], [schema("a"), schema("b")]);
     const got = [1, 2, 3, 4].map(() => enter(fairness, asks("a", [])) instanceof Promise);
     expect(got).toEqual([false, false, false, true]);
@@ -110,7 +113,7 @@ describe("PriorityAndFairness", () => {
     expect(enter(fairness, asks("b", []))).toBeTypeOf("function");
   });
 
-  it("lets flows take turns, however many requests one of them has", async () => {
+  it("serves flows in turn, however many requests one of them has", async () => {
     const { fairness } = opened(2, [level("a", 0), level("b", 0)], [schema("a"), schema("b")]);
     const leave = enter(fairness, asks("a", [])) as () => void; // A seat is free.
     const order: string[] = [];
@@ -127,7 +130,7 @@ describe("PriorityAndFairness", () => {
     expect(order).toEqual([hog, other, hog, hog]);
   });
 
-  it("sends away whom no queue takes, who waits too long, and forgets who has left", async () => {
+  it("rejects requests on a full queue or a timeout, and drops cancelled ones", async () => {
     const { fairness, metrics, clock } = opened(
       2,
       [level("a", 0), level("b", 0)],
@@ -155,7 +158,7 @@ describe("PriorityAndFairness", () => {
 });
 
 describe("handOf()", () => {
-  it("deals different queues, the same to the same flow", () => {
+  it("deals distinct queues, and always the same ones for a flow", () => {
     const hands = Array.from({ length: 200 }, (_, i) => handOf(`flow ${i}`, 6, 64));
     for (const hand of hands) {
       expect(new Set(hand).size).toBe(6);

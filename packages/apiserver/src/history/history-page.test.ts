@@ -11,7 +11,7 @@ const changes = fc.array(fc.nat(9), { maxLength: 30 }).map((sizes) =>
 );
 const sizes = fc.record({ limit: fc.integer({ min: 1, max: 9 }), maxBytes: fc.nat(20) });
 
-it("reaches each change once, page by page", () => {
+it("returns each change once across all pages", () => {
   fc.assert(
     fc.property(changes, sizes, (all, size) => {
       const found: RecordedChange[] = [];

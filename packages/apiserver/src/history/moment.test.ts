@@ -19,14 +19,14 @@ describe("parseMoment()", () => {
   });
 
   it.each(["", "yesterday", "0", "10x", "2026-02-30", "2026-13-01", "99999999999999999999"])(
-    "says of %j what was expected",
+    "rejects %j, and names the expected format",
     (text) => {
       expect(() => parseMoment(text, NOW_MS)).toThrow("is no moment of the past: expected");
     },
   );
 
   it.each(["-10m", "2026-01-31T12:00:01Z", "2027-01-01"])(
-    "refuses %s, which is yet to come",
+    "rejects %s, which is in the future",
     (text) => {
       expect(() => parseMoment(text, NOW_MS)).toThrow(
         "is in the future: it is 2026-01-31T12:00:00Z",

@@ -20,7 +20,7 @@ describe("NoteTable", () => {
     expect(new NoteTable([{ version: 7, ms: 700 }, own]).find(7)).toEqual(own);
   });
 
-  it("finds the last revision until a time, and the time of a revision", () => {
+  it("finds the last revision up to a time, and the time of a revision", () => {
     expect([499, 500, 705, 1_000].map((ms) => notes.versionAt(ms))).toEqual([0, 5, 7, 9]);
     expect([4, 5, 8, 9].map((version) => notes.timeOf(version))).toEqual([0, 500, 710, 900]);
     expect(notes.firstMs).toBe(500);

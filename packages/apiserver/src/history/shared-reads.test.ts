@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SharedReads } from "./shared-reads.js";
 
 describe("SharedReads", () => {
-  it("reads once for everybody, and drops the oldest result beyond its size", async () => {
+  it("shares one read among all callers, and evicts the oldest result when full", async () => {
     const reads = new SharedReads<string>(6, ({ length }) => length);
     const begun: string[] = [];
     const get = (key: string): Promise<string> =>

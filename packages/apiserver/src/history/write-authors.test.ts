@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { decodeNotes, type WriteNote } from "./record-codec.js";
 import { WriteAuthors } from "./write-authors.js";
 
-it("tells notes that are on their way into the store", async () => {
+it("lists notes as pending while they are being stored", async () => {
   const { store, authors, flushed } = await flushing("ann");
   authors.note(2, "bob");
   expect(usersOf(authors.pending)).toEqual(["ann", "bob"]);
@@ -13,7 +13,7 @@ it("tells notes that are on their way into the store", async () => {
   expect(usersOf(authors.pending)).toEqual(["bob"]);
 });
 
-it("has all in the store once a second flush is done", async () => {
+it("has stored all notes once a second flush is done", async () => {
   const { store, authors, flushed } = await flushing("ann");
   let isDone = false;
   const second = authors.flush().then(() => (isDone = true));
@@ -24,7 +24,7 @@ it("has all in the store once a second flush is done", async () => {
   expect(usersOf(await decodeNotes(store.values[0] ?? new Uint8Array()))).toEqual(["ann"]);
 });
 
-it("keeps notes that the store did not take", async () => {
+it("keeps notes that the store rejected", async () => {
   const { store, authors, flushed } = await flushing("ann");
   authors.note(2, "bob");
   store.answer(new Error("no room"));

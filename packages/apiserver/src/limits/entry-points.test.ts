@@ -22,7 +22,7 @@ it("routes get their body from readRequestBody(), and the object service from js
   expect(filesWith(/\bfromJsonBytes\(/)).toEqual(["object-service/read-request.ts"]);
 });
 
-it("an answer that is built as a whole has a limit", async () => {
+it("a response that is built in memory has a size limit", async () => {
   const response = new InnerResponse();
   const request = { headers: {} } as HttpRequest; // Only the headers are read.
   const sent = sendText(response, {

@@ -42,7 +42,7 @@ function clientTo(
 }
 
 describe("createObjectService()", () => {
-  it("refuses a caller without a certificate with Unauthorized, in every kind of call", async () => {
+  it("rejects a caller without a certificate as Unauthorized, for every call type", async () => {
     const cluster = await openMemoryCluster({ clock });
     const options = { clientFor: () => cluster.client };
     for (const identity of [undefined, { commonName: "", organizations: ["system:masters"] }]) {
@@ -90,7 +90,7 @@ describe("createObjectService()", () => {
     await cluster.close();
   });
 
-  it("refuses what is malformed with the field's name", async () => {
+  it("rejects a malformed request, and names the field", async () => {
     const cluster = await openMemoryCluster({ clock });
     const channel = channelTo({ clientFor: () => cluster.client }, ALICE);
     const { get, create, patch } = ObjectService.methods;
@@ -132,7 +132,7 @@ describe("createObjectService()", () => {
     await cluster.close();
   });
 
-  it("answers no more calls at once than it has a limit for", async () => {
+  it("limits the number of concurrent calls", async () => {
     const cluster = await openMemoryCluster({ clock });
     let release: () => void = () => {};
     const released = new Promise<void>((resolve) => {

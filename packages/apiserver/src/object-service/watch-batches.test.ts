@@ -46,7 +46,7 @@ async function* waiting(signal: AbortSignal): AsyncGenerator<WatchEvent> {
 }
 
 describe("WatchBatches", () => {
-  it("next() only names what is deleted to who has the objects", async () => {
+  it("next() sends only the identity of a deleted object to a client that caches objects", async () => {
     const metadata = {
       name: "a",
       namespace: "n",
@@ -77,7 +77,7 @@ describe("WatchBatches", () => {
     expect(await told(false)).toEqual([whole, whole]);
   });
 
-  it("next() begins with an empty batch, then gives together what is there together", async () => {
+  it("next() begins with an empty batch, then batches all available events", async () => {
     const seen = { taken: 0, ended: 0 };
     const batches = batchesOf(seen, async function* () {
       for (const name of ["a", "b", "c"]) yield event(name);
@@ -89,7 +89,7 @@ describe("WatchBatches", () => {
     expect(seen.ended).toBe(1);
   });
 
-  it("next() gives all events before the error that ended them", async () => {
+  it("next() delivers all events before the error that ended the watch", async () => {
     const batches = batchesOf({ taken: 0, ended: 0 }, async function* () {
       yield event("a");
       throw new Error("too old");
@@ -100,7 +100,7 @@ describe("WatchBatches", () => {
     expect((await batches.next()).done).toBe(true);
   });
 
-  it("takes no more from the back end than the limits while nobody reads", async () => {
+  it("buffers no more than its limits while the client does not read", async () => {
     const seen = { taken: 0, ended: 0 };
     const batches = batchesOf(seen, async function* () {
       for (let i = 0; i < 40; i++) yield event(`${i}`, 100_000);
@@ -114,7 +114,7 @@ describe("WatchBatches", () => {
     expect(names).toEqual(Array.from({ length: 40 }, (_, i) => `${i}`));
   });
 
-  it("return() ends the back end's watch, though it waits", async () => {
+  it("return() ends the back end's watch, even while it is waiting", async () => {
     const seen = { taken: 0, ended: 0 };
     const batches = batchesOf(seen, waiting);
     await batches.next();

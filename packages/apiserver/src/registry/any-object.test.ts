@@ -98,7 +98,7 @@ async function write(kind: ServedDefinition, content: WriteContent): Promise<voi
   }
 }
 
-it("any body for any kind is taken or refused", async () => {
+it("any body for any kind is accepted or rejected without a crash", async () => {
   const kinds = cluster.registry.catalogue.all;
   expect(kinds.length).toBeGreaterThan(50);
   for (const kind of kinds) {

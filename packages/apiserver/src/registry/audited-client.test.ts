@@ -6,7 +6,7 @@ import { AuditPolicy } from "../audit/audit-policy.js";
 import { AuditTrail } from "../audit/audit-trail.js";
 import { AuditedClient } from "./audited-client.js";
 
-it("the audit log is told what components do, and what they are refused", async () => {
+it("the audit log records allowed and denied requests of components", async () => {
   const clock = new VirtualClock();
   const cluster = await openMemoryCluster({ clock });
   const events: unknown[] = [];

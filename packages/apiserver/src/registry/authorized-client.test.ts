@@ -30,7 +30,7 @@ function noting(asked: string[]): Authorizer {
 }
 
 describe("AuthorizedClient", () => {
-  it("asks for every verb whether the user may", async () => {
+  it("authorizes every verb", async () => {
     const asked: string[] = [];
     const client = clientWith(noting(asked));
     const made = await client.create(CONFIG_MAPS, { metadata: KEY });
@@ -61,7 +61,7 @@ describe("AuthorizedClient", () => {
     ]);
   });
 
-  it("gives a watch that may not be with its first event, and one that may as it is", async () => {
+  it("fails a forbidden watch on its first event, and passes an allowed one through", async () => {
     const waiting: Authorizer = {
       decide: async (_, { resource }) => ({
         verdict: resource === "pods" ? "allow" : "deny",
@@ -81,7 +81,7 @@ describe("AuthorizedClient", () => {
     }
   });
 
-  it("takes rights in a namespace for none to what belongs to the cluster", async () => {
+  it("does not apply namespace permissions to cluster-scoped objects", async () => {
     const asked: string[] = [];
     const role = { metadata: { name: "all", namespace: "default" }, rules: [] };
     await clientWith(noting(asked))

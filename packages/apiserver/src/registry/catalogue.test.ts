@@ -18,7 +18,7 @@ const DEFINITION: KindDefinition = {
   storage: { folder: "example.com/services" },
 };
 
-it("a kind that is defined while the server runs has objects of its own, until it is removed", async () => {
+it("a kind that is defined at run time stores its own objects until it is removed", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const { registry, client } = cluster;
   const key = { namespace: "default", name: "web" };

@@ -30,26 +30,31 @@ describe("checkDisruptionBudget()", () => {
   it.each([
     ["a pod without a budget", pod("Running"), [], "free"],
     [
-      "one that another budget selects not",
+      "a pod that the budget does not select",
       pod("Running"),
       [budget({}, { selector: undefined })],
       "free",
     ],
-    ["one that has succeeded", pod("Succeeded"), [budget()], "free"],
-    ["one that has failed", pod("Failed"), [budget()], "free"],
-    ["one that is going already", going, [budget()], "free"],
-    ["one that waits", pod("Pending"), [budget()], "unchanged"],
-    ["one that runs", pod("Running"), [budget()], "budget"],
-    ["one whose budget selects all", pod("Running"), [budget({}, { selector: {} })], "budget"],
-    ["one that is not ready beside enough others", sick, [budget()], "unchanged"],
-    ["one that is not ready beside too few", sick, [budget(short)], "budget"],
+    ["a succeeded pod", pod("Succeeded"), [budget()], "free"],
+    ["a failed pod", pod("Failed"), [budget()], "free"],
+    ["a terminating pod", going, [budget()], "free"],
+    ["a pending pod", pod("Pending"), [budget()], "unchanged"],
+    ["a running pod", pod("Running"), [budget()], "budget"],
     [
-      "one that is not ready where such may always go",
+      "a pod whose budget selects all pods",
+      pod("Running"),
+      [budget({}, { selector: {} })],
+      "budget",
+    ],
+    ["an unready pod with enough healthy pods", sick, [budget()], "unchanged"],
+    ["an unready pod with too few healthy pods", sick, [budget(short)], "budget"],
+    [
+      "an unready pod under the AlwaysAllow policy",
       sick,
       [budget(short, { unhealthyPodEvictionPolicy: "AlwaysAllow" })],
       "unchanged",
     ],
-  ] as const)("of %s", (_, evicted, budgets, type) => {
+  ] as const)("for %s", (_, evicted, budgets, type) => {
     expect(checkDisruptionBudget(evicted, budgets).type).toBe(type);
   });
 
@@ -67,7 +72,7 @@ describe("checkDisruptionBudget()", () => {
 describe("takeDisruption()", () => {
   const NOW = "2026-01-01T00:00:00Z";
 
-  it("counts down, and remembers the pod", () => {
+  it("decrements the allowed disruptions, and records the pod", () => {
     expect(takeDisruption(budget(), "p", NOW).status).toMatchObject({
       disruptionsAllowed: 0,
       disruptedPods: { p: NOW },
@@ -94,7 +99,7 @@ describe("takeDisruption()", () => {
       "does not allow evicting pods currently (Other): no scale",
     ],
     [{ disruptionsAllowed: 0 }, "does not allow evicting pods currently"],
-  ])("refuses with 429 where the status is %j", (status, why) => {
+  ])("refuses with 429 if the status is %j", (status, why) => {
     expect(() => takeDisruption(budget(status), "p", NOW)).toThrow(
       expect.objectContaining({
         code: 429,

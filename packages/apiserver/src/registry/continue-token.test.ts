@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { decodeContinue, encodeContinue } from "./continue-token.js";
 
 describe("continue tokens", () => {
-  it("come back as they were", () => {
+  it("round-trip through encoding and decoding", () => {
     fc.assert(
       fc.property(fc.nat(), fc.string(), (version, name) => {
         const token = { version, after: `/configmaps/default/${name}` };
@@ -14,7 +14,7 @@ describe("continue tokens", () => {
     );
   });
 
-  it("without a version go on with whatever is there", () => {
+  it("round-trip without a version", () => {
     const text = encodeContinue("/pods/", { version: undefined, after: "/pods/default/a" });
     expect(decodeContinue("/pods/", text)).toEqual({
       version: undefined,
@@ -22,7 +22,7 @@ describe("continue tokens", () => {
     });
   });
 
-  it("stay below the prefix of the list that reads them", () => {
+  it("cannot escape the key prefix of their list", () => {
     const text = encodeContinue("/configmaps/", { version: 1, after: "/configmaps/../secrets/x" });
     const { after } = decodeContinue("/secrets/", text);
     expect(after.startsWith("/secrets/")).toBe(true);
@@ -41,7 +41,7 @@ describe("continue tokens", () => {
     expect(() => decodeContinue("/pods/", text)).toThrow("continue key is not valid");
   });
 
-  it("any text is decoded or refused, and nothing else", () => {
+  it("any text is decoded or rejected without a crash", () => {
     fc.assert(
       fc.property(fc.string(), (text) => {
         expect(() => decodeContinue("/pods/", text)).toThrow("continue key is not valid");

@@ -51,7 +51,7 @@ async function begin() {
 }
 
 describe("a new object", () => {
-  it("is stored without a question about its namespace", async () => {
+  it("is stored without reading its namespace from the store", async () => {
     const { registry, storage, create } = await begin();
     await create("team", "a");
     expect(storage.reads).toBe(0);
@@ -59,7 +59,7 @@ describe("a new object", () => {
     await registry.close();
   });
 
-  it("is refused in a namespace that is going, though memory does not know that yet", async () => {
+  it("is rejected in a terminating namespace, even if the cache is stale", async () => {
     const { registry, storage, version, create } = await begin();
     const metadata = { name: "team", deletionTimestamp: "2026-01-01T00:00:00Z" };
     await storage.update("/namespaces/team", { metadata }, version);
@@ -68,7 +68,7 @@ describe("a new object", () => {
     await registry.close();
   });
 
-  it("is stored in a namespace that memory does not know yet", async () => {
+  it("is stored in a namespace that is not in the cache yet", async () => {
     const { registry, storage, create } = await begin();
     await storage.create("/namespaces/new", { metadata: { name: "new" } });
     await create("new", "a");
@@ -76,7 +76,7 @@ describe("a new object", () => {
     await registry.close();
   });
 
-  it("is told that its name is taken", async () => {
+  it("is rejected if its name is taken", async () => {
     const { registry, create } = await begin();
     await create("team", "a");
     await expect(create("team", "a")).rejects.toMatchObject({ reason: "AlreadyExists" });

@@ -23,9 +23,9 @@ function change(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
 
 describe("guaranteedUpdate()", () => {
   it.each([
-    ["a refusal", () => Promise.reject(conflict(KIND, "a"))],
-    ["a write that another outran", () => Promise.resolve(undefined)],
-  ])("takes %s from memory for nothing, and asks the store", async (_, ofOld) => {
+    ["a rejection", () => Promise.reject(conflict(KIND, "a"))],
+    ["a lost write race", () => Promise.resolve(undefined)],
+  ])("rereads from the store after %s on the cached object", async (_, ofOld) => {
     const seen: unknown[] = [];
     const changed = await change(async ({ object, version }, isLatest) => {
       seen.push([version, isLatest]);
@@ -38,7 +38,7 @@ describe("guaranteedUpdate()", () => {
     ]);
   });
 
-  it("makes no change twice of which nobody knows whether the store has it", async () => {
+  it("does not retry a change whose outcome is unknown", async () => {
     let attempts = 0;
     const lost = change(() => {
       attempts++;
@@ -48,7 +48,7 @@ describe("guaranteedUpdate()", () => {
     expect(attempts).toBe(1);
   });
 
-  it("tries a dry run on what the store has", async () => {
+  it("runs a dry run against the stored object", async () => {
     const versions: number[] = [];
     await change(async ({ object, version }) => {
       versions.push(version);
@@ -59,7 +59,7 @@ describe("guaranteedUpdate()", () => {
 });
 
 describe("ObjectCache", () => {
-  it("get() gives what was written here until the watch has shown it, or something later", async () => {
+  it("get() returns a local write until the watch delivers it or a later version", async () => {
     const cache = { isReady: true, version: 5, get: async () => stored(5) as never };
     const known = new ObjectCache(cache, (object) => object);
     known.wrote("/a", stored(7));

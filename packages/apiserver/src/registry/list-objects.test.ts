@@ -42,7 +42,7 @@ const object = fc.record({
 });
 
 describe("listObjects()", () => {
-  it("pages of any size and selector, put together, are the list", async () => {
+  it("the pages add up to the full list, for any page size and selector", async () => {
     const query = fc.record({
       limit: fc.integer({ min: 1, max: 6 }),
       namespace: fc.option(fc.constantFrom("default", "other"), { nil: undefined }),
@@ -88,7 +88,7 @@ describe("listObjects()", () => {
     );
   });
 
-  it("counts what is left, where no selector leaves it open", async () => {
+  it("sets remainingItemCount only if there is no selector", async () => {
     await withCluster(async (cluster) => {
       for (const name of ["a", "b", "c", "d"])
         await cluster.client.create(CONFIG_MAPS, { metadata: { namespace: "default", name } });
@@ -103,7 +103,7 @@ describe("listObjects()", () => {
     });
   });
 
-  it("a selector that leaves little of much is answered in few reads of the store", async () => {
+  it("needs few store reads for a selector that matches few of many objects", async () => {
     await withCluster(async (cluster) => {
       const { storage } = cluster;
       for (let i = 0; i < 3_000; i++) {

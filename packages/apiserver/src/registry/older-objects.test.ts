@@ -52,7 +52,7 @@ beforeEach(async () => {
 afterEach(() => cluster.close());
 
 describe("after an upgrade", () => {
-  it("a deployment whose manifest is sent again keeps its replica set, and its pods run on", async () => {
+  it("a reapplied deployment keeps its replica set and its running pods", async () => {
     const { storage, client } = cluster;
     const selector = { matchLabels: LABELS };
     const deployment: Deployment = { metadata, spec: { selector, template: template(STORED) } };
@@ -70,7 +70,7 @@ describe("after an upgrade", () => {
     expect(hasTemplateOf(sent, known)).toBe(true);
   });
 
-  it("a pod can still be labelled, and let go by whoever holds it", async () => {
+  it("a pod can still be labelled and have its finalizers removed", async () => {
     const { storage, client } = cluster;
     const held = { ...metadata, finalizers: ["example.com/hold"] };
     const pod: Pod = { metadata: held, spec: { ...STORED, tolerations } };
@@ -82,7 +82,7 @@ describe("after an upgrade", () => {
     expect(changed.metadata.finalizers).toBeUndefined();
   });
 
-  it("a pod that nobody could make today is changed, reported on, and let go", async () => {
+  it("a pod that is invalid today can be updated, get a status and be deleted", async () => {
     const { storage, client } = cluster;
     const [main] = TYPED.containers;
     const livenessProbe = { exec: { command: ["true"] }, successThreshold: 2 };
@@ -108,7 +108,7 @@ describe("after an upgrade", () => {
     expect(released.metadata.finalizers).toBeUndefined();
   });
 
-  it("a namespace that was replaced before waits for what is in it when it is deleted", async () => {
+  it("deleting a namespace that was replaced earlier waits for its contents", async () => {
     await cluster.storage.create("/namespaces/full", { metadata: { name: "full" } });
     await cluster.client.delete(NAMESPACES, { name: "full" });
     const { status, spec } = await cluster.client.get(NAMESPACES, { name: "full" });

@@ -72,7 +72,7 @@ function farFrom(storage: Storage, random: Random): Storage {
   };
 }
 
-it("creators at several API servers never get past a quota, and get to use all of it", async () => {
+it("concurrent creates on several API servers use the whole quota and never exceed it", async () => {
   const schema = loadSchema();
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 1e9 }), async (seed) => {

@@ -26,7 +26,7 @@ describe("services of a dual-stack cluster", () => {
     cluster = await openMemoryCluster({ clock: realClock(), serviceIps });
   });
 
-  it("have one address of the first family, or as many as they ask for", async () => {
+  it("get one address of the primary family, or as many as they request", async () => {
     expect((await create("one")).spec).toMatchObject({
       clusterIP: expect.stringMatching(/^10\.7\.0\./) as string,
       ipFamilies: ["IPv4"],
@@ -39,7 +39,7 @@ describe("services of a dual-stack cluster", () => {
     expect(turned?.clusterIPs).toEqual([expect.stringMatching(/^fd00:7::/)]);
   });
 
-  it("get a second address with the policy, and give it back with the policy", async () => {
+  it("gain and release a second address when their IP family policy changes", async () => {
     const first = (await create("web")).spec?.clusterIP;
     const both = await patch("web", { ipFamilyPolicy: "RequireDualStack" });
     const [, second = ""] = both.clusterIPs ?? [];
@@ -54,7 +54,7 @@ describe("services of a dual-stack cluster", () => {
     await expect(create("late", { clusterIP: written })).rejects.toThrow("already allocated");
   });
 
-  it("are told which address does not fit", async () => {
+  it("get an error that names an address of the wrong family or range", async () => {
     const wrong = { clusterIP: "10.7.0.9", clusterIPs: ["10.7.0.9"], ipFamilies: ["IPv6"] };
     await expect(create("wrong", wrong)).rejects.toThrow(
       "expected an IPv6 value as indicated by `ipFamilies[0]`",
@@ -65,12 +65,12 @@ describe("services of a dual-stack cluster", () => {
   });
 });
 
-describe("services of a small range", () => {
+describe("services in a small range", () => {
   beforeEach(async () => {
     cluster = await openMemoryCluster({ clock: realClock(), serviceIps: "10.7.0.0/28" });
   });
 
-  it("get every address that there is, and then are told that it is full", async () => {
+  it("get every available address, and then an error that the range is full", async () => {
     const ips = new Set<string | undefined>();
     for (let i = 0; i < 14; i++) ips.add((await create(`s${i}`)).spec?.clusterIP);
     expect(ips.size).toBe(14);
@@ -78,7 +78,7 @@ describe("services of a small range", () => {
   });
 });
 
-it("a low address is left to whoever asks for it by name", async () => {
+it("leave low addresses for services that request them explicitly", async () => {
   cluster = await openMemoryCluster({ clock: realClock() });
   for (let i = 0; i < 50; i++) {
     const [, , third = 0, fourth = 0] = ((await create(`s${i}`)).spec?.clusterIP ?? "")

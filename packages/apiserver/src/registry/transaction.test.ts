@@ -29,7 +29,7 @@ beforeEach(async () => {
 afterEach(() => registry.close());
 
 describe("Transaction.finish()", () => {
-  it("reports the author for each kind, because the history leaves some kinds out", async () => {
+  it("reports the author for each kind, because the history omits some kinds", async () => {
     const transaction = registry.begin({ isRehearsal: false });
     await transaction.registry.create(NAMESPACE, { metadata: { name: "new" } }, SERVER_CONTEXT);
     await transaction.registry.create(CONFIG_MAP, { metadata }, SERVER_CONTEXT);

@@ -53,7 +53,7 @@ function versionOf({ object }: SeenEvent): number {
 }
 
 describe("watchObjects()", () => {
-  it("gives a bookmark each minute, after every event up to its version", () =>
+  it("sends a bookmark every minute, after all events up to its version", () =>
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { allowWatchBookmarks: true, sendInitialEvents: false });
       const first = events.next();
@@ -73,7 +73,7 @@ describe("watchObjects()", () => {
       await events.return(undefined);
     }));
 
-  it("gives one that goes on from a version a bookmark as soon as it has missed nothing", () =>
+  it("sends a resumed watch a bookmark as soon as it has caught up", () =>
     withCluster(async (cluster, clock) => {
       await meanwhile(clock, cluster.registry.list(CONFIG_MAP, { resourceVersion: "0" }));
       const from = await cluster.client.create(CONFIG_MAPS, configMap("a"));
@@ -89,7 +89,7 @@ describe("watchObjects()", () => {
       await events.return(undefined);
     }));
 
-  it("waits for a version that is yet to come, and marks none before it", () =>
+  it("waits for a future version, and sends no bookmark before it", () =>
     withCluster(async (cluster, clock) => {
       const made = await cluster.client.create(CONFIG_MAPS, configMap("a"));
       const resourceVersion = String(Number(made.metadata.resourceVersion) + 1);
@@ -106,7 +106,7 @@ describe("watchObjects()", () => {
       await events.return(undefined);
     }));
 
-  it("gives a bookmark shortly before its time is over", () =>
+  it("sends a bookmark shortly before its timeout", () =>
     withCluster(async (cluster, clock) => {
       const query = { allowWatchBookmarks: true, sendInitialEvents: false, timeoutSeconds: 30 };
       const events = watch(cluster, query);
@@ -115,14 +115,14 @@ describe("watchObjects()", () => {
       expect((await meanwhile(clock, events.next())).done).toBe(true);
     }));
 
-  it("gives no bookmark that was not asked for", () =>
+  it("sends no bookmarks unless they are requested", () =>
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { timeoutSeconds: 150 });
       const end = events.next();
       expect((await meanwhile(clock, end)).done).toBe(true);
     }));
 
-  it("ends normally when its time is over: half an hour to an hour where none is given", () =>
+  it("ends normally at its timeout, which defaults to 30 to 60 minutes", () =>
     withCluster(async (cluster, clock) => {
       const events = watch(cluster, { sendInitialEvents: false });
       const end = events.next();
@@ -140,7 +140,7 @@ describe("watchObjects()", () => {
       expect(clock.nextAtMs()).toBeUndefined();
     }));
 
-  it("leaves no timer behind when its reader leaves", () =>
+  it("leaves no timer behind when its reader stops", () =>
     withCluster(async (cluster, clock) => {
       await cluster.client.create(CONFIG_MAPS, configMap("a"));
       const events = watch(cluster, { allowWatchBookmarks: true });
@@ -163,7 +163,7 @@ describe("watchObjects()", () => {
       });
     }));
 
-  it("ends a watch whose reader is too slow, after what it has room for", () =>
+  it("ends a watch with a slow reader after delivering the buffered events", () =>
     withCluster(async (cluster, clock) => {
       const { client } = cluster;
       await client.create(CONFIG_MAPS, configMap("a"));

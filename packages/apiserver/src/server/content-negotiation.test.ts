@@ -20,11 +20,11 @@ describe("negotiateObject()", () => {
     ["text/html,application/xhtml+xml,*/*;q=0.8", "json"],
     ["text/html", undefined],
     ["application/json;q=0", undefined],
-  ])("takes from %s the form %s", (accept, media) => {
+  ])("picks for %s the format %s", (accept, media) => {
     expect(negotiateObject(accept, offer)?.media).toBe(media);
   });
 
-  it("passes over forms that it does not have", () => {
+  it("skips unsupported formats", () => {
     const accept = `${PROTOBUF};as=Table;g=meta.k8s.io;v=v1,${TABLE}`;
     expect(negotiateObject(accept, offer)).toMatchObject({ media: "json", as: "Table" });
     expect(negotiateObject("application/json;as=Table;v=v2;g=meta.k8s.io", offer)).toBeUndefined();
@@ -33,21 +33,21 @@ describe("negotiateObject()", () => {
     expect(partial).toMatchObject({ media: "protobuf", as: "PartialObjectMetadata" });
   });
 
-  it("has no protobuf for kinds without a message, but for their metadata", () => {
+  it("offers protobuf only for the metadata of kinds without a protobuf message", () => {
     const custom = { isWatch: false, hasProtobuf: false, hasTable: true };
     expect(negotiateObject(`${PROTOBUF},application/json`, custom)?.media).toBe("json");
     expect(negotiateObject(`${PROTOBUF};${PARTIAL}`, custom)?.media).toBe("protobuf");
     expect(offeredTypes(custom)).toBe("application/json, application/yaml");
   });
 
-  it("has no Table for kinds without columns, and then takes what the client lists next", () => {
+  it("falls back to the client's next format if a kind has no Table columns", () => {
     const review = { isWatch: false, hasProtobuf: true, hasTable: false };
     expect(negotiateObject(TABLE, review)).toBeUndefined();
     expect(negotiateObject(`${TABLE},application/json`, review)).toMatchObject({ as: undefined });
     expect(negotiateObject(`application/json;${PARTIAL}`, review)).toBeDefined();
   });
 
-  it("has no YAML for watches", () => {
+  it("does not offer YAML for watches", () => {
     const watch = { isWatch: true, hasProtobuf: true, hasTable: true };
     expect(negotiateObject("application/yaml", watch)).toBeUndefined();
     expect(offeredTypes(watch)).toBe(`application/json;stream=watch, ${PROTOBUF};stream=watch`);
@@ -55,7 +55,7 @@ describe("negotiateObject()", () => {
 });
 
 describe("negotiateDocument()", () => {
-  it("takes the aggregated form of discovery", () => {
+  it("picks the aggregated discovery format", () => {
     const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     expect(negotiateDocument(accept)).toMatchObject({ as: "APIGroupDiscoveryList", version: "v2" });
     expect(negotiateDocument(`${PROTOBUF},application/json`)?.media).toBe("json");

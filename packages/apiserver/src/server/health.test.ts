@@ -14,7 +14,7 @@ it.each([
   [`/readyz/${HOOK}`, { store: true, namespaces: false }, 500],
   [`/readyz/${HOOK}/`, { store: true, namespaces: true }, 200],
   ["/readyz/poststarthook", { store: true, namespaces: true }, 404],
-])("healthOf() answers %s with %j by %i", async (path, { store, namespaces }, code) => {
+])("healthOf() answers %s in the state %j with %i", async (path, { store, namespaces }, code) => {
   const report = await healthOf({
     path,
     verbose: false,
@@ -25,7 +25,7 @@ it.each([
   expect(report?.code).toBe(code);
 });
 
-it("healthOf() tells which check failed, and why", async () => {
+it("healthOf() reports which check failed, and why", async () => {
   const metrics = new HealthMetrics();
   const report = await healthOf({
     path: "/readyz",

@@ -32,7 +32,7 @@ async function ask(
   return Buffer.concat(sent).toString("utf8");
 }
 
-it("joinControlPlane() gives the keys to a holder of a control-plane token, for whom alone they can be read", async () => {
+it("joinControlPlane() returns the keys encrypted for the holder of a control-plane token", async () => {
   const reader = createBoxReader();
   const answer = await ask([JOINING_NODES, JOINING_CONTROL_PLANES], {
     publicKey: reader.publicKey,
@@ -42,14 +42,14 @@ it("joinControlPlane() gives the keys to a holder of a control-plane token, for 
   expect(JSON.parse(reader.open(JSON.parse(answer) as SealedBox))).toEqual(SECRETS); // The format of the response.
 });
 
-it("joinControlPlane() gives nothing for a node's token, and says which one is needed", async () => {
+it("joinControlPlane() rejects a node token, and names the token that is needed", async () => {
   const { publicKey } = createBoxReader();
   await expect(ask([JOINING_NODES], { publicKey, sharing: SHARING })).rejects.toThrow(
     "expected a token of `sagong token create --control-plane`",
   );
 });
 
-it("joinControlPlane() refuses where the control plane is one machine's, and a body that is no key", async () => {
+it("joinControlPlane() rejects a single-machine control plane and an invalid key", async () => {
   const groups = [JOINING_CONTROL_PLANES];
   await expect(ask(groups, { publicKey: "x" })).rejects.toThrow(
     "create the cluster with `sagong init`",

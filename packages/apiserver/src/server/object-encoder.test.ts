@@ -5,7 +5,7 @@ import { CachedObject } from "../storage/cached-object.js";
 import { JSON_MEDIA } from "./media/json-media.js";
 import { ObjectEncoder } from "./object-encoder.js";
 
-it("a watch in the form of tables tells ages as they are with each event", () => {
+it("a Table watch computes ages at the time of each event", () => {
   let nowMs = Date.parse("2026-01-01T00:00:00Z");
   const form = new ObjectEncoder({
     kind: CONFIG_MAP,

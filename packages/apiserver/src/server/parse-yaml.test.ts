@@ -6,7 +6,7 @@ import { parseYaml } from "./parse-yaml.js";
 import { YamlSyntaxError } from "./yaml-value.js";
 
 describe("parseYaml()", () => {
-  it("gives the value that was written, keys sorted", () => {
+  it("returns the written value with sorted keys", () => {
     fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
         const json = readJson(JSON.stringify(value));
@@ -27,7 +27,7 @@ describe("parseYaml()", () => {
     );
   });
 
-  it("names keys that stand twice by their lines, and keeps the last", () => {
+  it("reports duplicate keys with their lines, and keeps the last", () => {
     const text = "a: 1\nb:\n  c: 1\n  c: 2\na: 3\nlist:\n- x: 1\n  x: 2\n";
     expect(parseYaml(text)).toEqual({
       value: { a: 3, b: { c: 2 }, list: [{ x: 2 }] },
@@ -39,7 +39,7 @@ describe("parseYaml()", () => {
     });
   });
 
-  it("text that only looks deep is text", () => {
+  it("accepts a string that only looks deeply nested", () => {
     const text = "[".repeat(5_000);
     expect(parseYaml(`a: "${text}"\nb: |\n  ${text}\n`).value).toEqual({ a: text, b: `${text}\n` });
   });
@@ -52,7 +52,7 @@ describe("parseYaml()", () => {
     ["question marks", "? ".repeat(1_000_000)],
     ["colons", ": ".repeat(1_000_000)],
     ["indents", Array.from({ length: 300 }, (_, i) => `${" ".repeat(i)}a:`).join("\n")],
-  ])("a bottomless pit of %s is refused at once", (_name, text) => {
+  ])("rejects extremely deep nesting of %s at once", (_name, text) => {
     expect(() => parseYaml(text)).toThrow(
       new YamlSyntaxError("yaml: exceeded max depth: limit is 200 levels"),
     );
@@ -60,7 +60,7 @@ describe("parseYaml()", () => {
 
   it.each([
     ["keys that are maps", "? {a: 1}\n: 2\n"],
-    ["keys in keys in keys", "? ".repeat(150)],
+    ["deeply nested keys", "? ".repeat(150)],
     ["keys that are aliases", "a: &x [1]\n*x : 2\n"],
   ])("%s are refused", (_name, text) => {
     expect(() => parseYaml(text)).toThrow(YamlSyntaxError);
@@ -68,8 +68,8 @@ describe("parseYaml()", () => {
 
   it.each([
     ["errors", "]".repeat(3_000_000)],
-    ["lines of one text", `a: |\n${" a\n".repeat(400_000)}`],
-  ])("a text of nothing but %s holds up nobody else (CVE-2019-11254)", (_name, text) => {
+    ["lines of one string", `a: |\n${" a\n".repeat(400_000)}`],
+  ])("a document of only %s does not block other requests (CVE-2019-11254)", (_name, text) => {
     expect(() => parseYaml(text)).toThrow("exceeds the limit of 400000 tokens of YAML");
   });
 
@@ -95,7 +95,7 @@ describe("parseYaml()", () => {
     expect(parseYaml(text).value).toEqual(parse(text, KUBERNETES_YAML));
   });
 
-  it("aliases are followed, but not into the thousands (CVE-2019-11253)", () => {
+  it("follows aliases, but limits their expansion (CVE-2019-11253)", () => {
     expect(parseYaml("a: &x {b: 1}\nc: *x\n").value).toEqual({ a: { b: 1 }, c: { b: 1 } });
     const level = (n: number): string =>
       `a${n}: &a${n} [${Array(9)
@@ -106,11 +106,11 @@ describe("parseYaml()", () => {
     expect(() => parseYaml("a: *nothing\n")).toThrow(YamlSyntaxError);
   });
 
-  it("two documents are one too many", () => {
+  it("rejects two documents", () => {
     expect(() => parseYaml("a: 1\n---\nb: 2\n")).toThrow(/^yaml: line \d+: .*multiple documents/);
   });
 
-  it("any text is read or refused, and nothing else", () => {
+  it("any text is parsed or rejected without a crash", () => {
     const noise = fc.array(
       fc.constantFrom(..."[]{}:,-?&*!|>'\"%@`# \n\tab1~".split(""), "- ", ": ", "? ", "\n  "),
       { maxLength: 60 },

@@ -8,7 +8,7 @@ const of = (text: string) => {
 };
 
 describe("pastUrl()", () => {
-  it("finds the moment, and what is asked of it", () => {
+  it("extracts the point in time and the requested path", () => {
     expect(of("/sagong/at/10m/api/v1/pods?limit=5")).toEqual({
       past: { kind: "at", when: "10m" },
       path: "/api/v1/pods",
@@ -25,12 +25,12 @@ describe("pastUrl()", () => {
     });
   });
 
-  it("leaves the present alone", () => {
+  it("ignores URLs of the current state", () => {
     for (const path of ["/api/v1/pods", "/sagong/transaction", "/sagong/at", "/sagong/history"])
       expect(of(path)).toEqual({ past: undefined, path, search: "" });
   });
 
-  it("refuses what is not encoded", () => {
+  it("rejects an invalid URL encoding", () => {
     expect(() => of("/sagong/at/%zz/api")).toThrow("is not correctly percent-encoded");
   });
 });

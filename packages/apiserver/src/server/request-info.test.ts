@@ -48,7 +48,7 @@ describe("parseRequestPath()", () => {
   });
 
   it.each(["/", "/api", "/api/v1", "/apis/apps/v1", "/version", "/openapi/v3/api/v1"])(
-    "%s is no resource's",
+    "%s is not a resource path",
     (path) => {
       expect(parseRequestPath(path)).toBeUndefined();
     },

@@ -4,7 +4,7 @@ import type { HttpRequest } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import { metricsOf, requestRoute } from "./request-route.js";
 
-it("requestRoute() finds nothing of the cluster in a namespace (CVE-2019-11247)", async () => {
+it("requestRoute() finds no cluster-scoped resource in a namespace (CVE-2019-11247)", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const find = (url: string) =>
     requestRoute({ url, method: "GET", headers: {} } as unknown as HttpRequest, cluster.registry)
@@ -18,7 +18,7 @@ it("requestRoute() finds nothing of the cluster in a namespace (CVE-2019-11247)"
   await cluster.close();
 });
 
-it("metricsOf() counts requests in the scope of kube-apiserver", async () => {
+it("metricsOf() labels requests with the same scope as kube-apiserver", async () => {
   const cluster = await openMemoryCluster({ clock: realClock() });
   const scopeOf = (method: string, url: string) => {
     const request = { url, method, headers: {} } as unknown as HttpRequest;

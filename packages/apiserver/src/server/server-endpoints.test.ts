@@ -20,7 +20,7 @@ async function addresses(): Promise<unknown> {
   return listed;
 }
 
-it("the service `kubernetes` leads to every API server, and to none that has ended", async () => {
+it("the service `kubernetes` points to every running API server, and to no stopped one", async () => {
   const [first, second] = ["10.0.0.1", "10.0.0.2"].map(
     (address) => new ServerEndpoints({ address, port: 6443 }, cluster),
   );
@@ -36,7 +36,7 @@ it("the service `kubernetes` leads to every API server, and to none that has end
   expect(await addresses()).toEqual(["10.0.0.2"]);
 });
 
-it("endpoints that say the same are not written again", async () => {
+it("unchanged endpoints are not written again", async () => {
   const server = new ServerEndpoints({ address: "10.0.0.1", port: 6443 }, cluster);
   await server.renew();
   const version = async () =>

@@ -8,7 +8,7 @@ import { realClock } from "@sagong/base/real";
 import { expect, it } from "vitest";
 import { startApiServer } from "./start-api-server.js";
 
-it("a start that fails leaves no connection open, although the store does not answer", async () => {
+it("a failed start leaves no connection open, even if the store does not respond", async () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-start-"));
   const sockets = new Set<Socket>();
   const store = createServer((socket) => {

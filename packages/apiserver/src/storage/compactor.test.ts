@@ -74,7 +74,7 @@ describe("Compactor", () => {
     await compactor.close();
   });
 
-  it("takes what another API server has compacted already for done", async () => {
+  it("treats a compaction by another API server as done", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     fake.compactions.push(10);
@@ -91,7 +91,7 @@ describe("Compactor", () => {
     await compactor.close();
   });
 
-  it("forgets nothing that could not be recorded, until a full store leaves no other way", async () => {
+  it("compacts no unrecorded history unless the store is full", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     let fails = false;
@@ -119,7 +119,7 @@ describe("Compactor", () => {
 });
 
 describe("Compactor with a full store", () => {
-  it("compacts everything at once, and again until there is room", async () => {
+  it("compacts everything at once, and repeats until there is space", async () => {
     const clock = new VirtualClock();
     const fake = fakeStore();
     const record = (): Promise<void> => Promise.reject(new Error("full"));

@@ -17,7 +17,7 @@ function readMessage(type: { apiVersion: string; kind: string }, typeName: strin
   return decoded(Buffer.concat([envelopeHead(type, message.length), message]));
 }
 
-describe("what kube-apiserver has stored in another version", () => {
+describe("objects that kube-apiserver stored in another version", () => {
   const names = { plural: "boats", kind: "Boat" };
   const definition = (spec: object) => ({
     apiVersion: "apiextensions.k8s.io/v1beta1",
@@ -26,7 +26,7 @@ describe("what kube-apiserver has stored in another version", () => {
     spec: { group: "sagong.example", names, ...spec },
   });
 
-  it("is a definition in which all versions share what stands beside them", () => {
+  it("converts a definition whose top-level settings apply to all versions", () => {
     const schemaOfBoats = { openAPIV3Schema: { type: "object" } };
     const { spec } = read(
       definition({
@@ -69,14 +69,14 @@ describe("what kube-apiserver has stored in another version", () => {
     });
   });
 
-  it("is a definition whose versions have schemas of their own, or that has one version only", () => {
+  it("converts a definition with per-version schemas or with only one version", () => {
     const own = { name: "v1", served: true, storage: true, schema: { openAPIV3Schema: {} } };
     expect(read(definition({ version: "v1", versions: [own] })).spec.versions).toEqual([own]);
     const [only] = read(definition({ version: "v3" })).spec.versions;
     expect(only).toEqual({ name: "v3", served: true, storage: true });
   });
 
-  it("is an autoscaler that goes by one number", () => {
+  it("converts an autoscaler with a single target number", () => {
     const old = { metadata, spec: { maxReplicas: 4, targetCPUUtilizationPercentage: 70 } };
     const type = { apiVersion: "autoscaling/v1", kind: "HorizontalPodAutoscaler" };
     const { spec } = readMessage(type, "io.k8s.api.autoscaling.v1.HorizontalPodAutoscaler", old);
@@ -84,13 +84,13 @@ describe("what kube-apiserver has stored in another version", () => {
     expect(spec.metrics).toEqual([{ type: "Resource", resource: { name: "cpu", target } }]);
   });
 
-  it("is of a version that is served no more", () => {
+  it("reads an object of a version that is no longer served", () => {
     const job = { metadata, spec: { schedule: "1 2 * * *" } };
     const type = { apiVersion: "batch/v1beta1", kind: "CronJob" };
     expect(readMessage(type, "io.k8s.api.batch.v1.CronJob", job).spec.schedule).toBe("1 2 * * *");
   });
 
-  it("is a mutating policy in its beta version", () => {
+  it("reads a mutating policy in its beta version", () => {
     const group = "io.k8s.api.admissionregistration";
     const type = {
       apiVersion: "admissionregistration.k8s.io/v1beta1",
@@ -102,7 +102,7 @@ describe("what kube-apiserver has stored in another version", () => {
     expect(spec).toEqual(old.spec);
   });
 
-  it("is a budget whose empty selector chose no pod", () => {
+  it("converts a disruption budget whose empty selector matched no pod", () => {
     const budget = { apiVersion: "policy/v1beta1", kind: "PodDisruptionBudget", metadata };
     const { matchExpressions } = read({ ...budget, spec: { selector: {} } }).spec.selector;
     expect(matchExpressions).toMatchObject([{ operator: "Exists" }]);
@@ -110,7 +110,7 @@ describe("what kube-apiserver has stored in another version", () => {
     expect(read({ ...budget, spec: { selector } }).spec.selector).toEqual(selector);
   });
 
-  it("is a slice whose endpoints say by a label in which zone they are", () => {
+  it("converts an endpoint slice that has zones as topology labels", () => {
     const type = { apiVersion: "discovery.k8s.io/v1beta1", kind: "EndpointSlice" };
     const labels = { "topology.kubernetes.io/zone": "north", "kubernetes.io/hostname": "n1" };
     // The field number of v1beta1's hints has another meaning in v1, and must not be read as a zone.
@@ -122,7 +122,7 @@ describe("what kube-apiserver has stored in another version", () => {
   });
 
   it.each(["networking.k8s.io/v1beta1", "extensions/v1beta1"])(
-    "is an ingress of %s",
+    "converts an ingress of %s",
     (apiVersion) => {
       const type = { apiVersion, kind: "Ingress" };
       const web = { serviceName: "web", servicePort: 80 };

@@ -3,7 +3,7 @@ import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
 
 describe("EncodingCache", () => {
-  it("keeps what was made of an object twice, until newer ones need the room", () => {
+  it("caches an encoding on its second use, until newer ones evict it", () => {
     const forms = new EncodingCache(10_000);
     const made: string[] = [];
     const read = (object: CachedObject): Uint8Array =>
@@ -27,7 +27,7 @@ describe("EncodingCache", () => {
     expect(made.at(-1)).toBe("o1");
   });
 
-  it("release() frees the encodings of one object, and caches no others for it", () => {
+  it("release() frees the encodings of one object, and caches no new ones for it", () => {
     const forms = new EncodingCache(10_000);
     const objects = Array.from(
       { length: 5 },

@@ -14,8 +14,8 @@ const DEPLOYMENT = {
   spec: { replicas: 2, paused: false, selector: { matchLabels: { app: "web" } } },
 };
 
-describe("Objects in Kubernetes' own forms", () => {
-  it("are messages behind their type, as kube-apiserver keeps them, and are read again", () => {
+describe("Objects in Kubernetes' storage formats", () => {
+  it("round-trip as protobuf with a type header, as kube-apiserver stores them", () => {
     const codec = new ObjectCodec({ schema, form: "application/vnd.kubernetes.protobuf" });
     const stored = Buffer.from(codec.encode(KEY, DEPLOYMENT));
     // The magic bytes, followed by a runtime.Unknown with a TypeMeta.
@@ -28,7 +28,7 @@ describe("Objects in Kubernetes' own forms", () => {
     expect(codec.isStale(KEY, stored)).toBe(false);
   });
 
-  it("are JSON where that is asked for, and of custom resources always", () => {
+  it("are JSON if configured, and always for custom resources", () => {
     const json = new ObjectCodec({ schema, form: "application/json" });
     const type = { apiVersion: "apps/v1", kind: "Deployment" };
     expect(JSON.parse(Buffer.from(json.encode(KEY, DEPLOYMENT)).toString())).toEqual({
@@ -41,7 +41,7 @@ describe("Objects in Kubernetes' own forms", () => {
     expect(JSON.parse(Buffer.from(stored).toString())).toEqual(boat);
   });
 
-  it("replace ours with the next write, also one that changes nothing", () => {
+  it("replace our format on the next write, even a no-op write", () => {
     const ours = new ObjectCodec().encode(KEY, DEPLOYMENT);
     const codec = new ObjectCodec({ schema, form: "application/json" });
     expect(codec.isStale(KEY, ours)).toBe(true);

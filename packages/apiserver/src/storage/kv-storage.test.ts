@@ -7,7 +7,7 @@ it.each([
   ["No connection established. Last error: connect ECONNREFUSED", { retryAfterSeconds: 1 }],
   ["The connection was closed", undefined],
 ])(
-  "a write that fails with `%s` tells clients to repeat it only if the store never saw it",
+  "a write that fails with `%s` tells clients to retry only if the store never saw it",
   async (message, details) => {
     const refuse = () => Promise.reject(new RpcError(StatusCode.unavailable, message));
     const client = { txn: refuse } as Partial<EtcdClient> as EtcdClient; // A write uses nothing else.

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { LeaseManager } from "./lease-manager.js";
 
 describe("LeaseManager", () => {
-  it("get() gives all of one minute the same lease, which lasts as long as each asks for", async () => {
+  it("get() shares one lease per minute, which lasts as long as each caller needs", async () => {
     const clock = new VirtualClock();
     const leases = new LeaseManager(clock);
     const granted: number[] = [];
@@ -17,7 +17,7 @@ describe("LeaseManager", () => {
     expect(granted).toEqual([3_660, 63, 3_660]);
   });
 
-  it("get() begins another lease after a thousand objects, and after one that was not granted", async () => {
+  it("get() starts a new lease after a thousand objects or a failed grant", async () => {
     const leases = new LeaseManager(new VirtualClock());
     let count = 0n;
     const grant = async (): Promise<bigint> => ++count;

@@ -23,7 +23,7 @@ function podOf(nodeName: string): KubeObject {
 }
 
 describe("ObjectCodec", () => {
-  it("gives what it has just encoded as another server reads it", () => {
+  it("decodes its own recent write exactly as another server would", () => {
     const codec = new ObjectCodec();
     const bytes = codec.encode(KEY, podOf("one"));
     const elsewhere = new ObjectCodec().decode(KEY, bytes);
@@ -32,21 +32,21 @@ describe("ObjectCodec", () => {
     expect(codec.decode(KEY, Buffer.from(bytes))).toStrictEqual(elsewhere);
   });
 
-  it("reads what somebody else has written under the key meanwhile", () => {
+  it("decodes a value that another server has since written under the key", () => {
     const codec = new ObjectCodec();
     codec.encode(KEY, podOf("one"));
     const others = new ObjectCodec().encode(KEY, podOf("two"));
     expect(codec.decode(KEY, others)).toMatchObject({ spec: { nodeName: "two" } });
   });
 
-  it("reads what has been written too long ago to be remembered", () => {
+  it("decodes a write that is no longer cached", () => {
     const codec = new ObjectCodec();
     const bytes = codec.encode(KEY, podOf("one"));
     for (let i = 0; i < 1_000; i++) codec.encode(`pods/default/other-${i}`, podOf("one"));
     expect(codec.decode(KEY, bytes)).toMatchObject({ spec: { nodeName: "one" } });
   });
 
-  it.each([undefined, ...KUBERNETES_FORMS])("keeps integers of 64 bits in the form %s", (form) => {
+  it.each([undefined, ...KUBERNETES_FORMS])("keeps 64-bit integers in the format %s", (form) => {
     const schema = loadSchema();
     const tolerations = [{ operator: "Exists", tolerationSeconds: 9223372036854775807n }];
     const pod = { metadata: { name: "a" }, spec: { containers: [], tolerations } };
@@ -54,7 +54,7 @@ describe("ObjectCodec", () => {
     expect(new ObjectCodec({ schema }).decode(KEY, bytes)).toMatchObject({ spec: { tolerations } });
   });
 
-  it("reads what kube-apiserver stored without the zeros that protobuf spells out", () => {
+  it("drops the explicit protobuf zero values that kube-apiserver stored", () => {
     const schema = loadSchema();
     const pod = {
       metadata: { name: "a", generation: 0 },

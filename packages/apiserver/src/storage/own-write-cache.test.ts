@@ -5,7 +5,7 @@ const object = { metadata: { name: "web" } };
 const bytesOf = (length: number): Uint8Array => new Uint8Array(length).fill(7);
 
 describe("OwnWriteCache", () => {
-  it("gives an object once, for its own bytes under its own key", () => {
+  it("returns an object once, and only for the same key and bytes", () => {
     const known = new OwnWriteCache();
     known.keep("/pods/web", { bytes: bytesOf(10), object });
     expect(known.take("/pods/other", bytesOf(10))).toBeUndefined();
@@ -14,7 +14,7 @@ describe("OwnWriteCache", () => {
     expect(known.take("/pods/web", bytesOf(10))).toBeUndefined();
   });
 
-  it("keeps a thousand small ones at most, and no large one", () => {
+  it("keeps at most a thousand small objects, and no large one", () => {
     const known = new OwnWriteCache();
     for (let i = 0; i <= 1_000; i++) known.keep(`/pods/${i}`, { bytes: bytesOf(10), object });
     expect(known.take("/pods/0", bytesOf(10))).toBeUndefined();

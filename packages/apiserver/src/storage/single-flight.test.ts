@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SingleFlight } from "./single-flight.js";
 
 describe("SingleFlight", () => {
-  it("answers everybody with a call that was put after they asked", async () => {
+  it("answers each caller from a call that started after its request", async () => {
     let put = 0;
     const answers: (() => void)[] = [];
     const flight = new SingleFlight(() => {
@@ -20,7 +20,7 @@ describe("SingleFlight", () => {
     expect(put).toBe(2);
   });
 
-  it("is put again after it failed", async () => {
+  it("calls again after a failure", async () => {
     let put = 0;
     const flight = new SingleFlight(async () => {
       if (++put === 1) throw new Error("no answer");

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { SortedKeys } from "./sorted-keys.js";
 
 describe("SortedKeys", () => {
-  it("range() is what a sorted set has, whatever came and went", () => {
+  it("range() matches a sorted set after any inserts and deletes", () => {
     const key = fc.stringMatching(/^\/[ab]{1,2}\/[a-c]{1,2}$/);
     const steps = fc.array(fc.tuple(key, fc.boolean()), { maxLength: 60 });
     const prefix = fc.constantFrom("/", "/a/", "/ab/", "/b", "/c/");

@@ -3,7 +3,7 @@ import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import { storeProblem } from "./store-problem.js";
 
-it("storeProblem() tells of the alarms that stop writes", async () => {
+it("storeProblem() reports alarms that block writes", async () => {
   const problemWith = (...types: readonly number[]) =>
     storeProblem({
       alarms: async () => ({
@@ -16,7 +16,7 @@ it("storeProblem() tells of the alarms that stop writes", async () => {
   expect(await problemWith(AlarmType.NOSPACE, AlarmType.CORRUPT)).toMatch(/^alarm CORRUPT: /);
 });
 
-it("storeProblem() finds none if the user may not ask, and rejects if the store does not answer", async () => {
+it("storeProblem() ignores a permission error, and rejects if the store does not respond", async () => {
   const failing = (code: StatusCode) =>
     storeProblem({ alarms: () => Promise.reject(new RpcError(code, "refused")) });
   expect(await failing(StatusCode.permissionDenied)).toBeUndefined();

@@ -11,7 +11,7 @@ const entryOf = (fields: number, name = "field"): ManagedFieldsEntry => ({
   fieldsV1: Object.fromEntries(Array.from({ length: fields }, (_, i) => [`f:${name}${i}`, {}])),
 });
 
-it("managed fields come back as they were, and take a fraction of their text", () => {
+it("managed fields round-trip, and are stored in a fraction of their JSON size", () => {
   const { time: _time, ...timeless } = entryOf(1);
   for (const entry of [
     entryOf(1),
@@ -33,7 +33,7 @@ it("a stored set keeps no memory besides its own bytes", () => {
   expect(buffer.byteLength).toBe(length);
 });
 
-it("equal sets are one in memory, until they were not asked for in a long time", () => {
+it("equal sets share memory until they are unused for a long time", () => {
   const codec = new StoredManagedFields();
   const setOf = (entry: ManagedFieldsEntry): unknown =>
     codec.fromStored(codec.toStored([entry]))[0]?.fieldsV1;

@@ -23,7 +23,7 @@ function begin(...taken: string[]) {
   return { sent, create };
 }
 
-it("sends those that come at once as one, with each condition once", async () => {
+it("merges concurrent transactions into one, without duplicate conditions", async () => {
   const { sent, create } = begin();
   const answers = await Promise.all([create("a"), create("b"), create("c")]);
   expect(answers.map(({ version }) => version)).toEqual([1, 1, 1]);
@@ -34,30 +34,30 @@ it("sends those that come at once as one, with each condition once", async () =>
   expect(sent[1]?.operations).toEqual(["put d"]);
 });
 
-it("gives each an answer of its own where a condition does not hold", async () => {
+it("gives each transaction its own result if a condition fails", async () => {
   const { sent, create } = begin("b");
   const answers = await Promise.all([create("a"), create("b"), create("c")]);
   expect(answers.map(({ succeeded }) => succeeded)).toEqual([true, false, true]);
   expect(sent).toHaveLength(4);
 });
 
-it("asks once where there is only one, whatever the answer", async () => {
+it("sends a single transaction only once, whatever the result", async () => {
   const { sent, create } = begin("a");
   expect(await create("a")).toMatchObject({ succeeded: false });
   expect(sent).toHaveLength(1);
 });
 
 it.each([
-  ["of others", { company: "bob" }],
-  ["of the same key", { key: "a" }],
+  ["with different batch keys", { company: "bob" }],
+  ["on the same key", { key: "a" }],
   ["that are too large together", { bytes: 600_000 }],
-])("keeps those apart %s", async (_, other) => {
+])("does not merge transactions %s", async (_, other) => {
   const { sent, create } = begin();
   await Promise.all([create("a"), create("b", other)]);
   expect(sent).toHaveLength(2);
 });
 
-it("sends no more conditions together than etcd takes", async () => {
+it("sends no more conditions at once than etcd allows", async () => {
   const { sent, create } = begin();
   await Promise.all(Array.from({ length: 300 }, (_, i) => create(`${i}`)));
   expect(sent.length).toBeLessThan(5);
@@ -65,7 +65,7 @@ it("sends no more conditions together than etcd takes", async () => {
   expect(sent.flatMap(({ operations }) => operations)).toHaveLength(300);
 });
 
-it("tells all of them that the store is gone", async () => {
+it("fails all merged transactions if the store is unavailable", async () => {
   const joined = new TransactionBatcher<string, { succeeded: boolean }>(() =>
     Promise.reject(new Error("gone")),
   );

@@ -5,7 +5,7 @@ import { PENDING_VERSION, TransactionStorage } from "./transaction-storage.js";
 const object = (name: string) => ({ metadata: { name } });
 
 describe("TransactionStorage", () => {
-  it("shows its writes to its reader, and to others all at once", async () => {
+  it("shows its writes to its own reads at once, and to others atomically", async () => {
     const storage = new MemoryStorage();
     const old = await storage.create("/a/old", object("old"));
     const transaction = new TransactionStorage(storage);
@@ -18,7 +18,7 @@ describe("TransactionStorage", () => {
     expect((await storage.list("/a/")).items).toMatchObject([{ key: "/a/new", version }]);
   });
 
-  it("stores nothing where something that it has read is another by then", async () => {
+  it("stores nothing if an object that it has read has changed", async () => {
     const storage = new MemoryStorage();
     const first = (await storage.create("/a/read", object("read"))) ?? 0;
     const transaction = new TransactionStorage(storage);
@@ -29,7 +29,7 @@ describe("TransactionStorage", () => {
     expect(await storage.get("/a/new")).toBeUndefined();
   });
 
-  it("asks the store for nothing where it changes nothing", async () => {
+  it("sends nothing to the store if it changes nothing", async () => {
     const storage = new MemoryStorage();
     const before = await storage.currentVersion();
     const transaction = new TransactionStorage(storage);

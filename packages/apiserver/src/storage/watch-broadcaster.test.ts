@@ -21,7 +21,7 @@ const versions = (changes: readonly { readonly version: number }[]) =>
   changes.map(({ version }) => version);
 
 describe("WatchBroadcaster", () => {
-  it("take() gives those who ask for the same changes the very same array", async () => {
+  it("take() returns the same array to watchers that need the same changes", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const [quick, one, other] = [
       broadcaster.watchFromNow(),
@@ -38,7 +38,7 @@ describe("WatchBroadcaster", () => {
     expect((await broadcaster.take(other)).changes).toBe(changes);
   });
 
-  it("what was taken does not grow, and nothing comes twice", async () => {
+  it("a returned batch does not grow, and no change is delivered twice", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const early = broadcaster.watchFromNow();
     record(1);
@@ -51,14 +51,14 @@ describe("WatchBroadcaster", () => {
     expect(versions((await broadcaster.take(early)).changes)).toEqual([1, 2, 3]);
   });
 
-  it("watchAfter() a version that is yet to come gives what comes after it", async () => {
+  it("watchAfter() with a future version delivers the changes after it", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const watcher = broadcaster.watchAfter(2);
     record(3);
     expect(versions((await broadcaster.take(watcher)).changes)).toEqual([3]);
   });
 
-  it("watchAfter() a version of several changes gives them all again: one may not have been seen", async () => {
+  it("watchAfter() redelivers all changes of a version that has several", async () => {
     const { broadcaster, record } = makeBroadcaster();
     record(1);
     record(3, true);
@@ -72,7 +72,7 @@ describe("WatchBroadcaster", () => {
     expect(broadcaster.watchAfter(3).batches).toEqual([]);
   });
 
-  it("forgets changes of one version together, and whoever saw a part of them begins anew", () => {
+  it("drops the changes of one version together, and restarts watchers that saw only some", () => {
     const { broadcaster, record } = makeBroadcaster();
     record(4_094);
     record(4, true);
@@ -85,7 +85,7 @@ describe("WatchBroadcaster", () => {
     expect(other.watchAfter(4_097).batches[0]).toHaveLength(4_096);
   });
 
-  it("a watcher that is too slow is cut off, and the others are not", async () => {
+  it("disconnects a slow watcher, but not the others", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const slow = broadcaster.watchFromNow();
     const good = broadcaster.watchFromNow();
@@ -128,7 +128,7 @@ describe("WatchBroadcaster", () => {
     expect(broadcaster.watchAfter(8).batches[0]).toHaveLength(2);
   });
 
-  it("stops a watcher that lets large objects wait", async () => {
+  it("stops a watcher with a backlog of large objects", async () => {
     const { broadcaster, record } = makeBroadcaster();
     const slow = broadcaster.watchFromNow();
     record(100, false, 1_000_000);

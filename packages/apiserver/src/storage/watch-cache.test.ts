@@ -148,7 +148,7 @@ async function seen(watch: CacheWatch, count: number): Promise<string[]> {
 }
 
 describe("WatchCache", () => {
-  it("list() is the store's objects, with their versions, in order of keys", async () => {
+  it("list() returns the store's objects with their versions, in key order", async () => {
     const storage = new MemoryStorage();
     const versions = [await put(storage, "b"), await put(storage, "a")];
     const { cache } = open(storage);
@@ -164,7 +164,7 @@ describe("WatchCache", () => {
     expect((await cache.list()).items).toHaveLength(1);
   });
 
-  it("watch() from the state: what is there, then every change", async () => {
+  it("watch() delivers the current state, then every change", async () => {
     const storage = new MemoryStorage();
     await put(storage, "a");
     const { cache } = open(storage);
@@ -175,7 +175,7 @@ describe("WatchCache", () => {
     expect(await seen(watch, 3)).toEqual([`a@${second}`, `b@${third}`, `-a@${fourth}`]);
   });
 
-  it("a change tells what was there before it, and a deletion what it was", async () => {
+  it("a change includes the previous object, and a deletion the deleted object", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     const watch = await cache.watch(undefined);
@@ -194,7 +194,7 @@ describe("WatchCache", () => {
     ]);
   });
 
-  it("watch() from a version gives what came after it, though it was not there", async () => {
+  it("watch() from a version delivers the later changes, even those before the call", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     await cache.list();
@@ -217,7 +217,7 @@ describe("WatchCache", () => {
     expect(storage.watches).toBe(1);
   });
 
-  it("watchFromNow() gives nothing of what is there or was", async () => {
+  it("watchFromNow() delivers no existing objects or past changes", async () => {
     const storage = new MemoryStorage();
     await put(storage, "a");
     const { cache } = open(storage);
@@ -227,7 +227,7 @@ describe("WatchCache", () => {
     expect(await seen(watch, 1)).toEqual([`b@${version}`]);
   });
 
-  it("any watcher from any version sees just the changes after it, in order", async () => {
+  it("a watcher from any version sees exactly the later changes, in order", async () => {
     const step = fc.tuple(fc.constantFrom("a", "b", "c"), fc.boolean(), fc.boolean());
     await fc.assert(
       fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
@@ -288,7 +288,7 @@ describe("WatchCache", () => {
     expect(forms.bytes).toBe(101_000); // 100 changes remain, each with the version before it.
   });
 
-  it("a version from before the cache, or out of its window, is Expired", async () => {
+  it("a version older than the cache or its window is Expired", async () => {
     const storage = new MemoryStorage();
     const first = await put(storage, "a");
     await put(storage, "b");
@@ -306,7 +306,7 @@ describe("WatchCache", () => {
     expect((await kept.next()).changes).toHaveLength(4_001);
   });
 
-  it("a watcher that does not read is cut off; it gets what waited for it, then the end", async () => {
+  it("a watcher that does not read gets its buffered events, and is then closed", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     const slow = await cache.watch(undefined);
@@ -317,7 +317,7 @@ describe("WatchCache", () => {
     await expect(slow.next()).rejects.toThrow(new WatchStoppedError("the watcher is too slow"));
   });
 
-  it("wake() makes next() answer, with how far the cache has come", async () => {
+  it("wake() makes next() return with the cache's current version", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     const watch = await cache.watch(undefined);
@@ -328,7 +328,7 @@ describe("WatchCache", () => {
     expect(await next).toEqual({ changes: [], version: elsewhere });
   });
 
-  it("reach() waits for what was written, also under another prefix", async () => {
+  it("reach() waits for a write, even one under another prefix", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     const version = (await storage.create("/elsewhere/x", object("x"))) ?? 0;
@@ -336,7 +336,7 @@ describe("WatchCache", () => {
     expect(cache.version).toBe(version);
   });
 
-  it("reach() of a version that does not come is a Timeout with its cause", async () => {
+  it("reach() fails with a Timeout and its cause if the version never arrives", async () => {
     const { cache, clock } = open();
     const error = errorOf(cache.reach(1_000, 3_000));
     await pass(clock, 4_000);
@@ -347,7 +347,7 @@ describe("WatchCache", () => {
     });
   });
 
-  it("a broken watch is begun again where it was: nothing is lost, nothing comes twice", async () => {
+  it("resumes a broken watch without lost or repeated events", async () => {
     const storage = new FaultyStorage();
     const { cache, clock } = open(storage);
     const watch = await cache.watch(undefined);
@@ -360,7 +360,7 @@ describe("WatchCache", () => {
     expect(storage.watches).toBe(2);
   });
 
-  it("where the store has forgotten what came since, all is read anew and watchers start over", async () => {
+  it("relists and restarts its watchers if the store has compacted the missed changes", async () => {
     const storage = new FaultyStorage();
     const { cache, clock } = open(storage);
     await caughtUp(cache, await put(storage, "gone"));
@@ -384,7 +384,7 @@ describe("WatchCache", () => {
     expect(await seen(fresh, 1)).toEqual([`next@${next}`]);
   });
 
-  it("requests wait for the first read of the store, but not for ever", async () => {
+  it("requests wait for the first read of the store, up to a timeout", async () => {
     const storage = new FaultyStorage();
     storage.listError = new Error("no leader");
     const { cache, clock } = open(storage);
@@ -397,7 +397,7 @@ describe("WatchCache", () => {
     expect((await patient).items).toEqual([]);
   });
 
-  it("close() ends watches and waits, and whatever comes after it", async () => {
+  it("close() ends current and later watches and waits", async () => {
     const { cache } = open();
     const watch = await cache.watch(undefined);
     const ends = [errorOf(watch.next()), errorOf(cache.reach(1_000, 60_000))];

@@ -25,7 +25,7 @@ function begin(busyPauseMs = 5) {
 }
 
 describe("run()", () => {
-  it("lets a write go at once when no other is under way, however soon after the last", async () => {
+  it("sends a write at once if no other is in flight, however recent the last one was", async () => {
     const { left, answers, write, turn } = begin();
     for (let i = 0; i < 3; i++) {
       const written = write();
@@ -36,7 +36,7 @@ describe("run()", () => {
     }
   });
 
-  it("lets those leave together that come while others are under way", async () => {
+  it("batches writes that arrive while others are in flight", async () => {
     const { left, write, pass, startMs } = begin();
     void write();
     void write();
@@ -49,7 +49,7 @@ describe("run()", () => {
     expect(left.slice(2)).toEqual([startMs + 5, startMs + 5, startMs + 5]);
   });
 
-  it("goes on so while there are many, and ends when there are few", async () => {
+  it("keeps batching under high load, and stops under low load", async () => {
     const { left, write, pass } = begin();
     for (let i = 0; i < 4; i++) {
       void write();
@@ -68,7 +68,7 @@ describe("run()", () => {
     expect(left).toHaveLength(6);
   });
 
-  it("lets them wait until a busy store has answered those before", async () => {
+  it("holds writes until a busy store has answered the earlier ones", async () => {
     const { left, answers, write, pass } = begin(15);
     for (let i = 0; i < 4; i++) {
       void write();
@@ -84,7 +84,7 @@ describe("run()", () => {
     expect(left).toHaveLength(4);
   });
 
-  it("lets them wait no longer than to the limit where the store does not answer", async () => {
+  it("holds writes only up to a time limit if the store does not respond", async () => {
     const { left, write, pass } = begin(15);
     for (let i = 0; i < 4; i++) {
       void write();
@@ -96,7 +96,7 @@ describe("run()", () => {
     expect(left).toHaveLength(4);
   });
 
-  it("never parts those of one turn", async () => {
+  it("never splits the writes of one event loop turn", async () => {
     const { left, write, pass, startMs } = begin();
     for (let i = 0; i < 100; i++) void write();
     await pass(0);
@@ -106,7 +106,7 @@ describe("run()", () => {
     expect(left).toHaveLength(100);
   });
 
-  it("rejects as the write does", async () => {
+  it("rejects with the write's error", async () => {
     const batcher = new WriteBatcher(new VirtualClock(), { pauseMs: 5, busyPauseMs: 15 });
     await expect(batcher.run(() => Promise.reject(new Error("no")))).rejects.toThrow("no");
   });

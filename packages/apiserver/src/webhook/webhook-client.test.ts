@@ -34,7 +34,7 @@ function clientTo(port = 0, services: ServicePort[] = []): WebhookClient {
 const QUESTION = { body: { kind: "Question" }, timeoutMs: 10_000 };
 
 describe("WebhookClient.ask()", () => {
-  it("gives what the webhook at a URL answers, and says how long it waits", async () => {
+  it("returns the response of a webhook at a URL, and sends it the timeout", async () => {
     const server = await served((question) => ({ question }));
     const answer = await clientTo().ask({ ...QUESTION, client: server.client });
     expect(answer).toEqual({ question: { kind: "Question" } });
@@ -60,7 +60,7 @@ describe("WebhookClient.ask()", () => {
     );
   });
 
-  it("asks over another connection when the last one has ended at the other side only", async () => {
+  it("retries on a new connection if the server has closed the last one", async () => {
     const server = await served(() => ({ fine: true }), "hook.tools.svc");
     const services: ServicePort[] = [];
     const client = clientTo(server.port, services);
@@ -72,7 +72,7 @@ describe("WebhookClient.ask()", () => {
     expect(services).toHaveLength(2);
   });
 
-  it("does not believe a server whose authority it does not know", async () => {
+  it("does not trust a server with an unknown CA", async () => {
     const { client } = await served(() => ({}));
     const { url } = client;
     await expect(clientTo().ask({ ...QUESTION, client: { url } })).rejects.toThrow(
@@ -80,14 +80,14 @@ describe("WebhookClient.ask()", () => {
     );
   });
 
-  it("waits no longer than it is told to", async () => {
+  it("gives up after its timeout", async () => {
     const { client } = await served(() => undefined);
     await expect(clientTo().ask({ ...QUESTION, client, timeoutMs: 50 })).rejects.toThrow(
       `Post "${client.url}?timeout=0.05s": context deadline exceeded`,
     );
   });
 
-  it("reads no answer without an end", async () => {
+  it("rejects an endless response", async () => {
     const { client } = await served((_question, _path, response) => {
       const part = Buffer.alloc(1024 * 1024, " ");
       const more = (): void => {
@@ -110,14 +110,14 @@ describe("WebhookClient.ask()", () => {
       "no disk",
       'an error on the server ("no disk") has prevented the request from succeeding',
     ],
-  ])("tells what is wrong with %i %j", async (code, body, message) => {
+  ])("reports what is wrong with the response %i %j", async (code, body, message) => {
     const { client } = await served((_question, _path, response) => {
       response.writeHead(code, { location: "https://127.0.0.1:1/" }).end(body);
     });
     await expect(clientTo().ask({ ...QUESTION, client })).rejects.toThrow(message);
   });
 
-  it("is led to no other server, and tells nothing of one (CVE-2020-8561)", async () => {
+  it("follows no redirect, and reveals nothing about its target (CVE-2020-8561)", async () => {
     let visits = 0;
     const other = await served(() => {
       visits++;
@@ -132,7 +132,7 @@ describe("WebhookClient.ask()", () => {
     expect(visits).toBe(0);
   });
 
-  it("says that nobody listens", async () => {
+  it("reports a refused connection", async () => {
     const server = createServer().listen(0, "127.0.0.1");
     await once(server, "listening");
     const { port } = server.address() as { port: number };

@@ -42,7 +42,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       world = new World(fixture.client, 24 * HOUR_MS);
     });
 
-    it("knows every object at every revision that the store has forgotten", async () => {
+    it("returns every object at every revision that the store has compacted", async () => {
       const operation = fc.record({
         name: fc.constantFrom("a", "b", "c"),
         data: fc.option(fc.string({ maxLength: 8 }), { freq: 4 }),
@@ -82,7 +82,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       }
     });
 
-    it("says who made each change, also of an object that is gone", async () => {
+    it("reports who made each change, even for a deleted object", async () => {
       const versions = [await world.write("a", "1", "ann"), await world.write("a", "2", "bob")];
       await world.pass(INTERVAL_MS);
       await world.pass(INTERVAL_MS);
@@ -95,7 +95,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       expect(changes.map(({ after }) => dataOf(after?.object))).toEqual(["1", "2", undefined]);
     });
 
-    it("finds objects that are gone, and who requested their deletion", async () => {
+    it("finds deleted objects, and who requested their deletion", async () => {
       await world.write("old", "1", "ann");
       const first = await world.write("old", undefined, "ann");
       for (const name of ["again", "held"]) await world.write(name, "1", "ann");
@@ -116,7 +116,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       expect(await world.past.deletions({ prefix: "/pods/other/", limit: 10 })).toEqual([]);
     });
 
-    it("keeps as long as was asked for, and no longer", async () => {
+    it("keeps history only for the configured retention", async () => {
       world = new World(fixture.client, HOUR_MS);
       const old = await world.write("a", "1");
       for (let turn = 0; turn < 12; turn++) await world.pass(INTERVAL_MS);
@@ -132,7 +132,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       await world.past.moment("55m");
     });
 
-    it("begins anew where somebody else has compacted what was not recorded", async () => {
+    it("starts over if another client has compacted unrecorded changes", async () => {
       await world.write("a", "1");
       await world.pass(INTERVAL_MS);
       const lost = await world.write("a", "2");
@@ -151,7 +151,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       ["before it was recorded", 0],
       ["later", 2],
     ])(
-      "begins anew when a server starts on what was restored from a copy made %s",
+      "starts over when a server starts on data restored from a copy made %s",
       async (_when, turns) => {
         await world.write("a", "1");
         for (let turn = 0; turn < turns; turn++) await world.pass(INTERVAL_MS);
@@ -191,7 +191,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       await other.close();
     });
 
-    it("keeps more than the store takes as one value", async () => {
+    it("records more data than fits in one store value", async () => {
       const large = Array.from({ length: 4 }, () => randomBytes(600_000).toString("base64"));
       const versions: number[] = [];
       for (const data of large) versions.push(await world.write("a", data));
@@ -201,7 +201,7 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       }
     });
 
-    it("says that it has nothing of leases", async () => {
+    it("reports that it does not record leases", async () => {
       const key = "/leases/kube-system/one";
       const version = (await world.storage.create(key, { metadata: { name: "one" } })) ?? 0;
       await world.pass(INTERVAL_MS);

@@ -58,7 +58,7 @@ it("is read completely by the client, in pages", async () => {
   expect(paths).toHaveLength(2);
 });
 
-it("refuses a page that is not named by a revision", async () => {
+it("rejects a page that is not identified by a revision", async () => {
   const answer = await send({ path: `${HISTORY}?before=soon` });
   expect(answer.json()).toMatchObject({ code: 400, message: expect.stringContaining("before") });
 });

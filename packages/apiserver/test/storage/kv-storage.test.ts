@@ -35,7 +35,7 @@ describe("KvStorage", () => {
     expect(kvs).toHaveLength(1);
   });
 
-  it("a time to live is a lease, which updates keep or renew", async () => {
+  it("implements a TTL as a lease, which updates keep or renew", async () => {
     const key = "/events/default/e";
     const version = (await storage.create(key, { metadata: { name: "e" } }, 3_600)) ?? 0;
     const leaseOf = async (): Promise<bigint> =>
@@ -53,7 +53,7 @@ describe("KvStorage", () => {
     expect(renewed.grantedTtl).toBeGreaterThanOrEqual(7_200);
   });
 
-  it("reads JSON that others wrote, and names what it cannot read", async () => {
+  it("reads JSON from other writers, and names an object that it cannot read", async () => {
     const json = JSON.stringify({ kind: "ConfigMap", metadata: { name: "j" }, data: { a: "1" } });
     await client.put({ key: utf8("/registry/configmaps/default/j"), value: utf8(json) });
     expect((await storage.get("/configmaps/default/j"))?.object).toMatchObject({
@@ -83,7 +83,7 @@ describe("KvStorage", () => {
     await gone.close();
   });
 
-  it("gives objects of one company that are created at once one version, and who exists none", async () => {
+  it("gives concurrent creates with one batch key one version, and fails an existing key", async () => {
     const create = (name: string): Promise<number | undefined> => {
       const change = {
         key: `/events/at-once/${name}`,

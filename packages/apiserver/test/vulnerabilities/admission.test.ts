@@ -44,7 +44,7 @@ const patch = (path: string, body: unknown, type = "merge-patch+json"): Promise<
     body: JSON.stringify(body),
   });
 
-it("CVE-2016-1905: a patch passes by no rule that an update is held to", async () => {
+it("CVE-2016-1905: a patch cannot bypass the admission rules for updates", async () => {
   await rule("no-b", "configmaps", "!('b' in object.data)");
   await make(CONFIG_MAPS, configMap("held"));
   const refused = { status: 422, text: expect.stringContaining("held by no-b") as string };
@@ -61,7 +61,7 @@ it("CVE-2016-1905: a patch passes by no rule that an update is held to", async (
   expect(await patch(path, applied, "apply-patch+yaml")).toMatchObject(refused);
 });
 
-it("CVE-2021-25735: rules for nodes see each field as it was before", async () => {
+it("CVE-2021-25735: admission for nodes sees the old value of every field", async () => {
   const nodes = "/api/v1/nodes";
   const labels = { lock: "1" };
   const taints = [{ key: "lock", effect: "NoSchedule" }];
@@ -79,7 +79,7 @@ it("CVE-2021-25735: rules for nodes see each field as it was before", async () =
 it.each([
   ["IPv4", "169.254.1.1"],
   ["IPv6", "fe80::1"],
-])("CVE-2021-25737: no endpoint is an address of a machine's own link (%s)", async (family, ip) => {
+])("CVE-2021-25737: an endpoint cannot be a link-local address (%s)", async (family, ip) => {
   const slice = { metadata: { name: "s" }, addressType: family, endpoints: [{ addresses: [ip] }] };
   const path = "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices";
   const answer = await server.send({ method: "POST", path, body: slice });
@@ -89,7 +89,7 @@ it.each([
   ]);
 });
 
-describe("an account that keeps secrets from its pods", () => {
+describe("a service account that enforces mountable secrets", () => {
   const main = { name: "main", image: "a" };
   const fromSecret = (name: string) => ({
     valueFrom: { secretKeyRef: { name, key: "a" } },
@@ -136,18 +136,18 @@ describe("an account that keeps secrets from its pods", () => {
       { imagePullSecrets: [{ name: "other" }] },
       'imagePullSecrets[0].name="other" is not allowed because service account held does not reference that imagePullSecret',
     ],
-  ])("keeps them from %j", async (spec, why) => {
+  ])("blocks other secrets in %j", async (spec, why) => {
     expect(await told(create(spec))).toContain(why);
   });
 
-  it("CVE-2024-3177: also from a container that takes a secret as a whole into its environment", async () => {
+  it("CVE-2024-3177: blocks other secrets in envFrom", async () => {
     const other = { ...main, name: "x", envFrom: [{ secretRef: { name: "other" } }] };
     const why = `with envFrom referencing secret.secretName="other" ${unknown}`;
     expect(await told(create({ containers: [other] }))).toContain(`container x ${why}`);
     expect(await told(create({ initContainers: [other] }))).toContain(`init container x ${why}`);
   });
 
-  it("CVE-2023-2728: also from containers that are added to a pod that runs", async () => {
+  it("CVE-2023-2728: blocks other secrets in ephemeral containers", async () => {
     const own = { ...main, env: [fromSecret("own")], envFrom: [{ secretRef: { name: "own" } }] };
     expect((await create({ containers: [own] }, { name: "runs" })).status).toBe(201);
     const add = (one: object) =>
@@ -166,7 +166,7 @@ describe("an account that keeps secrets from its pods", () => {
     expect((await add({ env: [fromSecret("own")] })).status).toBe(200);
   });
 
-  it("also from pods that say that a node has made them", async () => {
+  it("blocks other secrets in pods that claim to be mirror pods", async () => {
     const annotations = { "kubernetes.io/config.mirror": "1" };
     const volumes = [{ name: "v", secret: { secretName: "other" } }];
     const mirror = create({ serviceAccountName: undefined, volumes }, { annotations });
@@ -174,7 +174,7 @@ describe("an account that keeps secrets from its pods", () => {
   });
 });
 
-it("CVE-2023-2727: containers that are added to a pod that runs are held to the rules for pods", async () => {
+it("CVE-2023-2727: ephemeral containers must pass the admission rules for pods", async () => {
   const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
   await make("/api/v1/namespaces", { metadata: { name: "safe", labels } });
   const pods = "/api/v1/namespaces/safe/pods";

@@ -51,7 +51,7 @@ afterAll(async () => {
 
 const get = (path: string): Promise<Answer> => server.send({ path, as: "stranger" });
 
-it("CVE-2019-11247: rights in a namespace open no custom resource of the cluster", async () => {
+it("CVE-2019-11247: namespace permissions do not cover cluster-scoped custom resources", async () => {
   expect((await get(`${GROUP}/${CLUSTER_WIDE}/a-gardens`)).status).toBe(403);
   for (const path of [`${CLUSTER_WIDE}/a-gardens`, CLUSTER_WIDE])
     for (const method of ["GET", "DELETE"]) {
@@ -60,7 +60,7 @@ it("CVE-2019-11247: rights in a namespace open no custom resource of the cluster
     }
 });
 
-it("CVE-2022-3162: who may list one custom resource reads no other one of its group", async () => {
+it("CVE-2022-3162: listing one custom resource exposes no other resource of its group", async () => {
   expect((await get(`${GROUP}/apples`)).text).toContain("a-apples");
   const token = { v: "sagong/v2", rv: -1, after: "../pears/" };
   const forged = Buffer.from(JSON.stringify(token)).toString("base64url");
@@ -79,7 +79,7 @@ it("CVE-2022-3162: who may list one custom resource reads no other one of its gr
     expect((await get(`${GROUP}/${path}`)).text).not.toContain('"a-pears"');
 });
 
-it("CVE-2015-5305: no name of an object is a path of the store", async () => {
+it("CVE-2015-5305: an object name cannot traverse store paths", async () => {
   const name = "../../secrets/default/a";
   for (const metadata of [{ name }, { generateName: name }, { name: "a", namespace: "../x" }]) {
     const body = { ...configMap("a"), metadata };
@@ -88,7 +88,7 @@ it("CVE-2015-5305: no name of an object is a path of the store", async () => {
   }
 });
 
-it("CVE-2020-8552: no client fills the server's memory with figures of its own", async () => {
+it("CVE-2020-8552: clients cannot fill the server's memory with metric labels", async () => {
   const made = "made-up-by-a-client";
   const headers = { "user-agent": made };
   await server.send({ path: `${CONFIG_MAPS}?dryRun=${made}`, headers, as: "stranger" });

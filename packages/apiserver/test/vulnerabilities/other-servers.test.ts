@@ -98,7 +98,7 @@ async function leadAgentTo(port: number, kubeletVersion = ""): Promise<void> {
   expect(answer.status).toBe(200);
 }
 
-it("CVE-2018-1002105: a refused upgrade leaves no way to the agent with the server's rights", async () => {
+it("CVE-2018-1002105: a refused upgrade leaves no privileged connection to the agent", async () => {
   refusal = "HTTP/1.1 400 Bad Request\r\ncontent-length: 2\r\n\r\nno";
   const { cert, key } = server.strangerTls;
   const socket = connect({ host: "127.0.0.1", port: server.port, ca: server.tls.ca, cert, key });
@@ -115,7 +115,7 @@ it("CVE-2018-1002105: a refused upgrade leaves no way to the agent with the serv
   expect(heard).not.toContain("the agent's own");
 });
 
-it("CVE-2020-8559: an agent leads no stream, and nobody's credentials, to another server", async () => {
+it("CVE-2020-8559: an agent cannot redirect a stream or credentials to another server", async () => {
   const location = `https://127.0.0.1:${portOf(elsewhere)}/exec`;
   refusal = `HTTP/1.1 302 Found\r\nlocation: ${location}\r\ncontent-length: 0\r\n\r\n`;
   const answer = await server.send({
@@ -127,7 +127,7 @@ it("CVE-2020-8559: an agent leads no stream, and nobody's credentials, to anothe
   expect([asked.length, answer.headers.location, visits]).toEqual([1, undefined, 0]);
 });
 
-it("CVE-2015-7528: the name of a container leads to no log of another pod", async () => {
+it("CVE-2015-7528: a container name cannot reach another pod's log", async () => {
   const container = encodeURIComponent("../../kube-system/dns/main");
   const path = `${PODS}/web/log?container=${container}`;
   const answer = await server.send({ path, as: "stranger" });
@@ -138,18 +138,18 @@ it("CVE-2015-7528: the name of a container leads to no log of another pod", asyn
   expect(asked).toEqual([]);
 });
 
-describe("CVE-2022-3294: who may say where a node is reaches no other server through it", () => {
+describe("CVE-2022-3294: the node proxy with a changed node address", () => {
   it.each([
     ["", "an agent"],
     ["v1.34.3", "a kubelet, which needs no certificate of the cluster"],
-  ])("the API server itself among them, with the version %j of %s", async (version) => {
+  ])("does not reach the API server itself, with the version %j of %s", async (version) => {
     await leadAgentTo(server.port, version);
     const answer = await server.send({ path: `${NODE}/proxy${SECRETS}`, as: "stranger" });
     expect([answer.status, at(answer.json(), "items")]).toEqual([503, undefined]);
     expect(textAt(answer.json(), "message")).toContain('expected that of node "node-1"');
   });
 
-  it("nor servers with other certificates, where no kubelet can be", async () => {
+  it("does not reach a foreign server at an address that no kubelet can have", async () => {
     await leadAgentTo(portOf(foreign), "v1.34.3");
     const answer = await server.send({ path: `${NODE}/proxy/pods`, as: "stranger" });
     expect([answer.status, textAt(answer.json(), "message"), visits]).toEqual([
@@ -159,7 +159,7 @@ describe("CVE-2022-3294: who may say where a node is reaches no other server thr
     ]);
   });
 
-  it("while the node's agent is asked", async () => {
+  it("still reaches the node's agent", async () => {
     const answer = await server.send({ path: `${NODE}/proxy/pods`, as: "stranger" });
     expect([answer.text, asked]).toEqual(["the agent's own", ["/pods"]]);
   });

@@ -44,7 +44,7 @@ function convert(note: Note, apiVersion: string): Note {
   return { ...note, apiVersion, spec };
 }
 
-it("a webhook sees, and changes, a custom resource in the version that it knows", async () => {
+it("a webhook sees and changes a custom resource in the version that it registered for", async () => {
   const clock = realClock();
   const seen: unknown[] = [];
   const server = await webhookServer((body, path) => {

@@ -26,7 +26,7 @@ const GOOD: SecurityContext = {
 };
 
 describe("findViolations()", () => {
-  it("tells of an everyday pod what kubectl shows at the level restricted", () => {
+  it("reports the same violations as kubectl shows for a typical pod at level restricted", () => {
     expect(told({}, "restricted")).toBe(
       'allowPrivilegeEscalation != false (container "a" must set securityContext.allowPrivilegeEscalation=false), ' +
         'unrestricted capabilities (container "a" must set securityContext.capabilities.drop=["ALL"]), ' +
@@ -37,7 +37,7 @@ describe("findViolations()", () => {
     expect(told({ containers: [container(GOOD)] }, "restricted")).toBe("");
   });
 
-  it("does not mind anything at the level privileged", () => {
+  it("allows everything at level privileged", () => {
     expect(told({ hostPID: true }, "privileged")).toBe("");
   });
 
@@ -89,7 +89,7 @@ describe("findViolations()", () => {
     expect(told(spec, "baseline")).toBe(expected);
   });
 
-  it("goes by the version that is asked for", () => {
+  it("uses the requested policy version", () => {
     const sysctls = [{ name: "net.ipv4.tcp_rmem", value: "1" }];
     expect(told({ securityContext: { sysctls } }, "baseline", "v1.31")).toBe(
       "forbidden sysctls (net.ipv4.tcp_rmem)",
@@ -100,7 +100,7 @@ describe("findViolations()", () => {
     expect(told(root, "restricted")).toBe("");
   });
 
-  it("names the kind of a volume that restricted does not have", () => {
+  it("names the volume type that restricted forbids", () => {
     const volumes = [
       { name: "v", nfs: { server: "a", path: "/" } },
       { name: "c", emptyDir: {} },

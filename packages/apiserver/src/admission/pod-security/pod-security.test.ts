@@ -46,7 +46,7 @@ const pod = (namespace: string) => ({ metadata: { namespace, name: "p" }, spec: 
 const WHY = 'privileged (container "a" must not set securityContext.privileged=true)';
 
 describe("PodSecurity", () => {
-  it("refuses a pod that its namespace does not want, and warns of a deployment of such", async () => {
+  it("rejects a pod that violates its namespace's level, and warns about such a deployment", async () => {
     const { create, namespace } = await cluster();
     await namespace("strict", { "pod-security.kubernetes.io/enforce": "baseline" });
     await expect(create(PODS, pod("strict"))).rejects.toThrow(
@@ -78,7 +78,7 @@ describe("PodSecurity", () => {
     ).toThrow('PodSecurity: defaults.warn: Invalid value: "none": must be one of privileged');
   });
 
-  it("refuses a label that means nothing", async () => {
+  it("rejects an invalid label", async () => {
     const { namespace } = await cluster();
     await expect(namespace("odd", { "pod-security.kubernetes.io/warn": "x" })).rejects.toThrow(
       'metadata.labels[pod-security.kubernetes.io/warn]: Invalid value: "x": must be one of privileged, baseline, restricted',
@@ -93,7 +93,7 @@ describe("PodSecurity and host processes", () => {
   const metadata = { namespace: "strict", name: "p" };
   const HOST = 'host processes (container "h" must not use the image "host"';
 
-  it("refuses every way to ask for them, in all versions", async () => {
+  it("rejects every way to request host processes, in all versions", async () => {
     const { client, create, namespace } = await cluster();
     await namespace("strict", {
       ...BASELINE,
@@ -124,7 +124,7 @@ describe("PodSecurity and host processes", () => {
     ]);
   });
 
-  it("answers a node's dry run alone, also by the cluster's default", async () => {
+  it("answers the dry-run check only for nodes, and applies the cluster default", async () => {
     const name = "system:node:a";
     const { create, namespace } = await cluster({
       defaults: { enforce: "restricted" },

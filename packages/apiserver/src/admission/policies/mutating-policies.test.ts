@@ -44,7 +44,7 @@ async function cluster(mutation: Mutation, more: Partial<MutatingAdmissionPolicy
 }
 
 describe("a MutatingAdmissionPolicy", () => {
-  it("lays a configuration over what was sent", async () => {
+  it("merges an apply configuration into the request's object", async () => {
     const expression =
       'Object{metadata: Object.metadata{labels: {"team": "red"}}, data: {"b": object.data.a}}';
     const create = await cluster({
@@ -58,14 +58,14 @@ describe("a MutatingAdmissionPolicy", () => {
     ]);
   });
 
-  it("patches, with paths that it puts together", async () => {
+  it("applies JSON patches with computed paths", async () => {
     const expression =
       '[JSONPatch{op: "add", path: "/metadata/labels/" + jsonpatch.escapeKey("example.com/team"), value: "red"}]';
     const create = await cluster({ patchType: "JSONPatch", jsonPatch: { expression } });
     expect((await create("x")).metadata.labels).toEqual({ own: "yes", "example.com/team": "red" });
   });
 
-  it("is refused with an expression that cannot give an object, or patches", async () => {
+  it("is rejected if an expression cannot return an object or patches", async () => {
     const refused = async (mutation: Mutation, more?: Partial<MutatingAdmissionPolicySpec>) => {
       const error = await cluster(mutation, more).catch((error: unknown) => String(error));
       await opened?.close();
@@ -86,7 +86,7 @@ describe("a MutatingAdmissionPolicy", () => {
     );
   });
 
-  it("refuses where it fails, unless it may", async () => {
+  it("rejects the request on failure, unless its failure policy is Ignore", async () => {
     const mutation = {
       patchType: "ApplyConfiguration",
       applyConfiguration: { expression: "Object{data: object.none}" },
@@ -118,7 +118,7 @@ describe("a MutatingAdmissionPolicy", () => {
     expect((await client.get(MUTATING_ADMISSION_POLICY, { name: "q" })).spec).toEqual(spec);
   });
 
-  it("has a binding that names it, and that applies to writes of objects", async () => {
+  it("needs a binding that names it and matches object writes", async () => {
     await cluster({ patchType: "JSONPatch", jsonPatch: { expression: "[]" } });
     const refused = (spec: object) =>
       opened!.client // `cluster()` has opened it.

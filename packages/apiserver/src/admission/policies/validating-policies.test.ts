@@ -74,7 +74,7 @@ async function cluster() {
 }
 
 describe("a ValidatingAdmissionPolicy", () => {
-  it("refuses what does not meet it, in its own words", async () => {
+  it("rejects a violating object with its own message", async () => {
     const { enforce, create } = await cluster();
     await enforce("small", {
       variables: [{ name: "count", expression: "size(object.data)" }],
@@ -94,7 +94,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     });
   });
 
-  it("can warn, and tell the audit log, instead", async () => {
+  it("can warn and audit instead of denying", async () => {
     const { enforce, create } = await cluster();
     await enforce(
       "loud",
@@ -114,7 +114,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     ).toContain('"expressionIndex":0');
   });
 
-  it("takes its limits from an object that the binding names", async () => {
+  it("takes its parameters from an object that the binding names", async () => {
     const { enforce, create } = await cluster();
     await create("limits", { most: "1" });
     const spec = {
@@ -131,7 +131,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     );
   });
 
-  it("knows the namespace, and what its user may do", async () => {
+  it("can use the namespace object and the authorizer", async () => {
     const { enforce, create, client } = await cluster();
     await enforce("by-right", {
       validations: [
@@ -151,7 +151,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     ).rejects.toThrow("failed expression: namespaceObject.metadata.name");
   });
 
-  it("that cannot be evaluated refuses, unless it is said to be ignored then", async () => {
+  it("rejects the request if evaluation fails, unless its failure policy is Ignore", async () => {
     const { enforce, create, client } = await cluster();
     const validations = [{ expression: "object.spec.replicas > 1" }];
     await enforce("ignored", { validations, failurePolicy: "Ignore" });
@@ -163,7 +163,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     await client.delete(VALIDATING_ADMISSION_POLICY, { name: "strict" });
   });
 
-  it("that would run for ever is stopped", async () => {
+  it("is stopped if it would run forever", async () => {
     const { enforce, create } = await cluster();
     const digits = "[1,2,3,4,5,6,7,8,9,10]";
     const expression = ["a", "b", "c", "d", "e", "f", "g", "h"].reduceRight(
@@ -174,7 +174,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     await expect(create("a")).rejects.toThrow("cost limit exceeded");
   });
 
-  it("is refused where it does not compile", async () => {
+  it("is rejected if it does not compile", async () => {
     const { enforce } = await cluster();
     await expect(enforce("odd", { validations: [{ expression: "object.x ==" }] })).rejects.toThrow(
       /spec\.validations\[0\]\.expression: Invalid value: "object\.x ==": compilation failed: ERROR: <input>:1:12/,
@@ -184,7 +184,7 @@ describe("a ValidatingAdmissionPolicy", () => {
     );
   });
 
-  it("sees another version of what was sent, where its rules name that", async () => {
+  it("sees the object converted to the version that its rules name", async () => {
     const { enforce, client } = await cluster();
     const rule = {
       ...MAPS,

@@ -101,7 +101,7 @@ const create = (client: InProcessClient, name: string, labels?: Record<string, s
   });
 
 describe("a mutating webhook", () => {
-  it("changes an object, and what it adds is checked as if it had been sent", async () => {
+  it("changes an object, and its changes are validated like the request", async () => {
     const { client, register } = await cluster();
     const server = await answering(() =>
       patchTo({ op: "add", path: "/data", value: { by: "hook" } }),
@@ -127,7 +127,7 @@ describe("a mutating webhook", () => {
     await expect(create(client, "b")).rejects.toThrow("data[a b]: Invalid value");
   });
 
-  it("is asked by the order of names, and once more where others change the object after it", async () => {
+  it("is called in name order, and again if a later webhook changes the object", async () => {
     const { client, register } = await cluster();
     const append = (letter: string) => (request: AskedRequest) => {
       const seen = request.object?.metadata.labels?.["seen"] ?? "";
@@ -141,7 +141,7 @@ describe("a mutating webhook", () => {
     expect([a.questions.length, b.questions.length]).toEqual([2, 1]);
   });
 
-  it("gets and gives integers of 64 bits with every digit", async () => {
+  it("receives and returns 64-bit integers without losing digits", async () => {
     const { client, register } = await cluster();
     const path = "/spec/tolerations/0/tolerationSeconds";
     const server = await answering(() =>
@@ -169,7 +169,7 @@ describe("a mutating webhook", () => {
     expect(made.spec?.tolerations?.[0]?.tolerationSeconds).toBe(9007199254740995n);
   });
 
-  it("does not move an object elsewhere", async () => {
+  it("cannot change an object's namespace", async () => {
     const { client, register } = await cluster();
     const path = "/metadata/namespace";
     const server = await answering(() => patchTo({ op: "replace", path, value: "kube-system" }));
@@ -179,7 +179,7 @@ describe("a mutating webhook", () => {
 });
 
 describe("a validating webhook", () => {
-  it("refuses in its own words, and is asked once", async () => {
+  it("rejects with its own message, and is called once", async () => {
     const { client, register } = await cluster();
     const status = { code: 403, reason: "Forbidden", message: "not today" };
     const server = await answering(() => ({ allowed: false, status }));
@@ -192,7 +192,7 @@ describe("a validating webhook", () => {
     expect(server.questions).toHaveLength(1);
   });
 
-  it("sees deletions, and what was there before a change", async () => {
+  it("sees deletions, and the old object of an update", async () => {
     const { client, register } = await cluster();
     const server = await answering();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "sees", server);
@@ -211,7 +211,7 @@ describe("a validating webhook", () => {
     ]);
   });
 
-  it("sees the number of replicas as what was sent to scale", async () => {
+  it("sees the number of replicas in a scale request", async () => {
     const { client, register } = await cluster();
     const server = await answering();
     const rule = { ...RULE, apiGroups: ["apps"], resources: ["deployments/scale"] };
@@ -234,7 +234,7 @@ describe("a validating webhook", () => {
     ]);
   });
 
-  it("sees what is sent to a part of an object, and not what comes of it", async () => {
+  it("sees the body of a subresource request, not the resulting object", async () => {
     const { client, register, registry } = await cluster();
     const server = await answering();
     const rules = [{ ...RULE, resources: ["pods/binding", "pods/exec"] }];
@@ -252,7 +252,7 @@ describe("a validating webhook", () => {
     ]);
   });
 
-  it("is not asked where its selectors leave a write out", async () => {
+  it("is not called if its selectors exclude the write", async () => {
     const { client, register } = await cluster();
     const server = await answering();
     const objectSelector = { matchLabels: { watched: "yes" } };
@@ -267,7 +267,7 @@ describe("a validating webhook", () => {
     expect(server.questions.map(({ name }) => name)).toEqual(["b", "c"]);
   });
 
-  it("is asked only about what meets its conditions", async () => {
+  it("is called only for requests that meet its match conditions", async () => {
     const { client, register } = await cluster();
     const server = await answering();
     const expression = "has(object.data) && size(object.data) > 1 && request.name != 'b'";
@@ -281,7 +281,7 @@ describe("a validating webhook", () => {
     expect(server.questions.map(({ name }) => name)).toEqual(["a"]);
   });
 
-  it("that is broken stops writes where it is said to, and never its own removal", async () => {
+  it("blocks writes when broken if its failure policy is Fail, but never its own removal", async () => {
     const { client, register } = await cluster();
     const silent = await answering(() => undefined);
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "ignored", silent, {
@@ -298,7 +298,7 @@ describe("a validating webhook", () => {
     await client.delete(VALIDATING_WEBHOOK_CONFIGURATION, { name: "odd" });
   });
 
-  it("is told of a write that is only tried", async () => {
+  it("is told that a write is a dry run", async () => {
     const { client, register } = await cluster();
     const server = await answering();
     await register(VALIDATING_WEBHOOK_CONFIGURATION, "tells", server, {

@@ -82,7 +82,7 @@ const tokensOf = (rules?: Partial<JwtAuthenticator>) =>
   new JwtTokens({ rules: rulesOf(rules), algorithms: SIGNING_ALGORITHMS }, { clock });
 
 describe("JwtTokens", () => {
-  it("knows a user by the claims that the issuer has signed", async () => {
+  it("authenticates a user by the claims that the issuer has signed", async () => {
     expect(await tokensOf().userOf(await tokenOf())).toEqual({
       name: "oidc:ada@example.com",
       groups: ["oidc:dev"],
@@ -90,7 +90,7 @@ describe("JwtTokens", () => {
     });
   });
 
-  it("asks for a new key once, and refuses one that is nobody's", async () => {
+  it("fetches a new key once, and rejects an unknown key", async () => {
     const tokens = tokensOf();
     await tokens.userOf(await tokenOf());
     const stranger = await tokenOf({}, { id: "x", ...newKey() });
@@ -104,7 +104,7 @@ describe("JwtTokens", () => {
     await expect.poll(name, { timeout: 10_000 }).toBe("oidc:ada@example.com");
   });
 
-  it("keeps to known keys for as long as the issuer does not answer", async () => {
+  it("keeps using cached keys while the issuer does not respond", async () => {
     const tokens = tokensOf();
     const token = await tokenOf({ exp: Math.round(clock.wallMs() / 1_000) + 10 * DAY_SECONDS });
     await tokens.userOf(token);
@@ -118,7 +118,7 @@ describe("JwtTokens", () => {
     expect(asked).toBe(before);
   });
 
-  it("takes a new key that has the id of the former one", async () => {
+  it("accepts a new key with the same ID as the previous one", async () => {
     const tokens = tokensOf();
     await tokens.userOf(await tokenOf());
     keys = [{ id: keys[0]!.id, ...newKey() }];
@@ -159,7 +159,7 @@ describe("JwtTokens", () => {
     await expect(tokensOf().userOf(token)).rejects.toThrow(why);
   });
 
-  it("leaves other issuers' tokens, and other texts, to others", async () => {
+  it("ignores other issuers' tokens and strings that are not JWTs", async () => {
     const other = await new SignJWT({ iss: "https://other" })
       .setProtectedHeader({ alg: "ES256" })
       .sign(keys[0]!.privateKey);
@@ -167,7 +167,7 @@ describe("JwtTokens", () => {
       expect(await tokensOf().userOf(token)).toBeUndefined();
   });
 
-  it("maps claims and holds users to rules by expressions", async () => {
+  it("maps claims and validates users with CEL expressions", async () => {
     const rules = {
       claimMappings: {
         username: { expression: 'claims.email_verified ? "mail:" + claims.email : ""' },
@@ -204,7 +204,7 @@ describe("JwtTokens", () => {
 });
 
 describe("configurationErrors()", () => {
-  it("names each field in Kubernetes' words", () => {
+  it("reports each invalid field with Kubernetes' message", () => {
     const jwt = {
       issuer: { url: "http://a", audiences: ["a", "b"] },
       claimMappings: {

@@ -21,7 +21,7 @@ const may = (user: User, verb: string, resource: string, group = "", namespace =
   policy.decide(user, { verb, group, resource, namespace }).verdict === "allow";
 
 describe("defaultPolicy()", () => {
-  it("lets viewers see no secrets, and editors all but rights", () => {
+  it("hides secrets from viewers, and RBAC objects from editors", () => {
     expect(may(userOf("view"), "list", "pods")).toBe(true);
     expect(may(userOf("view"), "get", "secrets")).toBe(false);
     expect(may(userOf("edit"), "get", "secrets")).toBe(true);
@@ -30,20 +30,20 @@ describe("defaultPolicy()", () => {
     expect(may(userOf("admin"), "list", "pods", "", "other")).toBe(false);
   });
 
-  it("lets nobody lead a service to pods of other namespaces (CVE-2021-25740)", () => {
+  it("lets nobody point a service at pods of other namespaces (CVE-2021-25740)", () => {
     for (const verb of ["create", "update", "patch"]) {
       expect(may(userOf("edit"), verb, "endpoints")).toBe(false);
       expect(may(userOf("admin"), verb, "endpointslices", "discovery.k8s.io")).toBe(false);
     }
   });
 
-  it("lets nobody draw an address to their service by its status (CVE-2020-8554)", () => {
+  it("lets nobody claim an address through a service's status (CVE-2020-8554)", () => {
     for (const verb of ["update", "patch"])
       for (const name of ["admin", "edit"])
         expect(may(userOf(name), verb, "services/status")).toBe(false);
   });
 
-  it("lets the controller manager speak for its controllers, and do no work of theirs itself", () => {
+  it("lets the controller manager impersonate its controllers, but not do their work", () => {
     const manager = userOf("system:kube-controller-manager");
     const account = (name: string, namespace = "kube-system") =>
       policy.decide(manager, {
@@ -69,7 +69,7 @@ describe("defaultPolicy()", () => {
     expect(may(jobs, "get", "secrets")).toBe(false);
   });
 
-  it("lets strangers see whether the server lives, and how one joins (CVE-2019-11253)", () => {
+  it("lets anonymous users read health and version, but not the API (CVE-2019-11253)", () => {
     const stranger = { name: "system:anonymous", groups: ["system:unauthenticated"] };
     const get = (path: string) =>
       policy.decide(stranger, { verb: "get", group: "", resource: "", path }).verdict;

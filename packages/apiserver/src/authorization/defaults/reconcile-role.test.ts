@@ -9,7 +9,7 @@ const role = (rules: PolicyRule[], annotations: Record<string, string> = {}): Cl
   rules,
 });
 
-it("completedRole() adds what an older version did not give, and takes nothing that admins gave", () => {
+it("completedRole() adds missing default rules, and keeps rules that admins added", () => {
   const wanted = role([READ], { [AUTO_UPDATE]: "true" });
   const older = role([{ ...READ, verbs: ["get"] }, OWN]);
   const completed = completedRole(older, wanted);
@@ -20,12 +20,12 @@ it("completedRole() adds what an older version did not give, and takes nothing t
   expect(completedRole(completed ?? older, wanted)).toBeUndefined();
 });
 
-it("completedRole() leaves a role alone that says so", () => {
+it("completedRole() skips a role that has opted out of updates", () => {
   const kept = role([], { [AUTO_UPDATE]: "false" });
   expect(completedRole(kept, role([READ]))).toBeUndefined();
 });
 
-it("completedBinding() adds subjects, and tells where the role is another one", () => {
+it("completedBinding() adds subjects, and reports a different role", () => {
   const binding = (name: string, ...users: string[]): ClusterRoleBinding => ({
     metadata: { name: "a" },
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name },

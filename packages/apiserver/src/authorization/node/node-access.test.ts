@@ -51,7 +51,7 @@ const may = async (...question: Parameters<typeof decide>): Promise<boolean> =>
   (await decide(...question)).verdict === "allow";
 
 describe("a node", () => {
-  it("reads what its own pods use, and nothing that others do", async () => {
+  it("can read only the objects that its own pods use", async () => {
     for (const [resource, name] of [
       ["secrets", "tls"],
       ["secrets", "mount"],
@@ -77,7 +77,7 @@ describe("a node", () => {
     expect(await may("create", "serviceaccounts/token", { name: "default" })).toBe(false);
   });
 
-  it("keeps its own lease and node, and sees its own pods", async () => {
+  it("can update only its own lease, and read only its own Node and pods", async () => {
     const lease = { group: "coordination.k8s.io", namespace: "kube-node-lease" };
     expect(await may("update", "leases", { ...lease, name: "one" })).toBe(true);
     expect(await may("update", "leases", { ...lease, name: "two" })).toBe(false);
@@ -87,14 +87,14 @@ describe("a node", () => {
     expect(await may("list", "pods", { fieldSelector: "spec.nodeName=two" })).toBe(false);
   });
 
-  it("may no longer read what a pod used that is gone", async () => {
+  it("loses access to the objects of a deleted pod", async () => {
     put(pod("job", "one", { volumes: [{ name: "a", secret: { secretName: "once" } }] }));
     expect(await may("get", "secrets", { name: "once" })).toBe(true);
     graph.setPod({ namespace: NAMESPACE, name: "job" }, undefined);
     expect(await may("get", "secrets", { name: "once" })).toBe(false);
   });
 
-  it("is nobody else", async () => {
+  it("needs both a node's user name and the nodes group", async () => {
     const asked = { verb: "get", group: "", resource: "secrets", name: "tls" };
     const eve = { name: "system:node:one", groups: ["developers"] };
     expect(await access.decide(eve, asked)).toEqual({ verdict: "none", reason: "" });

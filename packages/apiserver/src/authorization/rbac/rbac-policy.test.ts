@@ -104,7 +104,7 @@ describe("RbacPolicy.decide()", () => {
     [{ kind: "ServiceAccount", name: "ada", namespace: "shop" }, ADA, false],
     [{ kind: "Group", name: "system:serviceaccounts:shop" }, WEB, true],
     [{ kind: "User", name: "system:serviceaccount:shop:web" }, WEB, true],
-  ])("a binding in shop for %j is for %j: %s", (subject, user, isFor) => {
+  ])("a binding in shop for %j applies to %j: %s", (subject, user, isFor) => {
     const policy = policyOf({ rules: [may("get", "pods")], to: [subject], namespace: "shop" });
     const decide = (text: string) => policy.decide(user, asked(text)).verdict;
     expect(decide("get pods a in shop")).toBe(isFor ? "allow" : "none");
@@ -112,7 +112,7 @@ describe("RbacPolicy.decide()", () => {
     expect(decide("get pods a")).toBe("none");
   });
 
-  it("says which binding allows it, and which roles there are not", () => {
+  it("names the binding that allows a request, and any missing roles", () => {
     const rules = [may("get", "pods")];
     const ofCluster = policyOf({ rules, to: [{ kind: "Group", name: "x" }, ...TO_ADA] });
     expect(ofCluster.decide(ADA, asked("get pods a")).reason).toBe(
@@ -130,7 +130,7 @@ describe("RbacPolicy.decide()", () => {
     });
   });
 
-  it("a role of a namespace is not the one of the same name elsewhere", () => {
+  it("keeps roles with the same name in different namespaces apart", () => {
     const policy = new RbacPolicy();
     const roleRef = { apiGroup, kind: "Role", name: "r" };
     const rules = [may("get", "pods")];
@@ -143,7 +143,7 @@ describe("RbacPolicy.decide()", () => {
     expect(policy.decide(ADA, asked("get pods x in b")).verdict).toBe("none");
   });
 
-  it("forgets a binding for those whom it is for no longer", () => {
+  it("stops applying a binding to subjects that were removed from it", () => {
     const policy = policyOf({ rules: [may("get", "pods")], to: TO_ADA });
     const decide = () => policy.decide(ADA, asked("get pods a")).verdict;
     const roleRef = { apiGroup, kind: "ClusterRole", name: "r" };
@@ -158,7 +158,7 @@ describe("RbacPolicy.decide()", () => {
 });
 
 describe("RbacPolicy.rulesOf()", () => {
-  it("is what all bindings of the user give there", () => {
+  it("returns the rules of all the user's bindings in a namespace", () => {
     const rules = [may("get", "pods", "core", "a"), paths("get", "/metrics")];
     const policy = policyOf({ rules, to: TO_ADA, namespace: "shop" });
     const none = { resourceRules: [], nonResourceRules: [], incomplete: false };

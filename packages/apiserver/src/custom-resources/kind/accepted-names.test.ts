@@ -26,7 +26,7 @@ const TAKEN = definition(
 );
 
 describe("acceptNames()", () => {
-  it("gives a definition its names where no other of the group has them", () => {
+  it("accepts a definition's names if no other definition in the group has them", () => {
     const names = { kind: "Chair", shortNames: ["c"], categories: ["furniture"] };
     expect(acceptNames(definition("chairs", names), [TAKEN])).toEqual({
       names: { plural: "chairs", ...names },
@@ -48,18 +48,18 @@ describe("acceptNames()", () => {
       "ShortNamesConflict",
       '["t" is already in use, "table" is already in use]',
     ],
-  ])("tells which of %j is another's", (names, reason, message) => {
+  ])("reports which name in %j is already in use", (names, reason, message) => {
     const { condition } = acceptNames(definition("chairs", names), [TAKEN]);
     expect(condition).toMatchObject({ status: "False", reason, message });
   });
 
-  it("leaves a definition what it had where it wants another's name", () => {
+  it("keeps a definition's accepted names if a new name conflicts", () => {
     const had = { plural: "chairs", kind: "Chair", shortNames: ["c"] };
     const wanted = definition("chairs", { kind: "Chair", shortNames: ["t"] }, had);
     expect(acceptNames(wanted, [TAKEN]).names).toEqual(had);
   });
 
-  it("minds no other group", () => {
+  it("ignores definitions in other groups", () => {
     const other = { ...TAKEN, spec: { ...TAKEN.spec, group: "other.example.com" } };
     const { condition } = acceptNames(definition("chairs", { kind: "Table" }), [other]);
     expect(condition.status).toBe("True");

@@ -27,7 +27,7 @@ it.each([
   expect(column?.cell(OBJECT, NOW_MS)).toBe(shown);
 });
 
-it("a column whose path multiplies the work stays empty", () => {
+it("a column whose path is too expensive stays empty", () => {
   const jsonPath = `$['spec'${",'spec'".repeat(200)}]['text'${",'text'".repeat(200)}]`;
   const [, column] = columnsOf([{ name: "C", type: "string", jsonPath }]);
   expect(column?.cell(OBJECT, NOW_MS)).toBeNull();

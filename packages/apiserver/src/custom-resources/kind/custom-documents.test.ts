@@ -57,12 +57,12 @@ const SHIP: JSONSchemaProps = {
   },
 };
 
-it("customDocuments() publishes a schema as its author wrote it, in both versions", () => {
+it("customDocuments() publishes a schema unchanged in OpenAPI v2 and v3", () => {
   expect(ownPart(documentOf(SHIP, "v2"))).toEqual(SHIP);
   expect(ownPart(documentOf(SHIP, "v3"))).toEqual(SHIP);
 });
 
-it("customDocuments() has no property in version 2 when the root preserves unknown fields", () => {
+it("customDocuments() omits properties in v2 if the root preserves unknown fields", () => {
   const open = { ...SHIP, "x-kubernetes-preserve-unknown-fields": true };
   const bare = { type: "object", "x-kubernetes-group-version-kind": [GVK] };
   expect(documentOf(open, "v2")).toEqual(bare);
@@ -70,7 +70,7 @@ it("customDocuments() has no property in version 2 when the root preserves unkno
   expect(ownPart(documentOf(open, "v3"))).toEqual(open);
 });
 
-it("customDocuments() has no type in version 2 for values that kubectl cannot check", () => {
+it("customDocuments() omits the type in v2 for values that kubectl cannot check", () => {
   const open = { "x-kubernetes-preserve-unknown-fields": true };
   const schema: JSONSchemaProps = {
     type: "object",
@@ -100,7 +100,7 @@ it("customDocuments() has no type in version 2 for values that kubectl cannot ch
   expect(ownPart(documentOf(schema, "v3"))).toEqual(schema);
 });
 
-it("customDocuments() gives embedded objects what every object has, where kubectl can check it", () => {
+it("customDocuments() adds the standard fields to embedded objects that kubectl checks", () => {
   const embedded = { type: "object", "x-kubernetes-embedded-resource": true };
   const schema: JSONSchemaProps = {
     type: "object",

@@ -17,7 +17,7 @@ function converting(caBundle: string): CustomResourceDefinition {
   return { metadata, spec: { ...spec, conversion: { strategy: "Webhook", webhook } } };
 }
 
-it("a definition waits for the authority of its webhook, whose place a manifest left open", () => {
+it("a definition is not established until its webhook has a valid CA bundle", () => {
   const waiting = withStatus(converting("\n"), [], NOW);
   expect(definitionCondition(waiting, "Established")).toMatchObject({
     status: "False",
@@ -32,7 +32,7 @@ it("a definition waits for the authority of its webhook, whose place a manifest 
   expect(definitionCondition(filled, "NamesAccepted")?.lastTransitionTime).toBe(NOW);
 });
 
-it("a definition that is established stays so when its names are another's", () => {
+it("an established definition stays established after a name conflict", () => {
   const first = withStatus(openDefinition("firsts", "Widget"), [], NOW);
   const established = withStatus(openDefinition("widgets", "Other"), [first], NOW);
   const { spec } = openDefinition("widgets", "Widget");

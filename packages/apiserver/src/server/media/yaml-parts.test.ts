@@ -3,12 +3,12 @@ import { expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { yamlParts } from "./yaml-parts.js";
 
-it("writes a usual object in one part, as the library does", () => {
+it("writes a typical object in one part, as the library does", () => {
   const value = { a: [1, { b: "x\ny\n" }], c: {} };
   expect([...yamlParts(value)]).toEqual([stringify(value, KUBERNETES_YAML)]);
 });
 
-it("writes large maps and lists in small parts that mean the same", () => {
+it("writes large maps and lists in small parts that parse to the same value", () => {
   const texts = ["a\n\n b\n\n", " leading\nblank", "word ".repeat(30), "\u2028", "yes", ""];
   const list = [...texts, ...Array.from({ length: 2_100 }, (_, i) => i), ...texts];
   const value = { before: texts, ["long key ".repeat(150)]: [1, list, { list }], after: texts[0] };

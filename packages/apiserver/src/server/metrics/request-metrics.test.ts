@@ -15,7 +15,7 @@ const EVICTION: AnsweredRequest = {
   queuedSeconds: 2.5,
 };
 
-it("RequestMetrics counts as terminated what the server refuses because of its load", () => {
+it("RequestMetrics counts requests rejected under load as terminated", () => {
   const registry = new MetricsRegistry();
   const metrics = new RequestMetrics(registry);
   metrics.record(EVICTION); // A disruption budget has refused it.

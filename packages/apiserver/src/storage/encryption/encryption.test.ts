@@ -14,7 +14,7 @@ const first = key("key1", 1);
 const second = key("key2", 2);
 
 describe("Encryption", () => {
-  it("stores a secret as kube-apiserver would: it opens with AES-GCM at its place in the store", async () => {
+  it("stores a secret like kube-apiserver: AES-GCM, bound to its storage key", async () => {
     const stored = Buffer.from((await codecOf(`aesgcm: { keys: [${first}] }`)).encode(KEY, SECRET));
     const prefix = "k8s:enc:aesgcm:v1:key1:";
     expect(stored.toString("latin1")).toMatch(prefix);
@@ -35,7 +35,7 @@ describe("Encryption", () => {
     expect(codec.encode(KEY, SECRET)).not.toEqual(stored);
   });
 
-  it("opens a box of NaCl's own example", async () => {
+  it("decrypts NaCl's example secretbox", async () => {
     const { secretbox } = await import("./value-cipher.js");
     const hex = (text: string): Buffer => Buffer.from(text, "hex");
     const cipher = await secretbox(
@@ -51,7 +51,7 @@ describe("Encryption", () => {
     expect(message.subarray(0, start.length)).toEqual(start);
   });
 
-  it("a key is changed step by step, and at each all is readable", async () => {
+  it("keeps all data readable at each step of a key rotation", async () => {
     const old = await codecOf(`aesgcm: { keys: [${first}] }`);
     const stored = old.encode(KEY, SECRET);
     const rotated = await codecOf(`aesgcm: { keys: [${second}, ${first}] }`);
@@ -65,7 +65,7 @@ describe("Encryption", () => {
     );
   });
 
-  it("what was stored before encryption is read with identity, and refused without", async () => {
+  it("reads unencrypted data only if the identity provider is configured", async () => {
     const plain = new ObjectCodec().encode(KEY, SECRET);
     const moving = await codecOf(`aesgcm: { keys: [${first}] } }, { identity: {}`);
     expect(moving.decode(KEY, plain)).toMatchObject(SECRET);
@@ -74,7 +74,7 @@ describe("Encryption", () => {
     expect(() => strict.decode(KEY, plain)).toThrow("no matching prefix found");
   });
 
-  it("a value does not open in another's place, nor changed", async () => {
+  it("rejects a value that was modified or moved to another key", async () => {
     const codec = await codecOf(`aesgcm: { keys: [${first}] }`);
     const stored = codec.encode(KEY, SECRET);
     expect(() => codec.decode("/secrets/default/other", stored)).toThrow("unable to transform");
@@ -82,7 +82,7 @@ describe("Encryption", () => {
     expect(() => codec.decode(KEY, stored)).toThrow("unable to transform");
   });
 
-  it("a server without the configuration says what it lacks", async () => {
+  it("a server without the configuration reports what is missing", async () => {
     const stored = (await codecOf(`aescbc: { keys: [${first}] }`)).encode(KEY, SECRET);
     expect(() => new ObjectCodec().decode(KEY, stored)).toThrow(
       "it is encrypted, and the server was started without --encryption-provider-config",
@@ -126,7 +126,7 @@ describe("parseEncryptionConfiguration()", () => {
     await expect(rulesOf("identity: {}", resources)).rejects.toThrow(message);
   });
 
-  it("shows no secret of a file that is no YAML", async () => {
+  it("does not reveal secrets in the error for invalid YAML", async () => {
     const text = "resources:\n  - secret: swordfish\n bad: [";
     await expect(parseEncryptionConfiguration(text)).rejects.toThrow(/^(?!.*swordfish)/s);
   });
