@@ -24,7 +24,7 @@ describe("Binder", () => {
       spec: { containers: CONTAINERS },
     });
 
-  it("bind() gives a pod its node", async () => {
+  it("bind() assigns the node to the pod", async () => {
     const pod = await create();
     const binder = new Binder({ client: cluster.client, clock });
     expect(await binder.bind(pod, "node-1")).toEqual({ kind: "bound" });
@@ -32,14 +32,14 @@ describe("Binder", () => {
     expect(clock.nextAtMs()).toBeUndefined();
   });
 
-  it("bind() says that the pod is gone when it is", async () => {
+  it("bind() reports a deleted pod as gone", async () => {
     const pod = await create();
     await cluster.client.delete(PODS, keyOf(pod));
     const binder = new Binder({ client: cluster.client, clock });
     expect(await binder.bind(pod, "node-1")).toEqual({ kind: "gone" });
   });
 
-  it("bind() does not give a pod's node to its successor of the same name", async () => {
+  it("bind() does not bind a recreated pod with the same name", async () => {
     const pod = await create();
     await cluster.client.delete(PODS, keyOf(pod));
     const successor = await create();
@@ -66,7 +66,7 @@ describe("Binder", () => {
     expect(await outcome).toEqual({ kind: "failed", message: "no answer within 30000 ms" });
   });
 
-  it("close() waits 2 s for what is under way, then gives it up", async () => {
+  it("close() waits 2 s for bindings in progress, then aborts them", async () => {
     const pod = await create();
     const binder = new Binder({ client: silent(cluster.client), clock });
     const outcome = binder.bind(pod, "node-1");

@@ -62,7 +62,7 @@ describe("PodConditionWriter", () => {
     });
   });
 
-  it("want() keeps the time of the transition when only the message changes", async () => {
+  it("want() keeps the transition time if only the message changes", async () => {
     const pod = await create("web");
     writer.want(pod, { condition: NO_ROOM });
     await written(pod, NO_ROOM.message);
@@ -74,7 +74,7 @@ describe("PodConditionWriter", () => {
     expect(condition.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
 
-  it("want() writes where room is being made, and takes it back", async () => {
+  it("want() sets and clears the nominated node", async () => {
     const pod = await create("web");
     const nominated = async (): Promise<string | undefined> =>
       (await read(pod)).status?.nominatedNodeName;
@@ -89,7 +89,7 @@ describe("PodConditionWriter", () => {
     await vi.waitFor(async () => expect(await nominated()).toBeUndefined());
   });
 
-  it("want() tells of what may be over in a moment only when it is not", async () => {
+  it("want() writes a delayed status only if it still applies after the delay", async () => {
     const [brief, long] = [await create("brief"), await create("long")];
     for (const pod of [brief, long]) {
       writer.want(pod, { condition: NO_ROOM });
@@ -106,7 +106,7 @@ describe("PodConditionWriter", () => {
     expect((await read(brief)).metadata.resourceVersion).toBe(resourceVersion);
   });
 
-  it("want() writes nothing while the pod is being bound, and tells what it waits for where that fails", async () => {
+  it("want() defers the write while the pod is being bound, and writes if binding fails", async () => {
     const pod = await create("web");
     const { resourceVersion } = pod.metadata;
     bound.add("web");
@@ -119,7 +119,7 @@ describe("PodConditionWriter", () => {
     await written(pod, NO_ROOM.message);
   });
 
-  it("want() writes nothing when the condition is there already", async () => {
+  it("want() writes nothing if the condition is already set", async () => {
     const pod = await create("web");
     writer.want(pod, { condition: NO_ROOM });
     await written(pod, NO_ROOM.message);
@@ -132,7 +132,7 @@ describe("PodConditionWriter", () => {
     expect((await read(pod)).metadata.resourceVersion).toBe(resourceVersion);
   });
 
-  it("want() does not speak against a node that the pod gets meanwhile (PC1)", async () => {
+  it("want() does not mark a pod unschedulable that is bound in the meantime (PC1)", async () => {
     const pod = await create("web");
     const binder = new Binder({ client: cluster.client, clock });
     let patches = 0;

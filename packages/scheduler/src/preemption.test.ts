@@ -16,7 +16,7 @@ describe("preemption", () => {
   });
   afterEach(() => rig.close());
 
-  it("a more important pod takes the place of a lesser one on a full node", async () => {
+  it("a higher-priority pod replaces a lower-priority one on a full node", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "4Gi", pods: "10" } });
     for (const [name, value] of Object.entries({ urgent: 100, high: 99 })) {
       await rig.client.create(PRIORITY_CLASSES, { metadata: { name }, value });
@@ -63,7 +63,7 @@ describe("preemption", () => {
     expect(isBound(await rig.podWhen("rival", () => true))).toBe(false);
   });
 
-  it("a pod whose victims still end is not tried again when another's are gone", async () => {
+  it("a pod with terminating victims is not retried when another pod's victims are gone", async () => {
     await rig.client.create(PRIORITY_CLASSES, { metadata: { name: "urgent" }, value: 100 });
     const names = ["a", "b", "c"];
     for (const name of names) {
@@ -85,7 +85,7 @@ describe("preemption", () => {
     expect(rig.decided).toEqual([...none, "scheduled"]);
   });
 
-  it("pods that come together evict no more than a disruption budget allows", async () => {
+  it("concurrent preemptors evict no more pods than a disruption budget allows", async () => {
     for (const [name, value] of Object.entries({ urgent: 100, high: 50 }))
       await rig.client.create(PRIORITY_CLASSES, { metadata: { name }, value });
     const lesser = ["web-1", "web-2", "web-3", "db-1", "db-2"];
@@ -120,7 +120,7 @@ describe("preemption", () => {
     expect(apps.filter((app) => app === "web")).toHaveLength(2);
   });
 
-  it("a pod for which others went is nominated no longer when its binding is refused", async () => {
+  it("a preemptor loses its nomination when its binding is rejected", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "4Gi", pods: "10" } });
     await rig.client.create(PRIORITY_CLASSES, { metadata: { name: "urgent" }, value: 100 });
     let isAway = false;

@@ -84,7 +84,7 @@ const poolOf = async (name: string): Promise<string | undefined> => {
 };
 
 describe("ResourceClaimReserver", () => {
-  it("gives each device once when many pods come at the same time", async () => {
+  it("allocates each device once when many pods arrive at the same time", async () => {
     const names = ["p1", "p2", "p3"];
     await Promise.all(names.map(makeClaim));
     await Promise.all(names.map((name) => makePod(name, name)));
@@ -95,7 +95,7 @@ describe("ResourceClaimReserver", () => {
     expect(pools).toEqual((await nodes()).map((name) => (name === "none" ? undefined : name)));
   });
 
-  it("brings pods that share a claim to the node of its device", async () => {
+  it("schedules pods that share a claim to the node of its device", async () => {
     await makeClaim("shared");
     const names = ["p1", "p2", "p3", "p4"];
     await Promise.all(names.map((name) => makePod(name, "shared")));
@@ -105,7 +105,7 @@ describe("ResourceClaimReserver", () => {
     expect((status?.reservedFor ?? []).map(({ name }) => name).toSorted()).toEqual(names);
   });
 
-  it("takes devices back when the pod is not bound, and gives them again", async () => {
+  it("releases devices if the pod is not bound, and allocates them again", async () => {
     refusals = 1;
     await makeClaim("one");
     await makePod("p1", "one");
@@ -116,7 +116,7 @@ describe("ResourceClaimReserver", () => {
     expect(await nodes()).toEqual([await poolOf("one")]);
   });
 
-  it("frees a claim whose device is on a node that takes no pods", async () => {
+  it("frees a claim whose device is on an unschedulable node", async () => {
     await makeClaim("one");
     const matchFields = [{ key: "metadata.name", operator: "In", values: ["a"] }];
     const nodeSelector = { nodeSelectorTerms: [{ matchFields }] };

@@ -57,7 +57,7 @@ describe("startScheduler()", () => {
     expect(lease.spec?.holderIdentity).toBe("test");
   });
 
-  it("startScheduler() says why when no node fits, and binds when there is one that does", async () => {
+  it("startScheduler() reports why no node fits, and binds once one does", async () => {
     await rig.createNode("small", { allocatable: { cpu: "1", memory: "1Gi", pods: "10" } });
     rig.start();
     await rig.createPod("web", { requests: { cpu: "2" } });
@@ -79,14 +79,14 @@ describe("startScheduler()", () => {
     expect((await rig.podWhen("web", isBound)).spec?.nodeName).toBe("large");
   });
 
-  it("startScheduler() says that there are no nodes when there are none", async () => {
+  it("startScheduler() reports that there are no nodes", async () => {
     rig.start();
     await rig.createPod("web");
     const waiting = await rig.podWhen("web", (pod) => conditionOf(pod) !== undefined);
     expect(conditionOf(waiting)?.message).toBe("no nodes available to schedule pods");
   });
 
-  it("startScheduler() gives the room of an ended pod to the next", async () => {
+  it("startScheduler() gives the resources of a finished pod to the next", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "1Gi", pods: "1" } });
     rig.start();
     await rig.createPod("first");
@@ -99,7 +99,7 @@ describe("startScheduler()", () => {
     expect((await rig.podWhen("second", isBound)).spec?.nodeName).toBe("node-1");
   });
 
-  it("replicas that would rather be apart are, though one node is much larger", async () => {
+  it("replicas with preferred anti-affinity are spread, even if one node is much larger", async () => {
     await rig.createNode("large", {
       labels: { [HOST]: "large" },
       allocatable: { cpu: "64", memory: "256Gi", pods: "110" },
@@ -114,7 +114,7 @@ describe("startScheduler()", () => {
     expect(await spreadOf({ spec: { affinity: { podAntiAffinity } } })).toEqual([1, 1, 1, 1]);
   });
 
-  it("pods of one service are spread over hosts without being told", async () => {
+  it("pods of one service are spread over hosts by default", async () => {
     for (const name of ["a", "b", "c", "d"])
       await rig.createNode(name, { labels: { [HOST]: name } });
     await rig.createPod("fills-a", {
@@ -129,7 +129,7 @@ describe("startScheduler()", () => {
     expect(await spreadOf({})).toEqual([1, 1, 1, 1]);
   });
 
-  it("a new revision is kept apart by itself, whatever the old one left", async () => {
+  it("anti-affinity with matchLabelKeys ignores the pods of an older revision", async () => {
     await rig.createNode("a", { labels: { [HOST]: "a" } });
     rig.start();
     const labelSelector = { matchLabels: { app: "web" } };
@@ -149,7 +149,7 @@ describe("startScheduler()", () => {
     expect(conditionOf(waiting)?.message).toContain("didn't match pod anti-affinity rules");
   });
 
-  it("a pod that must be beside another waits for it, and follows it", async () => {
+  it("a pod with required affinity waits for the other pod, and joins it", async () => {
     for (const name of ["a", "b", "c"]) await rig.createNode(name, { labels: { [HOST]: name } });
     rig.start();
     const term = { topologyKey: HOST, labelSelector: { matchLabels: { app: "db" } } };
@@ -173,7 +173,7 @@ describe("startScheduler()", () => {
     expect(conditionOf(theirs)).toBeUndefined();
   });
 
-  it("pods get their nodes by the profile whose name they ask for", async () => {
+  it("pods are scheduled by the profile that their schedulerName selects", async () => {
     for (const name of ["busy", "idle"]) await rig.createNode(name);
     await rig.createPod("there", {
       requests: { cpu: "2", memory: "4Gi" },
@@ -202,7 +202,7 @@ profiles:
     expect(items).toEqual([]);
   });
 
-  it("startScheduler() waits with a gated pod, and says so", async () => {
+  it("startScheduler() holds a gated pod, and reports that", async () => {
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("gated", { spec: { schedulingGates: [{ name: "example.com/quota" }] } });
@@ -218,7 +218,7 @@ profiles:
     expect(isBound(still)).toBe(false);
   });
 
-  it("startScheduler() puts no more on a node than it takes when many pods come at once", async () => {
+  it("startScheduler() does not overcommit a node when many pods arrive at once", async () => {
     for (const name of ["node-1", "node-2", "node-3"]) {
       await rig.createNode(name, { allocatable: { cpu: "1", memory: "4Gi", pods: "100" } });
     }
@@ -258,7 +258,7 @@ profiles:
     await rig.podWhen("first", isBound);
   });
 
-  it("startScheduler() takes a pod made anew under the same name for another one", async () => {
+  it("startScheduler() treats a recreated pod with the same name as a new pod", async () => {
     await rig.createNode("node-1", { allocatable: { cpu: "1", memory: "1Gi", pods: "1" } });
     const link = cuttable(rig.client);
     rig.start(link.client);
@@ -289,7 +289,7 @@ profiles:
     expect((await bound).spec?.nodeName).toBe("node-1");
   });
 
-  it("startScheduler() tries again after a backoff when a binding is refused", async () => {
+  it("startScheduler() retries after a backoff when a binding is rejected", async () => {
     await rig.createNode("node-1");
     let refusals = 2;
     rig.start(
@@ -311,7 +311,7 @@ profiles:
     expect((await rig.podWhen("web", isBound)).spec?.nodeName).toBe("node-1");
   });
 
-  it("close() ends while the API server cannot be reached", async () => {
+  it("close() finishes while the API server is unreachable", async () => {
     const away = (): Promise<never> => Promise.reject(new Error("connection refused"));
     const client = new Proxy(rig.client, {
       get: (target, name) =>
@@ -327,7 +327,7 @@ profiles:
     expect(rig.schedulerTimers).toBe(0);
   });
 
-  it("close() leaves no timer behind, and what comes after unscheduled", async () => {
+  it("close() leaves no timer behind, and later pods stay unscheduled", async () => {
     await rig.createNode("node-1");
     rig.start();
     await rig.createPod("before");

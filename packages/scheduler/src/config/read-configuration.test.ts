@@ -18,7 +18,7 @@ function pluginsOf(text: string): { readonly filters: string[]; readonly scores:
 }
 
 describe("readSchedulerConfiguration()", () => {
-  it("is kube-scheduler's default where nothing is said", () => {
+  it("defaults to kube-scheduler's configuration", () => {
     const { profiles, backoff, leader, kubeconfig } = read("");
     expect([...profiles.keys()]).toEqual(["default-scheduler"]);
     expect(backoff).toEqual({ firstMs: 1_000, maxMs: 10_000 });
@@ -57,7 +57,7 @@ describe("readSchedulerConfiguration()", () => {
     });
   });
 
-  it("takes plugins out, everywhere or where they score", () => {
+  it("disables plugins everywhere or only for scoring", () => {
     const out = pluginsOf(
       "{multiPoint: {disabled: [{name: TaintToleration}]}, score: {disabled: [{name: ImageLocality}]}}",
     );
@@ -68,14 +68,14 @@ describe("readSchedulerConfiguration()", () => {
     ).toEqual([]);
   });
 
-  it("gives plugins other weights, and puts those first that are told where they score", () => {
+  it("overrides plugin weights, and puts explicitly enabled score plugins first", () => {
     const { scores } = pluginsOf(
       "{multiPoint: {enabled: [{name: NodeAffinity, weight: 7}]}, score: {enabled: [{name: ImageLocality, weight: 9}]}}",
     );
     expect(scores.slice(0, 3)).toEqual(["ImageLocality 9", "TaintToleration 3", "NodeAffinity 7"]);
   });
 
-  it("has a profile for each scheduler name, with what is said for all", () => {
+  it("has a profile for each scheduler name, with the global settings", () => {
     const { profiles } = read(
       "percentageOfNodesToScore: 40\nprofiles:\n" +
         "- schedulerName: default-scheduler\n" +
@@ -216,13 +216,13 @@ describe("readSchedulerConfiguration()", () => {
       'apiVersion is "kubescheduler.config.k8s.io/v1beta3", expected "kubescheduler.config.k8s.io/v1"',
     ],
     ["apiVersion: v1\nkind: Pod", 'kind is "Pod", expected "KubeSchedulerConfiguration"'],
-  ])("refuses another file than its own: %j", (text, expected) => {
+  ])("rejects a file of another kind or version: %j", (text, expected) => {
     expect(() => readSchedulerConfiguration(text, { source: "s.yaml", kubernetes })).toThrow(
       `cannot use s.yaml: ${expected}`,
     );
   });
 
-  it("tells of all errors at once", () => {
+  it("reports all errors at once", () => {
     expect(() => read("parallelism: 0\npercentageOfNodesToScore: -1")).toThrow(
       /s\.yaml: \n {2}parallelism: .*\n {2}percentageOfNodesToScore: /,
     );

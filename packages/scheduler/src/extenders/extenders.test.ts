@@ -98,7 +98,7 @@ describe("Extenders", () => {
       return found?.message ?? "";
     }, WAIT);
 
-  it("a pod goes where the extender lets it, and to the node that it likes best", async () => {
+  it("a pod goes to the node that the extender allows and scores highest", async () => {
     answers = {
       filter: ({ Nodes }) => ({
         // Lower-case field names, which extenders in other languages than Go may use.
@@ -119,7 +119,7 @@ describe("Extenders", () => {
     }
   });
 
-  it("a pod that no extender lets anywhere is told why", async () => {
+  it("a pod that extenders reject on all nodes gets the reason", async () => {
     answers = {
       filter: () => ({ NodeNames: [], FailedNodes: { a: "no licence", b: "no licence" } }),
     };
@@ -131,7 +131,7 @@ describe("Extenders", () => {
     );
   });
 
-  it("an extender that fails holds its pods back, unless it may be ignored", async () => {
+  it("a failing extender blocks its pods, unless it is ignorable", async () => {
     answers = {};
     await createNodes(["a"]);
     start("filterVerb: filter");
@@ -144,7 +144,7 @@ describe("Extenders", () => {
     expect(await nodeOfPod("held")).toBe("a");
   });
 
-  it("an extender that does not answer in time is given up", async () => {
+  it("a call to a slow extender times out", async () => {
     answers = {};
     server.removeAllListeners("request");
     await createNodes(["a"]);
@@ -153,7 +153,7 @@ describe("Extenders", () => {
     expect(await failureOf("p")).toBe(`Post "${url}/filter": no answer within 50 ms`);
   });
 
-  it("only pods that ask for its resources are an extender's, which binds them itself", async () => {
+  it("an extender handles and binds only pods that request its managed resources", async () => {
     answers = {
       bind: ({ PodName, Node }) => {
         const metadata = { namespace: "default", name: PodName };
@@ -173,7 +173,7 @@ describe("Extenders", () => {
     expect(asked).toEqual(["bind"]);
   });
 
-  it("pods are evicted only where the extender lets them go", async () => {
+  it("pods are preempted only if the extender allows it", async () => {
     answers = {
       preempt: ({ NodeNameToVictims }) => ({
         NodeNameToMetaVictims: Object.fromEntries(

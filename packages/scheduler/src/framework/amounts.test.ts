@@ -10,13 +10,13 @@ const amounts = fc.dictionary(
 
 describe("amounts", () => {
   it.each([
-    ["cpu in thousandths", { cpu: "1500m" }, { cpu: 1500 }],
+    ["cpu in millicores", { cpu: "1500m" }, { cpu: 1500 }],
     ["whole cpus", { cpu: "2" }, { cpu: 2000 }],
-    ["a fraction of a thousandth, rounded up", { cpu: "100u" }, { cpu: 1 }],
+    ["a fraction of a millicore, rounded up", { cpu: "100u" }, { cpu: 1 }],
     ["memory in bytes", { memory: "64Mi" }, { memory: 67_108_864 }],
     ["a fraction of a byte, rounded up", { memory: "1500m" }, { memory: 2 }],
     ["devices one by one", { "example.com/gpu": "3" }, { "example.com/gpu": 3 }],
-    ["what is no quantity as nothing", { memory: "lots" }, { memory: 0 }],
+    ["an invalid quantity as zero", { memory: "lots" }, { memory: 0 }],
     ["nothing", undefined, {}],
   ])("amountsOf() counts %s", (_, list, expected) => {
     expect(amountsOf(list)).toEqual(expected);
@@ -30,16 +30,16 @@ describe("amounts", () => {
     );
   });
 
-  it("a sum is the same in whatever order it came about, with amounts of 0", () => {
+  it("a sum with zero amounts is the same in any order", () => {
     expect(minus(plus({ cpu: 0 }, { cpu: 0, memory: 5 }), { cpu: 0 })).toEqual({ memory: 5 });
     expect(plus({ memory: 5 }, { cpu: 0 })).toEqual({ memory: 5 });
   });
 
-  it("minus() forgets names that come to nothing", () => {
+  it("minus() drops resources that reach zero", () => {
     expect(minus({ cpu: 100, memory: 5 }, { cpu: 100 })).toEqual({ memory: 5 });
   });
 
-  it("largest() is at least either, and no more than needed", () => {
+  it("largest() returns the maximum of each resource", () => {
     fc.assert(
       fc.property(amounts, amounts, (a: Amounts, b: Amounts) => {
         const both = largest(a, b);

@@ -19,7 +19,7 @@ const node = (name: string, parts?: Parameters<typeof nodeOf>[1], pods?: Pod[]):
   nodeInfoOf(nodeOf(name, parts), pods);
 
 describe("chooseNode()", () => {
-  it("tells for each node why it is refused", () => {
+  it("reports why each node is rejected", () => {
     const nodes = [
       node("a", { spec: { taints: [MASTER] } }),
       node("b", { allocatable: { cpu: "1", memory: "8Gi", pods: "10" } }),
@@ -36,7 +36,7 @@ describe("chooseNode()", () => {
     });
   });
 
-  it("tells the first refusal of a node only", () => {
+  it("reports only the first rejection of each node", () => {
     const spec = { unschedulable: true, taints: [MASTER] };
     const choice = choose(podOf("p", { requests: { cpu: "100" } }), [node("a", { spec })]);
     expect(choice).toMatchObject({
@@ -46,14 +46,14 @@ describe("chooseNode()", () => {
     });
   });
 
-  it("has only a new node to hope for when there is none", () => {
+  it("reports that no nodes are available in an empty cluster", () => {
     expect(choose(podOf("p"), [])).toMatchObject({
       message: "no nodes available to schedule pods",
       refusedBy: [],
     });
   });
 
-  it("asks only the nodes that the pod names", () => {
+  it("checks only the nodes that the pod names", () => {
     const expression = { key: "metadata.name", operator: "In", values: ["b", "elsewhere"] };
     const required = { nodeSelectorTerms: [{ matchFields: [expression] }] };
     const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: required };
@@ -80,7 +80,7 @@ describe("chooseNode()", () => {
     }
   });
 
-  it("chooses among equals by chance, and the same with the same seed", () => {
+  it("breaks ties randomly, and the same way for the same seed", () => {
     const nodes = ["a", "b", "c"].map((name) => node(name));
     const chosen = Array.from({ length: 60 }, (_, seed) => choose(podOf("p"), nodes, seed));
     const names = chosen.map((choice) => (choice.kind === "node" ? choice.nodeName : ""));
@@ -90,7 +90,7 @@ describe("chooseNode()", () => {
     expect(choose(podOf("p"), nodes, 7)).toEqual(chosen[7]);
   });
 
-  it("stops when it has found enough, and goes on from there", () => {
+  it("stops after finding enough nodes, and continues from there next time", () => {
     const nodes = Array.from({ length: 300 }, (_, i) => node(`n${i}`));
     const choice = choose(podOf("p"), nodes, 1, 250);
     expect(choice).toMatchObject({ kind: "node", examined: 144 });
@@ -99,7 +99,7 @@ describe("chooseNode()", () => {
     expect((index - 250 + 300) % 300).toBeLessThan(144);
   });
 
-  it("never puts a pod where it does not fit, and finds a place where there is one", () => {
+  it("never places a pod where it does not fit, and finds a node if one fits", () => {
     const load = fc.array(fc.integer({ min: 0, max: 4000 }), { minLength: 1, maxLength: 8 });
     fc.assert(
       fc.property(load, fc.integer({ min: 1, max: 4000 }), fc.nat(), (loads, cpu, seed) => {
@@ -128,13 +128,13 @@ describe("fittingNodesEnough()", () => {
     expect(fittingNodesEnough(count)).toBe(expected);
   });
 
-  it("goes by the percentage that is given, and looks at 100 nodes all the same", () => {
+  it("uses the given percentage, but checks at least 100 nodes", () => {
     expect([50, 200, 1_000].map((count) => fittingNodesEnough(count, 30))).toEqual([50, 100, 300]);
   });
 });
 
 describe("totalScores()", () => {
-  it("adds the plugins up by their weights", () => {
+  it("sums the plugins' scores by weight", () => {
     const soft = { key: "k", effect: "PreferNoSchedule" };
     const nodes = [node("a", { spec: { taints: [soft] } }), node("b")];
     // Taints: scores 0 and 100, with weight 3. Both empty nodes have the same other scores: 97 for

@@ -25,7 +25,7 @@ function pod(name: string, generation: number, cpu: number, app = "x"): Pod {
 }
 
 describe("ClusterCache", () => {
-  it("nodes() has the sums that counting anew gives, whatever happened (CC1, CC2)", () => {
+  it("nodes() matches a full recount after any changes (CC1, CC2)", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const cache = new ClusterCache();
@@ -85,7 +85,7 @@ describe("ClusterCache", () => {
     expect(cache.nodes()[0]?.requested).toBe(before);
   });
 
-  it("setPod() learns when a pod has started, which its sums do not depend on", () => {
+  it("setPod() records a pod's start time, although its sums do not change", () => {
     const cache = new ClusterCache();
     cache.setNode("a", nodeOf("a"));
     const running = pod("p", 1, 250);
@@ -97,7 +97,7 @@ describe("ClusterCache", () => {
     expect(cache.nodes()[0]?.requested).toBe(before);
   });
 
-  it("setPod() sees another label, though no generation tells of it", () => {
+  it("setPod() detects a label change, although the generation is unchanged", () => {
     const cache = new ClusterCache();
     cache.setPod(pod("p", 1, 250, "x"), "a");
     cache.setPod(pod("p", 1, 250, "y"), "a");
@@ -105,7 +105,7 @@ describe("ClusterCache", () => {
     expect(apps).toEqual(["y"]);
   });
 
-  it("setPod() moves an assumed pod to where the API server says it is", () => {
+  it("setPod() moves an assumed pod to the node that the API server reports", () => {
     const cache = new ClusterCache();
     for (const name of NODES) cache.setNode(name, nodeOf(name));
     const assumed = pod("p", 1, 250);
@@ -114,7 +114,7 @@ describe("ClusterCache", () => {
     expect(cache.nodes().map(({ podCount }) => podCount)).toEqual([0, 1, 0]);
   });
 
-  it("setNode() finds the pods that came before their node", () => {
+  it("setNode() finds pods that were seen before their node", () => {
     const cache = new ClusterCache();
     const early = pod("p", 1, 250);
     cache.setPod(early, "a");

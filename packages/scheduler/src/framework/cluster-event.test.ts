@@ -18,7 +18,7 @@ describe("nodeEvents()", () => {
     ],
     ["a heartbeat", { ...before, status: { ...before.status, conditions: [ready] } }, before, []],
     [
-      "more room",
+      "more capacity",
       { ...before, status: { allocatable: { cpu: "8" } } },
       before,
       ["node-allocatable"],
@@ -40,12 +40,12 @@ describe("nodeEvents()", () => {
       ["node-taints", "node-unschedulable"],
     ],
     [
-      "unschedulable: false where it was left out",
+      "unschedulable: false where it was unset",
       { ...before, spec: { unschedulable: false } },
       before,
       [],
     ],
-  ])("nodeEvents() names what may help about %s", (_, now, earlier, expected) => {
+  ])("nodeEvents() lists the requeue events for %s", (_, now, earlier, expected) => {
     expect(nodeEvents(now, earlier)).toEqual(expected);
   });
 });
@@ -54,12 +54,12 @@ describe("podEvents()", () => {
   const placed = podOf("p", { labels: { app: "x" }, spec: { nodeName: "a" } });
   const changed = { ...placed, metadata: { ...placed.metadata, generation: 2 } };
   it.each<[string, Pod, Pod | undefined, string[]]>([
-    ["a pod that came with a node", placed, undefined, ["pod-added"]],
+    ["a pod that was created with a node", placed, undefined, ["pod-added"]],
     ["a pod that got a node", placed, podOf("p"), ["pod-added"]],
-    ["a status", { ...placed, status: { phase: "Running" } }, placed, []],
-    ["a label", podOf("p", { spec: { nodeName: "a" } }), placed, ["pod-labels"]],
+    ["a status change", { ...placed, status: { phase: "Running" } }, placed, []],
+    ["a label change", podOf("p", { spec: { nodeName: "a" } }), placed, ["pod-labels"]],
     ["a smaller request", changed, placed, ["pod-removed"]],
-  ])("podEvents() names what may help about %s", (_, now, earlier, expected) => {
+  ])("podEvents() lists the requeue events for %s", (_, now, earlier, expected) => {
     expect(podEvents(now, earlier)).toEqual(expected);
   });
 });

@@ -93,7 +93,7 @@ function told(choice: Choice): unknown {
 }
 
 describe("NodeMemory", () => {
-  it("changes no decision, whatever happened before (NM1)", () => {
+  it("never changes a decision, after any history (NM1)", () => {
     const steps = fc.array(step, { minLength: 10, maxLength: 40 });
     fc.assert(
       fc.property(steps, fc.nat(), (actions, seed) => {
@@ -144,7 +144,7 @@ describe("NodeMemory", () => {
     );
   });
 
-  it("asks nodes again only when they have changed", () => {
+  it("rechecks only nodes that have changed", () => {
     const cache = new ClusterCache();
     for (let i = 0; i < 4; i++) cache.setNode(`n${i}`, nodeOf(`n${i}`));
     let asked = 0;

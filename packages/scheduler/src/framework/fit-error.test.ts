@@ -11,7 +11,7 @@ const refused = (...nodes: readonly string[][]): ReasonCounts => {
 const plain = { excludedBy: [] };
 
 describe("fitErrorText()", () => {
-  it("counts the reasons and sorts them as text, the number included", () => {
+  it("counts the reasons and sorts them as text, including the count", () => {
     const nodes = refused(
       ...Array.from({ length: 10 }, () => ["node(s) were unschedulable"]),
       ["Insufficient cpu", "Insufficient memory"],
@@ -23,13 +23,13 @@ describe("fitErrorText()", () => {
     );
   });
 
-  it("says that there are no nodes when there are none", () => {
+  it("reports an empty cluster", () => {
     expect(fitErrorText({ ...plain, nodeCount: 0, refused: refused(), preemption: "no." })).toBe(
       "no nodes available to schedule pods",
     );
   });
 
-  it("counts nodes that the pod's own choice leaves out", () => {
+  it("counts nodes that the pod's own node selection excludes", () => {
     const text = fitErrorText({
       nodeCount: 46,
       refused: refused(["Too many pods"]),
@@ -42,7 +42,7 @@ describe("fitErrorText()", () => {
     );
   });
 
-  it("says so when the pod's own choice contradicts itself", () => {
+  it("reports a pod whose node selection contradicts itself", () => {
     const text = fitErrorText({
       nodeCount: 2,
       refused: refused(),

@@ -7,14 +7,14 @@ const withPorts = (...ports: ContainerPort[]): ReturnType<typeof containerOf> =>
   containerOf(undefined, { ports });
 
 describe("hostPortsOf()", () => {
-  it("leaves out ports that are not the host's", () => {
+  it("omits ports without a host port", () => {
     const containers = [withPorts({ containerPort: 80 }, { containerPort: 81, hostPort: 8081 })];
     expect(hostPortsOf(podOf("pod", { spec: { containers } }))).toEqual([
       { ip: "0.0.0.0", protocol: "TCP", port: 8081 },
     ]);
   });
 
-  it("counts sidecars but no init containers that are over", () => {
+  it("counts sidecars, but not regular init containers", () => {
     const initContainers = [
       withPorts({ containerPort: 1, hostPort: 1 }),
       { ...withPorts({ containerPort: 2, hostPort: 2, protocol: "UDP" }), restartPolicy: "Always" },
@@ -28,7 +28,7 @@ describe("hostPortsOf()", () => {
 describe("portsConflict()", () => {
   const port = { ip: "127.0.0.1", protocol: "TCP", port: 80 };
   it.each([
-    ["the same", port, true],
+    ["the same port", port, true],
     ["another port", { ...port, port: 81 }, false],
     ["another protocol", { ...port, protocol: "UDP" }, false],
     ["another address", { ...port, ip: "127.0.0.2" }, false],

@@ -3,7 +3,7 @@ import { nodeOf } from "../testing/cluster-objects.js";
 import { ClusterCache } from "./cluster-cache.js";
 
 describe("ImageSpread", () => {
-  it("knows on how many nodes an image is, whatever nodes fetch, drop, or take with them", () => {
+  it("counts the nodes that have an image as images and nodes come and go", () => {
     const cache = new ClusterCache();
     const set = (name: string, ...names: string[]): void => {
       const images = names.map((image) => ({ names: [image], sizeBytes: 1 }));

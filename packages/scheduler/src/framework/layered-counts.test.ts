@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { LayeredCounts } from "./layered-counts.js";
 
 describe("LayeredCounts", () => {
-  it("get() is the weighted sum, however many were added, which stay as they are", () => {
+  it("get() returns the weighted sum of any number of layers, and does not modify them", () => {
     const counts = fc.dictionary(fc.constantFrom("a", "b", "c"), fc.integer({ min: 1, max: 9 }));
     const layers = fc.array(fc.tuple(counts, fc.integer({ min: -3, max: 3 })), { maxLength: 20 });
     fc.assert(

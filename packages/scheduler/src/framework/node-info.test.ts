@@ -2,14 +2,14 @@ import { describe, expect, it } from "vitest";
 import { containerOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
 
 describe("NodeInfo", () => {
-  it("add() replaces a pod that is there already", () => {
+  it("add() replaces an existing pod", () => {
     const info = nodeInfoOf(nodeOf("a"), [podOf("p", { requests: { cpu: "1" } })]);
     info.add(podInfo(podOf("p", { requests: { cpu: "500m", "example.com/gpu": "1" } })));
     expect(info.podCount).toBe(1);
     expect(info.requested).toEqual({ cpu: 500, "example.com/gpu": 1 });
   });
 
-  it("remove() gives back all that a pod took, ports included", () => {
+  it("remove() releases all of a pod's resources, including ports", () => {
     const ports = [{ containerPort: 80, hostPort: 80 }];
     const spec = { containers: [containerOf({ cpu: "1" }, { ports })] };
     const info = nodeInfoOf(nodeOf("a"), [podOf("p", { spec })]);
@@ -22,7 +22,7 @@ describe("NodeInfo", () => {
     expect(info.podCount).toBe(0);
   });
 
-  it("without() and with() copy without changing what they copy", () => {
+  it("without() and with() return copies and leave the original unchanged", () => {
     const pods = [podOf("p", { requests: { cpu: "1" } }), podOf("q", { requests: { cpu: "2" } })];
     const info = nodeInfoOf(nodeOf("a"), pods);
     const less = info.without([podInfo(podOf("q"))]);

@@ -12,7 +12,7 @@ describe("normalizeByMax()", () => {
     [true, [0, 0, 0, 0], [100, 100, 100, 100]],
     [false, [0, 0, 0, 0], [0, 0, 0, 0]],
     [false, [], []],
-  ])("normalizeByMax() with reverse %s makes %j to %j", (reverse, scores, expected) => {
+  ])("normalizeByMax() with reverse %s maps %j to %j", (reverse, scores, expected) => {
     expect(normalizeByMax(scores, { reverse })).toEqual(expected);
   });
 });

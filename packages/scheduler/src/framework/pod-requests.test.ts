@@ -13,7 +13,7 @@ const requestsOf = (spec: PodSpec): ReturnType<typeof podRequests> =>
   podRequests(podOf("pod", { spec }));
 
 describe("podRequests()", () => {
-  it("counts the larger of what a pod wishes and has, and no wish that cannot be", () => {
+  it("counts the larger of desired and allocated resources, unless the resize is infeasible", () => {
     const cpu = (amount: string) => ({ requests: { cpu: amount } });
     const requests = (wished: string, given: string, reason?: string) => {
       const pod = podOf("pod", { spec: { containers: [{ name: "a", resources: cpu(wished) }] } });
@@ -29,7 +29,7 @@ describe("podRequests()", () => {
     expect(requests("9", "1", "Infeasible")).toBe(1_000);
   });
 
-  it("counts the larger of what a whole pod wishes and has", () => {
+  it("counts the larger of desired and allocated pod-level resources", () => {
     const requests = (wished: string, given: string, reason?: string) => {
       const resources = { requests: { cpu: wished } };
       const pod = podOf("pod", { spec: { containers: [{ name: "a" }], resources } });
@@ -56,7 +56,7 @@ describe("podRequests()", () => {
   });
 
   // The example in the comment of computePodResourceRequest in kube-scheduler's fit.go.
-  it("takes the largest init container where that is more, resource by resource", () => {
+  it("uses the largest init container if it requests more, per resource", () => {
     const initContainers = [init({ cpu: "2", memory: "1Mi" }), init({ cpu: "2", memory: "3Mi" })];
     const containers = [
       containerOf({ cpu: "2", memory: "1Mi" }),
@@ -87,7 +87,7 @@ describe("podRequests()", () => {
     expect(requestsOf(spec)).toEqual({ cpu: 1250 });
   });
 
-  it("takes a limit for the request when there is no request", () => {
+  it("uses the limit if there is no request", () => {
     const resources = { limits: { cpu: "2", memory: "4Mi" }, requests: { cpu: "1" } };
     expect(requestsOf({ containers: [{ name: "main", image: "a", resources }] })).toEqual({
       cpu: 1000,
@@ -95,7 +95,7 @@ describe("podRequests()", () => {
     });
   });
 
-  it("takes what the whole pod asks for in place of what its containers do", () => {
+  it("uses pod-level requests instead of the containers' requests", () => {
     const containers = [containerOf({ cpu: "1", "example.com/gpu": "1" })];
     const resources = { requests: { cpu: "3", memory: "8Mi", "example.com/gpu": "5" } };
     expect(requestsOf({ containers, resources })).toEqual({
@@ -105,7 +105,7 @@ describe("podRequests()", () => {
     });
   });
 
-  it("takes the whole pod's limit only for what no container asks for", () => {
+  it("uses a pod-level limit only for resources that no container requests", () => {
     const containers = [containerOf({ cpu: "1" })];
     const resources = { limits: { cpu: "4", memory: "8Mi" } };
     expect(requestsOf({ containers, resources })).toEqual({ cpu: 1000, memory: 8 * MI });
@@ -113,7 +113,7 @@ describe("podRequests()", () => {
 });
 
 describe("podNonZeroRequests()", () => {
-  it("counts a little for each container that does not say", () => {
+  it("counts a small default for each container without requests", () => {
     const containers = [containerOf(), containerOf({ cpu: "1" }), containerOf({ memory: "1Mi" })];
     expect(podNonZeroRequests(podOf("pod", { spec: { containers } }))).toEqual({
       cpu: 100 + 1000 + 100,
@@ -121,7 +121,7 @@ describe("podNonZeroRequests()", () => {
     });
   });
 
-  it("counts nothing where a container says that it asks for nothing", () => {
+  it("counts zero for a container that explicitly requests zero", () => {
     const pod = podOf("pod", { requests: { cpu: "0", memory: "0" } });
     expect(podNonZeroRequests(pod)).toEqual({ cpu: 0, memory: 0 });
   });

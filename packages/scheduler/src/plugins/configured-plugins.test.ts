@@ -41,7 +41,7 @@ describe("configuredResourcesFit()", () => {
     ["spreads", {}, cpu, { a: 70, b: 30 }],
     ["packs", { type: "MostAllocated" }, cpu, { a: 30, b: 70 }],
     [
-      "follows a curve",
+      "scores by a configured curve",
       {
         type: "RequestedToCapacityRatio",
         shape: [
@@ -54,7 +54,7 @@ describe("configuredResourcesFit()", () => {
       { a: 60, b: 60 },
     ],
     [
-      "packs devices, which count three times as much",
+      "packs devices with a weight of three",
       {
         type: "MostAllocated",
         resources: [
@@ -66,7 +66,7 @@ describe("configuredResourcesFit()", () => {
       { a: 63, b: 36 },
     ],
     [
-      "passes over devices that the pod does not want",
+      "ignores devices that the pod does not request",
       { type: "MostAllocated", resources: [{ name: GPU, weight: 3 }] },
       cpu,
       { a: 0, b: 0 },
@@ -76,7 +76,7 @@ describe("configuredResourcesFit()", () => {
     expect(scoresBy(told(strategy), pod, [node("a", "2", "2"), node("b", "6")])).toEqual(expected);
   });
 
-  it("leaves extended resources to others that are said to be theirs", () => {
+  it("skips extended resources that are configured as ignored", () => {
     const pod = podOf("p", { requests: { cpu: "1", [GPU]: "9", "other.io/a": "1" } });
     const fit = configuredResourcesFit({
       ignoredResources: [GPU],
@@ -93,7 +93,7 @@ describe("configuredNodeAffinity()", () => {
   const labelled = (name: string, ...keys: string[]): CandidateNode =>
     nodeInfoOf(nodeOf(name, { labels: Object.fromEntries(keys.map((key) => [key, ""])) }));
 
-  it("holds every pod to what the scheduler enforces, beside its own wish", () => {
+  it("enforces the scheduler's added affinity together with the pod's own", () => {
     const required = { nodeSelectorTerms: [match("batch")] };
     const told = configuredNodeAffinity({
       requiredDuringSchedulingIgnoredDuringExecution: required,
@@ -130,7 +130,7 @@ describe("configuredTopologySpread()", () => {
       Array.from({ length: pods }, (_, i) => podOf(`${name}-${i}`, { labels: { app: "web" } })),
     );
 
-  it("spreads pods of a service as the configuration says, and nobody else's", () => {
+  it("applies the configured default constraints only to pods of a service", () => {
     const told = configuredTopologySpread([
       { topologyKey: "rack", maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" },
     ]);

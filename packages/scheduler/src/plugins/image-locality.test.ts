@@ -19,7 +19,7 @@ const scores = (images: readonly string[], ...nodes: CandidateNode[]) => {
 };
 
 describe("ImageLocality", () => {
-  it("prefers nodes that have the images, by their size", () => {
+  it("prefers nodes that have the images, weighted by size", () => {
     const nodes = [
       node("a", { "web:1": 500, "db:1": 500 }),
       node("b", { "web:1": 500 }),
@@ -30,17 +30,17 @@ describe("ImageLocality", () => {
     expect(scores(["web:1", "db:1"], ...nodes)).toEqual({ a: 24, b: 15, c: 0 });
   });
 
-  it("counts no more than a large image, and nothing for a small one", () => {
+  it("caps the score for large images, and gives none for small ones", () => {
     expect(scores(["big:1"], node("a", { "big:1": 9_000 }))).toEqual({ a: 100 });
     expect(scores(["tiny:1"], node("a", { "tiny:1": 20 }))).toEqual({ a: 0 });
   });
 
-  it("takes an image without a tag for the latest, though its registry has a port", () => {
+  it("treats an untagged image as latest, even if its registry has a port", () => {
     const latest = node("a", { "registry:5000/web:latest": 1_000 });
     expect(scores(["registry:5000/web"], latest)).toEqual({ a: 100 });
   });
 
-  it("has nothing to say where no node has any of the images", () => {
+  it("is skipped if no node has any of the images", () => {
     expect(scores(["web:1"], node("a", { "db:1": 500 }), node("b"))).toBeUndefined();
   });
 });

@@ -53,7 +53,7 @@ function reasons(
 }
 
 describe("InterPodAffinity filter()", () => {
-  it("puts a pod into a domain that has what it wants beside it, and nowhere else", () => {
+  it("places a pod only in a domain with pods that match its affinity", () => {
     const nodes = [
       node("a", "1", pod("db")),
       node("b", "1"),
@@ -68,19 +68,19 @@ describe("InterPodAffinity filter()", () => {
     ]);
   });
 
-  it("wants one pod that matches all terms, not one for each", () => {
+  it("requires one pod that matches all terms, not one pod per term", () => {
     const both = beside(term("db"), term("cache"));
     const nodes = [node("a", "1", pod("db"), pod("cache"))];
     expect(reasons(pod("web", both), nodes)).toEqual([NO_FRIENDS]);
   });
 
-  it("places the first of a group that wants to be together, where there is such a domain", () => {
+  it("places the first pod of a self-affine group on a node with the topology key", () => {
     const nodes = [node("a", "1", pod("other")), node("b", undefined)];
     expect(reasons(pod("web", beside(term("web"))), nodes)).toEqual([undefined, NO_FRIENDS]);
     expect(reasons(pod("web", beside(term("db"))), nodes)).toEqual([NO_FRIENDS, NO_FRIENDS]);
   });
 
-  it("keeps a pod away from the domains of those it avoids", () => {
+  it("keeps a pod out of domains with pods that match its anti-affinity", () => {
     const nodes = [
       node("a", "1", pod("web")),
       node("b", "1"),
@@ -95,7 +95,7 @@ describe("InterPodAffinity filter()", () => {
     ]);
   });
 
-  it("keeps a pod that asks for nothing away from those that avoid it", () => {
+  it("keeps a pod without rules away from pods whose anti-affinity matches it", () => {
     const nodes = [
       node("a", "1", pod("quiet", apart(term("loud")))),
       node("b", "1"),
@@ -105,7 +105,7 @@ describe("InterPodAffinity filter()", () => {
     expect(reasons(pod("soft"), nodes)).toEqual([undefined, undefined, undefined]);
   });
 
-  it("looks at its own namespace, at named ones, or at those with labels", () => {
+  it("matches in the pod's own namespace, in named namespaces or by namespace selector", () => {
     const nodes = [
       node("a", "1", pod("db", undefined, "team-a")),
       node("b", "2", pod("db", undefined, "team-b")),
@@ -123,7 +123,7 @@ describe("InterPodAffinity filter()", () => {
     expect(where(either)).toEqual([true, true]);
   });
 
-  it("knows whether evicting pods would make room", () => {
+  it("reports whether evicting pods would make room", () => {
     const [web, quiet] = [pod("web"), pod("quiet", apart(term("web")))];
     const a = node("a", "1", web, quiet);
     const incoming = pod("web", apart(term("web")));
@@ -136,7 +136,7 @@ describe("InterPodAffinity filter()", () => {
     expect(gone(web, quiet)).toBeUndefined();
   });
 
-  it("heeds pods that are on their way to the node", () => {
+  it("considers pods that are nominated to the node", () => {
     const a = node("a", "1");
     const others = [node("b", "1", pod("recluse", apart(term("recluse"))))];
     const cluster = clusterOf([a, ...others]);
@@ -153,7 +153,7 @@ describe("InterPodAffinity filter()", () => {
 });
 
 describe("InterPodAffinity score()", () => {
-  it("prefers the domains with more of what is wanted, by weight", () => {
+  it("prefers domains with more matching pods, by weight", () => {
     const nodes = [
       node("a", "1", pod("db"), pod("db")),
       node("b", "2", pod("db")),
@@ -166,7 +166,7 @@ describe("InterPodAffinity score()", () => {
     expect(scoresBy(interPodAffinity, avoiding, nodes)).toEqual({ a: 0, b: 50, c: 100, d: 100 });
   });
 
-  it("heeds what those that are there prefer, and a requirement of theirs a little", () => {
+  it("considers existing pods' preferences, and their required terms with a low weight", () => {
     const nodes = [
       node("a", "1", pod("fan", rather("podAffinity", 4, term("star")))),
       node("b", "2", pod("fan", beside(term("star")))),
@@ -176,7 +176,7 @@ describe("InterPodAffinity score()", () => {
     expect(scoresBy(interPodAffinity, pod("star"), nodes)).toEqual({ a: 100, b: 40, c: 0, d: 20 });
   });
 
-  it("has nothing to say where nobody prefers anything", () => {
+  it("is skipped if no pod has preferences", () => {
     expect(scoresBy(interPodAffinity, pod("web"), [node("a", "1", pod("web"))])).toBeUndefined();
   });
 });

@@ -30,7 +30,7 @@ const selecting = (nodeSelector: Texts): Pod => podOf("p", { spec: { nodeSelecto
 
 describe("NodeAffinity", () => {
   it.each<[string, Pod, Texts, boolean]>([
-    ["that asks for nothing", podOf("p"), {}, true],
+    ["without constraints", podOf("p"), {}, true],
     ["with an empty selector", selecting({}), {}, true],
     ["whose selector matches", selecting({ foo: "bar" }), { foo: "bar", x: "y" }, true],
     ["whose selector matches in part", selecting({ foo: "bar", x: "y" }), { foo: "bar" }, false],
@@ -42,7 +42,7 @@ describe("NodeAffinity", () => {
       true,
     ],
     ["with no term met", requiring([hasLabel("a", "1"), hasLabel("b", "1")]), { a: "2" }, false],
-    ["with a list of no terms", requiring([]), { a: "1" }, false],
+    ["with an empty list of terms", requiring([]), { a: "1" }, false],
     [
       "with a term met but not its selector",
       requiring([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
@@ -50,12 +50,12 @@ describe("NodeAffinity", () => {
       false,
     ],
     [
-      "with both met",
+      "with both a term and its selector met",
       requiring([hasLabel("a", "1")], { nodeSelector: { foo: "bar" } }),
       { a: "1", foo: "bar" },
       true,
     ],
-  ])("filter() of a pod %s", (_, pod, labels, fits) => {
+  ])("filter() for a pod %s", (_, pod, labels, fits) => {
     const reasons = ["node(s) didn't match Pod's node affinity/selector"];
     expect(refusalBy(nodeAffinity, pod, node("a", labels))).toEqual(
       fits ? undefined : { reasons, resolvable: false },
@@ -63,11 +63,15 @@ describe("NodeAffinity", () => {
   });
 
   it.each<[string, NodeSelectorTerm[], string[] | undefined]>([
-    ["one term that names two", [hasName("a", "b")], ["a", "b"]],
-    ["two terms that name one each", [hasName("a"), hasName("b")], ["a", "b"]],
-    ["a term that names none beside one that does", [hasName("a"), hasLabel("x", "y")], undefined],
+    ["one term that names two nodes", [hasName("a", "b")], ["a", "b"]],
+    ["two terms that name one node each", [hasName("a"), hasName("b")], ["a", "b"]],
     [
-      "a term that names twice",
+      "one term without node names and one with them",
+      [hasName("a"), hasLabel("x", "y")],
+      undefined,
+    ],
+    [
+      "a term with two name requirements",
       [
         {
           matchFields: [
@@ -89,7 +93,7 @@ describe("NodeAffinity", () => {
     expect(names && [...names]).toEqual(expected);
   });
 
-  it("score() adds the weights of what is preferred and there, and scales them", () => {
+  it("score() sums and normalizes the weights of matching preferences", () => {
     const preferred = [
       { weight: 10, preference: hasLabel("zone", "x") },
       { weight: 5, preference: hasLabel("disk", "ssd") },
@@ -104,7 +108,7 @@ describe("NodeAffinity", () => {
     expect(scorer?.normalize?.(raw)).toEqual([0, 66, 100]);
   });
 
-  it("score() has nothing to say of a pod that prefers nothing", () => {
+  it("score() is skipped for a pod without preferences", () => {
     expect(scorerBy(nodeAffinity, podOf("p"))).toBeUndefined();
   });
 });

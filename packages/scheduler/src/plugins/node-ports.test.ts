@@ -18,13 +18,18 @@ describe("NodePorts", () => {
     ["nothing", [], ["TCP/127.0.0.1/8080"], true],
     ["another port", ["UDP/127.0.0.1/8080"], ["UDP/127.0.0.1/9090"], true],
     ["the same port", ["UDP/127.0.0.1/8080"], ["UDP/127.0.0.1/8080"], false],
-    ["the same port of another address", ["TCP/127.0.0.1/8080"], ["TCP/127.0.0.2/8080"], true],
-    ["the same port of another protocol", ["UDP/127.0.0.1/8080"], ["TCP/127.0.0.1/8080"], true],
-    ["one of two", ["TCP/127.0.0.1/8001", "UDP/127.0.0.1/8080"], ["TCP/127.0.0.1/8001"], false],
-    ["a port of all addresses", ["TCP/0.0.0.0/8001"], ["TCP/127.0.0.1/8001"], false],
+    ["the same port on another address", ["TCP/127.0.0.1/8080"], ["TCP/127.0.0.2/8080"], true],
+    ["the same port with another protocol", ["UDP/127.0.0.1/8080"], ["TCP/127.0.0.1/8080"], true],
+    [
+      "one of two ports",
+      ["TCP/127.0.0.1/8001", "UDP/127.0.0.1/8080"],
+      ["TCP/127.0.0.1/8001"],
+      false,
+    ],
+    ["the port on all addresses", ["TCP/0.0.0.0/8001"], ["TCP/127.0.0.1/8001"], false],
     ["all addresses of a port", ["TCP/127.0.0.1/8001"], ["TCP/0.0.0.0/8001"], false],
     ["all addresses, another protocol", ["UDP/0.0.0.0/8001"], ["TCP/0.0.0.0/8001"], true],
-  ])("filter() when a node has %s taken", (_, wanted, used, fits) => {
+  ])("filter() for a node that uses %s", (_, wanted, used, fits) => {
     const node = nodeInfoOf(nodeOf("a"), [pod("q", ...used)]);
     const refusal = {
       reasons: ["node(s) didn't have free ports for the requested pod ports"],

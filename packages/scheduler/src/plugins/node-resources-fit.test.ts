@@ -19,9 +19,9 @@ const refusal = (resolvable: boolean, ...reasons: string[]): Refusal => ({ reaso
 // Based on kube-scheduler's TestEnoughRequests.
 describe("NodeResourcesFit", () => {
   it.each<[string, Texts, Texts, Refusal | undefined]>([
-    ["that asks for nothing of a full node", {}, { cpu: "10m", memory: "20" }, undefined],
+    ["that requests nothing from a full node", {}, { cpu: "10m", memory: "20" }, undefined],
     [
-      "that asks for more than is left of both",
+      "that requests more cpu and memory than is left",
       { cpu: "1m", memory: "1" },
       { cpu: "10m", memory: "20" },
       refusal(true, "Insufficient cpu", "Insufficient memory"),
@@ -58,13 +58,13 @@ describe("NodeResourcesFit", () => {
       refusal(true, "Insufficient example.com/a"),
     ],
     [
-      "that asks for devices that the node has none of",
+      "that requests devices that the node lacks",
       { "example.com/b": "1" },
       {},
       refusal(false, "Insufficient example.com/b"),
     ],
-    ["that says 0 of what the node has none of", { "example.com/b": "0" }, {}, undefined],
-  ])("filter() of a pod %s", (_, requests, taken, expected) => {
+    ["that requests 0 of a resource that the node lacks", { "example.com/b": "0" }, {}, undefined],
+  ])("filter() for a pod %s", (_, requests, taken, expected) => {
     expect(refusalBy(nodeResourcesFit, podOf("p", { requests }), used(taken))).toEqual(expected);
   });
 
@@ -77,7 +77,7 @@ describe("NodeResourcesFit", () => {
     );
   });
 
-  it("filter() takes a node that does not say how many pods it has room for as full", () => {
+  it("filter() treats a node without a pod capacity as full", () => {
     const node = nodeInfoOf(nodeOf("a", { allocatable: {} }));
     expect(refusalBy(nodeResourcesFit, podOf("p"), node)?.reasons).toEqual(["Too many pods"]);
   });
@@ -85,7 +85,7 @@ describe("NodeResourcesFit", () => {
   // Based on kube-scheduler's TestLeastAllocatedScoringStrategy.
   it.each<[string, Texts, Texts, Texts, number]>([
     [
-      "nothing asked of an empty node, at which 100m and 200Mi are counted",
+      "a pod without requests on an empty node, counted as 100m and 200Mi",
       {},
       { cpu: "1", memory: "1000Mi" },
       {},
@@ -105,8 +105,8 @@ describe("NodeResourcesFit", () => {
       { cpu: "1", memory: "0" },
       25,
     ],
-    ["a node that says nothing of memory", { cpu: "1", memory: "0" }, { cpu: "4" }, {}, 75],
-    ["a node that has neither", {}, {}, {}, 0],
+    ["a node that reports no memory", { cpu: "1", memory: "0" }, { cpu: "4" }, {}, 75],
+    ["a node that reports neither cpu nor memory", {}, {}, {}, 0],
   ])("score() of %s", (_, requests, allocatable, taken, expected) => {
     const others = Object.keys(taken).length > 0 ? [podOf("q", { requests: taken })] : [];
     const node = nodeInfoOf(nodeOf("a", { allocatable }), others);

@@ -12,13 +12,13 @@ describe("NodeUnschedulable", () => {
     });
   });
 
-  it("filter() takes a cordoned node when the pod tolerates that", () => {
+  it("filter() accepts a cordoned node if the pod tolerates it", () => {
     const tolerations = [{ key: "node.kubernetes.io/unschedulable", operator: "Exists" }];
     const pod = podOf("p", { spec: { tolerations } });
     expect(refusalBy(nodeUnschedulable, pod, cordoned)).toBeUndefined();
   });
 
-  it("filter() takes other nodes", () => {
+  it("filter() accepts other nodes", () => {
     expect(refusalBy(nodeUnschedulable, podOf("p"), nodeInfoOf(nodeOf("a")))).toBeUndefined();
   });
 });

@@ -41,40 +41,55 @@ function refusal(incoming: Pod, { there = [], limit, attached = [] }: Case): str
 describe("NodeVolumeLimits", () => {
   it.each<[string, Pod, Case, string | undefined]>([
     [
-      "the last one that fits",
+      "the last volume that fits",
       podWith("p", "d2"),
       { there: [podWith("q", "d1")], limit: 2 },
       undefined,
     ],
-    ["one too many", podWith("p", "d3"), { there: [podWith("q", "d1", "d2")], limit: 2 }, FULL],
-    ["two at once", podWith("p", "d2", "d3"), { there: [podWith("q", "d1")], limit: 2 }, FULL],
     [
-      "one that is there",
+      "one volume too many",
+      podWith("p", "d3"),
+      { there: [podWith("q", "d1", "d2")], limit: 2 },
+      FULL,
+    ],
+    [
+      "two volumes at once",
+      podWith("p", "d2", "d3"),
+      { there: [podWith("q", "d1")], limit: 2 },
+      FULL,
+    ],
+    [
+      "a volume that another pod on the node uses",
       podWith("p", "d1"),
       { there: [podWith("q", "d1", "d2")], limit: 2 },
       undefined,
     ],
     [
-      "one that is yet to be made",
+      "a volume that is not provisioned yet",
       podWith("p", "new"),
       { there: [podWith("q", "d1")], limit: 1 },
       FULL,
     ],
     [
-      "one beside a disk that nobody uses",
+      "a volume next to an unused attached disk",
       podWith("p", "d1"),
       { attached: ["old"], limit: 1 },
       FULL,
     ],
-    ["one that is attached already", podWith("p", "d1"), { attached: ["d1"], limit: 1 }, undefined],
     [
-      "what is no disk",
+      "a volume that is already attached",
+      podWith("p", "d1"),
+      { attached: ["d1"], limit: 1 },
+      undefined,
+    ],
+    [
+      "a volume that is not a disk",
       podWith("p", "folder"),
       { there: [podWith("q", "d1")], limit: 1 },
       undefined,
     ],
-    ["any number where there is no limit", podWith("p", "d1", "d2", "d3"), {}, undefined],
-  ])("holds a node to its drivers' limits: %s", (_, incoming, facts, expected) => {
+    ["any number of volumes without a limit", podWith("p", "d1", "d2", "d3"), {}, undefined],
+  ])("enforces the volume limits of a node's drivers: %s", (_, incoming, facts, expected) => {
     expect(refusal(incoming, facts)).toBe(expected);
   });
 });

@@ -19,12 +19,12 @@ describe("TaintToleration", () => {
       "node(s) had untolerated taint(s)",
     ],
     ["PreferNoSchedule", { ...GPU, effect: "PreferNoSchedule" }, undefined],
-  ])("filter() of a node with %s", (_, taint, reason) => {
+  ])("filter() for a node with %s", (_, taint, reason) => {
     const expected = reason && { reasons: [reason], resolvable: false };
     expect(refusalBy(taintToleration, podOf("p"), tainted(taint))).toEqual(expected);
   });
 
-  it("filter() needs every taint tolerated", () => {
+  it("filter() requires every taint to be tolerated", () => {
     const node = tainted(GPU, { key: "x", value: "1", effect: "NoSchedule" });
     const gpu = { key: "dedicated", operator: "Exists" };
     expect(refusalBy(taintToleration, tolerating(gpu), node)).toBeDefined();
@@ -32,7 +32,7 @@ describe("TaintToleration", () => {
     expect(refusalBy(taintToleration, both, node)).toBeUndefined();
   });
 
-  it("score() is lower the more soft taints are not tolerated", () => {
+  it("score() decreases with each untolerated PreferNoSchedule taint", () => {
     const soft = (key: string): Taint => ({ key, effect: "PreferNoSchedule" });
     const nodes = [
       tainted(),

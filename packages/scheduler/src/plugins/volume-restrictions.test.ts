@@ -16,18 +16,18 @@ describe("VolumeRestrictions", () => {
     rbd: { image, monitors },
   });
   it.each<[string, Volume, Volume, string | undefined]>([
-    ["to write by two", gce("a", false), gce("a", true), DISK],
-    ["to read by two", gce("a", true), gce("a", true), undefined],
-    ["of another name", gce("a", false), gce("b", false), undefined],
-    ["known by one monitor to both", rbd("a", "m1", "m2"), rbd("a", "m2", "m3"), DISK],
-    ["of other monitors", rbd("a", "m1"), rbd("a", "m2"), undefined],
-  ])("attaches a disk once: %s", (_, wanted, there, expected) => {
+    ["two pods, one of which writes", gce("a", false), gce("a", true), DISK],
+    ["two readers", gce("a", true), gce("a", true), undefined],
+    ["disks with different names", gce("a", false), gce("b", false), undefined],
+    ["RBD volumes that share a monitor", rbd("a", "m1", "m2"), rbd("a", "m2", "m3"), DISK],
+    ["RBD volumes with different monitors", rbd("a", "m1"), rbd("a", "m2"), undefined],
+  ])("attaches a disk only once: %s", (_, wanted, there, expected) => {
     const node = nodeInfoOf(nodeOf("n"), [podWithVolumes("q", there)]);
     const refusal = refusalBy(volumeRestrictions, podWithVolumes("p", wanted), node);
     expect(refusal?.reasons[0]).toBe(expected);
   });
 
-  it("gives a claim for one pod to one pod, wherever that runs", () => {
+  it("allows only one pod in the cluster to use a ReadWriteOncePod claim", () => {
     const [a, b] = [nodeInfoOf(nodeOf("a"), [podWith("q", "data")]), nodeInfoOf(nodeOf("b"))];
     const claims = [claimOf("data", { accessModes: ["ReadWriteOncePod"] }), claimOf("shared")];
     const cluster = clusterWith(storageOf(claims), [a, b]);

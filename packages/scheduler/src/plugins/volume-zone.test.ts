@@ -11,19 +11,14 @@ type Labels = Readonly<Record<string, string>>;
 
 describe("VolumeZone", () => {
   it.each<[string, Labels, Labels, string | undefined]>([
-    ["of its zone", { [ZONE]: "a" }, { [ZONE]: "a" }, undefined],
-    ["of another zone", { [ZONE]: "a" }, { [ZONE]: "b" }, ELSEWHERE],
-    ["of one of its zones", { [ZONE]: "a__b" }, { [ZONE]: "b" }, undefined],
-    ["whose label is newer", { [OLD_ZONE]: "a" }, { [ZONE]: "a" }, undefined],
-    ["that names no zone", { [ZONE]: "a" }, { rack: "1" }, undefined],
-    [
-      "that names a region only",
-      { [ZONE]: "a" },
-      { "topology.kubernetes.io/region": "r" },
-      ELSEWHERE,
-    ],
-    ["where the volume names none", {}, { [ZONE]: "b" }, undefined],
-  ])("takes a volume to a node %s, or not", (_, volumeLabels, nodeLabels, expected) => {
+    ["in its zone", { [ZONE]: "a" }, { [ZONE]: "a" }, undefined],
+    ["in another zone", { [ZONE]: "a" }, { [ZONE]: "b" }, ELSEWHERE],
+    ["in one of its zones", { [ZONE]: "a__b" }, { [ZONE]: "b" }, undefined],
+    ["with the newer zone label", { [OLD_ZONE]: "a" }, { [ZONE]: "a" }, undefined],
+    ["without a zone", { [ZONE]: "a" }, { rack: "1" }, undefined],
+    ["with only a region", { [ZONE]: "a" }, { "topology.kubernetes.io/region": "r" }, ELSEWHERE],
+    ["when the volume has no zone", {}, { [ZONE]: "b" }, undefined],
+  ])("checks a volume against a node %s", (_, volumeLabels, nodeLabels, expected) => {
     const node = nodeInfoOf(nodeOf("n", { labels: nodeLabels }));
     const volume = volumeFor("data", { metadata: { labels: volumeLabels } });
     const cluster = clusterWith(storageOf([claimOf("data")], [volume]), [node]);
@@ -31,7 +26,7 @@ describe("VolumeZone", () => {
     expect(refusal?.reasons[0]).toBe(expected);
   });
 
-  it("has nothing to say of a claim that has no volume yet", () => {
+  it("is skipped for an unbound claim", () => {
     const node = nodeInfoOf(nodeOf("n", { labels: { [ZONE]: "a" } }));
     const cluster = clusterWith(storageOf([claimOf("data")]), [node]);
     expect(refusalBy(volumeZone, podWith("p", "data"), node, cluster)).toBeUndefined();

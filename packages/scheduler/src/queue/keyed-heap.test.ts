@@ -9,7 +9,7 @@ const step = fc.record({
 });
 
 describe("KeyedHeap", () => {
-  it("first() is the least of what a map would hold, whatever was set and deleted (KH1, KH2)", () => {
+  it("first() returns the minimum after any sets and deletes (KH1, KH2)", () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 120, size: "max" }), (steps) => {
         const heap = new KeyedHeap<number>((a, b) => a - b);

@@ -37,7 +37,7 @@ describe("SchedulingQueue", () => {
     expect(order).toEqual(["b", "d", "a", "c", "e"]);
   });
 
-  it("effortOf() tells the tries and the time since the pod was added", async () => {
+  it("effortOf() returns the attempts and the time since the pod was added", async () => {
     clock.advance(5);
     queue.set(pod("a"));
     await fail("a");
@@ -45,7 +45,7 @@ describe("SchedulingQueue", () => {
     expect(queue.effortOf(key("other"))).toBeUndefined();
   });
 
-  it("next() waits for a pod when there is none", async () => {
+  it("next() waits for a pod if the queue is empty", async () => {
     const waiting = next();
     queue.set(pod("late"));
     expect(await waiting).toBe("late");
@@ -58,7 +58,7 @@ describe("SchedulingQueue", () => {
     expect(clock.nextAtMs()).toBeUndefined();
   });
 
-  it("remove() takes a pod out of wherever it is", async () => {
+  it("remove() removes a pod from any sub-queue", async () => {
     queue.set(pod("active"));
     queue.remove(key("active"));
     queue.set(pod("trying"));
@@ -71,7 +71,7 @@ describe("SchedulingQueue", () => {
     expect(await next()).toBe("last");
   });
 
-  it("happened() brings back what it may help, and nothing else", async () => {
+  it("happened() requeues only the pods that the event may help", async () => {
     queue.set(pod("a"));
     await fail("a", ROOM);
     queue.set(pod("b"));
@@ -88,7 +88,7 @@ describe("SchedulingQueue", () => {
     ]);
   });
 
-  it("resume() gives a pod the turn that it had, whatever came after it (SQ1)", async () => {
+  it("resume() restores a pod's original position ahead of later pods (SQ1)", async () => {
     for (const one of [pod("a"), pod("b"), pod("c", 10)]) queue.set(one);
     await fail("c");
     await fail("a");
@@ -100,7 +100,7 @@ describe("SchedulingQueue", () => {
     expect([await next(), await next()]).toEqual(["c", "d"]);
   });
 
-  it("resume() gives a pod its turn although it had become active meanwhile (SQ1)", async () => {
+  it("resume() restores a pod's position even if it has become active meanwhile (SQ1)", async () => {
     for (const one of [pod("a"), pod("b"), pod("c")]) queue.set(one);
     await fail("a");
     queue.happened({ event: "pod-removed" });
@@ -110,7 +110,7 @@ describe("SchedulingQueue", () => {
     expect([await next(), await next()]).toEqual(["a", "c"]);
   });
 
-  it("fail() keeps a pod back for whom nobody makes room after all", async () => {
+  it("fail() moves an unschedulable pod to the error backoff", async () => {
     queue.set(pod("a"));
     await fail("a");
     queue.fail(key("a"));
@@ -121,7 +121,7 @@ describe("SchedulingQueue", () => {
     expect(await waiting).toBe("a");
   });
 
-  it("happened() counts for a pod that is being tried (SQ2)", async () => {
+  it("happened() applies to a pod that is being scheduled (SQ2)", async () => {
     queue.set(pod("a"));
     expect(await next()).toBe("a");
     queue.happened({ event: "pod-removed" });
@@ -129,14 +129,14 @@ describe("SchedulingQueue", () => {
     expect(queue.placeOf(key("a"))).toBe("backoff");
   });
 
-  it("happened() does not count when it was before the try", async () => {
+  it("happened() ignores events from before the attempt", async () => {
     queue.happened({ event: "pod-removed" });
     queue.set(pod("a"));
     await fail("a");
     expect(queue.placeOf(key("a"))).toBe("unschedulable");
   });
 
-  it("next() prefers what is active to what backs off, and takes that when nothing is", async () => {
+  it("next() prefers active pods, and takes a pod in backoff if none is active", async () => {
     queue.set(pod("a", 100));
     await fail("a");
     queue.happened({ event: "pod-removed" });
@@ -146,7 +146,7 @@ describe("SchedulingQueue", () => {
     expect(clock.monotonicMs()).toBe(0);
   });
 
-  it("next() takes a pod whose backoff is over by its priority again", async () => {
+  it("next() orders a pod by priority again once its backoff is over", async () => {
     queue.set(pod("a", 100));
     await fail("a");
     queue.happened({ event: "pod-removed" });
@@ -159,7 +159,7 @@ describe("SchedulingQueue", () => {
     expect(await next()).toBe("c");
   });
 
-  it("giveBackFailed() waits 1 s, doubled up to 10 s, also when nothing else is to be done", async () => {
+  it("giveBackFailed() backs off from 1 s to 10 s, even if the queue is otherwise empty", async () => {
     queue.set(pod("a"));
     expect(await next()).toBe("a");
     for (const waitMs of [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]) {
@@ -172,7 +172,7 @@ describe("SchedulingQueue", () => {
     }
   });
 
-  it("set() brings an unschedulable pod back when its spec or labels changed, not its status", async () => {
+  it("set() requeues an unschedulable pod on a spec or label change, but not on status", async () => {
     queue.set(pod("a"));
     await fail("a", NOTHING);
     queue.set({ ...pod("a"), status: { phase: "Pending" } });
@@ -182,13 +182,13 @@ describe("SchedulingQueue", () => {
     expect(queue.placeOf(key("a"))).toBe("backoff");
   });
 
-  it("next() hands out the pod as it was set last", async () => {
+  it("next() returns the latest version of the pod", async () => {
     queue.set(pod("a"));
     queue.set({ ...pod("a"), status: { phase: "Pending" } });
     expect((await queue.next())?.status?.phase).toBe("Pending");
   });
 
-  it("set() keeps a gated pod back until its gates are gone, and then owes it no wait", async () => {
+  it("set() holds a gated pod until its gates are gone, and then applies no backoff", async () => {
     const gated = podOf("a", { spec: { schedulingGates: [{ name: "quota" }] } });
     queue.set(gated);
     queue.happened({ event: "node-added" });
@@ -197,7 +197,7 @@ describe("SchedulingQueue", () => {
     expect(await next()).toBe("a");
   });
 
-  it("takes what is unschedulable for 5 minutes back by itself", async () => {
+  it("requeues a pod that has been unschedulable for 5 minutes", async () => {
     queue.set(pod("a"));
     await fail("a", NOTHING);
     clock.advance(299_999);

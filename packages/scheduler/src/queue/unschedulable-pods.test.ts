@@ -137,7 +137,7 @@ const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange]
 
 describe("UnschedulablePods", () => {
   it.each(CASES)(
-    "a pod refused by %s is woken by what helps it only",
+    "a pod rejected by %s is requeued only by relevant events",
     (plugin, parts, good, bad) => {
       const pod = podOf("p", parts);
       expect(waits(plugin, pod, good)).toBe(false);
@@ -145,7 +145,7 @@ describe("UnschedulablePods", () => {
     },
   );
 
-  it("asks once for a thousand pods that are alike, and not at all for other events", () => {
+  it("checks once for a thousand similar pods, and not at all for unrelated events", () => {
     let asked = 0;
     const refuser: Refuser = {
       name: "Test",
@@ -164,7 +164,7 @@ describe("UnschedulablePods", () => {
     expect(asked).toBe(1);
   });
 
-  it("gives all pods of a kind back, and none that has left", () => {
+  it("returns all similar pods, except those that were deleted", () => {
     const waiting = new UnschedulablePods();
     const refuser: Refuser = { name: "Test", helpedBy: ["node-added"], sign: () => "" };
     for (const name of ["a", "b", "c"]) waiting.add(podInfo(podOf(name)), [refuser]);

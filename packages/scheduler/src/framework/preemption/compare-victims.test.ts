@@ -19,12 +19,12 @@ const candidate = (nodeName: string, violations: number, ...pods: PodInfo[]): Ca
 describe("isLess()", () => {
   it.each<[string, Candidate[], string]>([
     [
-      "breaks the fewest budgets",
+      "violates the fewest budgets",
       [candidate("a", 1, victim(0)), candidate("b", 0, victim(9), victim(9))],
       "b",
     ],
     [
-      "has the least important of all most important victims",
+      "has the lowest maximum victim priority",
       [candidate("a", 0, victim(5)), candidate("b", 0, victim(4), victim(4), victim(4))],
       "b",
     ],
@@ -39,7 +39,7 @@ describe("isLess()", () => {
       "b",
     ],
     [
-      "has the youngest among the most important victims",
+      "has the youngest of the highest-priority victims",
       [
         candidate("a", 0, victim(5, 10), victim(1, 40)),
         candidate("b", 0, victim(5, 20), victim(1, 1)),
@@ -47,7 +47,7 @@ describe("isLess()", () => {
       "b",
     ],
     [
-      "has one that has not started",
+      "has a victim that has not started",
       [candidate("a", 0, victim(5, 10)), candidate("b", 0, victim(5))],
       "b",
     ],

@@ -26,17 +26,17 @@ describe("DisruptionBudgets", () => {
   );
   it.each<[string, PodDisruptionBudget[], string[]]>([
     ["none", [], []],
-    ["one that allows one", [budget(1, { app: "web" })], ["web-2"]],
-    ["one that allows none", [budget(0, { app: "web" })], ["web-1", "web-2"]],
-    ["one of another namespace", [budget(0, { app: "web" }, { namespace: "other" })], []],
-    ["one that selects nobody", [budget(0, {})], []],
+    ["a budget that allows one disruption", [budget(1, { app: "web" })], ["web-2"]],
+    ["a budget that allows no disruption", [budget(0, { app: "web" })], ["web-1", "web-2"]],
+    ["a budget in another namespace", [budget(0, { app: "web" }, { namespace: "other" })], []],
+    ["a budget that selects no pods", [budget(0, {})], []],
     [
-      "one that has counted an eviction already",
+      "a budget that has already counted an eviction",
       [budget(0, { app: "web" }, { disruptedPods: { "web-1": "2026-01-01T00:00:00Z" } })],
       ["web-2"],
     ],
     ["two", [budget(1, { app: "web" }), budget(0, { app: "db" })], ["web-2", "db-1"]],
-  ])("finds what breaks a budget: %s", (_, budgets, violating) => {
+  ])("finds the pods that violate a budget: %s", (_, budgets, violating) => {
     const known = new DisruptionBudgets();
     for (const one of budgets) known.set(one);
     const split = known.split(pods);
@@ -45,7 +45,7 @@ describe("DisruptionBudgets", () => {
     expect(split.allowed).toEqual(pods.filter((one) => !split.violating.includes(one)));
   });
 
-  it("counts a pod that was sent away until the status does, and no longer", () => {
+  it("counts an evicted pod only until the budget's status includes it", () => {
     const known = new DisruptionBudgets();
     const ready = { conditions: [{ type: "Ready", status: "True" }] };
     const all = pods.map(({ pod }) => ({ ...pod, status: ready }));

@@ -31,33 +31,33 @@ const outcome = (made: PreemptionPlan): unknown =>
     : made.kind;
 
 describe("planPreemption()", () => {
-  it("is not helpful where the node is too small for the pod", () => {
+  it("is not helpful if the node is too small for the pod", () => {
     expect(text(pod("p", "2"), node("a"), node("b"))).toBe(
       "0/2 nodes are available: 2 Preemption is not helpful for scheduling.",
     );
   });
 
-  it("finds no victims where all pods are as important", () => {
+  it("finds no victims if all pods have the same priority", () => {
     expect(text(pod("p", "500m"), node("a", pod("q", "1")))).toBe(
       "0/1 nodes are available: 1 No preemption victims found for incoming pod.",
     );
   });
 
-  it("tells what is in the way even without the lesser pods", () => {
+  it("reports what still blocks the pod after removing lower-priority pods", () => {
     const mixed = node("a", pod("lesser", "100m"), pod("equal", "900m", { priority: 5 }));
     expect(text(pod("p", "500m", { priority: 5 }), mixed)).toBe(
       "0/1 nodes are available: 1 Insufficient cpu.",
     );
   });
 
-  it("is not eligible when the pod says never", () => {
+  it("is not eligible if the pod's preemption policy is Never", () => {
     const never = pod("p", "500m", { priority: 5, preemptionPolicy: "Never" });
     expect(text(never, node("a", pod("lesser", "1")))).toBe(
       "not eligible due to preemptionPolicy=Never.",
     );
   });
 
-  it("evicts no more than it must, and the least important first", () => {
+  it("evicts as few pods as possible, lowest priority first", () => {
     const full = node(
       "a",
       pod("high", "250m", { priority: 4 }),
@@ -70,7 +70,7 @@ describe("planPreemption()", () => {
     expect(outcome(plan(incoming, clusterOf([full])))).toEqual(["a", "low", "tiny"]);
   });
 
-  it("does not evict others while those that it evicted before are still going", () => {
+  it("evicts no more pods while earlier victims are still terminating", () => {
     const [a, b] = [node("a", pod("first", "1")), node("b", pod("second", "1"))];
     const cluster = clusterOf([a, b]);
     const incoming = podInfo(pod("p", "1", { priority: 5 }));
@@ -85,7 +85,7 @@ describe("planPreemption()", () => {
     expect(outcome(plan(incoming.pod, cluster))).toEqual(["b", "second"]);
   });
 
-  it("forgets whom it would evict once the node, its pods or a budget are others", () => {
+  it("discards cached victims when the node, its pods or a budget changes", () => {
     const small = pod("small", "400m");
     const cluster = clusterOf([node("a", small, pod("large", "600m"))]);
     const evicted = (): unknown => {
@@ -108,7 +108,7 @@ describe("planPreemption()", () => {
     expect(evicted()).toEqual(["a", "other"]);
   });
 
-  it("knows after a restart whom a scheduler has evicted", () => {
+  it("recognizes a scheduler's earlier victims after a restart", () => {
     const going = pod("going", "1");
     const cluster = clusterOf([node("a"), node("b", pod("second", "1"))]);
     const condition = { type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" };
@@ -119,7 +119,7 @@ describe("planPreemption()", () => {
     expect(outcome(plan(incoming.pod, cluster))).toBe("not-eligible");
   });
 
-  it("leaves the room that was made for an equal, and takes that of a lesser", () => {
+  it("respects the nomination of an equal-priority pod, but not of a lower-priority one", () => {
     const cluster = clusterOf([node("a", pod("q", "400m")), node("b", pod("r", "1"))]);
     const equal = podInfo(pod("equal", "600m", { priority: 5 }));
     cluster.nominations.set({ pod: equal, nodeName: "a", victims: new Set() });
@@ -131,7 +131,7 @@ describe("planPreemption()", () => {
     expect(chooseNode(equal, cluster, options)).toMatchObject({ kind: "node", nodeName: "a" });
   });
 
-  it("evicts a pod that the other must not be beside", () => {
+  it("evicts a pod that conflicts by anti-affinity", () => {
     const labelSelector = { matchLabels: { app: "loud" } };
     const term = { labelSelector, topologyKey: "kubernetes.io/hostname" };
     const required = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
@@ -149,7 +149,7 @@ describe("candidatesEnough()", () => {
     [100, 100],
     [900, 100],
     [5_000, 500],
-  ])("of %d nodes are %d", (count, expected) => {
+  ])("for %d nodes is %d", (count, expected) => {
     const limits = { minCandidateNodesPercentage: 10, minCandidateNodesAbsolute: 100 };
     expect(candidatesEnough(count, limits)).toBe(expected);
   });

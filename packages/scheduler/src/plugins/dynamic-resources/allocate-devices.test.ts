@@ -83,50 +83,60 @@ const otherNuma = { constraints: [{ distinctAttribute: `${DRIVER}/numa` }] };
 describe("allocateDevices()", () => {
   it.each([
     ["one device", [claim([exactly()])], {}, ["g0"]],
-    ["one that is free", [claim([exactly()])], { taken: ["g0"] }, ["g1"]],
-    ["one that a condition describes", [claim([exactly({ selectors: model("l") })])], {}, ["g1"]],
+    ["a free device", [claim([exactly()])], { taken: ["g0"] }, ["g1"]],
+    ["a device that matches a selector", [claim([exactly({ selectors: model("l") })])], {}, ["g1"]],
     ["several", [claim([exactly({ count: 3 })])], {}, ["g0,g1,g2"]],
-    ["nothing where there are too few", [claim([exactly({ count: 5 })])], {}, NONE],
-    ["each claim its own", [claim([exactly()]), claim([exactly()])], {}, ["g0", "g1"]],
+    ["nothing if there are too few devices", [claim([exactly({ count: 5 })])], {}, NONE],
+    ["separate devices to each claim", [claim([exactly()]), claim([exactly()])], {}, ["g0", "g1"]],
     ["all", [claim([exactly({ allocationMode: "All" })])], {}, ["g0,g1,g2,g3"]],
     [
-      "not all while one is taken",
+      "nothing for mode All while one device is taken",
       [claim([exactly({ allocationMode: "All" })])],
       { taken: ["g2"] },
       NONE,
     ],
     ["the first choice", [claim([either("l", "s")])], {}, ["g1,g3"]],
     [
-      "the second where the first is taken",
+      "the second choice if the first is taken",
       [claim([either("l", "s")])],
       { taken: ["g1"] },
       ["g0,g2"],
     ],
-    ["two with one value", [claim([exactly({ count: 2 })], sameNuma)], {}, ["g1,g2"]],
-    ["two with different values", [claim([exactly({ count: 2 })], otherNuma)], {}, ["g0,g1"]],
     [
-      "one that is taken to its admin",
+      "two devices with the same attribute value",
+      [claim([exactly({ count: 2 })], sameNuma)],
+      {},
+      ["g1,g2"],
+    ],
+    [
+      "two devices with different attribute values",
+      [claim([exactly({ count: 2 })], otherNuma)],
+      {},
+      ["g0,g1"],
+    ],
+    [
+      "a taken device for admin access",
       [claim([exactly({ adminAccess: true })])],
       { taken: ["g0"] },
       ["g0"],
     ],
     [
-      "nothing of another node",
+      "no device of another node",
       [claim([exactly()])],
       { slices: [slice(FOUR.spec.devices, { nodeName: "b" })] },
       NONE,
     ],
-  ])("gives %s", (_, claims, supply, expected) => {
+  ])("allocates %s", (_, claims, supply, expected) => {
     expect(devicesFor(claims, supply)).toEqual(expected);
   });
 
-  it("goes back where an earlier request has taken what a later one needs", () => {
+  it("backtracks if an earlier request has taken a device that a later one needs", () => {
     const first = exactly({}, "any");
     const second = exactly({ selectors: model("s"), count: 2 }, "small");
     expect(devicesFor([claim([first, second])])).toEqual(["g1,g0,g2"]);
   });
 
-  it("waits for the rest of a pool when all of it is asked for", () => {
+  it("waits for an incomplete pool if all its devices are requested", () => {
     const pool = { name: "a", generation: 1, resourceSliceCount: 2 };
     const reason = devicesFor([claim([exactly({ allocationMode: "All" })])], {
       slices: [slice(FOUR.spec.devices, { pool })],
@@ -136,7 +146,7 @@ describe("allocateDevices()", () => {
     );
   });
 
-  it("gives a tainted device only to who tolerates it", () => {
+  it("allocates a tainted device only to a request that tolerates it", () => {
     const taints = [{ key: "broken", effect: "NoSchedule" }];
     const slices = [slice([{ name: "g0", taints }])];
     expect(devicesFor([claim([exactly()])], { slices })).toBe(NONE);
@@ -144,7 +154,7 @@ describe("allocateDevices()", () => {
     expect(devicesFor([claim([exactly({ tolerations })])], { slices })).toEqual(["g0"]);
   });
 
-  it("throws when a condition cannot be judged, or its class is missing", () => {
+  it("throws if a selector cannot be evaluated or its class is missing", () => {
     const selectors = [{ cel: { expression: 'device.attributes["a.com"].size > 1' } }];
     expect(() => devicesFor([claim([exactly({ selectors })])])).toThrow("CEL runtime error");
     expect(() => devicesFor([claim([exactly({ deviceClassName: "x" })])])).toThrow(
@@ -152,7 +162,7 @@ describe("allocateDevices()", () => {
     );
   });
 
-  it("gives up where a request has too many ways to be answered", () => {
+  it("gives up if a request has too many possible allocations", () => {
     const all = ["a", "b", "c", "d"].map((name) => ({
       name,
       deviceClassName: "gpu",
@@ -175,7 +185,7 @@ describe("allocateDevices()", () => {
     );
   });
 
-  it("gives up a search that would try all orders", () => {
+  it("gives up on a search that would try all permutations", () => {
     const devices = Array.from({ length: 40 }, (_, i) => gpu(`g${i}`, "s", i % 2));
     const claims = [claim([exactly({ count: 21 })], sameNuma)];
     expect(devicesFor(claims, { slices: [slice(devices)] })).toBe(

@@ -70,25 +70,25 @@ describe("PodTopologySpread filter()", () => {
     expect(fits(incoming([hard(ZONE, { maxSkew: 2 })]), nodes)).toBe("abxy");
   });
 
-  it("needs all constraints at once", () => {
+  it("requires all constraints at once", () => {
     const nodes = [node("a", "1", 2), node("b", "1", 1), node("x", "2", 0), node("y", "2", 3)];
     expect(fits(incoming([hard(ZONE), hard(HOST)]), nodes)).toBe("--x-");
     const more = [...nodes.slice(0, 3), node("y", "2", 4)];
     expect(fits(incoming([hard(ZONE), hard(HOST)]), more)).toBe("----");
   });
 
-  it("refuses a node that has no such domain, and does not count its pods", () => {
+  it("rejects a node without the topology key, and does not count its pods", () => {
     const nodes = [node("a", "1", 1), node("b", "2", 1), node("c", undefined, 0)];
     expect(reasons(incoming([hard(ZONE)]), nodes)).toEqual([undefined, undefined, NO_DOMAIN]);
   });
 
-  it("takes the least for 0 while there are fewer domains than minDomains", () => {
+  it("treats the minimum as 0 while there are fewer domains than minDomains", () => {
     const nodes = [node("a", "1", 2), node("b", "2", 2), node("c", "3", 1)];
     expect(fits(incoming([hard(HOST, { maxSkew: 2, minDomains: 4 })]), nodes)).toBe("--c");
     expect(fits(incoming([hard(HOST, { maxSkew: 2, minDomains: 2 })]), nodes)).toBe("abc");
   });
 
-  it("counts nodes that the pod could run on, unless it is told to count all", () => {
+  it("counts only nodes that match the pod's affinity, unless the policy is Ignore", () => {
     const nodes = [node("a", "1", 1), node("b", "2", 1), node("c", "3", 0)];
     const values = ["1", "2"];
     const expression = { key: ZONE, operator: "In", values };
@@ -100,14 +100,14 @@ describe("PodTopologySpread filter()", () => {
     expect(fits(all, nodes)).toBe("--c");
   });
 
-  it("counts tainted nodes, unless it is told not to", () => {
+  it("counts tainted nodes, unless the policy is Honor", () => {
     const spec = { taints: [{ key: "k", effect: "NoSchedule" }] };
     const nodes = [node("a", "1", 1), node("b", "2", 1), node("c", "3", 0, { node: { spec } })];
     expect(fits(incoming([hard(ZONE)]), nodes)).toBe("--c");
     expect(fits(incoming([hard(ZONE, { nodeTaintsPolicy: "Honor" })]), nodes)).toBe("abc");
   });
 
-  it("spreads the pods of each revision by themselves with matchLabelKeys", () => {
+  it("spreads the pods of each revision separately with matchLabelKeys", () => {
     const old = many(3, { foo: "", hash: "old" });
     const nodes = [node("a", "1", 0, { others: old }), node("b", "2", 0)];
     const fresh = incoming([hard(ZONE, { matchLabelKeys: ["hash"] })]);
@@ -116,7 +116,7 @@ describe("PodTopologySpread filter()", () => {
     expect(fits({ ...fresh, metadata: { ...fresh.metadata, labels } }, nodes)).toBe("ab");
   });
 
-  it("does not count pods that are terminating or of another namespace", () => {
+  it("does not count pods that are terminating or in another namespace", () => {
     const [going, foreign] = many(2);
     if (!going || !foreign) throw new Error("two were made");
     const others = [
@@ -128,7 +128,7 @@ describe("PodTopologySpread filter()", () => {
     );
   });
 
-  it("knows whether evicting pods would make room", () => {
+  it("reports whether evicting pods would make room", () => {
     const nodes = [node("a", "1", 2), node("b", "2", 1)];
     const [info] = [...nodeInfoOf(nodeOf("x"), [incoming([hard(ZONE)])]).pods()];
     const filter = info && podTopologySpread.filter(info, clusterOf(nodes));
@@ -160,14 +160,14 @@ describe("PodTopologySpread score()", () => {
     expect(Object.values(scores ?? {})).toEqual(expected);
   });
 
-  it("counts the pods of a zone on nodes too that are no candidates", () => {
+  it("counts a zone's pods even on nodes that are not candidates", () => {
     const nodes = [node("a", "1", 4), node("b", "1", 2), node("x", "2", 1)];
     const cluster = clusterOf([...nodes, node("y", "2", 3)]);
     const pod = incoming([soft(ZONE)]);
     expect(scoresBy(podTopologySpread, pod, nodes, cluster)).toEqual({ a: 75, b: 75, x: 100 });
   });
 
-  it("adds zones and hosts up, the few domains weighing less", () => {
+  it("sums zone and host scores, and weights a topology with fewer domains less", () => {
     const nodes = [node("a", "1", 2), node("x", "2", 2)];
     const cluster = clusterOf([...nodes, node("b", "1", 1), node("y", "2", 4)]);
     const pod = incoming([soft(ZONE), soft(HOST)]);
@@ -185,14 +185,14 @@ describe("PodTopologySpread score()", () => {
     expect(scoresBy(podTopologySpread, pod, nodes)).toEqual({ a: 60, b: 20, x: 100, y: 60 });
   });
 
-  it("gives a node nothing that lacks a domain", () => {
+  it("gives a score of 0 to a node without the topology key", () => {
     const bare = nodeInfoOf(nodeOf("b"), many(2));
     const nodes = [node("a", undefined, 4), bare, node("x", undefined, 1)];
     const scores = scoresBy(podTopologySpread, incoming([soft(HOST)]), nodes);
     expect(scores).toEqual({ a: 16, b: 0, x: 100 });
   });
 
-  it("spreads the pods of a service or replica set over hosts and zones by itself", () => {
+  it("spreads the pods of a service or replica set over hosts and zones by default", () => {
     const pod = podOf("p", { labels: { foo: "" } });
     const nodes = hosts(4, 3, 2, 1);
     const cluster = clusterOf(nodes);

@@ -67,19 +67,19 @@ describe("volumeBinding", () => {
     ],
     ["has no volume", claim("none"), "pod has unbound immediate PersistentVolumeClaims"],
     ["waits for the pod", claim("standard"), undefined],
-  ])("rejects() tells what is wrong when the claim %s", (_, given, expected) => {
+  ])("rejects() reports the reason when the claim %s", (_, given, expected) => {
     expect(volumeBinding.rejects?.(POD, cluster(given))).toBe(expected);
   });
 
   it.each([
     ["where its volume is", claim("", bound("on-b")), ["b"]],
     ["nowhere when its volume is gone", claim("", bound("gone")), []],
-    ["where there is a volume for it", claim("by-hand"), ["b"]],
-    ["anywhere when its volume can be made", claim("standard"), ["a", "b"]],
-    ["anywhere when somebody else makes its volume", claim("of-others"), ["a", "b"]],
-    ["where another pod has taken the claim", claim("standard", selected("a")), ["a"]],
-    ["where the driver may have room", claim("of-others", full("a,c")), ["b"]],
-    ["anywhere when that node is gone", claim("standard", selected("gone")), ["a", "b"]],
+    ["where a matching volume is available", claim("by-hand"), ["b"]],
+    ["anywhere when its volume can be provisioned", claim("standard"), ["a", "b"]],
+    ["anywhere when an external provisioner creates its volume", claim("of-others"), ["a", "b"]],
+    ["on the node that is already selected for the claim", claim("standard", selected("a")), ["a"]],
+    ["where the driver may have capacity", claim("of-others", full("a,c")), ["b"]],
+    ["anywhere when the selected node is gone", claim("standard", selected("gone")), ["a", "b"]],
   ])("filter() lets the pod run %s", (_, given, expected) => {
     const filter = volumeBinding.filter(POD, cluster(given));
     const fitting = NODES.filter((node) => !filter?.(node)).map(({ node }) => node.metadata.name);
