@@ -1,6 +1,10 @@
 /** Parses `--auto-compaction-mode` and `--auto-compaction-retention` like etcd, with etcd's error messages. */
 import { parseDurationMs } from "@sagong/base";
 
+export type AutoCompaction =
+  | { readonly mode: "periodic"; readonly periodMs: number }
+  | { readonly mode: "revision"; readonly revisions: number };
+
 const HOUR_MS = 3_600_000;
 /** Minimum period. A tenth of it is the interval of the checks. */
 const PERIOD_MS_MIN = 10;
@@ -39,18 +43,3 @@ function durationFault(text: string): string {
   if (unit === "") return `missing unit in duration "${text}"`;
   return `unknown unit "${unit}" in duration "${text}"`;
 }
-
-/**
- * Plans automatic compactions by age or by number of revisions, with the rules of etcd's
- * v3compactor:
- *
- * - periodic: the current revision is recorded ten times per period, or ten times per hour if the
- *   period is longer than that. After the first period, the oldest recorded revision is compacted.
- *   From then on, this happens once per period, or once per hour. A failed compaction is repeated
- *   after a tenth of that time.
- * - revision: every five minutes, all revisions except the configured number of latest ones are
- *   compacted.
- */
-export type AutoCompaction =
-  | { readonly mode: "periodic"; readonly periodMs: number }
-  | { readonly mode: "revision"; readonly revisions: number };

@@ -1,3 +1,14 @@
+/**
+ * Plans automatic compactions by age or by number of revisions, with the rules of etcd's
+ * v3compactor:
+ *
+ * - periodic: the current revision is recorded ten times per period, or ten times per hour if the
+ *   period is longer than that. After the first period, the oldest recorded revision is compacted.
+ *   From then on, this happens once per period, or once per hour. A failed compaction is repeated
+ *   after a tenth of that time.
+ * - revision: every five minutes, all revisions except the configured number of latest ones are
+ *   compacted.
+ */
 import type { AutoCompaction } from "../config/parse-auto-compaction.js";
 
 /** Called at each interval. Every member records revisions, but only the leader carries out the compactions. */

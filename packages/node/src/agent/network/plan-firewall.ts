@@ -1,10 +1,9 @@
-import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
-
 /**
  * Plans the rules that let pods through a firewall whose policy is DROP, such as Docker's or ufw's.
  * They must be in the firewall's own chains: a packet that one chain drops cannot be accepted by
  * another table. They are appended, so the administrator's rules come first. Pure.
  */
+import { BRIDGE_PREFIX } from "../runtime/network/cni-network.js";
 export const CHAINS = ["FORWARD", "INPUT"] as const;
 export type Chain = (typeof CHAINS)[number];
 

@@ -35,6 +35,9 @@ import {
 import type { PodNetwork, PodPlace } from "./pod-network.js";
 import { requirePodNetworks } from "./requirements.js";
 
+/** Names of the pods' bridges begin with this text. */
+export const BRIDGE_PREFIX = "sg-";
+
 export interface CniNetworkOptions {
   /** Folder for the node's own data: its default configuration and the allocated addresses. */
   readonly dataDir: string;
@@ -306,6 +309,3 @@ function readAttachment({ folder }: PodPlace): Attachment | undefined {
 function writeWhole(path: string, value: object): void {
   replaceFile(path, JSON.stringify(value), 0o600);
 }
-
-/** Names of the pods' bridges begin with this text. */
-export const BRIDGE_PREFIX = "sg-";
