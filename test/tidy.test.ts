@@ -8,6 +8,7 @@ import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { SAGONG_VERSION } from "@sagong/base";
 import { describe, expect, it } from "vitest";
+import { folderRings } from "./support/folder-rings.js";
 import { missingReferences } from "./support/missing-references.js";
 import { PACKAGE_IMPORTS } from "./support/package-imports.js";
 
@@ -24,6 +25,7 @@ const read = (path: string): string => readFileSync(join(root, path), "utf8");
 /** Fields of a package.json that the rules read. npm defines them. */
 interface Manifest {
   readonly version?: string;
+  readonly exports?: Readonly<Record<string, unknown>>;
   readonly workspaces?: readonly string[];
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
@@ -231,6 +233,36 @@ describe("tidy", () => {
     expect(faults).toEqual([]);
   });
 
+  it("packages list their exports, and declare the packages that they import", () => {
+    const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
+      const path = `packages/${name}/package.json`;
+      const { exports = {}, dependencies, devDependencies } = readManifest(path);
+      const undeclared = tracked
+        .filter((file) => file.startsWith(`packages/${name}/`) && /\.tsx?$/.test(file))
+        .flatMap((file) => {
+          const declared = { ...dependencies, ...(isTest(file) ? devDependencies : {}) };
+          const imported = read(file).match(/(?<=^(?:import|export|\}).* from ")@sagong\/\w+/gm);
+          return (imported ?? []).filter((one) => one !== `@sagong/${name}` && !(one in declared));
+        });
+      const patterns = Object.keys(exports).filter((key) => key.includes("*") && key !== "./gen/*");
+      return [
+        ...[...new Set(undeclared)].map((one) => `${path}: declare ${one}`),
+        ...patterns.map((key) => `${path}: replace ${key} by a list of entries`),
+      ];
+    });
+    expect(faults).toEqual([]);
+  });
+
+  it("sibling folders do not import each other in a ring", () => {
+    const ring: Record<string, string> = {
+      "src/a/deep/one.ts": 'import { b } from "../../b/two.js";',
+      "src/b/two.ts": 'const { a } = await import("../a/deep/one.js");',
+    };
+    expect(folderRings(Object.keys(ring), (path) => ring[path] ?? "")).toHaveLength(2);
+    const product = sources.filter((path) => !path.includes("/testing/"));
+    expect(folderRings(product, read)).toEqual([]);
+  });
+
   it("projects reference the projects from which they import", () => {
     expect(missingReferences(tracked, read)).toEqual([]);
   });
@@ -339,29 +371,38 @@ describe("tidy", () => {
     expect(listed.toSorted()).toEqual(shown.toSorted());
   });
 
-  it("ARCHITECTURE.md is at most 300 lines and names every source folder", () => {
-    const text = read("ARCHITECTURE.md");
-    expect(text.split("\n").length).toBeLessThanOrEqual(300);
-    // The section of a package may name folders without their path, and need not list all control loops.
-    const sections = text.split("\n### ");
-    const isNamed = (folder: string): boolean => {
-      const [, own = "", , name = ""] = folder.split("/");
-      const heading = new RegExp(`^.*\\b${own}\\b`);
-      return (
-        own === "controllers" ||
-        text.includes(folder) ||
-        sections.some((section) => heading.test(section) && section.includes(`\`${name}\``))
+  it("each package's README names all of its folders, and only files that exist", () => {
+    const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
+      const folder = `packages/${name}`;
+      const text = read(`${folder}/README.md`);
+      const firstCells =
+        text
+          .split("\n## Map\n")[1]
+          ?.split("\n## ")[0]
+          ?.match(/^\|[^|]*/gm) ?? [];
+      const mapped = firstCells.join().match(/(?<=`)[\w./-]+(?=`)/g) ?? [];
+      const files = text.match(/(?<=`)[\w./-]+\.tsx?(?=`)/g) ?? [];
+      const folders = sources.flatMap(
+        (path) => new RegExp(`^${folder}/src/([^/]+)/`).exec(path)?.[1] ?? [],
       );
-    };
-    const folders = new Set(
-      sources.map((path) => path.split("/").slice(0, 4)).filter((parts) => parts.length === 4),
-    );
-    const missing = [...new Set([...folders].map((parts) => parts.join("/")))]
-      .filter((folder) => !folder.endsWith(".ts"))
-      .filter((folder) => !isNamed(folder));
-    expect(missing).toEqual([]);
-    for (const [, folder = ""] of text.matchAll(/`(packages\/[a-z/-]+?)\/?`/g)) {
-      expect(existsSync(join(root, folder)), `${folder} is named but does not exist`).toBe(true);
-    }
+      const exists = (path: string) =>
+        [`${folder}/src`, folder, "."].some((base) => existsSync(join(root, base, path)));
+      return [
+        ...[...new Set(folders)]
+          .filter((one) => !mapped.some((path) => path.split("/")[0] === one))
+          .map((one) => `${folder}/README.md: add ${one} to the map`),
+        ...[...mapped, ...files]
+          .filter((path) => !exists(path))
+          .map((path) => `${folder}/README.md: ${path} does not exist`),
+      ];
+    });
+    expect(faults).toEqual([]);
+  });
+
+  it("ARCHITECTURE.md lists the packages in their order, and only files that exist", () => {
+    const text = read("ARCHITECTURE.md");
+    expect(text.match(/(?<=\(packages\/)\w+(?=\/README)/g)).toEqual(Object.keys(PACKAGE_IMPORTS));
+    const paths = text.match(/(?<=`)(?:packages|test)\/[\w./-]+(?=`)/g) ?? [];
+    expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   });
 });
