@@ -351,7 +351,7 @@ describe("tidy", () => {
     );
   });
 
-  it("docs/reference/conformance.md lists Kubernetes' tests whose behaviour a test of ours shows", () => {
+  it("docs/reference/conformance.md lists the Kubernetes tests that ours cover", () => {
     const shown = tracked
       .filter((path) => /^test\/.*\.test\.ts$/.test(path))
       .flatMap((path) =>

@@ -105,7 +105,7 @@ describe.skipIf(!hasTools)("the console's store page", () => {
     expect((await cluster.etcdctl(["get", "app/name"])).stdout).toBe("");
   });
 
-  it("decodes objects, and changes them only after an explicit step", async () => {
+  it("decodes Kubernetes objects, and allows changes only after Unlock", async () => {
     await goTo("store?key=/registry/configmaps/default/kube-root-ca.crt");
     await page.locator("pre").getByText("kind: ConfigMap").waitFor();
     const remove = page.getByRole("button", { name: "Delete" });

@@ -19,7 +19,7 @@ describe.skipIf(!hasTools)("sagong start --single", () => {
   beforeAll(() => cluster.start());
   afterAll(() => cluster.stop());
 
-  it("serves etcd on every member and Kubernetes, and spreads pods over its nodes", async () => {
+  it("serves Kubernetes, and etcd on every member, and spreads pods over nodes", async () => {
     expect((await cluster.etcdctl(["put", "a", "b"])).stdout).toBe("OK\n");
     const status = await cluster.etcdctl(["endpoint", "status"]);
     expect(status.stdout.trim().split("\n")).toHaveLength(3);

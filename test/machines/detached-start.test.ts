@@ -24,7 +24,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it("a detached cluster runs until sagong stop, and is started once", async () => {
+it("a detached cluster runs until sagong stop, and is not started twice", async () => {
   const { code, stdout, stderr } = await sagong(...START);
   expect({ code, stderr }).toMatchObject({ code: 0 });
   const [, pid] = /in the background \(process (\d+)\)/.exec(stdout) ?? [];

@@ -44,7 +44,7 @@ const MACHINES: readonly BrokenMachine[] = [
     advice: /install runc$/,
   },
   {
-    title: "a runc that tells its version, but starts nothing",
+    title: "a runc that reports its version, but starts nothing",
     harm: ({ bin }) => {
       const script =
         '#!/bin/sh\n[ "$1" = --version ] && exec echo runc version 9.9\necho "bad magic" >&2; exit 1\n';

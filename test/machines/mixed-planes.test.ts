@@ -34,7 +34,7 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
     });
 
     it(
-      "refuses no write, loses no object and keeps all pods running",
+      "rejects no write, loses no object and keeps all pods running",
       async () => {
         [store] = await storeCluster(dir, { count: 1 });
         await store?.start();

@@ -16,7 +16,7 @@ const LIMIT_MS = 120_000;
 const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
 const missing = missingForImages(process.env);
-const title = `a machine without a connection${missing === undefined ? "" : ` (skipped: ${missing})`}`;
+const title = `an offline machine${missing === undefined ? "" : ` (skipped: ${missing})`}`;
 /** A name that only this test uses, because the image store belongs to the whole machine. */
 const IMAGE = "offline.example/shell:1";
 

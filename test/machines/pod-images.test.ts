@@ -16,7 +16,7 @@ import { findTool, run } from "../support/tools.js";
 const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const LIMIT_MS = 120_000;
 const missing = missingForImages(process.env);
-const title = missing === undefined ? "pods of images" : `pods of images (skipped: ${missing})`;
+const title = missing === undefined ? "pods from images" : `pods from images (skipped: ${missing})`;
 
 describe.skipIf(missing !== undefined || !findTool("kubectl"))(title, { timeout: LIMIT_MS }, () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-pod-images-"));

@@ -65,7 +65,7 @@ describe.skipIf(!hasMachines())("a cluster whose pods cannot reach each other", 
       .toMatch(/^node\/node-1 has failed its pod check[^]*-j DROP[^]*iptables -I FORWARD/);
   });
 
-  it("keeps sagong dev from calling the app ready, until the fix has run", async () => {
+  it("prevents sagong dev from reporting the app as ready until the fix has run", async () => {
     await expect.poll(dev.said, WAIT).toContain("idle is ready");
     await expect.poll(dev.said, WAIT).toContain(RULE);
     expect(dev.said()).not.toContain("The app is ready");

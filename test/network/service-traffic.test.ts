@@ -297,22 +297,26 @@ describe.skipIf(!hasMachines() || kubectlPath === undefined).each([
     }
   });
 
-  it("start the first pod of an idle workload for a client", { timeout: 4 * WAIT_MS }, async () => {
-    await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items: IDLE }));
-    const ip = await kubectl("get service idle -o 'jsonpath={.spec.clusterIP}'");
-    const request = `curl -sS -m60 http://${ip}`;
-    await until("the workload has no pods", WAIT_MS, async () => {
-      const replicas = await kubectl("get deployment idle -o 'jsonpath={.spec.replicas}'");
-      expect(replicas).toBe("0");
-      expect(await kubectl("get pods --selector app=idle -o name")).toBe("");
-    });
-    const answers = await Promise.all([
-      kubectl(`exec on-two -- ${request}`),
-      one.must(request),
-      kubectl(`exec on-node-1 -- ${request}`),
-    ]);
-    for (const answer of answers) expect(answer).toMatch(/^idle-/);
-  });
+  it(
+    "start the first pod of an idle workload when a client connects",
+    { timeout: 4 * WAIT_MS },
+    async () => {
+      await kubectl("create -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items: IDLE }));
+      const ip = await kubectl("get service idle -o 'jsonpath={.spec.clusterIP}'");
+      const request = `curl -sS -m60 http://${ip}`;
+      await until("the workload has no pods", WAIT_MS, async () => {
+        const replicas = await kubectl("get deployment idle -o 'jsonpath={.spec.replicas}'");
+        expect(replicas).toBe("0");
+        expect(await kubectl("get pods --selector app=idle -o name")).toBe("");
+      });
+      const answers = await Promise.all([
+        kubectl(`exec on-two -- ${request}`),
+        one.must(request),
+        kubectl(`exec on-node-1 -- ${request}`),
+      ]);
+      for (const answer of answers) expect(answer).toMatch(/^idle-/);
+    },
+  );
 
   it("leave the machine's network as it was", async () => {
     await stopAll();

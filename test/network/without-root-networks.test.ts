@@ -183,7 +183,7 @@ describe.skipIf(!canRun)("pod networks without root", { timeout: LIMIT_MS }, () 
     user.remove();
   }, LIMIT_MS);
 
-  it("dev runs a database, a migration, an API and nginx, and reports the port that replaces 80", async () => {
+  it("dev runs a four-service app, and reports the port that replaces port 80", async () => {
     expect(said).toContain("web: port 80 needs root; it answers at port 28080 instead");
     await expect.poll(() => curl("localhost:28080"), PATIENT).toBe("1");
   });

@@ -82,7 +82,7 @@ describe.skipIf(isMissing).each(FOLDERS)(
       return (await channel.unary(method, { revision: 0 }).finally(() => channel.close())).hash;
     }
 
-    it("has the history that its hash was computed from", async () => {
+    it("has the same history hash as when it was recorded", async () => {
       type Hashed = { hash?: number; hashkv?: { hash: number } };
       const record = readRecord<Hashed>(folder, "store-keys.json");
       await etcdctl(ALL_KEYS); // Waits until the log is applied.

@@ -83,7 +83,7 @@ describe.skipIf(RELEASE === "" || ETCDCTL === "")("keys that ade8ad53 loaded inc
     expect(await keysIn(snapshot)).toBe("b new");
   });
 
-  it("are detected and repaired by default if one member has overwritten them", async () => {
+  it("are detected and repaired by default if one member has written to them since", async () => {
     const wrong = await startAndChangeKeysTwice(3);
     await restart(wrong, RELEASE);
     // Only the member that has restarted has a key to delete, so it gets a revision of its own.

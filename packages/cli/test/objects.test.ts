@@ -54,7 +54,7 @@ spec:
 `;
 
 describe("sagong apply", () => {
-  it("creates, keeps, changes and removes, based on the last applied configuration", async () => {
+  it("creates an object, then patches it against the last applied configuration", async () => {
     const { run, namespace } = await inNamespace();
     const apply = (text: string, flags = ""): Promise<Said> =>
       run(applyCommand, `-f - ${flags}`, { stdin: text });

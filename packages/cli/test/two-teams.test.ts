@@ -138,7 +138,7 @@ describe("a team with the edit role in its namespace", () => {
     expect((await blue.run(whatIfCommand, "--drain node-1")).err).toContain("is forbidden");
   });
 
-  it("compares its namespace with the past, without the types that it may not read", async () => {
+  it("diffs its namespace against history, and skips types that it may not read", async () => {
     const { code, out, err } = await blue.run(diffCommand, `--at ${then}`);
     expect(out).toContain("web-old");
     expect(err).toMatch(/^Not compared, because permission is missing: .*rolebindings/);

@@ -41,7 +41,7 @@ describe("host processes in a namespace that enforces Pod Security", () => {
     await cluster.until("new", waitsWith(BASELINE));
   });
 
-  it("do not start for a pod that is older than the label and already has its sandbox", async () => {
+  it("do not start for a pod whose sandbox was created before the label", async () => {
     const envFrom = [{ configMapRef: { name: "late" } }];
     await cluster.run("old", [sh("main", FOREVER, { image: "host", envFrom })]);
     await cluster.until("old", waitsWith({ reason: "CreateContainerConfigError" }));
@@ -62,7 +62,7 @@ describe("host processes in a namespace that enforces Pod Security", () => {
   });
 });
 
-it("a node with hostProcesses: never stops host processes and starts none", async () => {
+it("a node with --host-processes=never stops host processes, and starts none", async () => {
   const never = refusal("its node runs with --host-processes=never");
   await cluster.run("before", [sh("main", FOREVER)]);
   await cluster.until("before", runs);

@@ -115,7 +115,7 @@ describe.skipIf(process.platform !== "linux")("pods that share the machine's net
     await cluster.until("silent", unready);
   });
 
-  it("a daemon that has left its container's session still answers for its pod", async () => {
+  it("a daemon that left its container's session still counts as part of its pod", async () => {
     const port = await freePort();
     const script = `require("node:net").createServer().listen(${port}, process.env.POD_IP)`;
     // The shell that starts the server ends at once, so the server has no parent in the container.

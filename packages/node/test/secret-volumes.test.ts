@@ -48,7 +48,7 @@ describe.skipIf(!mayMount())(`secret volumes${mayMount() ? "" : " (skipped: need
   const folderOf = ({ metadata }: Pod, volume: string): string =>
     join(cluster.dataDir, "pods", metadata.uid ?? "", "volumes", volume);
 
-  it("stay in memory across restarts, are removed on a stop, and are filled again", async () => {
+  it("stay in memory across restarts, and are recreated after the node was stopped", async () => {
     const main = sh("main", `${READ} && echo read; ${FOREVER}`, { volumeMounts });
     const pod = await cluster.run("web", [main], { volumes });
     const isFilled = async (restartCount: number): Promise<void> => {

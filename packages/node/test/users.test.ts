@@ -56,7 +56,7 @@ describe.skipIf(!isRoot && !inCi)("a pod with runAsUser (skipped: needs root)", 
   });
   afterAll(() => cluster?.close());
 
-  it("reads all of its volumes, from its working folder and by $SAGONG_ROOT, and writes its own", async () => {
+  it("reads all volumes by relative path and $SAGONG_ROOT, and writes its own", async () => {
     const script = `id -u; id -g
       for file in conf/color secret/token labels/name all/token; do cat $file; echo; done
       cd /; cat $SAGONG_ROOT/secret/token; echo

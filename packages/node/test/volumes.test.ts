@@ -40,7 +40,7 @@ async function output(name: string, container: Container, spec: object = {}): Pr
 const waitingOf = (pod: Pod) => statusOf(pod, "main").state?.waiting;
 
 describe("volumes of a pod on the process runtime", () => {
-  it("appear under the working folder, and under $SAGONG_ROOT wherever the container works", async () => {
+  it("appear under the working folder, and always under $SAGONG_ROOT", async () => {
     const volumes = [
       { name: "conf", configMap: { name: "settings" } },
       { name: "token", secret: { secretName: "settings", defaultMode: 0o400 } },

@@ -21,7 +21,7 @@ const ROW = {
   past: { ...POINT, status: 413, refusal: "the limit is 1" },
 };
 
-it("passes a linear row with a refusal that names the limit", () => {
+it("passes a row with linear growth and an error that names the limit", () => {
   expect(failuresOf(ROW)).toEqual([]);
 });
 
@@ -33,6 +33,6 @@ it.each([
     { past: { ...POINT, status: 413, refusal: "too large" } },
     "status 413 past the limit: too large",
   ],
-])("fails a row, case %#", (change, why) => {
+])("fails a row that breaks a rule, case %#", (change, why) => {
   expect(failuresOf({ ...ROW, ...change })).toEqual([why]);
 });

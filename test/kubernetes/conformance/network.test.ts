@@ -98,7 +98,7 @@ describe.concurrent("services and their endpoints", () => {
   });
 
   // Kubernetes: EndpointSlice should create Endpoints and EndpointSlices for Pods matching a Service
-  it("a service's slices list its pods, each with its own named ports", async () => {
+  it("a service's slices list its pods, with the named target port resolved", async () => {
     const ports = [{ name: "named", port: 80, targetPort: "other" }];
     await createService("slices", { selector: { app: "web" }, ports });
     await cluster.api.when<List<EndpointSlice>>(slicesOf("slices"), ({ items }) => {

@@ -116,7 +116,7 @@ describe.concurrent("nodes and scheduling", () => {
   }
 
   // Kubernetes: RuntimeClass should schedule a Pod requesting a RuntimeClass without PodOverhead
-  it("a pod of a runtime class without overhead has none", async () => {
+  it("a pod has no overhead if its runtime class has none", async () => {
     expect(await schedule("light", {})).not.toHaveProperty("overhead");
   });
 

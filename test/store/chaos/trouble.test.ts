@@ -32,7 +32,7 @@ describe("excuseOf()", () => {
     expect(excuseOf(END, [failing(99)])).toBeUndefined();
   });
 
-  it("does not excuse an exit whose cause no fault explains", () => {
+  it("does not excuse an exit that no injected fault explains", () => {
     expect(excuseOf(END, [])).toBeUndefined();
     expect(excuseOf(END, [{ cause: "its disk is full", healedMs: undefined }])).toBeUndefined();
   });

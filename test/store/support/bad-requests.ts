@@ -102,13 +102,13 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
     make: unary("put", put({ ignoreLease: true, lease: 1n })),
   },
   {
-    what: "a put with ignore_value of a key that is not there",
+    what: "a put with ignore_value of a missing key",
     code: invalidArgument,
     message: "etcdserver: key not found",
     make: unary("put", put({ key: text("absent"), ignoreValue: true })),
   },
   {
-    what: "a put with a lease that is not there",
+    what: "a put with an unknown lease",
     code: notFound,
     message: "etcdserver: requested lease not found",
     make: unary("put", put({ lease: 4711n })),
@@ -126,7 +126,7 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
     make: unary("txn", txn({ success: [putOp("twice"), putOp("twice")] })),
   },
   {
-    what: "a transaction with an operation that is none",
+    what: "a transaction with an invalid operation",
     code: invalidArgument,
     message: "etcdserver: key not found",
     make: unary("txn", txn({ success: [{ request: undefined }] })),
@@ -144,13 +144,13 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
     make: unary("range", RangeRequest.create({ key: text("k"), revision: 1_000_000 })),
   },
   {
-    what: "a compaction that has been",
+    what: "a compaction of a compacted revision",
     code: outOfRange,
     message: "etcdserver: mvcc: required revision has been compacted",
     make: unary("compact", CompactionRequest.create({ revision: 3 })),
   },
   {
-    what: "a compaction of the future",
+    what: "a compaction of a future revision",
     code: outOfRange,
     message: "etcdserver: mvcc: required revision is a future revision",
     make: unary("compact", CompactionRequest.create({ revision: 1_000_000 })),
@@ -175,7 +175,7 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
     ),
   },
   {
-    what: "a lease of more than its limit",
+    what: "a lease with a TTL over the limit",
     code: outOfRange,
     message: "etcdserver: too large lease TTL",
     make: ({ channel }) =>
@@ -186,22 +186,22 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
       ),
   },
   {
-    what: "a method that there is not",
+    what: "an unknown method",
     code: unimplemented,
     make: raw("/etcdserverpb.KV/Frobnicate", grpcFrame(new Uint8Array(0))),
   },
   {
-    what: "a service that there is not",
+    what: "an unknown service",
     code: unimplemented,
     make: raw("/example.Nothing/Put", grpcFrame(new Uint8Array(0))),
   },
   {
-    what: "a message that is no protobuf: a field longer than what comes",
+    what: "invalid protobuf: a truncated field",
     code: internal,
     make: raw("/etcdserverpb.KV/Put", grpcFrame(Uint8Array.of(0x0a, 0xff, 0xff, 0x03, 1, 2))),
   },
   {
-    what: "a message that is no protobuf: a number without end",
+    what: "invalid protobuf: an unterminated varint",
     code: internal,
     make: raw(
       "/etcdserverpb.KV/Put",
@@ -209,7 +209,7 @@ export const BAD_REQUESTS: readonly BadRequest[] = [
     ),
   },
   {
-    what: "a stream's message that is no protobuf",
+    what: "invalid protobuf on a stream",
     code: internal,
     make: raw("/etcdserverpb.Watch/Watch", grpcFrame(Uint8Array.of(0x0a, 0x7f))),
   },

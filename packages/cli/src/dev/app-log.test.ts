@@ -16,7 +16,7 @@ it("AppLog colours lines by service in a terminal, unless NO_COLOR is set", () =
 });
 
 it.each([true, false])(
-  "AppLog keeps a line's colours, and escapes the rest (terminal: %s)",
+  "AppLog keeps colour codes, and escapes other control codes (terminal: %s)",
   (isTerminal) => {
     let text = "";
     const { text: out } = escapedOutput({ isTerminal, write: (more) => (text += String(more)) });

@@ -8,7 +8,7 @@ it.each([
   ["[spec.containers[0].resources.limits.memory]", "[services.db.mem_limit]"],
   ["[spec.containers[0].resources.requests.cpu]", "[spec.containers[0].resources.requests.cpu]"],
   ["[spec.nodeName]", "[spec.nodeName]"],
-])("withComposeFields(%j) names the attribute of the service", (text, expected) => {
+])("withComposeFields(%j) uses the Compose attribute's name", (text, expected) => {
   expect(withComposeFields(text, { name: "db", hasEntrypoint: false })).toBe(expected);
 });
 

@@ -16,7 +16,7 @@ describe("findingsText()", () => {
     expect(text).toContain(String.raw`\u001b]0;title\u0007 \u009b2J \u202e ok  runtime`);
   });
 
-  it("prints a command once, in the form that the user can type", () => {
+  it("prints each fix command once, in a form that the user can run", () => {
     const findings = [problem("ports", "a", "sagong stop"), warning("ports", "b", "sagong stop")];
     const fixes = findingsText(findings, { npm_command: "exec" }).match(/Fix: .*/g);
     expect(fixes).toEqual(["Fix: npx sagong stop", "Fix: see above"]);

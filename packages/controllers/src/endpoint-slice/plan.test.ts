@@ -174,7 +174,7 @@ describe("planEndpointSlices()", () => {
     expect(conditionsOf(all, pods)).toEqual({ a: "rs", lost: "rs" });
   });
 
-  it("finds a named port by its protocol, and in sidecars", () => {
+  it("resolves a named port by protocol, including ports of sidecars", () => {
     const named = service({ ports: [{ port: 53, protocol: "UDP", targetPort: "dns" }] });
     const dns = (containerPort: number, protocol: string): Container => ({
       name: protocol,

@@ -283,7 +283,7 @@ describe("JobController", () => {
       },
     );
 
-    it("completes if a pod finishes before its lost create response is resolved", async () => {
+    it("completes when a pod whose create response was lost has already finished", async () => {
       await openUnreliable();
       link.loseAnswer("create", PODS);
       await make();

@@ -141,7 +141,7 @@ describe("planClaim()", () => {
       { kind: "wait", event: { reason: "ProvisioningFailed" } },
     ],
     [
-      "it names no class and there is a default",
+      "it has no class and a default class exists",
       { claim: claim({ storageClassName: undefined }), defaultClass: "standard" },
       { kind: "set-class", name: "standard" },
     ],

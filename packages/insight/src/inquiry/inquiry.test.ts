@@ -23,7 +23,7 @@ it.each([
   [["current"], ["crash", ""], []],
   [["current"], [], []],
 ] as const)(
-  "readReply() reads the logs %j of runs that printed %j",
+  "readReply() chooses among the logs %j when the runs printed %j",
   async (runs, printed, lines) => {
     expect(await read(runs, printed)).toEqual({ kind: "lines", lines });
   },

@@ -40,7 +40,7 @@ const blocks = (v4: string, v6: string): { ipBlock: { cidr: string } }[] => [
 const CASES: readonly Case[] = [
   // This case must be the first one, because its blocks contain the addresses of its pods.
   {
-    name: "blocks are of addresses, of pods too, without those excepted",
+    name: "an ipBlock matches addresses, including those of pods, minus its exceptions",
     policies: {
       "x/in": {
         podSelector: pod("a"),
@@ -67,7 +67,7 @@ const CASES: readonly Case[] = [
       x/b → outside UDP 80: no`,
   },
   {
-    name: "without a policy everything passes",
+    name: "all traffic is allowed without a policy",
     policies: {},
     table: `
       x/b → x/a TCP 80: yes
@@ -77,7 +77,7 @@ const CASES: readonly Case[] = [
       x/b → service-of-x/a TCP 80: yes`,
   },
   {
-    name: "a policy without rules lets nothing in but what comes from the pod's node, and everything out",
+    name: "a policy without rules denies ingress except from the pod's node, and allows egress",
     policies: { "x/deny-in": { podSelector: anyone, policyTypes: ["Ingress"] } },
     table: `
       x/b → x/a TCP 80: no
@@ -93,7 +93,7 @@ const CASES: readonly Case[] = [
       x/a → service-of-x/a TCP 80: yes`,
   },
   {
-    name: "a policy for traffic out lets everything in, and answers go out",
+    name: "an egress policy allows all ingress, and its replies",
     policies: { "x/deny-out": { podSelector: pod("a"), policyTypes: ["Egress"] } },
     table: `
       x/a → x/b TCP 80: no
@@ -105,7 +105,7 @@ const CASES: readonly Case[] = [
       x/a → service-of-x/a TCP 80: yes`,
   },
   {
-    name: "pods of the policy's own namespace are meant where no namespace is named",
+    name: "a pod selector alone matches pods in the policy's namespace",
     policies: {
       "x/from-b": { podSelector: pod("a"), ingress: [{ from: [{ podSelector: pod("b") }] }] },
     },
@@ -119,7 +119,7 @@ const CASES: readonly Case[] = [
       x/c → service-of-x/a TCP 80: no`,
   },
   {
-    name: "all pods of a namespace are meant where only the namespace is named",
+    name: "a namespace selector alone matches all pods of that namespace",
     policies: {
       "x/from-y": {
         podSelector: pod("a"),
@@ -133,7 +133,7 @@ const CASES: readonly Case[] = [
       outside → x/a TCP 80: no`,
   },
   {
-    name: "pods and namespaces of one entry must both be met, of two entries one",
+    name: "selectors in one entry must all match, and any of several entries may match",
     policies: {
       "x/both": {
         podSelector: pod("a"),
@@ -153,7 +153,7 @@ const CASES: readonly Case[] = [
       x/a → x/b TCP 80: no`,
   },
   {
-    name: "every pod of the cluster is meant by an empty namespace selector, and nobody outside",
+    name: "an empty namespace selector matches all pods, and nothing outside the cluster",
     policies: {
       "x/pods": { podSelector: anyone, ingress: [{ from: [{ namespaceSelector: anyone }] }] },
     },
@@ -163,7 +163,7 @@ const CASES: readonly Case[] = [
       outside → x/a TCP 80: no`,
   },
   {
-    name: "an empty rule lets everyone in, whatever other policies say",
+    name: "an empty rule allows all ingress, regardless of other policies",
     policies: {
       "x/deny": { podSelector: anyone, policyTypes: ["Ingress"] },
       "x/open": { podSelector: pod("a"), ingress: [{}] },
@@ -174,7 +174,7 @@ const CASES: readonly Case[] = [
       outside → x/b TCP 80: no`,
   },
   {
-    name: "ports are of one protocol, and may be ranges",
+    name: "a port matches one protocol, and can be a range",
     policies: {
       "x/ports": {
         podSelector: pod("a"),
@@ -193,7 +193,7 @@ const CASES: readonly Case[] = [
       y/a → x/b UDP 8080: no`,
   },
   {
-    name: "a named port is the one that the reached pod calls so, on the way in and out",
+    name: "a named port is resolved on the destination pod, for ingress and egress",
     policies: {
       "x/in": { podSelector: anyone, ingress: [{ ports: [{ port: "web" }] }] },
       "y/out": {
@@ -215,7 +215,7 @@ const CASES: readonly Case[] = [
       y/b → outside TCP 80: no`,
   },
   {
-    name: "a connection must be let out of one pod and into the other",
+    name: "a connection must be allowed by both egress and ingress policies",
     policies: {
       "x/out": {
         podSelector: pod("a"),

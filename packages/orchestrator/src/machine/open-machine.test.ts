@@ -62,7 +62,7 @@ describe.skipIf(address === undefined)("openMachine()", () => {
     }
   });
 
-  it("points other machines to the load balancer, whose name stays in the certificate", async () => {
+  it("points other machines to the load balancer, and keeps it in the certificate", async () => {
     expect(joinServerOf(await layoutWith({}))).toBe(`https://${address}:6443`);
     const layout = await layoutWith({ controlPlaneEndpoint: "[fd00::9]:443" });
     expect(joinServerOf(layout)).toBe("https://[fd00::9]:443");

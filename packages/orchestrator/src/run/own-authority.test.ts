@@ -14,12 +14,12 @@ function run(nodeOptions: string): string {
 }
 
 describe("ownAuthorityOnly()", () => {
-  it("returns settings that Node.js accepts when the user chooses other authorities", () => {
+  it("returns settings that Node.js accepts when the user chooses other CAs", () => {
     expect(run("--use-bundled-ca")).toBe("works\n");
     expect(ownAuthorityOnly("--use-bundled-ca")).toEqual({});
   });
 
-  it("reads no authorities when the user makes no choice", () => {
+  it("loads no CA certificates by default", () => {
     expect(run("--no-warnings")).toBe("works\n");
     expect(ownAuthorityOnly("--no-warnings").env).toMatchObject({ NODE_EXTRA_CA_CERTS: "" });
   });

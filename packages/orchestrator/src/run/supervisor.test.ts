@@ -74,7 +74,7 @@ describe("Supervisor", () => {
   });
 
   it.each([
-    ["two arenas, which keep less freed memory", undefined, "2"],
+    ["two arenas, to retain less freed memory", undefined, "2"],
     ["as many arenas as the environment says", "7", "7"],
   ])("gives the C library's allocator %s", async (_, set, expected) => {
     vi.stubEnv("MALLOC_ARENA_MAX", set);

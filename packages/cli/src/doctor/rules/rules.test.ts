@@ -88,7 +88,7 @@ it("judgeFirewall() trusts the pod check more than its analysis of the rules", (
   expect(levels(true)).toEqual(["ok", "ok", "problem"]);
 });
 
-it("judgeDns() only warns if another server answers, or if the machine needs none", () => {
+it("judgeDns() gives only a warning if another server answers or DNS is not needed", () => {
   const dead = { host: "127.0.0.53", error: "ESERVFAIL" };
   const judge = (isNeeded: boolean, ...others: { host: string }[]): readonly string[] =>
     fixes(judgeDns({ name: "example.com", servers: [dead, ...others], isNeeded }, USER));
@@ -99,7 +99,7 @@ it("judgeDns() only warns if another server answers, or if the machine needs non
   ]);
 });
 
-it("judgeRegistry() only warns about a registry whose mirror answers", () => {
+it("judgeRegistry() gives only a warning if a mirror answers", () => {
   const own = { host: "r.example", outcome: "failed", error: "wrong version number" } as const;
   const mirror = { host: "m.example", outcome: "answered", aheadMs: 0 } as const;
   const registry = { name: "r.example", isChosen: true };

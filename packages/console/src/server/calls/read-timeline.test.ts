@@ -46,7 +46,7 @@ function clusterAt(wallMs: number): ClusterAccess {
   return cluster as unknown as ClusterAccess; // The timeline uses nothing else.
 }
 
-describe("readTimeline() of a history that begins later", () => {
+describe("readTimeline() when the history starts within the range", () => {
   const nowMs = CREATED_MS + HOUR_MS;
 
   it("shows the workloads", async () => {

@@ -22,7 +22,7 @@ const apartFrom = (app: string) => ({
 });
 
 describe("explainPlacement()", () => {
-  it("reports what the closest node lacks, and which request would fit", () => {
+  it("reports how much the closest node lacks, and suggests a fix", () => {
     const pod = podOf("web", { requests: { cpu: "4500m" } });
     const full = onNode("other", "a", {
       containers: [{ name: "c", resources: { requests: { cpu: "1" } } }],

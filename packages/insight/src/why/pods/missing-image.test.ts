@@ -70,7 +70,7 @@ describe("withMissingImages()", () => {
     expect(whyPod([one, on])).toEqual({ about: "pod/web", isWell: true, text: "is ready" });
   });
 
-  it("names the pods of a workload whose pods are all ready", () => {
+  it("lists the affected pods of a workload even if all of them are ready", () => {
     const metadata = { name: "shop", namespace: "default", uid: owner.uid };
     const pods = [pod("shop-1"), pod("shop-2"), node()];
     const causes = [{ about: "pod/shop-1", alike: ["pod/shop-2"], isWell: true, text: LOST }];

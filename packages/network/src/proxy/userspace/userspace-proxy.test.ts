@@ -290,7 +290,7 @@ describe("a port that is in use", () => {
     expect(await ask(taken.port)).toBe("a");
   });
 
-  it("goes to the service that had it first, then to the next", async () => {
+  it("is given to the first service that asked, then to the next", async () => {
     const first = await ruleOf([await endpoint("a")]);
     const service = { namespace: "default", name: "late" };
     const late = { ...(await ruleOf([await endpoint("b")])), service, port: first.port };

@@ -49,7 +49,7 @@ describe("chooseRuntimeHandler()", () => {
     expect(choose(IMAGES, [container])).toEqual({ handler: undefined });
   });
 
-  it("waits for the image if the machine lacks the command of one container", () => {
+  it("waits for the image if the machine lacks the command of any container", () => {
     for (const other of [
       { image: "nginx" },
       { image: "nginx", args: ["--port=80"] },
@@ -60,7 +60,7 @@ describe("chooseRuntimeHandler()", () => {
     }
   });
 
-  it("runs pods with the image host as processes", () => {
+  it('runs pods whose image is "host" as processes', () => {
     expect(choose(IMAGES_IF_THERE, [{ image: "host", command: ["sh"] }])).toEqual({
       handler: "process",
     });

@@ -151,7 +151,7 @@ describe("startPodSandbox() when images are preferred", () => {
     ]);
   });
 
-  it("chooses no runtime while it is unknown whether host processes are allowed", async () => {
+  it("chooses no runtime until it knows whether host processes are allowed", async () => {
     const verdict = { kind: "unknown", message: "no answer" } as const;
     await expect(start({}, { ...more(), verdict })).rejects.toThrow("no answer");
     expect((await start({}, { ...more(["node:1"]), verdict })).made).toHaveLength(1);
@@ -172,7 +172,7 @@ describe("startPodSandbox() when images are preferred", () => {
     expect(events).toEqual([]);
   });
 
-  it("runs the machine's command if only one of the images is host", async () => {
+  it('runs the machine\'s command if only one of the images is "host"', async () => {
     const containers = [
       { name: "c", image: "host", command: ["/bin/sh"] },
       { name: "d", image: "node:1", command: ["/bin/sh"] },

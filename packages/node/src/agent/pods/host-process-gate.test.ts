@@ -42,7 +42,7 @@ describe("HostProcessGate", () => {
     [`${FORBIDDEN}maximum cpu usage per Pod is 1, but limit is 2`, "unknown"],
     [`admission webhook "a.example" denied the request: ${FORBIDDEN}exceeded quota: a`, "unknown"],
     ['pods is forbidden: User "ada" cannot create resource "pods"', "unknown"],
-  ])("reads the answer %s as %s", async (refusal, kind) => {
+  ])("interprets the server's response %s as %s", async (refusal, kind) => {
     const { server, gate } = open();
     server.refusal = refusal;
     expect(await gate.judge(pod("a"))).toMatchObject({ kind });

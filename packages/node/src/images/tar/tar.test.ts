@@ -70,7 +70,7 @@ describe("readTar()", () => {
     expect(await read(bytes)).toMatchObject([{ type: "file", text: "one" }, { name: "b" }]);
   });
 
-  it("reads such a name without a type as a folder that has no content, as Go does", async () => {
+  it("reads a slash-terminated name without a type as an empty folder, as Go does", async () => {
     const folder = withFlag(tarHeader({ name: "a/", type: "file", size: 3 }), "\0");
     const bytes = Buffer.concat([folder, archive({ name: "b", type: "file" })]);
     expect(await read(bytes)).toMatchObject([{ type: "directory", size: 0 }, { name: "b" }]);

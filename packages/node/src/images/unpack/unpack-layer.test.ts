@@ -123,7 +123,7 @@ describe("unpackLayer()", () => {
     expect([readdirSync(join(dir, "etc")), readdirSync(dir).length]).toEqual([[], 2]);
   });
 
-  it("removes the lower layers' files from an opaque folder", async () => {
+  it("removes the lower layers' files from a folder that the layer replaces", async () => {
     await unpack([folder("d/"), file("d/old"), folder("e/"), file("e/old")]);
     await unpack([file(".wh.d", ""), file("d/new"), file("e/new"), file(".wh.e", "")]);
     expect([readdirSync(join(root, "d")), readdirSync(join(root, "e"))]).toEqual([
@@ -165,7 +165,7 @@ describe("unpackLayer()", () => {
     ],
     ["a whiteout of the parent folder", [file("d/.wh...", "")], "it removes no file"],
     ["a symlink loop", [symlink("a", "b"), symlink("b", "a"), file("a/x")], "lead in a circle"],
-    ["a file below a file", [file("a"), file("a/b")], '"a" is no folder'],
+    ["a path that has a file as its parent", [file("a"), file("a/b")], '"a" is no folder'],
   ])("rejects %s", async (_, files, reason) => {
     writeFileSync(join(dir, "outside"), "safe");
     await expect(unpack(files)).rejects.toThrow(reason);

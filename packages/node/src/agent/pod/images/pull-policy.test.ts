@@ -8,7 +8,7 @@ it.each([
   ["Never", true, "use"],
   ["Never", false, "refuse"],
 ] as const)(
-  "with the policy %s and image present: %s, the step is %s",
+  "for the pull policy %s (image present: %s), the next step is %s",
   (policy, isPresent, step) => {
     expect(pullDecision(policy, isPresent)).toBe(step);
   },

@@ -23,10 +23,13 @@ describe("mustVerify()", () => {
     [listed("r.example/a/*"), "r.example/a/b", false, false],
     [listed("r.example/a/*"), "r.example/ab", true, true],
     [listed("r.example/*"), "r.example.org/a", true, true],
-  ])("%j of %s: %s, %s", (verification, repository, ofPreloaded, ofPulled) => {
-    expect(mustVerify(verification, { repository, isPulled: false })).toBe(ofPreloaded);
-    expect(mustVerify(verification, { repository, isPulled: true })).toBe(ofPulled);
-  });
+  ])(
+    "%j for %s verifies preloaded images: %s, pulled images: %s",
+    (verification, repository, ofPreloaded, ofPulled) => {
+      expect(mustVerify(verification, { repository, isPulled: false })).toBe(ofPreloaded);
+      expect(mustVerify(verification, { repository, isPulled: true })).toBe(ofPulled);
+    },
+  );
 });
 
 describe("checkVerification()", () => {

@@ -28,7 +28,7 @@ describe("prepareHostPath()", () => {
     expect(() => prepare(name, type)).toThrow(message);
   });
 
-  it("accepts an existing path of the right type, and creates a missing one if the type allows it", () => {
+  it("accepts an existing path of the right type, and creates a missing one if allowed", () => {
     prepare("folder", "Directory");
     prepare("file", "File");
     prepare("made/folder", "DirectoryOrCreate");

@@ -13,7 +13,7 @@ import { hostSecrets } from "./view/host-secrets.js";
 import { canOwnFiles } from "./view/own-files.js";
 
 const isAble = process.getuid?.() === 0 && canOwnFiles();
-const title = `containers that ask for no user${isAble ? "" : " (skipped: needs root)"}`;
+const title = `containers without a requested user${isAble ? "" : " (skipped: needs root)"}`;
 
 describe.skipIf(!isAble)(title, { timeout: PROCESS_TEST_TIMEOUT_MS }, () => {
   let home: string;

@@ -133,7 +133,7 @@ describe("StreamServer", () => {
     },
   );
 
-  it("closes a WebSocket with channels when the pod has ended the connection", async () => {
+  it("closes a channel WebSocket when the pod closes the connection", async () => {
     const pod = createTcpServer((socket) => socket.once("data", () => socket.end("answer")));
     pod.listen(0, "127.0.0.1");
     await once(pod, "listening");
@@ -143,7 +143,7 @@ describe("StreamServer", () => {
     pod.close();
   });
 
-  it("closes a WebSocket with channels when nothing answers on the port", async () => {
+  it("closes a channel WebSocket when nothing listens on the port", async () => {
     connectToPod = async () => {
       throw new Error("connection refused");
     };

@@ -11,7 +11,7 @@ describe("visibleInHome()", () => {
     expect(visibleInHome(HOME, CONFIG, "/srv/node-1")).toEqual([]);
   });
 
-  it("shows programs of PATH with the libraries beside them", () => {
+  it("shows programs on the PATH, with the libraries beside them", () => {
     const value = "/usr/bin:/home/ada/.nvm/versions/node/v20/bin:/home/ada/bin";
     const config = { ...CONFIG, env: [{ name: "PATH", value }] };
     expect(visibleInHome(HOME, config, "/srv/node-1")).toEqual([".nvm/versions/node/v20", "bin"]);
