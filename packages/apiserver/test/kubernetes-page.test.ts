@@ -32,7 +32,7 @@ it("lists every kind, and whether anything acts on it", () => {
   expect(shown).toEqual(listed);
 });
 
-it("is right that no resource of Kubernetes' stable API is missing", () => {
+it("correctly states that no stable Kubernetes resource is missing", () => {
   const served = new Set(
     BUILT_IN_KINDS.flatMap((kind) => [
       pathOf(kind),

@@ -55,7 +55,7 @@ async function expectRoomFor(known: EtcdClient): Promise<void> {
 }
 
 describe("a client without a certificate", () => {
-  it("compacts history only for clients without a certificate", async () => {
+  it("can compact history, but privileged clients still read it", async () => {
     const { plain, known } = await setup();
     const old = (await known.put({ key: SECRET, value: bytes("old") })).header?.revision ?? 0;
     await known.put({ key: SECRET, value: bytes("new") });

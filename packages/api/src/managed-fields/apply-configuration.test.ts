@@ -139,7 +139,7 @@ describe("mergeApplied()", () => {
         .metadata.finalizers ?? []
     ).join("");
 
-  it("orders a list by the configuration, and keeps other items before the next shared one", () => {
+  it("follows the configuration's order, and keeps other managers' items in between", () => {
     expect(merged(["a", "b"], [])).toBe("ab");
     expect(merged(["a", "b"], ["c"])).toBe("abc");
     expect(merged(["a", "b", "c"], ["c", "a"])).toBe("bca");

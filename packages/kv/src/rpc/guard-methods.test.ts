@@ -76,7 +76,7 @@ describe("guardMethods()", () => {
     );
   });
 
-  it("limits callers without access to guarded keys to the methods that check them", () => {
+  it("lets unprivileged callers use only methods that enforce guarded keys", () => {
     expect(answering({ isClosedTo: () => true })).toEqual([
       "KV/range",
       "KV/put",

@@ -74,7 +74,7 @@ describe("Http2Channel: broken servers", () => {
     expect(isSettled).toBe(true);
   });
 
-  it("pings a server that goes silent during a call, and disconnects without a reply", async () => {
+  it("pings a silent server during a call, and disconnects if it does not reply", async () => {
     const clock = new VirtualClock();
     const { endpoint, sessions } = await serve((stream, headers) => {
       if (headers[":path"] === check.path) succeed(stream);
