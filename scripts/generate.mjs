@@ -1,13 +1,13 @@
 // @ts-check
 /**
- * Writes all generated code (`gen/` folders) and `docs/reference/flags.md`. With `--check` it writes nothing,
- * and fails if a file is out of date.
+ * Writes all generated code (`gen/` folders) and the generated parts of the docs. With `--check` it
+ * writes nothing, and fails if a file is out of date.
  */
+import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { descriptorModules } from "./generate/descriptors.mjs";
-import { flagsPage } from "./generate/flags-page.mjs";
 import { kubernetesTypes } from "./generate/kubernetes-types.mjs";
 import { protoModules } from "./generate/proto.mjs";
 
@@ -16,10 +16,12 @@ const check = process.argv.includes("--check");
 
 let stale = 0;
 write(new Map([...protoModules(), ...descriptorModules(), ...kubernetesTypes()]));
-// Built from the files that were just written.
-write(await flagsPage());
+// The docs are made from the built packages, which include the files that were just written.
+execFileSync(`${root}node_modules/.bin/tsc`, ["-b", root], { stdio: "inherit" });
+const { docPages } = await import("./generate/docs/pages.mjs");
+write(await docPages());
 if (check && stale > 0) {
-  console.error("Generated code is not current: run `npm run generate`");
+  console.error("Generated files are not current: run `npm run generate`");
   process.exit(1);
 }
 

@@ -351,26 +351,6 @@ describe("tidy", () => {
     );
   });
 
-  it("docs/reference/conformance.md lists the Kubernetes tests that ours cover", () => {
-    const shown = tracked
-      .filter((path) => /^test\/.*\.test\.ts$/.test(path))
-      .flatMap((path) =>
-        [...read(path).matchAll(/^ *\/\/ Kubernetes: (.+)\n *it\b/gm)].map(
-          ([, name]) => `${path}: ${name}`,
-        ),
-      );
-    const [, newer = ""] = read("docs/reference/conformance.md").split(
-      "\n## Newer conformance tests\n",
-    );
-    const [chapter = ""] = newer.split("\n## ");
-    const listed = chapter.split("\nIn [").flatMap((part) => {
-      const [, path] = /^`(.+?)`\]/.exec(part) ?? [];
-      return [...part.matchAll(/^- `(.+)`$/gm)].map(([, name]) => `${path}: ${name}`);
-    });
-    expect(shown.length).toBeGreaterThan(0);
-    expect(listed.toSorted()).toEqual(shown.toSorted());
-  });
-
   it("each package's README names all of its folders, and only files that exist", () => {
     const faults = Object.keys(PACKAGE_IMPORTS).flatMap((name) => {
       const folder = `packages/${name}`;

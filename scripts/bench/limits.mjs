@@ -3,9 +3,9 @@
  * `npm run bench -- limits`: checks that no request can hold the API server. Each row is one kind of
  * request, which is measured from its usual size to past its limit. docs/reference/limits.md has the method.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
-import { cellsOf, COLUMNS, failuresOf, resultSection } from "./limits/result-table.mjs";
+import { cellsOf, COLUMNS, failuresOf } from "./limits/result-table.mjs";
 import { machineFacts } from "./shared/machine.mjs";
 import { readCommandLine, refuse } from "../lib/command-line.mjs";
 import { prepare, root } from "../lib/prepare.mjs";
@@ -13,7 +13,7 @@ import { prepare, root } from "../lib/prepare.mjs";
 const HELP = `npm run bench -- limits [flags]
 
   --only TEXT     only rows whose name contains the text; may be given several times
-  --record        write the run to docs/bench/limits.json, and its table to docs/reference/limits.md
+  --record        write the run to docs/bench/limits.json, from which npm run generate makes a table
   --before DIR    measure the build of another checkout
   --profile DIR   write CPU profiles of the API server and the store to DIR
   --no-build      use the existing build
@@ -76,7 +76,4 @@ function record(run) {
     typeof value === "number" ? Number(value.toFixed(1)) : value;
   const text = JSON.stringify(run, rounded, 2);
   writeFileSync(`${root}docs/bench/limits.json`, `${text}\n`);
-  const [page, heading] = [`${root}docs/reference/limits.md`, "\n## Results\n"];
-  const [start] = readFileSync(page, "utf8").split(heading);
-  writeFileSync(page, `${start}${heading}\n${resultSection(JSON.parse(text))}\n`);
 }

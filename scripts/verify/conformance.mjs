@@ -29,7 +29,7 @@ const HELP = `npm run verify -- conformance --binary FILE [flags]
   --results DIR    folder for the logs, the reports and pulled images (default .conformance)
   --no-build       use the existing build
 
-Exit code 1 if a test failed for a reason that is not listed in docs/reference/conformance.md.`;
+Exit code 1 if a test failed for a reason that is not listed in scripts/verify/conformance/exceptions.mjs.`;
 
 const { flags } = readCommandLine(HELP, {
   binary: { type: "string" },
@@ -92,7 +92,7 @@ if (areImagesBuilt) {
 } else {
   console.log(`Pulling ${names.length} test images …`);
   if (!pullImages(images, names)) {
-    fail("cannot pull the test images; docs/reference/conformance.md says how to make them");
+    fail("cannot pull the test images; scripts/verify/conformance/README.md says how to make them");
   }
 }
 

@@ -4,7 +4,6 @@
  * added to the real code when a process loads it. It runs in the simulator until a guarantee
  * catches it. Exit code 1 if a mutant survives. `--help` shows the flags.
  */
-import { writeFileSync } from "node:fs";
 import module from "node:module";
 import { availableParallelism } from "node:os";
 import { readCommandLine } from "../lib/command-line.mjs";
@@ -18,7 +17,6 @@ const HELP = `npm run verify -- simulate-mutants [flags]
   --minutes M     maximum real time per mutant (default 1)
   --jobs N        number of parallel mutants (default: number of processors)
   --no-build      use the existing build
-  --markdown FILE also write the table to FILE
 `;
 
 const { flags } = readCommandLine(HELP, {
@@ -28,7 +26,6 @@ const { flags } = readCommandLine(HELP, {
   minutes: { type: "number", default: 1 },
   jobs: { type: "whole", default: availableParallelism() },
   "no-build": { type: "boolean" },
-  markdown: { type: "string" },
 });
 if (typeof module.register !== "function") {
   console.error(
@@ -44,8 +41,6 @@ const { ETCD_NOT_COVERED } = await import("../../packages/robustness/dist/mutant
 const { testMutant } = await import("../../packages/robustness/dist/mutants/test-mutant.js");
 const { renderMutantTable } =
   await import("../../packages/robustness/dist/mutants/mutant-table.js");
-const { renderMutantMarkdown } =
-  await import("../../packages/robustness/dist/mutants/mutant-markdown.js");
 const { mutantProcesses } = await import("./mutants/mutant-processes.mjs");
 
 const mutants = chosenMutants();
@@ -61,9 +56,6 @@ if (flags.list) {
 const limits = { seeds: flags.seeds, budgetMs: flags.minutes * 60_000 };
 const hunted = await huntAll(flags.jobs);
 console.log(renderMutantTable(hunted));
-if (flags.markdown !== undefined) {
-  writeFileSync(flags.markdown, renderMutantMarkdown(hunted, ETCD_NOT_COVERED));
-}
 for (const { class: name, reason } of ETCD_NOT_COVERED)
   console.log(`not covered: ${name}: ${reason}`);
 process.exit(hunted.every(({ verdict }) => verdict.kind === "caught") ? 0 : 1);

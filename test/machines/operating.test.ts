@@ -6,7 +6,11 @@ import { PageShell, readPages } from "./support/page-shell.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
 
-const PAGES = [["operating", "recovery"], ["security"], ["from-etcd"]];
+const PAGES = [
+  ["store/operating", "operate/backups", "store/recovery"],
+  ["store/security"],
+  ["store/from-etcd"],
+];
 const STEP_LIMIT_MS = 120_000;
 const PAGE_LIMIT_MS = 600_000;
 const hasTools = (["etcd", "etcdctl", "openssl"] as const).every((tool) => findTool(tool));

@@ -80,22 +80,5 @@ export function cellsOf(result) {
   ];
 }
 
-/** The part of docs/reference/limits.md that shows a recorded run. @param {LimitsRecord} record */
-export function resultSection({ machine, load, results }) {
-  const rows = [COLUMNS, ...results.map(cellsOf)];
-  const widths = COLUMNS.map((_, at) => Math.max(3, ...rows.map((row) => row[at]?.length ?? 0)));
-  const rule = widths.map((width, at) => "-".repeat(width - 1) + (at === 0 ? "-" : ":"));
-  const lines = rows.toSpliced(1, 0, rule).map((row) => {
-    const cells = row.map((cell, at) => cell[at === 0 ? "padEnd" : "padStart"](widths[at] ?? 0));
-    return `| ${cells.join(" | ")} |`;
-  });
-  const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
-  return [
-    `${machine.cores} × ${machine.cpu}, Node ${machine.node}, ${machine.date}, load average ${whole(load)}. Times are in milliseconds.`,
-    lines.join("\n"),
-    ...(failing.length === 0 ? ["All rows pass."] : ["These rows fail:", failing.join("\n")]),
-  ].join("\n\n");
-}
-
 /** @param {number} value */
 const whole = (value) => Math.round(value).toLocaleString("en");

@@ -1,7 +1,5 @@
 // @ts-check
-/**
- * Conformance tests that cannot pass, with the reason. docs/reference/conformance.md contains the same table.
- */
+/** Conformance tests of older releases that cannot pass, with the reason. */
 
 const NO_TOKEN_SECRETS =
   "Waits for the token secret of a service account. Kubernetes creates none since 1.24.";

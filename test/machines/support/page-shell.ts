@@ -23,10 +23,10 @@ const STEP = /^```sh\n([\s\S]*?)^```$(?:\n\n^```text\n([\s\S]*?)^```$)?/gm;
 const PORT = /(?<=127\.0\.0\.1:)\d+/g;
 const END = "== end of the step, with";
 
-/** Steps of several pages of docs/store that continue each other. */
+/** Steps of several pages that continue each other. */
 export async function readPages(names: readonly string[]): Promise<readonly PageStep[]> {
   const text = names
-    .map((name) => readFileSync(join(repositoryRoot(), `docs/store/${name}.md`), "utf8"))
+    .map((name) => readFileSync(join(repositoryRoot(), `docs/${name}.md`), "utf8"))
     .join("\n");
   const named = [...new Set(text.match(PORT))];
   const free = await freePorts(named.length);

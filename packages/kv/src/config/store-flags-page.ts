@@ -1,4 +1,4 @@
-/** Creates `docs/reference/flags.md`. `npm run generate` writes the file. */
+/** Creates `docs/reference/flags.md`. `npm run generate` formats and writes the file. */
 import { FEATURE_GATES } from "./feature-gates.js";
 import { environmentName, FLAG_GROUPS } from "./flag-table.js";
 
@@ -69,14 +69,8 @@ function code(text: string): string {
   return `\`${text}\``;
 }
 
-/** Formats a table in the same way as the formatter. */
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const lines = [head, ...rows].map((row) => row.map((cell) => cell.replaceAll("|", "\\|")));
-  const widths = head.map((_, i) => Math.max(3, ...lines.map((row) => row[i]?.length ?? 0)));
-  const lineOf = (row: readonly string[]): string =>
-    `| ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join(" | ")} |\n`;
-  const [first = [], ...rest] = lines;
-  return (
-    lineOf(first) + lineOf(widths.map((width) => "-".repeat(width))) + rest.map(lineOf).join("")
-  );
+  return [head, head.map(() => "---"), ...rows]
+    .map((row) => `| ${row.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |\n`)
+    .join("");
 }

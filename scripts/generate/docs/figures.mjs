@@ -1,0 +1,91 @@
+// @ts-check
+/** The sections of the docs that show the recorded runs in `docs/bench`. */
+import { readFileSync } from "node:fs";
+import { cellsOf, COLUMNS, failuresOf } from "../../bench/limits/result-table.mjs";
+import { readRecord } from "../../bench/store/report.mjs";
+import { root } from "../../lib/prepare.mjs";
+import { table } from "./markdown.mjs";
+
+/** @typedef {import("../../bench/store/report.mjs").Record} StoreRecord */
+
+/** Returns the text of each section by its name. */
+export function figureSections() {
+  const store = readRecord(`${root}docs/bench/store.json`);
+  return {
+    "current-releases": currentReleases(readJson("current-releases")),
+    "store-run": storeRun(store),
+    "store-three-members": storeTable(store, 3),
+    "store-one-member": storeTable(store, 1),
+    "store-load-generator": loadGeneratorTable(store),
+    limits: limitsResults(readJson("limits")),
+  };
+}
+
+/** @param {{ commit: string, rows: { load: string, peer: string, ratio: number }[] }} record */
+function currentReleases({ commit, rows }) {
+  const cells = rows.map(({ load, peer, ratio }) => [load, peer, `${ratio.toFixed(1)} ×`]);
+  return [
+    table(["load", "compared with", "Sagong's rate:"], cells),
+    `Each row is from one run of commit ${commit}, on two shared cores.`,
+  ].join("\n\n");
+}
+
+/** @param {StoreRecord} record */
+function storeRun({ machine, options }) {
+  return [
+    `- **Run:** commit ${machine.commit} beside **etcd ${machine.etcd}**, on ${machine.date}.`,
+    `- **Machine:** ${machineText(machine)}. A write with sync takes ${machine.diskSyncMs.toFixed(2)} ms.`,
+    `- **Load:** ${options.rounds} rounds of ${options.seconds} s after a warm-up of ${options.warmUp ?? options.seconds} s, with values of ${options.valueBytes} bytes and fsync on. The large store has ${rounded(options.keys)} keys.`,
+  ].join("\n");
+}
+
+/** @param {StoreRecord} record @param {number} members */
+function storeTable({ rows }, members) {
+  const cells = rows
+    .filter((row) => row.members === members && row.isFirst)
+    .map(({ title, unit, values, ratios, details: { cpuMicros } }) => [
+      title,
+      unit,
+      rounded(values["sagong"]),
+      rounded(values["etcd"]),
+      rounded(ratios["etcd"]),
+      cpuMicros ? `${rounded(cpuMicros["sagong"])} / ${rounded(cpuMicros["etcd"])}` : "",
+    ]);
+  return table(["load", "unit", "Sagong:", "etcd:", "ratio:", "CPU µs, Sagong / etcd:"], cells);
+}
+
+/** @param {StoreRecord} record */
+function loadGeneratorTable({ generators }) {
+  const ratioOf = (/** @type {string} */ load, /** @type {string} */ kind) =>
+    rounded(generators.find((one) => one.load === load && one.kind === kind)?.ratio);
+  const loads = [...new Set(generators.map(({ load }) => load))];
+  const cells = loads.map((load) => [load, ratioOf(load, "sagong"), ratioOf(load, "etcd")]);
+  return table(["load@in flight", "on Sagong:", "on etcd:"], cells);
+}
+
+/** @param {import("../../bench/limits/result-table.mjs").LimitsRecord} record */
+function limitsResults({ machine, load, results }) {
+  const head = COLUMNS.map((title, at) => (at === 0 ? title : `${title}:`));
+  const failing = results.flatMap((one) => failuresOf(one).map((why) => `- ${one.name}: ${why}`));
+  return [
+    `Commit ${machine.commit} on ${machine.date}: ${machineText(machine)}, load average ${load}. Times are in milliseconds.`,
+    table(head, results.map(cellsOf)),
+    failing.length === 0 ? "All rows pass." : `These rows fail:\n\n${failing.join("\n")}`,
+  ].join("\n\n");
+}
+
+/** @param {StoreRecord["machine"]} machine */
+function machineText({ cores, cpu, kernel, node }) {
+  return `${cores} cores (${cpu}), Linux ${kernel.split("-")[0]}, Node ${node}`;
+}
+
+/** Three significant digits, or the whole number if it has more. @param {number | undefined} value */
+function rounded(value) {
+  if (value === undefined || Number.isNaN(value)) return "";
+  return value >= 100 ? Math.round(value).toLocaleString("en") : value.toPrecision(3);
+}
+
+/** @param {string} name */
+function readJson(name) {
+  return JSON.parse(readFileSync(`${root}docs/bench/${name}.json`, "utf8"));
+}

@@ -1,0 +1,40 @@
+// @ts-check
+/** All generated pages and sections of the docs. This module imports built packages. */
+import { readFileSync } from "node:fs";
+import { format } from "oxfmt";
+import { storeFlagsPage } from "../../../packages/kv/dist/config/store-flags-page.js";
+import { root } from "../../lib/prepare.mjs";
+import { commandsPage } from "./commands-page.mjs";
+import { figureSections } from "./figures.mjs";
+import { libraryPages } from "./library-pages.mjs";
+import { withSections } from "./markdown.mjs";
+import { mutantsPage } from "./mutants-page.mjs";
+
+const PAGES_WITH_FIGURES = [
+  "README.md",
+  "docs/reference/performance.md",
+  "docs/reference/limits.md",
+];
+
+/** Returns path → formatted text, and writes nothing. */
+export async function docPages() {
+  const pages = libraryPages()
+    .set("docs/reference/commands.md", await commandsPage())
+    .set("docs/reference/flags.md", storeFlagsPage())
+    .set("docs/contribute/mutants.md", mutantsPage());
+  const figures = figureSections();
+  for (const path of PAGES_WITH_FIGURES) pages.set(path, withSections(read(path), figures));
+
+  const { printWidth } = JSON.parse(read(".oxfmtrc.json"));
+  for (const [path, text] of pages) {
+    const { code, errors } = await format(path, text, { printWidth });
+    if (errors[0]) throw new Error(`Cannot format ${path}: ${errors[0].message}`);
+    pages.set(path, code);
+  }
+  return pages;
+}
+
+/** @param {string} path */
+function read(path) {
+  return readFileSync(`${root}${path}`, "utf8");
+}
