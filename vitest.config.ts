@@ -1,6 +1,11 @@
 import { defineConfig } from "vitest/config";
+import { BUILT_MODULES, builtCode } from "./scripts/test/built-code.mjs";
+import { canIsolateWorkers, ownNetworkPool } from "./scripts/test/own-network-pool.mjs";
+import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
 
-const conditions = ["sagong-source", "node", "import", "module", "default"];
+/** `npm test` builds first and tests the result. `npx vitest` tests the source, which needs no build. */
+const isBuilt = process.env["TEST_BUILT_CODE"] === "true";
+const conditions = [...(isBuilt ? [] : ["sagong-source"]), "node", "import", "module", "default"];
 
 /** Examples import the package as its users do. */
 const alias = [
@@ -8,43 +13,72 @@ const alias = [
   { find: /^sagong\/testing$/, replacement: "@sagong/orchestrator/testing" },
 ];
 
+const PACKAGE_TEST = "test/package/package.test.ts";
+
+const besideSource = (suffix: string): string[] => [
+  `packages/*/{src,test}/**/*${suffix}.ts`,
+  `scripts/**/*${suffix}.mjs`,
+  `examples/**/*${suffix}.ts`,
+];
+
+/** The timeouts are generous: tests wait on conditions, and a busy machine is no failure. */
+const unitSettings = {
+  testTimeout: 30_000,
+  hookTimeout: 30_000,
+  expect: { poll: { timeout: 20_000 } },
+  setupFiles: ["test/support/patient-waits.ts", "test/support/seeded-properties.ts"],
+};
+
+const hasOwnNetworks = canIsolateWorkers();
+/** The long suites share their workers. In one network, system tests would take each other's ports. */
+const longSettings = { sequence: { groupOrder: 1 }, maxWorkers: hasOwnNetworks ? 4 : 1 };
+
 export default defineConfig({
+  plugins: isBuilt ? [builtCode()] : [],
   resolve: { conditions, alias },
   ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {
-    // One more than CI has processors, because many tests wait for processes.
-    maxWorkers: 3,
     // Most of the time would go into loading the same modules for each file: a worker loads them once.
     isolate: false,
+    server: { deps: { external: [BUILT_MODULES] } },
+    sequence: { sequencer: SlowestFirst },
     // One slow moment among thousands refuses no change; the run names the tests that needed it.
     retry: process.env["CI"] === "true" ? 1 : 0,
     projects: [
       {
         extends: true,
         test: {
+          // `npm test`: needs neither root nor other programs.
           name: "unit",
-          include: [
-            "packages/*/{src,test}/**/*.test.ts",
-            "scripts/**/*.test.mjs",
-            "examples/**/*.test.ts",
-            "test/tidy.test.ts",
-          ],
-          exclude: ["examples/site/**"], // test/package/docs.test.ts runs it, as part of docs/develop/operators.md.
-          // Generous: tests wait on conditions, and a busy machine is no failure.
-          testTimeout: 30_000,
-          hookTimeout: 30_000,
-          expect: { poll: { timeout: 20_000 } },
-          setupFiles: ["test/support/patient-waits.ts", "test/support/seeded-properties.ts"],
+          include: [...besideSource(".test"), "test/*.test.ts"],
+          // test/package/docs.test.ts runs examples/site, as part of docs/develop/operators.md.
+          exclude: [...besideSource(".long.test"), "examples/site/**"],
+          ...unitSettings,
+          // One more than CI has processors, because many tests wait for processes.
+          maxWorkers: 3,
         },
       },
       {
         extends: true,
         test: {
-          // Real processes, sockets and clients: one file at a time, or they starve each other.
+          // Tests beside the source that need root or other programs, or more than ten seconds.
+          name: "long",
+          include: besideSource(".long.test"),
+          ...unitSettings,
+          ...longSettings,
+          testTimeout: 60_000,
+          hookTimeout: 60_000,
+        },
+      },
+      {
+        extends: true,
+        test: {
+          // Real processes, sockets and clients.
           name: "system",
-          include: ["test/**/*.test.ts"],
-          exclude: ["test/tidy.test.ts", "test/package/package.test.ts"],
-          fileParallelism: false,
+          include: ["test/*/**/*.test.ts"],
+          exclude: [PACKAGE_TEST],
+          ...longSettings,
+          pool: hasOwnNetworks ? ownNetworkPool : "forks",
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },
@@ -52,9 +86,10 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Packs and installs, which takes longer than most changes are worth: `npm run all` does it.
+          // Packs, and installs from npm. Therefore it stays in the machine's network.
           name: "package",
-          include: ["test/package/package.test.ts"],
+          include: [PACKAGE_TEST],
+          ...longSettings,
           testTimeout: 600_000,
           hookTimeout: 600_000,
         },

@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * `npm run all`: every check in one command: build, types, lint, format, generated code, then all
- * tests with the package's. Arguments after `--` select tests, as for `npm test`.
+ * `npm run all`: every check in one command: build, types, lint, format, generated code, then the
+ * tests of `npm test` and the long suites.
  *
  * With `--tools`, it also installs the programs that the end-to-end tests use. That mostly waits for
  * the network, so it runs beside the build and the first checks. With `--no-tests`, it ends before
@@ -9,13 +9,23 @@
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
+import { readCommandLine } from "./lib/command-line.mjs";
 import { build, install, root } from "./lib/prepare.mjs";
-import { runTests } from "./lib/run-tests.mjs";
+import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
 
-const given = process.argv.slice(2);
-const hasTools = given.includes("--tools");
+const HELP = `npm run all -- [flags]
+
+  Runs every check: build, types, lint, format, generated code and all tests.
+
+  --tools     also install the programs that the long suites use (Debian, root)
+  --no-tests  end before the tests`;
+
+const { flags } = readCommandLine(HELP, {
+  tools: { type: "boolean" },
+  "no-tests": { type: "boolean" },
+});
 install();
-const tools = hasTools
+const tools = flags.tools
   ? once(
       spawn(process.execPath, [`${root}scripts/install-tools.mjs`], { stdio: "inherit" }),
       "exit",
@@ -42,7 +52,7 @@ if (code !== 0) {
   console.error("tools: failed");
   process.exit(1);
 }
-if (given.includes("--no-tests")) process.exit(0);
+if (flags["no-tests"]) process.exit(0);
 console.log("── tests");
-const words = given.filter((word) => word !== "--tools");
-process.exitCode = (await runTests(words, { hasPackage: true })) ? 0 : 1;
+const outcomes = [await runTests(QUICK_TESTS), await runTests(LONG_TESTS)];
+process.exitCode = outcomes.includes(false) ? 1 : 0;

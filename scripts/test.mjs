@@ -1,13 +1,14 @@
 // @ts-check
 /**
- * `npm test`: installs, builds, runs every test except the package's, and ends with
- * `N passed, N failed, N skipped`. Arguments after `--` are passed to vitest, for example
- * `npm test -- --project unit raft`. `--with-package` adds the package's test.
+ * `npm test`: installs, builds, and runs the tests that need neither root nor other programs.
+ * `npm test -- --long` runs all other tests. Other arguments are passed to vitest, for example
+ * `npm test -- packages/raft`.
  */
 import { prepare } from "./lib/prepare.mjs";
-import { runTests } from "./lib/run-tests.mjs";
+import { LONG_TESTS, QUICK_TESTS, runTests } from "./test/run-tests.mjs";
 
-prepare();
 const given = process.argv.slice(2);
-const words = given.filter((word) => word !== "--with-package");
-process.exitCode = (await runTests(words, { hasPackage: words.length < given.length })) ? 0 : 1;
+const words = given.filter((word) => word !== "--long");
+const selected = { words: given.includes("--long") ? [...LONG_TESTS.words, ...words] : words };
+prepare();
+process.exitCode = (await runTests(given.length === 0 ? QUICK_TESTS : selected)) ? 0 : 1;

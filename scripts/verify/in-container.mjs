@@ -2,7 +2,7 @@
 /** `npm run verify -- in-container`: tests `--in podman` with the real engine. */
 import { readCommandLine } from "../lib/command-line.mjs";
 import { prepare } from "../lib/prepare.mjs";
-import { runTests } from "../lib/run-tests.mjs";
+import { runTests } from "../test/run-tests.mjs";
 
 const HELP = `npm run verify -- in-container
 
@@ -13,4 +13,4 @@ readCommandLine(HELP, {});
 prepare();
 process.env["IN_CONTAINER"] = "true";
 const words = ["--project=system", "test/machines/in-container.test.ts"];
-process.exitCode = (await runTests(words)) ? 0 : 1;
+process.exitCode = (await runTests({ words })) ? 0 : 1;

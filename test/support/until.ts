@@ -1,23 +1,38 @@
 /** Waits for a condition, never for a fixed time. */
 
 const POLL_MS = 50;
+const PAUSE_MS_MAX = 1_000;
+/** A long wait pauses this many times as long as its last attempt took. */
+const PAUSE_FACTOR = 3;
 
-/** Retries until `attempt` no longer throws. Rejects with the last error and with `what`. */
+/**
+ * Retries until `attempt` no longer throws. Rejects with the last error and with `what`.
+ *
+ * Many attempts start a program such as kubectl. Without longer pauses after them, a waiting test
+ * would take a whole core from the cluster that it waits for.
+ */
 export async function until<T>(
   what: string,
   limitMs: number,
   attempt: () => Promise<T>,
   pollMs: number = POLL_MS,
 ): Promise<T> {
-  const endMs = performance.now() + limitMs;
+  const startedMs = performance.now();
   for (;;) {
+    const attemptedMs = performance.now();
     try {
       return await attempt();
     } catch (error) {
-      if (performance.now() > endMs) {
+      if (performance.now() - startedMs > limitMs) {
         throw new Error(`${what}: not within ${limitMs} ms`, { cause: error });
       }
     }
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    const nowMs = performance.now();
+    const restMs = Math.min(
+      (nowMs - attemptedMs) * PAUSE_FACTOR,
+      (nowMs - startedMs) / 2,
+      PAUSE_MS_MAX,
+    );
+    await new Promise((resolve) => setTimeout(resolve, Math.max(pollMs, restMs)));
   }
 }

@@ -1,0 +1,29 @@
+// @ts-check
+/**
+ * Lets tests import the compiler's output in place of the source. Node loads it without vitest's
+ * transform, which saves the transform's time and its slow access to each imported name.
+ */
+import { existsSync } from "node:fs";
+import { dirname, resolve } from "node:path";
+
+/** The modules that vitest leaves to Node. */
+export const BUILT_MODULES = /\/packages\/[^/]+\/dist\//;
+
+/**
+ * Returns a plugin that resolves relative imports of a package's source to its `dist` folder.
+ * Imports by package name get there through the package's exports.
+ * @returns {import("vitest/config").Plugin}
+ */
+export function builtCode() {
+  return {
+    name: "built-code",
+    enforce: "pre",
+    resolveId(specifier, importer) {
+      if (importer === undefined || !/^\..*\.js$/.test(specifier)) return null;
+      const source = resolve(dirname(importer), specifier);
+      const built = source.replace(/(\/packages\/[^/]+)\/src\//, "$1/dist/");
+      // The console's page is bundled, so its modules have no files of their own.
+      return built !== source && existsSync(built) && existsSync(`${built}.map`) ? built : null;
+    },
+  };
+}

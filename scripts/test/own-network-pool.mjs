@@ -1,0 +1,36 @@
+// @ts-check
+/**
+ * Gives each worker of vitest its own network. System tests bind fixed ports, so only such workers
+ * can run them in parallel. Needs Linux and root.
+ */
+import { spawnSync } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { ForksPoolWorker } from "vitest/node";
+
+const NODE_IN_OWN_NETWORK = fileURLToPath(new URL("own-network.sh", import.meta.url));
+
+export function canIsolateWorkers() {
+  const env = { ...process.env, WORKER_NODE: "true" };
+  return spawnSync(NODE_IN_OWN_NETWORK, { env, stdio: "ignore" }).status === 0;
+}
+
+/** @type {import("vitest/node").PoolRunnerInitializer} */
+export const ownNetworkPool = {
+  name: "own-network",
+  createPoolWorker: (options) =>
+    new OwnNetworkWorker({ ...options, env: { ...options.env, WORKER_NODE: process.execPath } }),
+};
+
+class OwnNetworkWorker extends ForksPoolWorker {
+  /** @override */
+  start() {
+    // vitest has no option for a worker's program. It forks `process.execPath` before it first waits.
+    const { execPath } = process;
+    process.execPath = NODE_IN_OWN_NETWORK;
+    try {
+      return super.start();
+    } finally {
+      process.execPath = execPath;
+    }
+  }
+}

@@ -1,0 +1,63 @@
+// @ts-check
+/** Starts the slowest test files first, so that all workers end at about the same time. */
+import { relative } from "node:path";
+import { BaseSequencer } from "vitest/node";
+
+/** The files that take longest in CI, slowest first. A fresh clone has no times of an earlier run. */
+const SLOWEST = [
+  "test/main-job.test.ts",
+  "test/package/package.test.ts",
+  "test/kubernetes/scenarios.test.ts",
+  "test/matrix/matrix.test.ts",
+  "test/machines/control-plane.test.ts",
+  "test/kubernetes/cluster.test.ts",
+  "test/machines/restore.test.ts",
+  "test/network/without-root-networks.test.ts",
+  "test/network/service-traffic.test.ts",
+  "test/store/chaos-network.test.ts",
+  "test/machines/dev.test.ts",
+  "test/console/pods.test.ts",
+  "test/console/store.test.ts",
+  "test/console/oncall.test.ts",
+  "test/machines/upgrade-machines.test.ts",
+  "test/console/console.test.ts",
+  "test/machines/mixed-planes.test.ts",
+  "test/kubernetes/cluster-disk.test.ts",
+  "test/package/upgrade.test.ts",
+  "test/store/members.test.ts",
+  "test/network/pod-network.test.ts",
+  "test/machines/shop.test.ts",
+  "test/kubernetes/kubectl.test.ts",
+  "test/console/time.test.ts",
+  "test/store/patroni.test.ts",
+  "test/kubernetes/helm-workloads.test.ts",
+  "test/kubernetes/single.test.ts",
+  "test/store/chaos.test.ts",
+  "test/store/bad-disk.test.ts",
+  "test/store/oracle.test.ts",
+  "test/kubernetes/streams.test.ts",
+  "test/package/docs.test.ts",
+  "test/machines/doctor.test.ts",
+  "test/store/heap.test.ts",
+  "test/kubernetes/helm.test.ts",
+];
+
+/** A worker is replaced when the project changes, so each project's files stay together. */
+const PROJECTS = ["unit", "package", "system", "long"];
+
+export class SlowestFirst extends BaseSequencer {
+  /**
+   * @override
+   * @param {import("vitest/node").TestSpecification[]} files
+   */
+  async sort(files) {
+    const projectOf = (/** @type {typeof files[number]} */ file) => PROJECTS.indexOf(file.project.name);
+    const rankOf = (/** @type {typeof files[number]} */ file) => {
+      const rank = SLOWEST.indexOf(relative(this.ctx.config.root, file.moduleId));
+      return rank === -1 ? SLOWEST.length : rank;
+    };
+    return (await super.sort(files)).toSorted(
+      (one, other) => projectOf(one) - projectOf(other) || rankOf(one) - rankOf(other),
+    );
+  }
+}

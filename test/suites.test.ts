@@ -1,0 +1,43 @@
+/**
+ * `npm test` must pass without root and other programs, and must skip nothing for lack of them.
+ * Its PATH has only standard programs (scripts/test/standard-programs.mjs). This file checks the rest.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { repositoryRoot } from "./support/repository-root.js";
+
+/** The ways in which tests ask for root or for a program. */
+const NEEDS = new RegExp(
+  [
+    String.raw`getuid\?\.\(\) [!=]== 0`,
+    String.raw`\b(?:canMakeNetworks|canMount|canOwnFiles|mayMount|hasTerminals|hasDirectDisk)\(`,
+    String.raw`\b(?:findTool|findModule|findRelease|missingFor\w+)\(`,
+    "command -[v] ",
+    "skipped: need[s]",
+  ].join("|"),
+);
+
+const root = repositoryRoot();
+const words = ["ls-files", "--cached", "--others", "--exclude-standard", "*.test.ts", "*.test.mjs"];
+const testFiles = execFileSync("git", words, { cwd: root, encoding: "utf8" })
+  .split("\n")
+  .filter((path) => path !== "" && existsSync(join(root, path)));
+
+it("tests that need root or other programs are in the long suites", () => {
+  const quick = testFiles.filter((path) => !/\.long\.test\.|^test\/.+\//.test(path));
+  expect(quick).toContain("test/main-job.test.ts");
+  const faults = quick.flatMap((path) => {
+    const [need] = NEEDS.exec(readFileSync(join(root, path), "utf8")) ?? [];
+    return need === undefined ? [] : `${path}: ${need}: move the test to a file *.long.test.*`;
+  });
+  expect(faults).toEqual([]);
+});
+
+it("the order of the slowest files names only files that exist", () => {
+  const text = readFileSync(join(root, "scripts/test/slowest-first.mjs"), "utf8");
+  const listed = text.match(/test\/[\w/-]+\.test\.ts/g) ?? [];
+  expect(listed.length).toBeGreaterThan(0);
+  expect(listed.filter((path) => !testFiles.includes(path))).toEqual([]);
+});
