@@ -28,7 +28,9 @@ describe("sagong start", { timeout: 2 * LIMIT_MS }, () => {
     const expectRollout = (version: string): Promise<void> =>
       until(`all pods run ${version}`, LIMIT_MS, async () => {
         const pods = await client.pods.list();
-        const logs = await Promise.all(pods.map(({ metadata }) => client.logs(`pod/${metadata.name}`)));
+        const logs = await Promise.all(
+          pods.map(({ metadata }) => client.logs(`pod/${metadata.name}`)),
+        );
         expect(logs).toEqual(Array.from({ length: REPLICAS }, () => `${version}\n`));
         const deployment = await client.deployments.get("web");
         expect(deployment.status).toMatchObject({

@@ -16,7 +16,9 @@ const ERROR_LENGTH_MAX = 300;
  * @property {readonly string[]} retried One line per test that passed only at its second try.
  */
 
-/** @implements {import("vitest/node").Reporter} */
+/** @typedef {import("vitest/node").Reporter} Reporter */
+
+/** @implements {Reporter} */
 export default class ResultReporter {
   /** @param {readonly import("vitest/node").TestModule[]} modules */
   onTestRunEnd(modules) {

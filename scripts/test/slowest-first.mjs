@@ -51,7 +51,8 @@ export class SlowestFirst extends BaseSequencer {
    * @param {import("vitest/node").TestSpecification[]} files
    */
   async sort(files) {
-    const projectOf = (/** @type {typeof files[number]} */ file) => PROJECTS.indexOf(file.project.name);
+    const projectOf = (/** @type {typeof files[number]} */ file) =>
+      PROJECTS.indexOf(file.project.name);
     const rankOf = (/** @type {typeof files[number]} */ file) => {
       const rank = SLOWEST.indexOf(relative(this.ctx.config.root, file.moduleId));
       return rank === -1 ? SLOWEST.length : rank;
