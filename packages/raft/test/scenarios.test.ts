@@ -1,6 +1,6 @@
 /**
  * The rules of the Raft paper and of the thesis, each with its scenarios on the pure core. What a
- * scenario's steps bring about stands below them in its file; `npm test -- --update` writes it anew,
+ * scenario's steps bring about stands below them in its file; `npm test -- packages/raft --update` writes it anew,
  * and the difference is to be understood, never waved through.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";

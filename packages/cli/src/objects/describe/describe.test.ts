@@ -1,6 +1,6 @@
 /**
  * The output of each describer for an object with nearly all fields. The layout was compared with
- * kubectl 1.35. `npm test -- --update` updates the expected texts; review the difference.
+ * kubectl 1.35. `npm test -- describe --update` updates the expected texts; review the difference.
  */
 import { fileURLToPath } from "node:url";
 import type { KubeObject } from "@sagong/api";
