@@ -4,7 +4,7 @@
  *
  * Checked:
  *
- * - The history is linearizable, and so are the revisions over all keys.
+ * - The history is linearizable, over all keys at once.
  * - Every acknowledged write is in the store's history exactly once, and the history has no unknown
  *   writes.
  * - Watches that were open all the time on each member, including its restarts, have seen exactly
@@ -18,23 +18,33 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
+import { crc32c, defined, seededRandom, encodeUtf8 } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
-import { checkEvents, checkKvHistory, type KvEvent } from "@sagong/robustness";
-import { createChannel } from "@sagong/rpc";
+import {
+  callStore,
+  checkHashes,
+  checkHistory,
+  eventRevision,
+  type FinalState,
+  type History,
+  sequenceOf,
+  Traffic,
+  TRAFFIC_PROFILES,
+} from "@sagong/robustness";
+import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { ChaosClients } from "./support/chaos-clients.js";
-import { EventCollector } from "./support/event-collector.js";
-import { HistoryRecorder } from "./support/history-recorder.js";
+import { EventCollector, type KvEvent } from "./support/event-collector.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { until } from "../support/until.js";
 
 const KILLS = 10;
 const CLIENTS = 12;
 const KEYS = 6;
-/** Number of writes that must be acknowledged between two kills. */
+/** Mean pause between two operations of a client. It keeps the history small. */
+const THINK_MS = 25;
+/** Number of revisions that clients must see between two kills. */
 const PROGRESS_WRITES = 100;
 /** Much longer than necessary, for slow machines. The measured time is printed. */
 const NEXT_WRITE_LIMIT_MS = 10_000;
@@ -66,69 +76,54 @@ describe("a store whose leader is killed repeatedly", () => {
 
   it("returns no incorrect response, and recovers within seconds", async () => {
     console.log(`chaos: seed ${seed} (SAGONG_CHAOS_SEED)`);
-    const recorder = new HistoryRecorder();
-    const watches = stores.map((store) => new EventCollector(store, "chaos/"));
+    const traffic = trafficOn(members);
+    const watches = stores.map((store) => new EventCollector(store));
+    traffic.start();
     try {
-      const waitsMs = await killLeaders(recorder);
-      const longestMs = Math.max(...waitsMs);
-      report(recorder, waitsMs);
-      expect(longestMs).toBeLessThan(NEXT_WRITE_LIMIT_MS);
-      const revision = await lastWrite(stores);
-      for (const watch of watches) await watch.reach(revision, WAIT_LIMIT_MS);
+      const waitsMs: number[] = [];
+      for (let kill = 0; kill < KILLS; kill++) waitsMs.push(await killLeader(traffic));
+      report(traffic.history, waitsMs);
+      expect(Math.max(...waitsMs)).toBeLessThan(NEXT_WRITE_LIMIT_MS);
     } finally {
-      await Promise.all(watches.map((watch) => watch.stop()));
+      expect.soft(await traffic.finish({ withinMs: WAIT_LIMIT_MS })).toEqual([]);
+      const reached = watches.map((watch) => watch.reach(traffic.newestRevision, WAIT_LIMIT_MS));
+      await Promise.all(reached).finally(() => Promise.all(watches.map((watch) => watch.stop())));
     }
 
-    expect(checkKvHistory(recorder.spans)).toEqual([]);
-    const [first, ...others] = watches.map((watch) => watch.events);
-    // The last event is the end marker.
-    expect(checkEvents(recorder.spans, first?.slice(0, -1) ?? [])).toEqual([]);
-    for (const events of others) expect(events).toEqual(first);
-
-    for (const store of stores) expect(await pairsOf(store)).toEqual(pairsAfter(first ?? []));
-
-    const revision = first?.at(-1)?.revision ?? 0;
+    const { history, newestRevision } = traffic;
+    const finalStates = await Promise.all(members.map(stateOf));
+    expect([...traffic.violations, ...checkHistory(history, { finalStates })]).toEqual([]);
+    const events = eventsOf(history);
+    for (const watch of watches) expect(watch.events).toEqual(events);
+    expect(checkHashes(traffic.hashes)).toEqual([]);
     await until("the members' hashes are equal", WAIT_LIMIT_MS, async () => {
-      const hashes = await Promise.all(members.map((member) => hashAt(member, revision)));
+      const hashes = await Promise.all(members.map((member) => hashAt(member, newestRevision)));
       expect(hashes).toEqual(hashes.map(() => hashes[0]));
     });
   });
 
-  /**
-   * Kills the leader repeatedly while clients are working. Returns the time without writes after
-   * each kill.
-   */
-  async function killLeaders(recorder: HistoryRecorder): Promise<readonly number[]> {
-    const options = { seed, stores, clientCount: CLIENTS, keyCount: KEYS, recorder };
-    const clients = new ChaosClients(options);
-    const waitsMs: number[] = [];
-    try {
-      for (let kill = 0; kill < KILLS; kill++) waitsMs.push(await killLeader(recorder));
-    } finally {
-      await clients.stop();
-    }
-    return waitsMs;
-  }
-
-  /** Kills the current leader. Resolves when the member is back. */
-  async function killLeader(recorder: HistoryRecorder): Promise<number> {
+  /** Kills the leader and starts it again. Resolves with the time until the next write. */
+  async function killLeader(traffic: Traffic): Promise<number> {
     const leader = await leaderOf(members, stores);
-    await progress(recorder);
+    await progress(traffic);
     imageCount += imagesInstalledBy(leader);
-    const next = recorder.nextAcknowledged();
-    const killedMs = performance.now();
+    const killedMs = realClock().monotonicMs();
     expect(await leader.end("SIGKILL")).toBe("SIGKILL");
-    const { returnedMs } = await next;
-    await progress(recorder);
+    await progress(traffic);
     await leader.start();
-    return returnedMs - killedMs;
+    const returnsMs = traffic.history.operations
+      .filter(({ calledMs, request }) => calledMs >= killedMs && request.kind === "put")
+      .map(({ outcome, returnedMs = Infinity }) =>
+        outcome.kind === "answered" ? returnedMs : Infinity,
+      );
+    return Math.min(...returnsMs) - killedMs;
   }
 
-  function report({ spans }: HistoryRecorder, waitsMs: readonly number[]): void {
+  function report({ operations }: History, waitsMs: readonly number[]): void {
     for (const member of members) imageCount += imagesInstalledBy(member);
-    const lostCount = spans.filter(({ returnedAt }) => returnedAt === undefined).length;
+    const lostCount = operations.filter(({ outcome }) => outcome.kind === "unknown").length;
     console.log(
-      `chaos: ${spans.length} operations, ${lostCount} of unknown outcome; ` +
+      `chaos: ${operations.length} operations, ${lostCount} of unknown outcome; ` +
         `${imageCount} images installed; from each kill to the next acknowledged write ` +
         `${waitsMs.map(Math.round).join(", ")} ms, at most ${Math.round(Math.max(...waitsMs))}`,
     );
@@ -140,10 +135,36 @@ function imagesInstalledBy({ output }: StoreProcess): number {
   return output.split("installing an image").length - 1;
 }
 
-async function progress(recorder: HistoryRecorder): Promise<void> {
-  const goal = recorder.acknowledgedCount + PROGRESS_WRITES;
+/** The simulator's clients, with real time and real connections. */
+function trafficOn(members: readonly StoreProcess[]): Traffic {
+  const surroundings = {
+    clock: realClock(),
+    chance: (name: string) => seededRandom(seed + crc32c(encodeUtf8(name))),
+    members: members.map(({ endpoint }) => endpoint),
+    connect: (_client: string, endpoint: string) => connect({ endpoint }),
+  };
+  const plain = defined(
+    TRAFFIC_PROFILES.find(({ name }) => name === "plain"),
+    "the plain profile",
+  );
+  const profile = {
+    ...plain,
+    kvClients: CLIENTS,
+    failoverClients: 3,
+    keys: KEYS,
+    thinkMs: THINK_MS,
+  };
+  return new Traffic(surroundings, { profile });
+}
+
+function connect({ endpoint }: Pick<StoreProcess, "endpoint">): Channel {
+  return createChannel({ endpoint: `http://${endpoint}` });
+}
+
+async function progress(traffic: Traffic): Promise<void> {
+  const goal = traffic.newestRevision + PROGRESS_WRITES;
   await until(`${PROGRESS_WRITES} writes are acknowledged`, WAIT_LIMIT_MS, async () => {
-    expect(recorder.acknowledgedCount).toBeGreaterThanOrEqual(goal);
+    expect(traffic.newestRevision).toBeGreaterThanOrEqual(goal);
   });
 }
 
@@ -162,32 +183,31 @@ async function leaderOf(
   });
 }
 
-/** Makes a final write after all others and returns its revision. */
-async function lastWrite(stores: readonly EtcdClient[]): Promise<number> {
-  const [store] = stores;
-  if (!store) throw new Error("no stores");
-  const { header } = await store.put({ key: encodeUtf8("chaos/end"), value: encodeUtf8("end") });
-  return header?.revision ?? 0;
+/** The events that follow from the history, in order. */
+function eventsOf(history: History): readonly KvEvent[] {
+  const { store } = sequenceOf(history);
+  return Array.from({ length: store.lastRevision - 1 }, (_, i) => store.eventsOf(i + 2) ?? [])
+    .flat()
+    .map((event) => ({
+      revision: eventRevision(event),
+      key: event.kind === "put" ? event.kv.key : event.key,
+      value: event.kind === "put" ? event.kv.value : undefined,
+    }));
 }
 
-/** The pairs that must exist after these events. */
-function pairsAfter(events: readonly KvEvent[]): Readonly<Record<string, string>> {
-  const pairs = new Map<string, string>();
-  for (const { key, value } of events) {
-    if (value === undefined) pairs.delete(key);
-    else pairs.set(key, value);
+async function stateOf(member: StoreProcess): Promise<FinalState> {
+  const channel = connect(member);
+  try {
+    const answer = await callStore(channel, { kind: "range", key: "\0", rangeEnd: "\0" });
+    if (answer.kind !== "range") throw new Error(`a range was answered by a ${answer.kind}`);
+    return { member: member.endpoint, revision: answer.revision, kvs: answer.kvs };
+  } finally {
+    await channel.close();
   }
-  return Object.fromEntries(pairs);
 }
 
-async function pairsOf(store: EtcdClient): Promise<Readonly<Record<string, string>>> {
-  const key = encodeUtf8("chaos/");
-  const { kvs } = await store.range({ key, rangeEnd: prefixEnd(key) });
-  return Object.fromEntries(kvs.map((kv) => [decodeUtf8(kv.key), decodeUtf8(kv.value)]));
-}
-
-async function hashAt({ endpoint }: StoreProcess, revision: number): Promise<number> {
-  const channel = createChannel({ endpoint: `http://${endpoint}` });
+async function hashAt(member: StoreProcess, revision: number): Promise<number> {
+  const channel = connect(member);
   try {
     const request = HashKVRequest.create({ revision });
     const { hashKv } = MaintenanceService.methods;

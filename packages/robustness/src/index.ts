@@ -32,12 +32,6 @@ export {
   RecordedWatch,
   type RecorderOptions,
 } from "./history/recording.js";
-// Histories of single keys, and their checker
-export { checkEvents, type KvEvent } from "./check/single-key/check-events.js";
-export { checkKvHistory } from "./check/single-key/check-kv-history.js";
-export type { Span } from "./check/single-key/linearization-search.js";
-export type { Comparison, Found, KeyOperation } from "./check/single-key/key-model.js";
-export type { KvSpan } from "./check/single-key/kv-history.js";
 // Checkers
 export { checkHistory } from "./check/check-history.js";
 export type { CheckContext, FinalState } from "./check/check-context.js";

@@ -1,11 +1,17 @@
-/** A watch from the first revision that is kept open even if its member fails. */
-import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
+/** A watch of all keys from the first revision. The store's client resumes it after failures. */
+import { decodeUtf8, encodeUtf8 } from "@sagong/base";
 import { EventType, type EtcdClient } from "@sagong/kv/client";
-import type { KvEvent } from "@sagong/robustness";
 import { until } from "../../support/until.js";
 
 /** The first write of a store has revision 2. */
 const FIRST_REVISION = 2;
+
+export interface KvEvent {
+  readonly revision: number;
+  readonly key: string;
+  /** Undefined for a deletion. */
+  readonly value: string | undefined;
+}
 
 export class EventCollector {
   readonly events: KvEvent[] = [];
@@ -13,8 +19,8 @@ export class EventCollector {
   readonly #running: Promise<void>;
   #revision = 0;
 
-  constructor(store: EtcdClient, prefix: string) {
-    this.#running = this.#run(store, encodeUtf8(prefix));
+  constructor(store: EtcdClient) {
+    this.#running = this.#run(store);
   }
 
   /** Resolves when all events up to `revision` have arrived. */
@@ -29,10 +35,10 @@ export class EventCollector {
     await this.#running;
   }
 
-  async #run(store: EtcdClient, key: Uint8Array): Promise<void> {
+  async #run(store: EtcdClient): Promise<void> {
     const { signal } = this.#stopped;
-    const rangeEnd = prefixEnd(key);
-    const watch = store.watch({ key, rangeEnd, startRevision: FIRST_REVISION, signal });
+    const key = encodeUtf8("\0");
+    const watch = store.watch({ key, rangeEnd: key, startRevision: FIRST_REVISION, signal });
     for await (const { revision, events } of watch) {
       for (const { type, kv } of events) {
         if (!kv) throw new Error("an event without a key");
