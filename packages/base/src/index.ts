@@ -4,6 +4,7 @@ export { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } f
 export { AssertionError, assert, defined, unreachable } from "./assert.js";
 // Time and chance, as parameters
 export { type AbortSignalLike, type Clock, delay, type Timer, VirtualClock } from "./clock.js";
+export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
 // Bytes
 export {

@@ -12,6 +12,7 @@ import { keyOf, keyText } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
 import type { Node, ObjectReference, Pod } from "@sagong/api/gen/core-v1";
 import {
+  type BackoffPolicy,
   type Clock,
   errorText,
   type Logger,
@@ -37,7 +38,7 @@ import {
   type WaitingStatus,
 } from "./pod-condition-writer.js";
 import { Preemptor } from "./preemptor.js";
-import { type Backoff, hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
+import { hasGates, SchedulingQueue } from "./queue/scheduling-queue.js";
 import type { Refuser } from "./queue/unschedulable-pods.js";
 import { ResourceClaimReserver } from "./resource-claim-reserver.js";
 import {
@@ -72,7 +73,7 @@ export interface SchedulerDependencies {
   readonly profiles: ReadonlyMap<string, Profile>;
   /** Undefined if no extenders are configured. */
   readonly extenders?: Extenders | undefined;
-  readonly backoff?: Backoff | undefined;
+  readonly backoff?: BackoffPolicy | undefined;
   /** Resolves in a later turn of the event loop. Default: the event loop of Node.js. */
   readonly nextTurn?: (() => Promise<void>) | undefined;
   readonly onDecision?: ((decision: Decision) => void) | undefined;

@@ -9,6 +9,8 @@ import type { ApiPriorities, RemoteVersion } from "@sagong/api/discovery";
 import type { APIService, APIServiceCondition } from "@sagong/api/gen/apiregistration-v1";
 import { API_SERVICES, LOCALLY_AVAILABLE } from "@sagong/api/kinds";
 import {
+  Backoff,
+  type BackoffPolicy,
   type Clock,
   delay,
   errorText,
@@ -59,8 +61,7 @@ const OTHER_PRIORITY = 1_000;
 /** Interval of checks, equal to kube-aggregator's resync. */
 const CHECK_MS = 30_000;
 /** Retry interval for unavailable servers. It doubles up to the maximum. */
-const RETRY_FIRST_MS = 250;
-const RETRY_MAX_MS = 5_000;
+const RETRY: BackoffPolicy = { firstMs: 250, maxMs: 5_000 };
 
 export class AggregatedApis {
   readonly #dependencies: AggregationDependencies;
@@ -179,7 +180,7 @@ export class AggregatedApis {
   async #keep(found: Found): Promise<void> {
     const { clock } = this.#dependencies;
     const { signal } = found.end;
-    let retryMs = RETRY_FIRST_MS;
+    const backoff = new Backoff(RETRY);
     while (!signal.aborted) {
       const isReached = await this.#look(found).catch((error: unknown) => {
         this.#dependencies.logger.debug("an aggregated API did not answer: retrying", {
@@ -188,8 +189,8 @@ export class AggregatedApis {
         });
         return false;
       });
-      const nextMs = isReached ? CHECK_MS : retryMs;
-      retryMs = isReached ? RETRY_FIRST_MS : Math.min(retryMs * 2, RETRY_MAX_MS);
+      if (isReached) backoff.reset();
+      const nextMs = isReached ? CHECK_MS : backoff.nextMs();
       await delay(clock, nextMs, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
     }
   }

@@ -2,7 +2,7 @@
  * Sends audit events to an external server, as EventLists. The queue is limited: if the server is
  * too slow, events are lost, and requests never wait.
  */
-import { type Clock, delay, errorText, type Logger, type MetricsRegistry } from "@sagong/base";
+import { type Clock, delay, errorText, type Logger, type MetricsRegistry, backoffMs } from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "../webhook/post-to-webhook.js";
 import { type AuditSink, lostEvents } from "./audit-trail.js";
@@ -100,9 +100,10 @@ export class AuditWebhook implements AuditSink {
 
   async #post(batch: readonly string[]): Promise<void> {
     const { server, initialBackoffMs } = this.#settings;
+    const retry = { firstMs: initialBackoffMs, factor: BACKOFF_FACTOR };
     const head = `{"kind":"EventList","apiVersion":"audit.k8s.io/v1","metadata":{},"items":[`;
     const body = `${head}${batch.join(",")}]}`;
-    for (let attempt = 1, waitMs = initialBackoffMs; ; attempt++, waitMs *= BACKOFF_FACTOR) {
+    for (let attempt = 1; ; attempt++) {
       try {
         const { code } = await postToWebhook(server, body);
         if (code >= 200 && code < 300) return;
@@ -110,7 +111,7 @@ export class AuditWebhook implements AuditSink {
       } catch (error) {
         if (attempt >= ATTEMPTS || this.#isClosing) throw error;
       }
-      await delay(this.#clock, waitMs);
+      await delay(this.#clock, backoffMs(retry, attempt));
     }
   }
 }

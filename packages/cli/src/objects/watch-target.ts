@@ -1,6 +1,6 @@
 /** `sagong get --watch`: prints the existing objects, then every change, until Ctrl-C. */
 import { isApiError, type KubeObject } from "@sagong/api";
-import { delay } from "@sagong/base";
+import { delay, backoffMs } from "@sagong/base";
 import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
 import type { OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
@@ -143,7 +143,7 @@ async function resumed<T>({ clock, signal }: Session, stream: Stream<T>): Promis
       if (isApiError(error, "Expired", "Gone")) version = await stream.list(version);
       else if (isApiError(error) || ++failures > MAX_FAILURES) throw error;
     }
-    await delay(clock, PAUSE_MS * 2 ** failures, signal);
+    await delay(clock, backoffMs({ firstMs: PAUSE_MS }, failures + 1), signal);
   }
 }
 

@@ -10,6 +10,8 @@
  */
 import { isApiError } from "@sagong/api";
 import {
+  backoffMs,
+  type BackoffPolicy,
   type Clock,
   errorText,
   type Logger,
@@ -26,8 +28,7 @@ export interface WorkQueueDependencies {
   readonly queueMetrics?: { readonly registry: MetricsRegistry; readonly name: string } | undefined;
 }
 
-const FIRST_RETRY_MS = 5;
-const MAX_RETRY_MS = 1_000_000;
+const RETRY: BackoffPolicy = { firstMs: 5, maxMs: 1_000_000 };
 /**
  * Length of the pause as a multiple of the processing time. One key thus uses at most a tenth of a
  * CPU core. Keys with fewer than 100 objects have no pause.
@@ -172,7 +173,7 @@ export class WorkQueue {
       const fields = { key, failures, error: errorText(error) };
       this.#dependencies.logger[level]("work failed: retrying", fields);
       this.#metrics?.retries.increment();
-      this.addAfter(key, Math.min(FIRST_RETRY_MS * 2 ** (failures - 1), MAX_RETRY_MS));
+      this.addAfter(key, backoffMs(RETRY, failures));
     }
     const beganMs = this.#active.get(key) ?? 0;
     this.#metrics?.worked.observe((this.#dependencies.clock.monotonicMs() - beganMs) / 1_000);

@@ -6,51 +6,11 @@
  * Reads are retried while the server is unreachable. Writes are not, because a write may have taken
  * effect even if its response was lost.
  */
-import {
-  ApiError,
-  type KubeObject,
-  LEASES,
-  type ObjectKey,
-  type ObjectList,
-  type Resource,
-  type WatchEvent,
-} from "@sagong/api";
-import {
-  CreateObjectRequest,
-  CreateSubresourceRequest,
-  DeleteObjectRequest,
-  GetObjectRequest,
-  ListObjectsRequest,
-  type ObjectResponse,
-  ObjectService,
-  PatchKind,
-  PatchObjectRequest,
-  ResourcesRequest,
-  UpdateObjectRequest,
-  WatchObjectsRequest,
-} from "@sagong/api/gen/grpc/object";
-import { type Clock, delay } from "@sagong/base";
-import {
-  type CallOptions,
-  type Channel,
-  createChannel,
-  type Metadata,
-  type MethodDescriptor,
-  RpcError,
-  StatusCode,
-} from "@sagong/rpc";
-import type {
-  CreateOptions,
-  DeleteOptions,
-  ListOptions,
-  ObjectClient,
-  OtherResources,
-  PatchOptions,
-  RequestOptions,
-  UpdateOptions,
-  WatchOptions,
-  WriteOptions,
-} from "../object-client.js";
+import { ApiError, type KubeObject, LEASES, type ObjectKey, type ObjectList, type Resource, type WatchEvent } from "@sagong/api";
+import { CreateObjectRequest, CreateSubresourceRequest, DeleteObjectRequest, GetObjectRequest, ListObjectsRequest, type ObjectResponse, ObjectService, PatchKind, PatchObjectRequest, ResourcesRequest, UpdateObjectRequest, WatchObjectsRequest } from "@sagong/api/gen/grpc/object";
+import { type Clock, delay, backoffMs } from "@sagong/base";
+import { type CallOptions, type Channel, createChannel, type Metadata, type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
+import type { CreateOptions, DeleteOptions, ListOptions, ObjectClient, OtherResources, PatchOptions, RequestOptions, UpdateOptions, WatchOptions, WriteOptions } from "../object-client.js";
 import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
 import { given, keyed, named, objectOf, watchEventOf, writeFields } from "./object-messages.js";
 import { apiErrorOf } from "./status-trailer.js";
@@ -314,7 +274,7 @@ export class GrpcObjectClient implements ObjectClient {
       } catch (error) {
         if (!(error instanceof UnreachableError) || attempt >= MAX_READ_ATTEMPTS) throw error;
       }
-      await delay(this.#clock, RETRY_FIRST_MS * 2 ** (attempt - 1), signal);
+      await delay(this.#clock, backoffMs({ firstMs: RETRY_FIRST_MS }, attempt), signal);
     }
   }
 

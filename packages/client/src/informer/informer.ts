@@ -8,15 +8,8 @@
  *
  * I1 Events that a cancelled watch still delivers are ignored; the next watch delivers them.
  */
-import {
-  isApiError,
-  keyOf,
-  keyText,
-  type KubeObject,
-  type Resource,
-  type WatchEvent,
-} from "@sagong/api";
-import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import { isApiError, keyOf, keyText, type KubeObject, type Resource, type WatchEvent } from "@sagong/api";
+import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
 import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.js";
 import type { IndexDefinition, ObjectIndex } from "./object-index.js";
 import { ObjectStore } from "./object-store.js";
@@ -47,8 +40,7 @@ interface AwaitedVersion {
   readonly tell: () => void;
 }
 
-const RETRY_FIRST_MS = 200;
-const RETRY_MAX_MS = 10_000;
+const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
 /** Maximum time for the server to report a watch's progress. After that, all objects are read again. */
 const REACH_LIMIT_MS = 1_000;
 
@@ -66,7 +58,7 @@ export class Informer<T extends KubeObject> {
   readonly #objects = new ObjectStore<T>();
   #version: string | undefined;
   #hasSynced = false;
-  #retryMs = RETRY_FIRST_MS;
+  readonly #backoff = new Backoff(RETRY);
   /** The last error in the log, until a watch succeeds. */
   #reported = "";
 
@@ -166,7 +158,7 @@ export class Informer<T extends KubeObject> {
       const watching = this.#watching.signal;
       try {
         await (this.#version === undefined ? this.#read() : this.#follow(this.#version));
-        this.#retryMs = RETRY_FIRST_MS;
+        this.#backoff.reset();
         this.#reported = "";
       } catch (error) {
         if (signal.aborted) return;
@@ -176,8 +168,7 @@ export class Informer<T extends KubeObject> {
         }
       }
       if (watching.aborted) continue;
-      await delay(clock, this.#retryMs, signal).catch(() => {});
-      this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MAX_MS);
+      await delay(clock, this.#backoff.nextMs(), signal).catch(() => {});
     }
   }
 
@@ -229,7 +220,7 @@ export class Informer<T extends KubeObject> {
   }
 
   #take(event: WatchEvent<T>): void {
-    this.#retryMs = RETRY_FIRST_MS; // The server answers, so earlier errors no longer matter.
+    this.#backoff.reset(); // The server answers, so earlier errors no longer matter.
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#tellAwaited();
     const key = keyText(keyOf(event.object));
@@ -241,7 +232,7 @@ export class Informer<T extends KubeObject> {
 
   #replace(fresh: Map<string, T>): void {
     const old = this.#objects.replace(fresh);
-    this.#retryMs = RETRY_FIRST_MS;
+    this.#backoff.reset();
     for (const [key, before] of old) if (!fresh.has(key)) this.#tell(undefined, before);
     for (const [key, object] of fresh) this.#change(object, old.get(key));
     this.#hasSynced = true;

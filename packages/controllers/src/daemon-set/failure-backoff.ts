@@ -3,14 +3,13 @@
  * The delay doubles with each failure up to 15 minutes. A node without failures for twice that
  * maximum starts again from the beginning (client-go's flowcontrol.Backoff).
  */
-import type { Clock } from "@sagong/base";
+import { backoffMs, type Clock } from "@sagong/base";
 
-const FIRST_MS = 1_000;
-const MAX_MS = 900_000;
+const POLICY = { firstMs: 1_000, maxMs: 900_000 };
 
 export class FailureBackoff {
   readonly #clock: Clock;
-  readonly #failures = new Map<string, { readonly waitMs: number; readonly sinceMs: number }>();
+  readonly #failures = new Map<string, { readonly count: number; readonly sinceMs: number }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -20,17 +19,16 @@ export class FailureBackoff {
   waitMs(key: string): number {
     const last = this.#failures.get(key);
     if (!last) return 0;
-    return Math.max(0, last.sinceMs + last.waitMs - this.#clock.monotonicMs());
+    return Math.max(0, last.sinceMs + backoffMs(POLICY, last.count) - this.#clock.monotonicMs());
   }
 
   /** Records that the failed pod is being replaced. */
   replaced(key: string): void {
     const sinceMs = this.#clock.monotonicMs();
     for (const [old, last] of this.#failures) {
-      if (sinceMs - last.sinceMs > 2 * MAX_MS) this.#failures.delete(old);
+      if (sinceMs - last.sinceMs > 2 * POLICY.maxMs) this.#failures.delete(old);
     }
-    const last = this.#failures.get(key);
-    const waitMs = last ? Math.min(last.waitMs * 2, MAX_MS) : FIRST_MS;
-    this.#failures.set(key, { waitMs, sinceMs });
+    const count = (this.#failures.get(key)?.count ?? 0) + 1;
+    this.#failures.set(key, { count, sinceMs });
   }
 }

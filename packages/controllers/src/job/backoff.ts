@@ -1,5 +1,6 @@
 /** Calculates how long a job waits before it replaces a failed pod. Pure. */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { backoffMs, type BackoffPolicy } from "@sagong/base";
 import { endedAtMs } from "./job-pod.js";
 
 /** Consecutive failures since the last pod that succeeded. */
@@ -9,8 +10,7 @@ export interface Failures {
 }
 
 const NONE: Failures = { count: 0, lastMs: 0 };
-const FIRST_DELAY_MS = 10_000;
-const MAX_DELAY_MS = 600_000;
+const RETRY: BackoffPolicy = { firstMs: 10_000, maxMs: 600_000 };
 
 export function failuresAfter(
   before: Failures = NONE,
@@ -25,5 +25,5 @@ export function failuresAfter(
 /** Earliest time at which the next pod may be created. */
 export function retryAtMs({ count, lastMs }: Failures): number {
   if (count === 0) return Number.NEGATIVE_INFINITY;
-  return lastMs + Math.min(FIRST_DELAY_MS * 2 ** (count - 1), MAX_DELAY_MS);
+  return lastMs + backoffMs(RETRY, count);
 }

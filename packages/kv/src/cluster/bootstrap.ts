@@ -3,7 +3,15 @@
  * answered the questions of decide-bootstrap.ts. It asks all members repeatedly and at the same
  * time. So members that start together only wait for the last of them.
  */
-import { type Clock, delay, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import {
+  Backoff,
+  type BackoffPolicy,
+  type Clock,
+  delay,
+  type Logger,
+  TaskGroup,
+  type Timer,
+} from "@sagong/base";
 import type { LogPoint } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import { DataDirError } from "../disk/data-dir-error.js";
@@ -36,8 +44,7 @@ interface BootstrapOptions {
 }
 
 const TIMEOUT_MS = 1_000;
-const RETRY_FIRST_MS = 10;
-const RETRY_MAX_MS = 250;
+const RETRY: BackoffPolicy = { firstMs: 10, maxMs: 250 };
 /** Time that a group that seems new waits for silent members, because members are started one after another. */
 const PATIENCE_MS = 3_000;
 /** Time after which the log names the members that it is waiting for, and the interval of the repetitions. */
@@ -124,18 +131,15 @@ export class Bootstrap implements Gate {
     const { signal } = this.#over;
     const channel = connectPeer(peer);
     if (!channel) return;
+    const backoff = new Backoff(RETRY);
     try {
-      for (
-        let waitMs = RETRY_FIRST_MS;
-        !signal.aborted;
-        waitMs = Math.min(2 * waitMs, RETRY_MAX_MS)
-      ) {
+      while (!signal.aborted) {
         const answer = await askToBootstrap(channel, identity, { timeoutMs: TIMEOUT_MS, signal });
         if (signal.aborted) return;
         this.#answers.set(peer.name, answer);
         this.#look();
         // Only the end of the search interrupts the delay.
-        await delay(clock, waitMs, signal).catch(() => {});
+        await delay(clock, backoff.nextMs(), signal).catch(() => {});
       }
     } finally {
       await channel.close();

@@ -9,14 +9,8 @@ import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { TRIGGER_TIME } from "@sagong/api/types";
-import { errorText, TaskGroup, type Timer } from "@sagong/base";
-import {
-  BY_SERVICE,
-  type ControllerContext,
-  EventRecorder,
-  referenceTo,
-  serviceKeyOf,
-} from "@sagong/client/controller";
+import { errorText, TaskGroup, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
+import { BY_SERVICE, type ControllerContext, EventRecorder, referenceTo, serviceKeyOf } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { HealthCheck } from "./health/health-check-ports.js";
 import type { ProxyHealth } from "./health/proxy-health.js";
@@ -43,8 +37,7 @@ export interface ProxyLoopParts {
  * groups.
  */
 const GATHER_MS = 50;
-const RETRY_FIRST_MS = 1_000;
-const RETRY_MAX_MS = 30_000;
+const RETRY: BackoffPolicy = { firstMs: 1_000, maxMs: 30_000 };
 /** Time between two checks whether the rules still exist. */
 const RESTORE_MS = 30_000;
 /** Time after which a lasting problem is reported again. */
@@ -65,7 +58,7 @@ export class ProxyLoop {
   #waiting = new Set<string>();
   #triggersMs: number[] = [];
   readonly #startedMs: number;
-  #retryMs = RETRY_FIRST_MS;
+  readonly #backoff = new Backoff(RETRY);
   #timer: Timer | undefined;
   #restoring: Timer | undefined;
   #reminder: Timer | undefined;
@@ -184,7 +177,7 @@ export class ProxyLoop {
         this.#tellRefused(key, message);
       }
       metrics.synced(sinceMs, triggersMs);
-      this.#retryMs = RETRY_FIRST_MS;
+      this.#backoff.reset();
       this.#isBusy = false;
       this.#resolveSynced();
       if (this.#waiting.size > 0) this.#schedule(GATHER_MS);
@@ -192,8 +185,7 @@ export class ProxyLoop {
     } catch (error) {
       metrics.failed();
       logger.warn("service rules could not be changed: retrying", { error: errorText(error) });
-      this.#schedule(this.#retryMs);
-      this.#retryMs = Math.min(this.#retryMs * 2, RETRY_MAX_MS);
+      this.#schedule(this.#backoff.nextMs());
     }
   }
 

@@ -3,7 +3,7 @@
  * comes after 0.5 s, and the delay doubles up to 10 s. There is no restart while an obstacle exists
  * that a restart cannot solve, such as a full disk. Repeated messages are printed only once.
  */
-import type { Clock, Timer } from "@sagong/base";
+import { Backoff, type BackoffPolicy, type Clock, type Timer } from "@sagong/base";
 
 export interface RestartBackoffOptions {
   /** Name of the component. */
@@ -18,8 +18,7 @@ export interface RestartBackoffOptions {
 
 /** A component that ran for this long counts as stable: its next restart has the first delay again. */
 const STABLE_MS = 30_000;
-const FIRST_MS = 500;
-const MAX_MS = 10_000;
+const RESTART: BackoffPolicy = { firstMs: 500, maxMs: 10_000 };
 /** Interval of checks whether an obstacle is gone. They are cheap. */
 const LOOK_MS = 2_000;
 /** Timestamps in log lines. They are ignored when messages are compared. */
@@ -28,7 +27,7 @@ const LOG_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 export class RestartBackoff {
   readonly #options: RestartBackoffOptions;
   #startedAtMs = 0;
-  #delayMs = 0;
+  readonly #backoff = new Backoff(RESTART);
   #timer: Timer | undefined;
   /** The last message, to avoid repeating it. */
   #reported = "";
@@ -50,17 +49,19 @@ export class RestartBackoff {
   ended(how: string, details = ""): void {
     const { name, clock, obstacle } = this.#options;
     const ranMs = clock.monotonicMs() - this.#startedAtMs;
-    const isFirst = ranMs >= STABLE_MS || this.#delayMs === 0;
-    if (isFirst) this.#reported = "";
-    this.#delayMs = isFirst ? FIRST_MS : Math.min(this.#delayMs * 2, MAX_MS);
+    if (ranMs >= STABLE_MS) {
+      this.#reported = "";
+      this.#backoff.reset();
+    }
+    const delayMs = this.#backoff.nextMs();
     const why = obstacle?.(name);
     const next =
       why === undefined
-        ? `restarting it in ${this.#delayMs / 1000} s`
+        ? `restarting it in ${delayMs / 1000} s`
         : `restarting it as soon as this is resolved: ${why}`;
     this.#isSilent = !this.#tell(`${how}; ${next}${details}`);
     this.#isWaiting = why !== undefined;
-    this.#after(this.#delayMs);
+    this.#after(delayMs);
   }
 
   cancel(): void {

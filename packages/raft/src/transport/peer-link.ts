@@ -7,7 +7,14 @@
  * ones. Both the bytes that the stream has not accepted (`UNTAKEN_BYTES_MAX`) and the queue behind
  * it are limited. Sending never waits.
  */
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import {
+  Backoff,
+  type BackoffPolicy,
+  type Clock,
+  delay,
+  errorText,
+  type Logger,
+} from "@sagong/base";
 import {
   type Channel,
   type DuplexCall,
@@ -51,9 +58,8 @@ const UNTAKEN_BYTES_MAX = 1_048_576;
 const UNTAKEN_URGENT_BYTES_MAX = 2 * UNTAKEN_BYTES_MAX;
 /** Milliseconds between measurements of the round-trip time. */
 const PROBE_MS = 5_000;
-const RETRY_FIRST_MS = 20;
-/** Maximum pause between attempts. A returning peer is needed for the next election, and an attempt is cheap. */
-const RETRY_MAX_MS = 250;
+/** Pauses between attempts. They stay short: the next election needs a returning peer, and an attempt is cheap. */
+const RETRY: BackoffPolicy = { firstMs: 20, maxMs: 250 };
 /**
  * Number of failed attempts, about two seconds of them, before the first log line. Further lines
  * follow after 16, 32, 64, …
@@ -77,7 +83,7 @@ export class PeerLink {
   #failures = 0;
   #disconnects = 0;
   #untakenBytes = 0;
-  #retryMs = RETRY_FIRST_MS;
+  readonly #backoff = new Backoff(RETRY);
   /** Ends the pause before the next attempt. */
   #pause = new AbortController();
 
@@ -129,7 +135,7 @@ export class PeerLink {
    * attempt is in progress.
    */
   reconnect(): void {
-    this.#retryMs = RETRY_FIRST_MS;
+    this.#backoff.reset();
     this.#pause.abort(new Error("the peer is reachable"));
   }
 
@@ -183,11 +189,11 @@ export class PeerLink {
     while (!signal.aborted) {
       try {
         await this.#stream();
-        this.#retryMs = RETRY_FIRST_MS;
+        this.#backoff.reset();
         failures = 0;
       } catch (error) {
         if (this.#call) {
-          this.#retryMs = RETRY_FIRST_MS;
+          this.#backoff.reset();
           failures = 0;
           logger.warn("lost the stream to a peer", { peer, error: errorText(error) });
         } else if (isTold(++failures)) {
@@ -202,9 +208,7 @@ export class PeerLink {
       if (signal.aborted) return;
       this.#pause = new AbortController();
       const { signal: pause } = this.#pause;
-      const retryMs = this.#retryMs;
-      this.#retryMs = Math.min(retryMs * 2, RETRY_MAX_MS);
-      await delay(clock, retryMs, pause).catch(() => {}); // The pause was ended early on purpose.
+      await delay(clock, this.#backoff.nextMs(), pause).catch(() => {}); // The pause was ended early on purpose.
     }
   }
 

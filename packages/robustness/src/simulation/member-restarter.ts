@@ -5,11 +5,11 @@
  * A member that refuses its data is restarted a few times, and then left to its operator. The
  * refusal is a violation, unless a fault has damaged the disk.
  */
+import { backoffMs, type BackoffPolicy } from "@sagong/base";
 import type { Machine } from "../member/machine.js";
 import type { SimulatedWorld } from "../world/simulated-world.js";
 
-const RESTART_FIRST_MS = 500;
-const RESTART_MAX_MS = 5_000;
+const RESTART: BackoffPolicy = { firstMs: 1_000, maxMs: 5_000 };
 /** Number of consecutive refusals after which a member is no longer restarted. */
 const REFUSALS_MAX = 3;
 
@@ -54,8 +54,7 @@ export class MemberRestarter {
     const refusals = (this.#refusals.get(member) ?? 0) + 1;
     this.#refusals.set(member, refusals);
     if (this.hasGivenUp(member)) return;
-    const delayMs = Math.min(RESTART_MAX_MS, RESTART_FIRST_MS * 2 ** refusals);
-    this.#world.after(delayMs, () => {
+    this.#world.after(backoffMs(RESTART, refusals), () => {
       if (!member.isRunning) this.start(member);
     });
   }

@@ -18,7 +18,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { claimNameOf } from "@sagong/api/types";
-import type { Clock, Timer } from "@sagong/base";
+import { type Clock, type Timer, backoffMs, type BackoffPolicy } from "@sagong/base";
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.js";
 import { KeyedHeap } from "./keyed-heap.js";
@@ -26,13 +26,7 @@ import { type Refuser, UnschedulablePods } from "./unschedulable-pods.js";
 
 export type Place = "gated" | "active" | "trying" | "backoff" | "failed" | "unschedulable";
 
-/** Delay after a failed try. Doubles with each further one up to the maximum. */
-export interface Backoff {
-  readonly firstMs: number;
-  readonly maxMs: number;
-}
-
-const DEFAULT_BACKOFF: Backoff = { firstMs: 1_000, maxMs: 10_000 };
+const DEFAULT_BACKOFF: BackoffPolicy = { firstMs: 1_000, maxMs: 10_000 };
 const UNSCHEDULABLE_MAX_MS = 300_000;
 const FLUSH_MS = 30_000;
 
@@ -68,7 +62,7 @@ const byWait = (a: Wait, b: Wait): number => a.untilMs - b.untilMs || a.sequence
 
 export class SchedulingQueue {
   readonly #clock: Clock;
-  readonly #backoffTimes: Backoff;
+  readonly #backoffTimes: BackoffPolicy;
   readonly #entries = new Map<string, Entry>();
   readonly #active = new KeyedHeap<Turn>(byTurn);
   readonly #backoff = new KeyedHeap<Wait>(byWait);
@@ -82,7 +76,7 @@ export class SchedulingQueue {
   #flush: Timer | undefined;
   #closed = false;
 
-  constructor(clock: Clock, backoff: Backoff = DEFAULT_BACKOFF) {
+  constructor(clock: Clock, backoff: BackoffPolicy = DEFAULT_BACKOFF) {
     this.#clock = clock;
     this.#backoffTimes = backoff;
     this.#scheduleFlush();
@@ -274,8 +268,7 @@ export class SchedulingQueue {
   }
 
   #waitsUntilMs({ attempts, triedMs }: Entry): number {
-    const { firstMs, maxMs } = this.#backoffTimes;
-    return triedMs + Math.min(firstMs * 2 ** (attempts - 1), maxMs);
+    return triedMs + backoffMs(this.#backoffTimes, attempts);
   }
 
   #scheduleFlush(): void {

@@ -6,7 +6,7 @@
  *                             ▲───any other end: continue from the last version
  */
 import { isApiError } from "@sagong/api";
-import { type Clock, delay, errorText } from "@sagong/base";
+import { Backoff, type BackoffPolicy, type Clock, delay, errorText } from "@sagong/base";
 import type { ApiCalls, ServerResource, Table } from "@sagong/client/objects";
 import type { ColumnName, SourceState } from "../../protocol/table.js";
 import { readRow } from "../../table/read-row.js";
@@ -26,8 +26,7 @@ export type RowListener = (key: string | undefined, now: ViewedRow | undefined) 
 /** Index of the column with the namespace, after the name. */
 const NAMESPACE_PLACE = 1;
 const NAMESPACE: ColumnName = { name: "Namespace", isExtra: false };
-const RETRY_FIRST_MS = 500;
-const RETRY_MAX_MS = 10_000;
+const RETRY: BackoffPolicy = { firstMs: 500, maxMs: 10_000 };
 
 export class TableReflector {
   readonly #options: TableReflectorOptions;
@@ -95,20 +94,19 @@ export class TableReflector {
   /** Never rejects: errors are shown to the user, and the work is repeated. */
   async #run(): Promise<void> {
     const { signal } = this.#closing;
-    let retryMs = RETRY_FIRST_MS;
+    const backoff = new Backoff(RETRY);
     while (!signal.aborted) {
       try {
         if (this.#version === undefined) await this.#list();
         if (this.#options.isPast) return;
-        retryMs = RETRY_FIRST_MS;
+        backoff.reset();
         await this.#watch();
       } catch (error) {
         if (signal.aborted) return;
         if (isApiError(error)) this.#version = undefined;
         if (!isApiError(error, "Expired", "Gone")) this.#break(errorText(error));
       }
-      await delay(this.#clock, retryMs, signal).catch(() => {}); // Only `close` ends it early.
-      retryMs = Math.min(retryMs * 2, RETRY_MAX_MS);
+      await delay(this.#clock, backoff.nextMs(), signal).catch(() => {}); // Only `close` ends it early.
     }
   }
 

@@ -8,7 +8,7 @@
  *   U2  Only the client, the endpoint or the end of the proxy closes a connection.
  *   U3  An address that cannot be opened is tried again until it works or no rule needs it any more.
  */
-import { type Clock, type Logger, type Random, type Timer, Mutex } from "@sagong/base";
+import { type Clock, type Logger, type Random, type Timer, Mutex, Backoff, type BackoffPolicy } from "@sagong/base";
 import type { OnDemandTraffic } from "../on-demand-traffic.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";
@@ -26,7 +26,7 @@ import { openUdpFront } from "./udp-front.js";
 /**
  * Delay between attempts to open an address. Short at first, because a pod may just be starting.
  */
-const RETRY_MS = { first: 100, most: 5_000 } as const;
+const RETRY: BackoffPolicy = { firstMs: 100, maxMs: 5_000 };
 /** Time in which a port stays free for the first pod of an on-demand service that needs it. */
 const FREE_MS = 60_000;
 
@@ -89,7 +89,7 @@ export class UserspaceProxy implements ServiceProxy {
   #node: NodeNetwork = { addresses: [], podRanges: [] };
   readonly #mutex = new Mutex();
   #retry: Timer | undefined;
-  #retryMs: number = RETRY_MS.first;
+  readonly #backoff = new Backoff(RETRY);
   #isClosed = false;
 
   constructor(options: UserspaceProxyOptions, dependencies: UserspaceProxyDependencies) {
@@ -133,7 +133,7 @@ export class UserspaceProxy implements ServiceProxy {
     if (isMoved) for (const [key, { rule }] of this.#held) hold(key, rule);
     await this.#addresses.follow([...this.#held.values()].map(({ rule }) => rule));
     this.#claimAll();
-    this.#retryMs = RETRY_MS.first;
+    this.#backoff.reset();
     const touched = [...(isMoved ? this.#held.keys() : set.keys())];
     for (const key of touched)
       for (const place of this.#held.get(key)?.places ?? [])
@@ -214,9 +214,7 @@ export class UserspaceProxy implements ServiceProxy {
     const look = this.#look();
     await Promise.all(missing.map((stand) => this.#open(stand, look)));
     if (this.#isClosed || missing.every(({ front }) => front !== undefined)) return;
-    const waitMs = this.#retryMs;
-    this.#retryMs = Math.min(2 * waitMs, RETRY_MS.most);
-    this.#retry = this.#dependencies.clock.schedule(waitMs, () => {
+    this.#retry = this.#dependencies.clock.schedule(this.#backoff.nextMs(), () => {
       void this.#mutex.run(async () => {
         this.#claimAll();
         await this.#settle();

@@ -7,7 +7,7 @@
 import { join } from "node:path";
 import type { Node, Service } from "@sagong/api/gen/core-v1";
 import { podCheckFailure, type PodCheckResult, type PodCheckStep } from "@sagong/api/types";
-import { errorText, type Logger, type Timer } from "@sagong/base";
+import { errorText, type Logger, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
 import type { NodeAgentOptions } from "../agent-options.js";
 import { findFirewallBlocks } from "../network/find-firewall-blocks.js";
 import { rangesOf } from "../network/plan-routes.js";
@@ -34,8 +34,7 @@ const PATIENCE_MS = 3_000;
 /** Time after which a check counts as failed, because the runtime hangs. */
 const LIMIT_MS = 60_000;
 /** Delay before a failed check runs again. It doubles up to the maximum. */
-const RETRY_MS = 5_000;
-const RETRY_MS_MAX = 300_000;
+const RETRY: BackoffPolicy = { firstMs: 5_000, maxMs: 300_000 };
 
 export class PodCheck {
   readonly #options: PodCheckOptions;
@@ -47,7 +46,7 @@ export class PodCheck {
   #running: Promise<PodCheckResult> | undefined;
   #last: PodCheckResult | undefined;
   #retry: Timer | undefined;
-  #retryMs = RETRY_MS;
+  readonly #backoff = new Backoff(RETRY);
 
   constructor(options: PodCheckOptions, dependencies: PodCheckDependencies) {
     this.#options = options;
@@ -156,10 +155,12 @@ export class PodCheck {
     this.#last = result;
     const { failure } = this;
     this.#retry?.cancel();
-    if (failure === undefined) this.#retryMs = RETRY_MS;
+    if (failure === undefined) this.#backoff.reset();
     else {
-      this.#retry = clock.schedule(this.#retryMs, () => void this.result({ isFresh: true }));
-      this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+      this.#retry = clock.schedule(
+        this.#backoff.nextMs(),
+        () => void this.result({ isFresh: true }),
+      );
     }
     if (failure === before) return;
     if (failure === undefined) logger.info("the pod check passes again");

@@ -3,14 +3,14 @@
  * doubled each time up to 5 min. After 10 min of running, the backoff is reset. The current delay,
  * and the time of the first crash, are stored in annotations of the container.
  */
+import { backoffMs, type BackoffPolicy } from "@sagong/base";
 import type { ContainerState } from "../runtime/runtime.js";
 
 export const BACKOFF_ANNOTATION = "sagong.dev/restart-backoff-ms";
 /** End of the first attempt that crashed. Unlike the backoff, it survives a restart of the agent. */
 export const CRASHING_SINCE_ANNOTATION = "sagong.dev/crashing-since-ms";
 
-export const FIRST_MS = 10_000;
-export const BACKOFF_MAX_MS = 300_000;
+export const RESTART_BACKOFF: BackoffPolicy = { firstMs: 10_000, maxMs: 300_000 };
 const RESET_AFTER_MS = 600_000;
 
 /** Returns the delay between the end of `ended` and its next start. */
@@ -31,7 +31,9 @@ export function withoutBackoff(ended: ContainerState): ContainerState {
 /** Returns the backoff to store in the attempt after `ended`. `ended` is undefined for the first attempt. */
 export function nextBackoffMs(ended: ContainerState | undefined): number {
   if (!ended) return 0;
-  return Math.min(Math.max(FIRST_MS, restartDelayMs(ended) * 2), BACKOFF_MAX_MS);
+  // The annotation holds the last delay and no count, so the series continues from that delay.
+  const nextMs = backoffMs({ ...RESTART_BACKOFF, firstMs: restartDelayMs(ended) }, 2);
+  return Math.max(RESTART_BACKOFF.firstMs, nextMs);
 }
 
 /** Returns the time at which the container began to crash. `ended` is its latest attempt. */

@@ -1,9 +1,9 @@
 /** Backoff for creating a pod's sandbox, and the event about a changed sandbox. */
+import { Backoff, type BackoffPolicy } from "@sagong/base";
 import type { PodEvent } from "./pod-event.js";
 
-const FIRST_MS = 2_000;
-/** Maximum delay, so that a pod starts soon after somebody has repaired the network. */
-const MAX_MS = 60_000;
+/** The maximum is low, so that a pod starts soon after somebody has repaired the network. */
+const RETRY: BackoffPolicy = { firstMs: 2_000, maxMs: 60_000 };
 
 /** The kubelet's event for a pod whose containers continue in a new sandbox. */
 export const SANDBOX_CHANGED: PodEvent = {
@@ -13,7 +13,7 @@ export const SANDBOX_CHANGED: PodEvent = {
 };
 
 export class SandboxBackoff {
-  #failures = 0;
+  readonly #backoff = new Backoff(RETRY);
   #nextAtMs: number | undefined;
 
   /** Undefined: no delay. */
@@ -22,12 +22,11 @@ export class SandboxBackoff {
   }
 
   succeed(): void {
-    this.#failures = 0;
+    this.#backoff.reset();
     this.#nextAtMs = undefined;
   }
 
   fail(nowMs: number): void {
-    this.#nextAtMs = nowMs + Math.min(FIRST_MS * 2 ** this.#failures, MAX_MS);
-    this.#failures++;
+    this.#nextAtMs = nowMs + this.#backoff.nextMs();
   }
 }

@@ -2,8 +2,9 @@
  * Backoff of containers that cannot be started, for example because their image cannot be pulled:
  * 10 s, doubled each time up to 5 min. Pure.
  */
+import { backoffMs } from "@sagong/base";
 import type { StartFailure } from "./pod-observation.js";
-import { BACKOFF_MAX_MS, FIRST_MS } from "./restart-backoff.js";
+import { RESTART_BACKOFF } from "./restart-backoff.js";
 
 /**
  * Returns the delay after `failures` consecutive starts that failed before a process existed. If
@@ -11,8 +12,8 @@ import { BACKOFF_MAX_MS, FIRST_MS } from "./restart-backoff.js";
  * may be created at any moment.
  */
 export function startFailureDelayMs(failures: number, reason = ""): number {
-  if (reason === "CreateContainerConfigError") return FIRST_MS;
-  return Math.min(FIRST_MS * 2 ** Math.max(0, failures - 1), BACKOFF_MAX_MS);
+  if (reason === "CreateContainerConfigError") return RESTART_BACKOFF.firstMs;
+  return backoffMs(RESTART_BACKOFF, failures);
 }
 
 /** Time for which the status shows the reason of a failure, before it shows the backoff. */

@@ -9,7 +9,7 @@ import { isApiError, keyOf, PODS } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { mergePatchBetween } from "@sagong/api/patch";
-import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
+import { type Clock, delay, errorText, type Logger, TaskGroup, Backoff, type BackoffPolicy } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { PASSING_CONDITIONS } from "../pod/pod-conditions.js";
 import { unreadyStatus } from "../pod/unready-status.js";
@@ -29,8 +29,7 @@ interface Entry {
   failures: number;
 }
 
-const RETRY_FIRST_MS = 200;
-const RETRY_MAX_MS = 10_000;
+const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
 const FLUSH_POLL_MS = 5;
 /**
  * kube-apiserver answers "forbidden" for a pod that no longer exists, and for a moment also for one
@@ -131,7 +130,7 @@ export class StatusManager {
    * reset of `writing`, so that no `set` is lost.
    */
   async #write(uid: string, entry: Entry): Promise<void> {
-    let retryMs = RETRY_FIRST_MS;
+    const backoff = new Backoff(RETRY);
     for (;;) {
       const isLatest = textOf(entry.status) === entry.written;
       if (isLatest || this.#entries.get(uid) !== entry || this.#closing.signal.aborted) {
@@ -143,7 +142,7 @@ export class StatusManager {
         await this.#writeOnce(pod, status);
         entry.written = textOf(status);
         entry.failures = 0;
-        retryMs = RETRY_FIRST_MS;
+        backoff.reset();
       } catch (error) {
         if (this.#closing.signal.aborted) continue;
         // Somebody has changed the pod since it was read. Read it again.
@@ -158,8 +157,9 @@ export class StatusManager {
         if (isUnrelated && entry.failures >= REFUSALS_MAX) continue;
         entry.written = undefined;
         this.#dependencies.logger.warn("pod status is being retried", { error: errorText(error) });
-        await delay(this.#dependencies.clock, retryMs, this.#closing.signal).catch(() => {});
-        retryMs = Math.min(retryMs * 2, RETRY_MAX_MS);
+        await delay(this.#dependencies.clock, backoff.nextMs(), this.#closing.signal).catch(
+          () => {},
+        );
       }
     }
   }

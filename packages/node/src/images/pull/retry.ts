@@ -2,7 +2,7 @@
  * Retries actions that failed for a possibly temporary reason, a limited number of times and with
  * growing delays.
  */
-import { type Clock, delay, randomFraction, type Random } from "@sagong/base";
+import { backoffMs, type Clock, delay, type Random, randomFraction } from "@sagong/base";
 import { ImageError, NoConnectionError } from "../image-error.js";
 
 export interface RetryOptions {
@@ -56,6 +56,6 @@ export async function retry<T>(
  * same moment.
  */
 function waitAfter(failures: number, { retryAfterMs = 0 }: ImageError, random: Random): number {
-  const ownMs = FIRST_WAIT_MS * 2 ** (failures - 1) * (0.5 + randomFraction(random));
+  const ownMs = backoffMs({ firstMs: FIRST_WAIT_MS }, failures) * (0.5 + randomFraction(random));
   return Math.round(Math.min(WAIT_MS_MAX, Math.max(ownMs, retryAfterMs)));
 }

@@ -26,7 +26,7 @@ import type { EncodedMessage } from "../../message/encoded-message.js";
 import type { MethodDescriptor } from "../../message/method.js";
 import type { TlsMaterial } from "../../server.js";
 import { RpcError, StatusCode } from "../../status.js";
-import { backoffMs } from "./backoff.js";
+import { reconnectDelayMs } from "./backoff.js";
 import type { CallHost, ClientCall } from "./client-call.js";
 import { ClientSocket, type SocketOwner } from "./client-socket.js";
 import { connectSocket, secureContextOf } from "./connect-socket.js";
@@ -197,7 +197,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     }
     this.#failures++;
     this.#lastFailure = reason;
-    this.#nextAttemptMs = this.#attemptMs + backoffMs(this.#failures, this.#random);
+    this.#nextAttemptMs = this.#attemptMs + reconnectDelayMs(this.#failures, this.#random);
     this.#failWaiting();
   }
 
