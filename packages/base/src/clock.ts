@@ -99,6 +99,11 @@ export function delay(clock: Clock, delayMs: number, signal?: AbortSignalLike): 
   });
 }
 
+/** Like `delay`, but an abort only ends the wait early. For loops that check the signal themselves. */
+export function sleep(clock: Clock, delayMs: number, signal?: AbortSignalLike): Promise<void> {
+  return delay(clock, delayMs, signal).catch(() => {});
+}
+
 /** The part of the platform's AbortSignal that `delay` uses. Pure projects do not see the whole type. */
 export interface AbortSignalLike {
   readonly aborted: boolean;

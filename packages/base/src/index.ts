@@ -3,7 +3,14 @@ export { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } f
 // Programmer errors
 export { AssertionError, assert, defined, unreachable } from "./assert.js";
 // Time and chance, as parameters
-export { type AbortSignalLike, type Clock, delay, type Timer, VirtualClock } from "./clock.js";
+export {
+  type AbortSignalLike,
+  type Clock,
+  delay,
+  sleep,
+  type Timer,
+  VirtualClock,
+} from "./clock.js";
 export { Backoff, backoffMs, type BackoffPolicy } from "./backoff.js";
 export { type Random, randomBelow, randomFraction, randomId, seededRandom } from "./random.js";
 // Bytes
@@ -32,6 +39,12 @@ export { escapeKeepingColours, escapeLine, escapeText } from "./terminal-text.js
 export { shellQuoted, shellWord } from "./shell-word.js";
 export { parseGoBoolean } from "./go-boolean.js";
 export { parseDurationMs, parsePeriodMs } from "./go-duration.js";
+export { counted } from "./counted.js";
+export { hostAndPort, urlHost } from "./host-and-port.js";
+// Objects and collections
+export { isRecord } from "./is-record.js";
+export { addToGroup, groupBy } from "./group-by.js";
+export { MinHeap } from "./min-heap.js";
 // Errors of the system
 export { hasCode } from "./error-code.js";
 // Local HTTP ports
@@ -39,7 +52,7 @@ export { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js
 // Disks that fill
 export { type DiskReserve, neededBytesOf, reserveBytesOf } from "./disk-reserve.js";
 // Files that people write
-export { type DecodedText, decodeText } from "./decode-text.js";
+export { decodeText } from "./decode-text.js";
 // Maps for short-lived entries
 export { BusyMap } from "./busy-map.js";
 // Future values without a microtask
@@ -49,7 +62,6 @@ export {
   createLogger,
   errorText,
   LOG_LEVELS,
-  type LogFields,
   type Logger,
   type LogLevel,
   type LogRecord,

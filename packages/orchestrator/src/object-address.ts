@@ -1,5 +1,6 @@
 /** Addresses at which this machine reaches a pod, or the pods of a service. Pure. */
 import type { Endpoints, Pod, Service } from "@sagong/api/gen/core-v1";
+import { hostAndPort } from "@sagong/base";
 import { ObjectError } from "@sagong/client/objects";
 
 /** Port name or number. Default: the first port. */
@@ -33,10 +34,6 @@ export function serviceAddress(
     if (address && target) return hostAndPort(address.ip, target.port);
   }
   throw noPort(`service/${metadata.name}`, choice);
-}
-
-function hostAndPort(ip: string, port: number): string {
-  return ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
 }
 
 function noPort(shown: string, choice: PortChoice): ObjectError {

@@ -1,7 +1,6 @@
 // Running a member
 export type { RaftNode, RaftStatus } from "./node/raft-node.js";
-export type { RaftLogView, RaftRole, RaftView } from "./node/raft-view.js";
-export type { RaftNodeDependencies, RaftNodeOptions } from "./node/raft-node-options.js";
+export type { RaftRole, RaftView } from "./node/raft-view.js";
 export { matchLogWithState } from "./node/match-log-with-state.js";
 export { startRaftNode } from "./node/start-raft-node.js";
 export {
@@ -22,26 +21,16 @@ export {
 } from "./storage/log-storage.js";
 export { MemoryLogStorage } from "./storage/memory-log-storage.js";
 // Its peers
-export {
-  type PeerTraffic,
-  RpcTransport,
-  type RpcTransportDependencies,
-  type RpcTransportOptions,
-} from "./transport/rpc-transport.js";
-export type { PeerAddress, Transport, TransportReceiver } from "./transport/transport.js";
+export { type PeerTraffic, RpcTransport } from "./transport/rpc-transport.js";
+export type { PeerAddress, Transport } from "./transport/transport.js";
 // The content of an entry
 export { encodeProposals, proposalsOf } from "./core/proposal-batch.js";
 export { encodeChange, type MemberChange, readChange } from "./core/configuration-change.js";
 // Refusals and basic types
-export {
-  type ProposalRefusal,
-  ProposalRefusedError,
-  ReadIndexRefusedError,
-} from "./core/errors.js";
+export { ProposalRefusedError, ReadIndexRefusedError } from "./core/errors.js";
 export type {
   ConfState,
   Entry,
-  EntryKind,
   HardState,
   LogIndex,
   LogPoint,

@@ -2,8 +2,7 @@
  * The service grpc.health.v1 for any server. It reports the health of the whole server, which the
  * owner provides at each check.
  */
-import type { Clock } from "@sagong/base";
-import { delay } from "@sagong/base";
+import { type Clock, sleep } from "@sagong/base";
 import { HealthCheckResponse, HealthService, ServingStatus } from "./gen/health.js";
 import { implement, type ServiceImplementation } from "./handler.js";
 import { RpcError, StatusCode } from "./status.js";
@@ -29,7 +28,7 @@ export function createHealthService(
         const now = service === WHOLE_SERVER ? status() : ServingStatus.SERVICE_UNKNOWN;
         if (now !== last) yield HealthCheckResponse.create({ status: now });
         last = now;
-        await delay(clock, WATCH_MS, call.signal).catch(() => {});
+        await sleep(clock, WATCH_MS, call.signal);
       }
     },
   });

@@ -2,34 +2,22 @@
 export { MessageDecodeError } from "./message/decode-error.js";
 export { EncodedMessage } from "./message/encoded-message.js";
 export type { MessageType } from "./message/message-type.js";
-export type {
-  AnyMethod,
-  MethodDescriptor,
-  MethodKind,
-  ServiceDescriptor,
-} from "./message/method.js";
+export type { AnyMethod, MethodDescriptor, ServiceDescriptor } from "./message/method.js";
 export { type Metadata, RpcError, StatusCode } from "./status.js";
+export { toRpcError } from "./to-rpc-error.js";
 // For implementations of services
 export {
-  type ClientStreamHandler,
-  type DuplexHandler,
-  type HandlerOf,
   type Handlers,
   implement,
   type PeerIdentity,
   type ServerCall,
-  type ServerStreamHandler,
   type ServiceImplementation,
-  type UnaryHandler,
 } from "./handler.js";
 export type {
   CertificateHolder,
-  ListenAddress,
-  ListenRequest,
   Refusal,
   RefusedClient,
   RpcServer,
-  RpcServerOptions,
   ServerTls,
   StrangerLimits,
   TlsMaterial,
@@ -38,12 +26,12 @@ export type {
 } from "./server.js";
 export type { ServerKeepalive } from "./server-keepalive-options.js";
 export type { TlsProtocol } from "./tls-protocol.js";
-export { Outbox, type OutboxListeners, type OutboxObserver } from "./outbox.js";
+export { Outbox } from "./outbox.js";
 // For clients
 export type { CallOptions, Channel, DuplexCall } from "./channel.js";
 // Methods as HTTP with JSON, generated from their proto files
 export { FileDescriptorProto } from "./gen/descriptor.js";
-export { JsonGateway, type JsonGatewayOptions } from "./json/json-gateway.js";
+export { JsonGateway } from "./json/json-gateway.js";
 export { ServerReflectionService } from "./gen/reflection.js";
 export { createReflectionServices } from "./reflection-service.js";
 export { createHealthService } from "./health-service.js";
@@ -51,18 +39,13 @@ export { HealthCheckRequest, HealthService, ServingStatus } from "./gen/health.j
 // Transports: our own HTTP/2 or @grpc/grpc-js over sockets, or direct calls within one process
 export { DEFAULT_TRANSPORT, type Transport, TRANSPORTS } from "./transport.js";
 export { createServer } from "./create-server.js";
-export {
-  ConnectionListener,
-  type ConnectionListenerOptions,
-  type Http2Socket,
-} from "./listener/connection-listener.js";
+export { ConnectionListener } from "./listener/connection-listener.js";
 export { peerIdentityOf, type ShownCertificate, subjectOf } from "./listener/peer-identity.js";
 export { CONNECTION_HEADERS } from "./http/connection-headers.js";
 export { httpDate } from "./http/http-date.js";
 export { createHttpServer } from "./create-http-server.js";
-export type { HttpServerOptions } from "./http/http-server-options.js";
 export type { HttpHandler, HttpRequest, HttpResponse } from "./http/http-exchange.js";
 export type { ChannelOptions, Patience } from "./channel-options.js";
 export { createChannel } from "./create-channel.js";
-export { type CallerOf, createMemoryChannel, type LocalChannel } from "./memory/memory-channel.js";
+export { createMemoryChannel, type LocalChannel } from "./memory/memory-channel.js";
 export { createSwitchedChannel } from "./memory/switched-channel.js";

@@ -1,4 +1,5 @@
 /** The layout of a type's protobuf message: which field has which number. */
+import { addToGroup } from "@sagong/base";
 import type { FieldFacts, Schema } from "../schema/schema.js";
 
 export interface LaidField {
@@ -55,9 +56,7 @@ function laidOut(fields: readonly PlacedField[]): MessageLayout {
       continue;
     }
     dissolvedIn.set(name, number);
-    const siblings = inner.get(number) ?? [];
-    siblings.push({ name, facts, path: rest });
-    inner.set(number, siblings);
+    addToGroup(inner, number, { name, facts, path: rest });
   }
   const dissolved = new Map([...inner].map(([number, own]) => [number, laidOut(own)]));
   return { byNumber, numbers, dissolved, dissolvedIn };

@@ -2,7 +2,7 @@
  * Conflicts of server-side apply: fields that an apply would change although another manager owns
  * them, and the error for them in Kubernetes' words.
  */
-import { compareText } from "@sagong/base";
+import { addToGroup, compareText } from "@sagong/base";
 import { ApiError } from "../api-status.js";
 import { MAX_LISTED_ERRORS } from "../limits.js";
 import { type FieldSet, intersection, pathsOf, union } from "./field-set.js";
@@ -59,9 +59,7 @@ function byManager(conflicts: readonly FieldConflict[]): string {
   const fields = new Map<string, string[]>();
   for (const { manager, path } of conflicts) {
     const name = managerText(manager);
-    const paths = fields.get(name) ?? [];
-    paths.push(`- ${pathText(path)}`);
-    fields.set(name, paths);
+    addToGroup(fields, name, `- ${pathText(path)}`);
   }
   return [...fields]
     .toSorted(([a], [b]) => compareText(a, b))

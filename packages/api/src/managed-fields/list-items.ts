@@ -1,4 +1,5 @@
 /** Lists whose items have their own owners. Each item is identified by a step. */
+import { addToGroup } from "@sagong/base";
 import { isTree } from "../codec/json-tree.js";
 import { MAX_MAP_ENTRIES, tooMany } from "../limits.js";
 import type { FieldShape } from "./field-shape.js";
@@ -34,9 +35,7 @@ export function itemsByStep(
   for (const item of items) {
     const step = itemStep(list, item);
     if (step === undefined) continue;
-    const known = found.get(step);
-    if (known) known.push(item);
-    else found.set(step, [item]);
+    addToGroup(found, step, item);
   }
   return found;
 }

@@ -3,6 +3,7 @@
  * them too. A list item or map entry is removed with its contents, except for fields that others
  * have added.
  */
+import { addToGroup } from "@sagong/base";
 import type { KubeObject } from "../resource.js";
 import type { Pause } from "../steps.js";
 import { appliedFields, METADATA } from "./applied-fields.js";
@@ -108,9 +109,7 @@ async function withOwned(
 function ownedByVersion(entries: readonly ManagedEntry[]): ReadonlyMap<string, FieldSet> {
   const owned = new Map<string, FieldSet[]>();
   for (const { apiVersion, fields } of entries) {
-    const sets = owned.get(apiVersion) ?? [];
-    sets.push(fields);
-    owned.set(apiVersion, sets);
+    addToGroup(owned, apiVersion, fields);
   }
   return new Map([...owned].map(([apiVersion, sets]) => [apiVersion, unionOfAll(sets)]));
 }

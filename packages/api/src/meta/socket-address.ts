@@ -1,3 +1,4 @@
+import { hostAndPort } from "@sagong/base";
 import { ipFamilyOf } from "./ip-address.js";
 
 export interface SocketAddress {
@@ -21,5 +22,5 @@ export function parseSocketAddress(text: string, defaultPort: number): SocketAdd
 }
 
 export function socketAddressText({ host, port }: SocketAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return hostAndPort(host, port);
 }

@@ -2,6 +2,7 @@
  * Merges the OpenAPI v2 documents of other servers into our own. Keeps what clients use: the kind
  * of each path, and the fields of the types, as far as `encode-openapi-v2.ts` supports them. Pure.
  */
+import { isRecord } from "@sagong/base";
 import type { Document } from "./type-definitions.js";
 
 export interface RemoteOpenApiV2 {
@@ -62,10 +63,12 @@ function schemaOf(value: unknown, names: ReadonlyMap<string, string>): Document 
     ...(reference === undefined ? {} : { $ref: REFERENCE + (names.get(reference) ?? reference) }),
     ...(typeof format === "string" ? { format } : {}),
     ...(Array.isArray(required) ? { required } : {}),
-    ...(isTree(additionalProperties) ? { additionalProperties: schema(additionalProperties) } : {}),
+    ...(isRecord(additionalProperties)
+      ? { additionalProperties: schema(additionalProperties) }
+      : {}),
     ...(typeof type === "string" ? { type } : {}),
-    ...(isTree(items) ? { items: schema(items) } : {}),
-    ...(isTree(properties)
+    ...(isRecord(items) ? { items: schema(items) } : {}),
+    ...(isRecord(properties)
       ? {
           properties: Object.fromEntries(
             Object.entries(properties).map(([name, inner]) => [name, schema(inner)]),
@@ -75,10 +78,6 @@ function schemaOf(value: unknown, names: ReadonlyMap<string, string>): Document 
   };
 }
 
-function isTree(value: unknown): value is Document {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 function treeOf(value: unknown): Document {
-  return isTree(value) ? value : {};
+  return isRecord(value) ? value : {};
 }

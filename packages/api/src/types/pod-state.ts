@@ -1,5 +1,5 @@
 /** The state of a pod, derived from its metadata and status. Pure. */
-import type { Pod } from "../gen/core-v1.js";
+import type { Node, Pod } from "../gen/core-v1.js";
 
 /** Whether the pod counts as a replica: it has neither ended nor is it being deleted. */
 export function isActive(pod: Pod): boolean {
@@ -15,8 +15,11 @@ export function hasEnded({ status }: Pod): boolean {
   return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
-export function isReady({ status }: Pod): boolean {
-  return status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") ?? false;
+/** Whether the pod or node exists and has the condition Ready. */
+export function isReady(object: Pod | Node | undefined): boolean {
+  const conditions: readonly { type: string; status: string }[] | undefined =
+    object?.status?.conditions;
+  return conditions?.some((one) => one.type === "Ready" && one.status === "True") ?? false;
 }
 
 /** The time since when the pod is ready. Undefined if it is not ready. */

@@ -12,10 +12,10 @@ import {
   Backoff,
   type BackoffPolicy,
   type Clock,
-  delay,
   errorText,
   type Logger,
   type MetricsRegistry,
+  sleep,
   TaskGroup,
 } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -191,7 +191,7 @@ export class AggregatedApis {
       });
       if (isReached) backoff.reset();
       const nextMs = isReached ? CHECK_MS : backoff.nextMs();
-      await delay(clock, nextMs, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+      await sleep(clock, nextMs, signal);
     }
   }
 

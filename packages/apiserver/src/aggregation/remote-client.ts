@@ -7,6 +7,7 @@ import { request as httpsRequest } from "node:https";
 import type { User } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Clock } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import type { KeyPair } from "@sagong/client/pki";
 import { userHeaders } from "@sagong/client/rest";
 import { type ConnectToService, ServiceAgent } from "../webhook/service-agent.js";
@@ -113,14 +114,10 @@ function answerOf(request: ClientRequest, content: string | undefined): Promise<
   });
 }
 
-async function wholeBody(response: IncomingMessage): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  let length = 0;
-  for await (const part of response as AsyncIterable<Buffer>) {
-    length += part.length;
-    if (length > MAX_ANSWER_BYTES)
-      throw new Error(`the answer has more than ${MAX_ANSWER_BYTES} bytes`);
-    parts.push(part);
-  }
-  return Buffer.concat(parts, length);
+function wholeBody(response: IncomingMessage): Promise<Buffer> {
+  return readStream(
+    response,
+    MAX_ANSWER_BYTES,
+    () => new Error(`the answer has more than ${MAX_ANSWER_BYTES} bytes`),
+  );
 }

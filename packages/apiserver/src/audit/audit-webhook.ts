@@ -2,7 +2,14 @@
  * Sends audit events to an external server, as EventLists. The queue is limited: if the server is
  * too slow, events are lost, and requests never wait.
  */
-import { type Clock, delay, errorText, type Logger, type MetricsRegistry, backoffMs } from "@sagong/base";
+import {
+  type Clock,
+  delay,
+  errorText,
+  type Logger,
+  type MetricsRegistry,
+  backoffMs,
+} from "@sagong/base";
 import type { Kubeconfig } from "@sagong/client/rest";
 import { postToWebhook } from "../webhook/post-to-webhook.js";
 import { type AuditSink, lostEvents } from "./audit-trail.js";

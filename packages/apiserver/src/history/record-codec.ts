@@ -6,6 +6,7 @@
  */
 import { promisify } from "node:util";
 import { brotliCompress, brotliDecompress, constants } from "node:zlib";
+import { groupBy } from "@sagong/base";
 import { Packr } from "msgpackr";
 import { packValue } from "../storage/pack-value.js";
 
@@ -61,13 +62,7 @@ const WINDOW_BITS_MIN = 16;
 const WINDOW_BITS_MAX = 22;
 
 export async function encodePart({ changes, notes }: RecordPart): Promise<Uint8Array> {
-  const byFolder = new Map<string, RecordedChange[]>();
-  for (const change of changes) {
-    const folder = folderOf(change.key);
-    const own = byFolder.get(folder);
-    if (own) own.push(change);
-    else byFolder.set(folder, [change]);
-  }
+  const byFolder = groupBy(changes, (change) => folderOf(change.key));
   const folders: Record<string, Uint8Array> = {};
   for (const [folder, own] of byFolder) {
     const rows = own

@@ -3,7 +3,7 @@
  * once and in order. Deletions during an interruption of the watch are also reported.
  */
 import { keyOf, type KubeObject, type ObjectKey } from "@sagong/api";
-import { type Clock, delay } from "@sagong/base";
+import { type Clock, sleep } from "@sagong/base";
 import type { CachedObject } from "../storage/cached-object.js";
 import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
 
@@ -68,7 +68,7 @@ export class ObjectReflector {
       // After an interruption, the next watch begins with all existing objects. The cache reports
       // errors of the store.
       await this.#follow().catch(() => {});
-      await delay(this.#clock, RETRY_MS, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+      await sleep(this.#clock, RETRY_MS, signal);
     }
   }
 

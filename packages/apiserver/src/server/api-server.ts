@@ -19,7 +19,7 @@ import {
   notServed,
   type User,
 } from "@sagong/api";
-import { errorText, HealthMetrics, MetricsRegistry } from "@sagong/base";
+import { errorText, HealthMetrics, hostAndPort, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import { type FlagTexts, ZPages } from "@sagong/client/controller";
 import type { KeyPair } from "@sagong/client/pki";
@@ -40,7 +40,6 @@ import { type AuditableRequest, beginAudit } from "./begin-audit.js";
 import { DiscoveryDocuments } from "./discovery-documents.js";
 import { handleDocument, handlePublicDocument } from "./handle-document.js";
 import { answerMoment, handlePast, noHistoryOf } from "./handle-past.js";
-import { hostAndPort } from "./host-and-port.js";
 import { sendParts } from "./http-exchange.js";
 import { DEFAULT_LIMITS, FAIR_LIMITS, InFlight, type InFlightLimits } from "./in-flight.js";
 import { joinControlPlane } from "./join-control-plane.js";

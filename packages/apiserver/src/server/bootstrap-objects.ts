@@ -21,7 +21,7 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { defaultClassOf, SYSTEM_PRIORITY_CLASSES } from "@sagong/api/kinds";
 import { LOCAL_PROVISIONER } from "@sagong/api/types";
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, delay, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { dayText } from "../authentication/service-account-secret-token.js";
 import type { OpenedFairness } from "../fairness/open-fairness.js";
@@ -114,7 +114,7 @@ export class BootstrapObjects {
         logger.debug("bootstrap objects are being retried", { error: errorText(error) });
         nextMs = RETRY_MS;
       }
-      await delay(clock, nextMs, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+      await sleep(clock, nextMs, signal);
     }
   }
 

@@ -1,7 +1,7 @@
 /** Serves the object service with mutual TLS. Connections without a certificate of the cluster are refused. */
 import type { Pause } from "@sagong/api";
 import { MAX_CALL_BYTES } from "@sagong/api/limits";
-import type { Clock, Logger } from "@sagong/base";
+import { type Clock, hostAndPort, type Logger } from "@sagong/base";
 import type { ClusterPki, KeyPair } from "@sagong/client/pki";
 import { createHealthService, createServer } from "@sagong/rpc";
 import {
@@ -9,7 +9,6 @@ import {
   type ObjectServiceOptions,
 } from "../object-service/object-service.js";
 import type { StartApiServerOptions } from "./api-server-options.js";
-import { hostAndPort } from "./host-and-port.js";
 
 export interface ServedObjects {
   readonly url: string;

@@ -7,7 +7,7 @@
  */
 import { setMaxListeners } from "node:events";
 import { ApiError, expired, isApiError, type KubeObject, versionTooLarge } from "@sagong/api";
-import { type Clock, delay, errorText, type Logger, type Timer } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, type Timer } from "@sagong/base";
 import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { SingleFlight } from "./single-flight.js";
@@ -261,7 +261,7 @@ export class WatchCache {
     const stop = (): void => waiting.abort(signal.reason);
     if (signal.aborted) stop();
     signal.addEventListener("abort", stop);
-    const limit = delay(this.#dependencies.clock, READY_LIMIT_MS, waiting.signal).catch(() => {});
+    const limit = sleep(this.#dependencies.clock, READY_LIMIT_MS, waiting.signal);
     try {
       await Promise.race([this.#ready, limit]);
     } finally {
@@ -301,7 +301,7 @@ export class WatchCache {
           error: errorText(error),
         });
       }
-      await delay(clock, RETRY_MS, signal).catch(() => {});
+      await sleep(clock, RETRY_MS, signal);
     }
   }
 

@@ -14,7 +14,7 @@ import type {
   WebhookClientConfig,
 } from "@sagong/api/gen/admissionregistration-v1";
 import { type Clock, errorText, hasCode } from "@sagong/base";
-import { OutgoingAgent } from "@sagong/base/real";
+import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { responseError } from "./response-error.js";
 import { type ConnectToService, ServiceAgent } from "./service-agent.js";
 
@@ -134,15 +134,12 @@ function answerOf(request: ClientRequest, body: Buffer): Promise<Answer> {
 }
 
 async function read(response: IncomingMessage): Promise<Answer> {
-  const parts: Buffer[] = [];
-  let length = 0;
-  for await (const part of response as AsyncIterable<Buffer>) {
-    length += part.length;
-    if (length > MAX_ANSWER_BYTES)
-      throw new WebhookError(`the answer is larger than ${MAX_ANSWER_BYTES} bytes`);
-    parts.push(part);
-  }
-  return { code: response.statusCode ?? 0, body: Buffer.concat(parts, length).toString("utf8") };
+  const body = await readStream(
+    response,
+    MAX_ANSWER_BYTES,
+    () => new WebhookError(`the answer is larger than ${MAX_ANSWER_BYTES} bytes`),
+  );
+  return { code: response.statusCode ?? 0, body: body.toString("utf8") };
 }
 
 function parsed({ code, body }: Answer): unknown {

@@ -1,4 +1,4 @@
-export { type BuildInfo, buildInfo, registerBuildInfo } from "./build-info.js";
+export { buildInfo, registerBuildInfo } from "./build-info.js";
 // The platform's own clock, randomness and log stream; everything pure gets them as parameters.
 export { keepCollectorPace, livingBytes } from "./collector-pace.js";
 export { backgroundClock, realClock } from "./real-clock.js";
@@ -12,14 +12,15 @@ export { findExecutable, isExecutable, toolFolders, withToolPath } from "./find-
 export { exitWithNpm } from "./exit-with-npm.js";
 export { diskSpace } from "./disk-space.js";
 export { makeFolders, syncFolder } from "./folders.js";
-export { replaceFile } from "./replace-file.js";
+export { readStream } from "./read-stream.js";
+export { replaceFile, replaceFileDurably } from "./replace-file.js";
 export { DirectFile, type DirectFileOptions } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";
 export { processorName } from "./processor-name.js";
 export { raisePriority } from "./raise-priority.js";
 export { writeAll } from "./write-all.js";
-export { hasId, type IdMap, type IdMaps, parseIdMap, readIdMaps } from "./id-maps.js";
+export { hasId, type IdMaps, parseIdMap, readIdMaps } from "./id-maps.js";
 export {
   identifyProcess,
   isSameProcess,

@@ -1,4 +1,7 @@
 import { renameSync, writeFileSync } from "node:fs";
+import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+import { syncFolder } from "./folders.js";
 
 /**
  * Replaces a file as a whole: other processes see either the old content or the new one. The content
@@ -7,4 +10,31 @@ import { renameSync, writeFileSync } from "node:fs";
 export function replaceFile(path: string, text: string, mode?: number): void {
   writeFileSync(`${path}.tmp`, text, { mode });
   renameSync(`${path}.tmp`, path);
+}
+
+/**
+ * Replaces a file with what `write` puts into `<path>.part`. Resolves with the size in bytes when
+ * the content and the name are on disk. After an error or a crash, the file is complete or
+ * unchanged. Only its owner can read it.
+ */
+export async function replaceFileDurably(
+  path: string,
+  write: (file: FileHandle) => Promise<void>,
+): Promise<number> {
+  const part = `${path}.part`;
+  await rm(part, { force: true });
+  const file = await open(part, "wx", 0o600);
+  try {
+    await write(file);
+    await file.sync();
+    const { size } = await file.stat();
+    await file.close();
+    await rename(part, path);
+    await syncFolder(dirname(path));
+    return size;
+  } catch (error) {
+    await file.close().catch(() => {}); // The first error has the reason.
+    await rm(part, { force: true });
+    throw error;
+  }
 }

@@ -1,6 +1,7 @@
 /** `sagong import`: converts compose files and Marathon apps to Kubernetes manifests. */
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { readStream } from "@sagong/base/real";
 import { writtenYaml } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
@@ -105,16 +106,12 @@ function filesAt(path: string): readonly string[] {
 
 const MAX_STDIN_BYTES = 8 * 1024 * 1024;
 
-async function readAll({ stdin }: Io): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of stdin) {
-    size += chunk.length;
-    if (size > MAX_STDIN_BYTES)
-      throw new ImportError(`standard input is larger than ${MAX_STDIN_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
+function readAll({ stdin }: Io): Promise<Uint8Array> {
+  return readStream(
+    stdin,
+    MAX_STDIN_BYTES,
+    () => new ImportError(`standard input is larger than ${MAX_STDIN_BYTES} bytes`),
+  );
 }
 
 /** The objects as YAML documents. A comment above the first one lists what could not be converted. */

@@ -33,3 +33,8 @@ export class KvError extends Error {
     this.isPrinted = isPrinted;
   }
 }
+
+/** Ends the command because of its arguments. */
+export function refuseArguments(message: string): never {
+  throw new KvError(KV_EXIT.badArguments, message);
+}

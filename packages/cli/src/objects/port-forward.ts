@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Server, type Socket } from "node:net";
 import { PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
+import { errorText, hostAndPort } from "@sagong/base";
 import {
   findLogSources,
   keyIn,
@@ -121,7 +121,7 @@ async function listen(
     }
     const address = server.address();
     bound = typeof address === "object" && address ? address.port : bound;
-    io.out(`Forwarding from ${host.includes(":") ? `[${host}]` : host}:${bound} -> ${port}\n`);
+    io.out(`Forwarding from ${hostAndPort(host, bound)} -> ${port}\n`);
     servers.push(server);
   }
   if (servers.length > 0) return servers;

@@ -26,45 +26,29 @@ import {
   readSettings,
   tokenSecret,
 } from "@sagong/orchestrator/joining";
-import { createProgram, showCommands } from "../command-line.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { type CommandGroup, runCommandGroup } from "../command-group.js";
+import type { Io } from "../terminal.js";
 import { alignedTable } from "./output/align-tabs.js";
 import { CommandError } from "./session/errors.js";
 import { addSwitch, goDurationMs } from "./session/kubectl-flags.js";
 import { runObjectCommand, type Session } from "./session/session.js";
 
-type Subcommand = (args: readonly string[], io: Io) => Promise<number>;
+const SUBCOMMANDS: CommandGroup["subcommands"] = {
+  create: { run: createToken, about: "create a token, which expires after a day" },
+  list: { run: listTokens, about: "list the tokens" },
+  delete: { run: deleteToken, about: "delete tokens" },
+};
 
-const SUBCOMMANDS: Readonly<Record<string, { readonly run: Subcommand; readonly about: string }>> =
-  {
-    create: { run: createToken, about: "create a token, which expires after a day" },
-    list: { run: listTokens, about: "list the tokens" },
-    delete: { run: deleteToken, about: "delete tokens" },
+export function tokenCommand(args: readonly string[], io: Io): Promise<number> {
+  const group: CommandGroup = {
+    name: "sagong token",
+    description: "Manage the tokens with which other machines join the cluster (sagong join).",
+    usage: "<command> [flags]",
+    help: "\nExamples:\n  sagong token create --print-join-command\n  sagong token create --ttl 1h\n  sagong token list\n  sagong token delete abcdef",
+    subcommands: SUBCOMMANDS,
+    isLikeKubectl: true,
   };
-
-export async function tokenCommand(args: readonly string[], io: Io): Promise<number> {
-  const [name = "", ...rest] = args;
-  const subcommand = SUBCOMMANDS[name];
-  if (subcommand) return subcommand.run(rest, io);
-  if (["", "help", "-h", "--help"].includes(name)) {
-    const program = createProgram("sagong token", io)
-      .description("Manage the tokens with which other machines join the cluster (sagong join).")
-      .usage("<command> [flags]")
-      .addHelpText(
-        "after",
-        "\nExamples:\n  sagong token create --print-join-command\n  sagong token create --ttl 1h\n  sagong token list\n  sagong token delete abcdef",
-      );
-    const commands = Object.entries(SUBCOMMANDS).map(([word, { about }]) => ({
-      name: word,
-      about,
-    }));
-    showCommands(program, commands);
-    return name === "" ? EXIT_FAILURE : EXIT_OK;
-  }
-  io.err(
-    `error: unknown command "${name}", expected one of ${Object.keys(SUBCOMMANDS).join(", ")} (see sagong token --help)\n`,
-  );
-  return EXIT_FAILURE;
+  return runCommandGroup(group, args, io);
 }
 
 interface CreateFlags {

@@ -4,6 +4,7 @@
  */
 import { prettyJson } from "@sagong/api/codec";
 import { renderTemplate } from "@sagong/api/json-path";
+import { addToGroup } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { type Answer, together } from "@sagong/insight/why";
@@ -113,7 +114,7 @@ async function why(
       answers.push(answer);
       // If there are several objects, only those with problems are of interest.
       if (chosen.length > 1 && answer.isWell) return;
-      troubles.set(namespace, [...(troubles.get(namespace) ?? []), answer]);
+      addToGroup(troubles, namespace, answer);
     });
   } finally {
     if (format.kind === "table") {

@@ -16,7 +16,7 @@
 import { ifFound, isApiError, LEASES } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { microTimeText } from "@sagong/api/meta";
-import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, TaskGroup, type Timer } from "@sagong/base";
 import { Informer } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
 import { LEASE_SECONDS, ObservedLease } from "./observed-lease.js";
@@ -131,7 +131,7 @@ export class LeaderElector {
           refused = text;
         } else logger.debug("lease was not renewed", { error: text });
       }
-      await delay(clock, reached ? RETRY_MS : FIRST_RETRY_MS, signal).catch(() => {});
+      await sleep(clock, reached ? RETRY_MS : FIRST_RETRY_MS, signal);
     }
     this.#stopWatching();
     this.#stopLeading();
@@ -155,7 +155,7 @@ export class LeaderElector {
       const pause = new AbortController();
       this.#wake = () => pause.abort(new Error("there is news"));
       signal.addEventListener("abort", this.#wake);
-      await delay(clock, leftMs, pause.signal).catch(() => {});
+      await sleep(clock, leftMs, pause.signal);
       signal.removeEventListener("abort", this.#wake);
     }
   }

@@ -9,6 +9,7 @@ import { equalTrees } from "@sagong/api/codec";
 import type { Node, Service, ServicePort, ServiceSpec } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
+import { isReady } from "@sagong/api/types";
 import { delay, errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { Controller, ControllerContext } from "./controller-context.js";
@@ -205,13 +206,6 @@ export class PublishedService implements Controller {
       return metadata.name !== name && nodeName !== undefined && isReady(nodes.get(nodeName));
     });
   }
-}
-
-function isReady(node: Node | undefined): boolean {
-  return (
-    node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ??
-    false
-  );
 }
 
 function serviceOf({ namespace, name, labels, spec, ports }: PublishedServiceOptions): Service {

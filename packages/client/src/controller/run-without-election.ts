@@ -1,5 +1,5 @@
 /** Runs a component without leader election (`leaderElect: false`). */
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { RunningComponent } from "./component.js";
 
 export interface LoneDependencies {
@@ -33,7 +33,7 @@ export function runWithoutElection({
           logger.warn("component did not start: retrying", { error: errorText(error) });
       }
       await onStop();
-      await delay(clock, RETRY_MS, signal).catch(() => {}); // Aborted by `close`.
+      await sleep(clock, RETRY_MS, signal);
     }
   };
   const served = serve();

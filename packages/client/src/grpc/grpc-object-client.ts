@@ -6,11 +6,51 @@
  * Reads are retried while the server is unreachable. Writes are not, because a write may have taken
  * effect even if its response was lost.
  */
-import { ApiError, type KubeObject, LEASES, type ObjectKey, type ObjectList, type Resource, type WatchEvent } from "@sagong/api";
-import { CreateObjectRequest, CreateSubresourceRequest, DeleteObjectRequest, GetObjectRequest, ListObjectsRequest, type ObjectResponse, ObjectService, PatchKind, PatchObjectRequest, ResourcesRequest, UpdateObjectRequest, WatchObjectsRequest } from "@sagong/api/gen/grpc/object";
+import {
+  ApiError,
+  type KubeObject,
+  LEASES,
+  type ObjectKey,
+  type ObjectList,
+  type Resource,
+  type WatchEvent,
+} from "@sagong/api";
+import {
+  CreateObjectRequest,
+  CreateSubresourceRequest,
+  DeleteObjectRequest,
+  GetObjectRequest,
+  ListObjectsRequest,
+  type ObjectResponse,
+  ObjectService,
+  PatchKind,
+  PatchObjectRequest,
+  ResourcesRequest,
+  UpdateObjectRequest,
+  WatchObjectsRequest,
+} from "@sagong/api/gen/grpc/object";
 import { type Clock, delay, backoffMs } from "@sagong/base";
-import { type CallOptions, type Channel, createChannel, type Metadata, type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
-import type { CreateOptions, DeleteOptions, ListOptions, ObjectClient, OtherResources, PatchOptions, RequestOptions, UpdateOptions, WatchOptions, WriteOptions } from "../object-client.js";
+import {
+  type CallOptions,
+  type Channel,
+  createChannel,
+  type Metadata,
+  type MethodDescriptor,
+  RpcError,
+  StatusCode,
+} from "@sagong/rpc";
+import type {
+  CreateOptions,
+  DeleteOptions,
+  ListOptions,
+  ObjectClient,
+  OtherResources,
+  PatchOptions,
+  RequestOptions,
+  UpdateOptions,
+  WatchOptions,
+  WriteOptions,
+} from "../object-client.js";
 import { fromJsonBytes, toJsonBytes } from "./json-bytes.js";
 import { given, keyed, named, objectOf, watchEventOf, writeFields } from "./object-messages.js";
 import { apiErrorOf } from "./status-trailer.js";

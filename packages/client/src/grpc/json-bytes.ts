@@ -1,7 +1,7 @@
 /** Encodes objects and patches for the object service as UTF-8 JSON (see object.proto for the reasons). */
 import { badRequest, type KubeObject } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
-import { decodeUtf8, encodeUtf8 } from "@sagong/base";
+import { decodeUtf8, encodeUtf8, errorText } from "@sagong/base";
 
 export function toJsonBytes(value: unknown): Uint8Array {
   return encodeUtf8(writeJson(value));
@@ -27,7 +27,6 @@ export function fromJsonBytes(bytes: Uint8Array, field: string): unknown {
   try {
     return readJson(decodeUtf8(bytes));
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw badRequest(`Cannot read ${field}: it is not JSON: ${why}`);
+    throw badRequest(`Cannot read ${field}: it is not JSON: ${errorText(error)}`);
   }
 }

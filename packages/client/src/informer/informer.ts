@@ -8,8 +8,24 @@
  *
  * I1 Events that a cancelled watch still delivers are ignored; the next watch delivers them.
  */
-import { isApiError, keyOf, keyText, type KubeObject, type Resource, type WatchEvent } from "@sagong/api";
-import { type Clock, delay, errorText, type Logger, TaskGroup, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
+import {
+  isApiError,
+  keyOf,
+  keyText,
+  type KubeObject,
+  type Resource,
+  type WatchEvent,
+} from "@sagong/api";
+import {
+  Backoff,
+  type BackoffPolicy,
+  type Clock,
+  errorText,
+  type Logger,
+  sleep,
+  TaskGroup,
+  type Timer,
+} from "@sagong/base";
 import { INITIAL_EVENTS_END, type ObjectClient } from "../object-client.js";
 import type { IndexDefinition, ObjectIndex } from "./object-index.js";
 import { ObjectStore } from "./object-store.js";
@@ -168,7 +184,7 @@ export class Informer<T extends KubeObject> {
         }
       }
       if (watching.aborted) continue;
-      await delay(clock, this.#backoff.nextMs(), signal).catch(() => {});
+      await sleep(clock, this.#backoff.nextMs(), signal);
     }
   }
 

@@ -13,6 +13,7 @@ import {
 } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
+import { readStream } from "@sagong/base/real";
 import { ConnectionError } from "../rest/connection-error.js";
 import type { Channels, RestConnection, RestRequest } from "../rest/rest-connection.js";
 import { queryText, resourcePath } from "../rest/rest-path.js";
@@ -239,19 +240,15 @@ export class ApiCalls {
 
   async json(request: RestRequest): Promise<unknown> {
     if (this.#take && request.method !== "GET") return this.#take(request);
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    for await (const chunk of await this.#send(request)) {
-      const buffer: Buffer = chunk;
-      bytes += buffer.length;
-      if (bytes > MAX_ANSWER_BYTES) {
-        throw new ConnectionError(
+    const body = await readStream(
+      await this.#send(request),
+      MAX_ANSWER_BYTES,
+      () =>
+        new ConnectionError(
           `Cannot read ${request.path}: the answer is over ${MAX_ANSWER_BYTES} bytes`,
-        );
-      }
-      chunks.push(buffer);
-    }
-    const text = Buffer.concat(chunks).toString("utf8");
+        ),
+    );
+    const text = body.toString("utf8");
     try {
       return readJson(text);
     } catch {

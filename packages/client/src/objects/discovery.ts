@@ -177,11 +177,6 @@ export class ResourceMap {
     );
   }
 
-  /** The resource of a kind, in its preferred version. */
-  byGroupKind(group: string, kind: string): ServerResource | undefined {
-    return this.#resources.find((one) => one.group === group && one.kind === kind);
-  }
-
   #find(word: string): ServerResource | undefined {
     const [name = "", ...rest] = word.split(".");
     const suffix = rest.join(".");

@@ -3,6 +3,7 @@
  * position or an error. Pure.
  */
 import { isYamlTooDeep, type YamlOptions } from "@sagong/api/codec";
+import { errorText } from "@sagong/base";
 import { unifyYamlText, yamlFaultOf } from "@sagong/base/yaml";
 import { type Document, LineCounter, parseAllDocuments } from "yaml";
 import { splitJsonStream, type TextPart } from "./json-stream.js";
@@ -47,8 +48,7 @@ export function documentValue(document: Document, { source, place }: Place): unk
   try {
     return document.toJS({ maxAliasCount: MAX_ALIASES });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    return new ObjectError(`cannot parse ${source}: ${place}: ${why}`);
+    return new ObjectError(`cannot parse ${source}: ${place}: ${errorText(error)}`);
   }
 }
 

@@ -2,6 +2,7 @@
 import { createPrivateKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { linkSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { hasCode } from "@sagong/base";
 import { keyText, PkiError, writeFile } from "./key-pair-files.js";
 
 /**
@@ -20,7 +21,7 @@ export function openServiceAccountKey(dir: string): KeyObject {
     // A link appears with its complete content, and never replaces the key of another server.
     linkSync(own, path);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error; // The type of errors in node:fs.
+    if (!hasCode(error, "EEXIST")) throw error;
   } finally {
     rmSync(own);
   }
@@ -43,7 +44,7 @@ function read(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined; // See above.
+    if (hasCode(error, "ENOENT")) return undefined;
     throw error;
   }
 }

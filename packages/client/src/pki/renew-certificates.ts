@@ -1,5 +1,5 @@
 /** Renews certificates periodically. Opening the folder of certificates renews those that will expire soon. */
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 
 /** `openPki()` renews certificates a month before they expire, so a longer interval would also be sufficient. */
 const LOOK_MS = 43_200_000;
@@ -15,7 +15,7 @@ export function renewCertificates(
   const keep = async (): Promise<void> => {
     let waitMs = LOOK_MS;
     for (;;) {
-      await delay(clock, waitMs, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+      await sleep(clock, waitMs, signal);
       if (signal.aborted) return;
       try {
         await open();

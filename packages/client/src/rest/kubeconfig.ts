@@ -5,6 +5,7 @@
 import { dirname, resolve } from "node:path";
 import type { User } from "@sagong/api";
 import { parseKubernetesYaml } from "@sagong/api/codec";
+import { errorText, isRecord } from "@sagong/base";
 
 /**
  * Name of the extension in a cluster entry that contains the address of the gRPC object service.
@@ -97,9 +98,9 @@ function parseFile(source: KubeconfigSource): Fields {
   try {
     value = parseKubernetesYaml(source.readFile(source.path));
   } catch (error) {
-    throw fault(source, error instanceof Error ? error.message : String(error));
+    throw fault(source, errorText(error));
   }
-  if (!isFields(value)) throw fault(source, "it is not a YAML mapping");
+  if (!isRecord(value)) throw fault(source, "it is not a YAML mapping");
   return value;
 }
 
@@ -114,10 +115,10 @@ function named(
 ): Fields {
   const entries = place.file[place.list];
   const found = (Array.isArray(entries) ? entries : []).find(
-    (entry: unknown) => isFields(entry) && entry["name"] === place.name,
-  ) as Fields | undefined; // `isFields` was true for this entry.
+    (entry: unknown) => isRecord(entry) && entry["name"] === place.name,
+  ) as Fields | undefined; // `isRecord` was true for this entry.
   const item = found?.[place.item];
-  if (!isFields(item)) throw fault(source, `${place.list} has no "${place.name}"`);
+  if (!isRecord(item)) throw fault(source, `${place.list} has no "${place.name}"`);
   return item;
 }
 
@@ -132,7 +133,7 @@ function impersonatedBy(source: KubeconfigSource, user: Fields): User | undefine
   if (groups !== undefined && !isTexts(groups))
     throw fault(source, "users: as-groups: expected a list of texts");
   const values = extra ?? {};
-  if (!isFields(values) || !Object.values(values).every(isTexts))
+  if (!isRecord(values) || !Object.values(values).every(isTexts))
     throw fault(source, "users: as-user-extra: expected lists of texts by their keys");
   return {
     name,
@@ -145,10 +146,10 @@ function impersonatedBy(source: KubeconfigSource, user: Fields): User | undefine
 function objectServerOf(cluster: Fields): string | undefined {
   const entries = cluster["extensions"];
   const found: unknown = (Array.isArray(entries) ? entries : []).find(
-    (entry: unknown) => isFields(entry) && entry["name"] === OBJECTS_EXTENSION,
+    (entry: unknown) => isRecord(entry) && entry["name"] === OBJECTS_EXTENSION,
   );
-  const extension = isFields(found) ? found["extension"] : undefined;
-  return isFields(extension) ? text(extension["server"]) : undefined;
+  const extension = isRecord(found) ? found["extension"] : undefined;
+  return isRecord(extension) ? text(extension["server"]) : undefined;
 }
 
 /** The value of `field-data` (base64), or the content of the file that `field` names. */
@@ -174,8 +175,4 @@ function text(value: unknown): string | undefined {
 
 function isTexts(value: unknown): value is readonly string[] {
   return Array.isArray(value) && value.every((one) => typeof one === "string");
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -16,7 +16,7 @@ import { ApiError } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText, hasCode } from "@sagong/base";
-import { outgoingSettings } from "@sagong/base/real";
+import { outgoingSettings, readStream } from "@sagong/base/real";
 import type { WebSocket } from "ws";
 import type { ShownPair } from "../current-certificate.js";
 import { openChannels } from "../streaming/websocket-channels.js";
@@ -105,21 +105,15 @@ export class RestConnection {
 
   /** Resolves with the parsed JSON response. Rejects with `ApiError` or `ConnectionError`. */
   async json(request: RestRequest): Promise<unknown> {
-    const response = await this.stream(request);
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    for await (const chunk of response) {
-      const buffer: Buffer = chunk;
-      bytes += buffer.length;
-      if (bytes > MAX_ANSWER_BYTES) {
-        response.destroy();
-        throw new ConnectionError(
+    const body = await readStream(
+      await this.stream(request),
+      MAX_ANSWER_BYTES,
+      () =>
+        new ConnectionError(
           `Cannot read ${request.path}: the answer is over ${MAX_ANSWER_BYTES} bytes`,
-        );
-      }
-      chunks.push(buffer);
-    }
-    const text = Buffer.concat(chunks).toString("utf8");
+        ),
+    );
+    const text = body.toString("utf8");
     if (text === "") return undefined;
     try {
       return readJson(text);
@@ -233,7 +227,7 @@ export class RestConnection {
   }
 
   #unreachable(cause: unknown): ConnectionError {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = errorText(cause);
     return new ConnectionError(`Cannot reach the API server at ${this.#config.server}: ${why}`, {
       cause,
     });

@@ -8,7 +8,6 @@ export {
   type WantedStreams,
 } from "./command-streams.js";
 export { causeOf, openForwardedPort, PORT_FORWARD_HEADERS } from "./forwarded-port.js";
-export { readStream } from "./read-stream.js";
 export { SessionWatch } from "./session-watch.js";
 export {
   dataFrame,

@@ -6,6 +6,7 @@
 import { gunzipSync } from "node:zlib";
 import { isApiError } from "@sagong/api";
 import { errorText } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import { ObjectError } from "@sagong/client/objects";
 import { ConnectionError } from "@sagong/client/rest";
 import { acceptWebsocket } from "@sagong/client/streaming";
@@ -104,14 +105,12 @@ async function answerCall(
 }
 
 async function readInput(request: HttpRequest): Promise<object> {
-  const parts: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const part of request.body) {
-    bytes += part.length;
-    if (bytes > MAX_BODY_BYTES) throw new ObjectError(`expected at most ${MAX_BODY_BYTES} bytes`);
-    parts.push(part);
-  }
-  const text = Buffer.concat(parts).toString("utf8");
+  const body = await readStream(
+    request.body,
+    MAX_BODY_BYTES,
+    () => new ObjectError(`expected at most ${MAX_BODY_BYTES} bytes`),
+  );
+  const text = body.toString("utf8");
   let input: unknown;
   try {
     input = JSON.parse(text);

@@ -1,7 +1,7 @@
 /** Calls storage drivers through the agents on their nodes. */
 import { type Clock, errorText } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import { agentAddress, type NodeClient, requestAgent } from "@sagong/client/agent";
-import { readStream } from "@sagong/client/streaming";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
 import { DriverError, type DriverPlace, type StorageDrivers } from "./storage-drivers.js";
 

@@ -1,6 +1,6 @@
 /** Groups the pods of a daemon set by the node that they belong to. Pure. */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
-import { compareText } from "@sagong/base";
+import { compareText, groupBy } from "@sagong/base";
 import { HASH_LABEL, type Placement } from "./placement.js";
 import { nodeNameOf } from "./placement.js";
 
@@ -19,13 +19,7 @@ export function podsByNode(
   pods: readonly Pod[],
   placementOn: (node: Node) => Placement,
 ): readonly NodePods[] {
-  const byName = new Map<string, Pod[]>();
-  for (const pod of pods.toSorted(byAge)) {
-    const name = nodeNameOf(pod) ?? "";
-    const known = byName.get(name);
-    if (known) known.push(pod);
-    else byName.set(name, [pod]);
-  }
+  const byName = groupBy(pods.toSorted(byAge), (pod) => nodeNameOf(pod) ?? "");
   return nodes.map((node) => {
     const { name = "" } = node.metadata;
     return { name, pods: byName.get(name) ?? [], ...placementOn(node) };

@@ -7,14 +7,13 @@
  */
 import { isApiError, type KubeObject, type Resource, ROOT_CA_NAME } from "@sagong/api";
 import type { ConfigMap, Pod } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
+import { errorText, groupBy } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { objectEvents } from "@sagong/client/objects";
 import { type Answer, nameOf } from "../why/answer.js";
 import { explain } from "../why/explain.js";
 import { type Question, questionKey, type Reply } from "../why/facts.js";
 import { gatherFacts } from "../why/gather-facts.js";
-import { groupBy } from "../why/group-by.js";
 import { missingReferences } from "../why/pods/missing-references.js";
 import { together } from "../why/similar-answers.js";
 import { creationFailure } from "../why/workloads/owned-pods.js";
@@ -95,7 +94,7 @@ export class ForkExplainer {
     const ofCluster = (question: Question) => this.#ofCluster(question);
     const asked = { ...this.#asked(ofCluster), replies: new Map<string, Reply>() };
     const answers: Answer[] = [];
-    for (const [first, ...others] of groupBy(objects, stateOf)) {
+    for (const [first, ...others] of groupBy(objects, stateOf).values()) {
       if (!first) continue;
       const answer = await gatherFacts((facts) => explain(facts, resource, first), asked);
       const alike = others.map((one) => nameOf(resource.kind.toLowerCase(), one));

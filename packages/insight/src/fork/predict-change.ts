@@ -4,6 +4,7 @@
  */
 import { NODES, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import { type Answer, nameOf } from "../why/answer.js";
 import { together } from "../why/similar-answers.js";
 import { ClusterFork } from "./cluster-fork.js";
@@ -14,7 +15,6 @@ import { type NodeOutcome, nodeOutcomes } from "./outcome/node-outcome.js";
 import { PodChanges } from "./outcome/pod-changes.js";
 import type { Workload } from "./outcome/workload.js";
 import {
-  hasEnded,
   isReady,
   ownerOf,
   type WorkloadOutcome,

@@ -70,11 +70,6 @@ export function trouble(
   return { about, isWell: false, text, ...more };
 }
 
-/** Formats a number with a noun: `1 pod`, `3 pods`. */
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
 /** Formats a short list: `a, b and 3 more`. */
 export function listed(names: readonly string[], limit = 3): string {
   const shown = names.slice(0, limit);

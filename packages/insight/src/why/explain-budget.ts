@@ -2,7 +2,8 @@
 import { PODS } from "@sagong/api";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
-import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
+import { counted } from "@sagong/base";
+import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { troubledPods } from "./workloads/owned-pods.js";

@@ -5,7 +5,8 @@
 import { GATEWAY_CLASSES, GATEWAYS } from "@sagong/api";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
-import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
+import { counted } from "@sagong/base";
+import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 

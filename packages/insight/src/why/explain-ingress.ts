@@ -5,8 +5,8 @@
 import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
-import { shellWord } from "@sagong/base";
-import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
+import { counted, shellWord } from "@sagong/base";
+import { type Answer, listed, nameOf, trouble, well } from "./answer.js";
 import { explainAnnotations, isForbiddenBackend } from "./explain-annotations.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainAnswers, explainUnready } from "./explain-service.js";

@@ -5,7 +5,8 @@
 import { qualifiedResource, type Resource } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
-import { type Answer, counted, nameOf, trouble, well } from "./answer.js";
+import { counted } from "@sagong/base";
+import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { explainPod } from "./pods/explain-pod.js";

@@ -6,9 +6,10 @@ import { keyOf, keyText, NAMESPACES, NETWORK_POLICIES, NODES, PODS } from "@sago
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
+import { hasEnded } from "@sagong/api/types";
+import { counted, groupBy } from "@sagong/base";
 import {
   evaluatePolicies,
-  hasEnded,
   type Known,
   policyRules,
   type PortRange,
@@ -16,10 +17,9 @@ import {
   sharesItsNodesNetwork,
   TrafficPlan,
 } from "@sagong/network/network-policy/plan";
-import { type Answer, counted, listed, nameOf, trouble, well } from "./answer.js";
+import { type Answer, listed, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
-import { groupBy } from "./group-by.js";
 import { policyText, portText } from "./policy-text.js";
 
 /** Maximum number of ports and groups of pods in an answer. More would hide the important ones. */
@@ -110,7 +110,7 @@ function reachOf(
     const { pod: _pod, ...standing } = known.standingOf(addressOf(pod)) ?? {};
     return JSON.stringify([standing, portsOf(pod)]);
   });
-  return groups.slice(0, SHOWN).flatMap(([pod, ...alike]) => {
+  return [...groups.values()].slice(0, SHOWN).flatMap(([pod, ...alike]) => {
     const ports = pod ? distinct([...portsOf(pod), ...named]).slice(0, SHOWN) : [];
     if (!pod || ports.length === 0 || addressOf(pod) === "") return [];
     const senders = all.filter(

@@ -3,12 +3,13 @@ import { ENDPOINT_SLICES, PODS } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { selectorText } from "@sagong/api/selectors";
-import { hasEnded } from "@sagong/api/types";
-import { type Answer, counted, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
+import { hasEnded, isReady } from "@sagong/api/types";
+import { counted } from "@sagong/base";
+import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainTargetPorts } from "./explain-target-ports.js";
 import type { Facts } from "./facts.js";
-import { isReady, troubledPods } from "./workloads/owned-pods.js";
+import { troubledPods } from "./workloads/owned-pods.js";
 
 export function explainService(facts: Facts, service: Service): Answer {
   const answer = explainAnswers(facts, service);

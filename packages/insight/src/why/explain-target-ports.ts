@@ -1,6 +1,7 @@
 /** Checks whether pods listen on the ports to which a Service sends connections. Pure. */
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
+import { hostAndPort } from "@sagong/base";
 import { type Answer, listed, nameOf, trouble } from "./answer.js";
 import type { Facts, Listener } from "./facts.js";
 
@@ -64,7 +65,7 @@ function explainPod(
 }
 
 function placeText({ address, port }: Listener): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+  return hostAndPort(address, port);
 }
 
 function distinct(texts: readonly string[]): readonly string[] {

@@ -1,10 +1,10 @@
 /** Merges the answers about similar objects, so that ten pods with one problem are shown once. Pure. */
+import { groupBy } from "@sagong/base";
 import type { Answer } from "./answer.js";
-import { groupBy } from "./group-by.js";
 
 /** Merges answers that only differ in their object. Keeps the order of the first objects. */
 export function together(answers: readonly Answer[]): readonly Answer[] {
-  return groupBy(answers, withoutName).flatMap(([first, ...others]) => {
+  return [...groupBy(answers, withoutName).values()].flatMap(([first, ...others]) => {
     if (!first) return [];
     if (others.length === 0) return first;
     const alike = others.map(({ about }) => about);

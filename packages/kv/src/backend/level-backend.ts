@@ -19,7 +19,7 @@
  *    never syncs an earlier log. Otherwise, a power loss could remove batches from the middle, and
  *    `flush` would promise too much.
  */
-import type { Clock, Timer } from "@sagong/base";
+import { type Clock, errorText, type Timer } from "@sagong/base";
 import { ImageRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
@@ -121,7 +121,7 @@ export class LevelBackend implements StateMedium {
     } catch (error) {
       // The database is closed, and the caller did not wait for the new one.
       if (this.#isSwapping) throw error;
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorText(error);
       throw new BackendError(`Cannot read the database in ${this.#options.dir}: ${why}`, {
         cause: error,
       });
@@ -181,7 +181,7 @@ export class LevelBackend implements StateMedium {
     try {
       yield* this.#folder.scan();
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorText(error);
       throw new BackendError(`Cannot read the database: ${why}`, {
         cause: error,
         isDamage: tellsOfDamage(error),
@@ -226,8 +226,7 @@ export class LevelBackend implements StateMedium {
       census = await writeImage(place, { chunks, inspect: steps.inspect });
       await this.flush();
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      throw new ImageRefusedError(`Cannot take the image: ${why}`, { cause: error });
+      throw new ImageRefusedError(`Cannot take the image: ${errorText(error)}`, { cause: error });
     }
     this.#isSwapping = true;
     steps.beforeSwap();
@@ -397,7 +396,7 @@ export class LevelBackend implements StateMedium {
   }
 
   #fail(error: unknown): BackendError {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = errorText(error);
     const failed = new BackendError(`Cannot write the database in ${this.#options.dir}: ${why}`, {
       cause: error,
     });

@@ -2,7 +2,7 @@
  * An in-memory medium of the state machine, for members whose data is not needed after the process
  * ends. Blocks of versions are written as soon as enough versions wait to fill one.
  */
-import { compareText } from "@sagong/base";
+import { compareText, errorText } from "@sagong/base";
 import { ImageRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
@@ -90,8 +90,7 @@ export class MemoryMedium implements StateMedium {
       }
       await steps.inspect(fresh.scan());
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
-      throw new ImageRefusedError(`Cannot take the image: ${why}`, { cause: error });
+      throw new ImageRefusedError(`Cannot take the image: ${errorText(error)}`, { cause: error });
     }
     steps.beforeSwap();
     this.#values = fresh.#values;

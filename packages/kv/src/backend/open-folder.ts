@@ -5,6 +5,7 @@
  *
  *     <dir>.new ──(complete, synced)──▶ <dir>.ready ──(<dir> is removed)──▶ <dir>
  */
+import { errorText } from "@sagong/base";
 import { BackendError } from "./backend-error.js";
 import { BlockFiles } from "./block-files.js";
 import { type BlockCensus, DatabaseFolder, type DatabasePlace } from "./database-folder.js";
@@ -37,7 +38,7 @@ export async function openFolder(
     return await open(place, census);
   } catch (error) {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = errorText(cause);
     const isDamage = tellsOfDamage(error);
     const advice = isDamage ? "; restore this member from its peers or a backup" : "";
     throw new BackendError(`Cannot open the database in ${place.dir}: ${why}${advice}`, {

@@ -1,10 +1,10 @@
 /** Backup functions that do not need a running member. `sagong kv snapshot` uses them. */
 export { DamagedFileError } from "./bolt/damaged-file-error.js";
-export { type BackupOptions, continuousBackup } from "./history/continuous-backup.js";
+export { continuousBackup } from "./history/continuous-backup.js";
 export { forceNewCluster } from "./force-new-cluster.js";
 export { readBackup, type Wanted, withBackup } from "./history/open-backup.js";
 export type { Restorable } from "./history/restorable.js";
-export { restoreMember, type RestoreOptions, type Restored } from "./restore-member.js";
+export { restoreMember, type Restored } from "./restore-member.js";
 export { saveSnapshot } from "../disk/save-snapshot.js";
 export { type FoundVersion, SnapshotContents, type StoreContents } from "./snapshot-contents.js";
 export { SnapshotFile } from "./snapshot-file.js";

@@ -1,5 +1,5 @@
 /** The implementation of `EtcdClient`, over channels of @sagong/rpc. */
-import { type Clock, delay } from "@sagong/base";
+import { type Clock, delay, sleep } from "@sagong/base";
 import {
   type Channel,
   type ChannelOptions,
@@ -256,7 +256,7 @@ class Client implements EtcdClient {
         if (!(error instanceof RpcError) || !isRetried(error.code)) throw asEtcdError(error);
         this.#endpoints.leave(channel);
       }
-      if (!attempt.isMoved) await delay(this.#clock, WATCH_RETRY_MS, signal).catch(() => {});
+      if (!attempt.isMoved) await sleep(this.#clock, WATCH_RETRY_MS, signal);
     }
   }
 
@@ -271,7 +271,7 @@ class Client implements EtcdClient {
         if (signal.aborted) return;
         if (!(error instanceof RpcError) || !isRetried(error.code)) throw error;
         this.#endpoints.leave(channel);
-        await delay(this.#clock, WATCH_RETRY_MS, signal).catch(() => {});
+        await sleep(this.#clock, WATCH_RETRY_MS, signal);
       }
     }
   }

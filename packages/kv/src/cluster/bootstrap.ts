@@ -7,8 +7,8 @@ import {
   Backoff,
   type BackoffPolicy,
   type Clock,
-  delay,
   type Logger,
+  sleep,
   TaskGroup,
   type Timer,
 } from "@sagong/base";
@@ -139,7 +139,7 @@ export class Bootstrap implements Gate {
         this.#answers.set(peer.name, answer);
         this.#look();
         // Only the end of the search interrupts the delay.
-        await delay(clock, backoff.nextMs(), signal).catch(() => {});
+        await sleep(clock, backoff.nextMs(), signal);
       }
     } finally {
       await channel.close();

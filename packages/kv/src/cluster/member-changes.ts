@@ -7,7 +7,7 @@
  *     members
  */
 import { setMaxListeners } from "node:events";
-import { type Clock, delay, type Random, randomBelow, randomId } from "@sagong/base";
+import { type Clock, type Random, randomBelow, randomId, sleep } from "@sagong/base";
 import {
   type MemberChange as GroupChange,
   ProposalRefusedError,
@@ -161,7 +161,7 @@ export class MemberChanges {
           return { ...(await forward(channel, { timeoutMs: leftMs })), header: header() };
       }
       // Only the end of the member interrupts the delay.
-      await delay(clock, RETRY_MS, signal).catch(() => {});
+      await sleep(clock, RETRY_MS, signal);
       signal.throwIfAborted();
     }
   }

@@ -1,5 +1,5 @@
 /** Publishes a member's name and client URLs to the cluster when the member starts. */
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { MemberAttributes } from "../gen/store.js";
 import type { Membership } from "./membership.js";
 
@@ -24,7 +24,7 @@ export async function publishAttributes(options: PublishOptions): Promise<void> 
       if (signal.aborted) return;
       logger.warn("failed to publish the client URLs", { error: errorText(error) });
       // Only the end of the member interrupts the delay, and the loop checks for it.
-      await delay(clock, RETRY_MS, signal).catch(() => {});
+      await sleep(clock, RETRY_MS, signal);
     }
   }
   if (signal.aborted) return;

@@ -5,7 +5,7 @@
  * them, and so it also ignores misspelt settings.
  */
 import { readFileSync } from "node:fs";
-import { decodeText, errorText, hasCode } from "@sagong/base";
+import { decodeText, errorText, hasCode, isRecord } from "@sagong/base";
 import { parseYamlFile } from "@sagong/base/yaml";
 import { ConfigError } from "./flag-group.js";
 import { DURATION } from "./flag-kinds.js";
@@ -55,7 +55,7 @@ export function readConfigFile(path: string): FlagValues {
       add(OTHER_SPELLINGS[key] ?? key, key, value);
       continue;
     }
-    if (value !== null && !isMap(value)) throw new ConfigError(`invalid ${key} in ${path}`);
+    if (value !== null && !isRecord(value)) throw new ConfigError(`invalid ${key} in ${path}`);
     for (const [part, inner] of Object.entries(value ?? {})) {
       add(flagOf(part), `${key}.${part}`, inner);
     }
@@ -81,13 +81,9 @@ function readYaml(path: string): Readonly<Record<string, unknown>> {
     throw new ConfigError(`error converting ${path} from YAML: ${errorText(error)}`);
   }
   if (content === null) return {};
-  if (!isMap(content))
+  if (!isRecord(content))
     throw new ConfigError(`${path} has no settings, expected lines such as name: a`);
   return content;
-}
-
-function isMap(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function textOf(name: string, key: string, value: unknown): string {

@@ -1,4 +1,5 @@
 /** Creates `docs/reference/flags.md`. `npm run generate` formats and writes the file. */
+import { addToGroup } from "@sagong/base";
 import { FEATURE_GATES } from "./feature-gates.js";
 import { environmentName, FLAG_GROUPS } from "./flag-table.js";
 
@@ -57,9 +58,7 @@ function absentFlags(): string {
   const byReason = new Map<string, string[]>();
   for (const { unused = {} } of FLAG_GROUPS) {
     for (const [name, { why = REFUSED }] of Object.entries(unused)) {
-      const names = byReason.get(why) ?? [];
-      names.push(code(`--${name}`));
-      byReason.set(why, names);
+      addToGroup(byReason, why, code(`--${name}`));
     }
   }
   return [...byReason].map(([why, names]) => `- ${names.join(", ")}: ${why}\n`).join("");

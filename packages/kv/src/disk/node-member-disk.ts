@@ -13,7 +13,7 @@
  */
 import { open, readdir, readFile, rename, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type DiskReserve, hasCode } from "@sagong/base";
+import { type DiskReserve, errorText, hasCode } from "@sagong/base";
 import { makeFolders, diskSpace, syncFolder } from "@sagong/base/real";
 import { nodeLogFiles } from "@sagong/raft";
 import { BackendError } from "../backend/backend-error.js";
@@ -76,8 +76,9 @@ async function prepare(dir: {
     await syncFolder(dir.member);
   } catch (error) {
     if (error instanceof DataDirError) throw error;
-    const why = error instanceof Error ? error.message : String(error);
-    throw new DataDirError(`Cannot use the data directory ${dir.root}: ${why}`, { cause: error });
+    throw new DataDirError(`Cannot use the data directory ${dir.root}: ${errorText(error)}`, {
+      cause: error,
+    });
   }
 }
 

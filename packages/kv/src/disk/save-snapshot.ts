@@ -1,9 +1,7 @@
 /** Saves the response of Maintenance.Snapshot as a file. Every etcd exports its state by this method. */
 import { createHash } from "node:crypto";
-import { open, rename, rm } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
 import { toHex } from "@sagong/base";
-import { syncFolder, writeAll } from "@sagong/base/real";
+import { replaceFileDurably, writeAll } from "@sagong/base/real";
 import type { SnapshotResponse } from "../gen/rpc.js";
 
 const HASH_BYTES = 32;
@@ -16,10 +14,7 @@ export async function saveSnapshot(
   messages: AsyncIterable<Pick<SnapshotResponse, "blob">>,
   path: string,
 ): Promise<number> {
-  const part = `${path}.part`;
-  await rm(part, { force: true });
-  const file = await open(part, "wx", 0o600);
-  try {
+  return await replaceFileDurably(path, async (file) => {
     const hash = createHash("sha256");
     let sizeBytes = 0;
     // The last message holds the hash of all previous ones.
@@ -37,14 +32,5 @@ export async function saveSnapshot(
           `match the one at the end; try again`,
       );
     }
-    await file.sync();
-    await file.close();
-    await rename(part, path);
-    await syncFolder(dirname(resolve(path)));
-    return sizeBytes;
-  } catch (error) {
-    await file.close().catch(() => {}); // The first error has the reason.
-    await rm(part, { force: true });
-    throw error;
-  }
+  });
 }

@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, delay, errorText, hostAndPort, type Logger } from "@sagong/base";
 
 export interface GatewayAddress {
   /** A name or an address, without brackets. */
@@ -140,5 +140,5 @@ export class TcpGateway {
 }
 
 function textOf({ host, port }: GatewayAddress): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return hostAndPort(host, port);
 }

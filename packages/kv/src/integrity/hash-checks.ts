@@ -8,7 +8,7 @@
  * nobody knows what was acknowledged. The alarm CORRUPT without a member then stops all writes, as in
  * etcd. The check after a start only logs an error, because it runs without an operator's request.
  */
-import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
 import { idText } from "../cluster/identity.js";
 import type { HashCheckPolicy } from "../config/flags/maintenance.js";
@@ -159,7 +159,7 @@ export class HashChecks {
 
   async #pause(ms: number): Promise<void> {
     // Only the end of the member interrupts the delay.
-    await delay(this.#options.clock, ms, this.#over.signal).catch(() => {});
+    await sleep(this.#options.clock, ms, this.#over.signal);
   }
 }
 

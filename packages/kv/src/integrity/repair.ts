@@ -4,7 +4,7 @@
  * result. It keeps its log with everything that it has acknowledged. docs/decisions/0018 explains
  * why that is enough.
  */
-import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { ImageRefusedError, type RaftNode } from "@sagong/raft";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
 import { idText } from "../cluster/identity.js";
@@ -205,7 +205,7 @@ export class Repair {
 
   async #pause(): Promise<void> {
     // Only the end of the member interrupts the delay.
-    await delay(this.#options.clock, RETRY_MS, this.#over.signal).catch(() => {});
+    await sleep(this.#options.clock, RETRY_MS, this.#over.signal);
   }
 }
 

@@ -5,7 +5,7 @@
 import { once } from "node:events";
 import { lstat, unlink } from "node:fs/promises";
 import { connect } from "node:net";
-import { errorText, hasCode } from "@sagong/base";
+import { errorText, groupBy, hasCode, hostAndPort } from "@sagong/base";
 import {
   createServer,
   type HttpHandler,
@@ -86,11 +86,7 @@ export async function listen(options: ListenerOptions): Promise<Listener> {
 }
 
 function byAddress(urls: readonly StoreUrl[]): readonly (readonly StoreUrl[])[] {
-  const found = new Map<string, StoreUrl[]>();
-  for (const url of urls) {
-    const address = url.path ?? `${url.host} ${url.port}`;
-    found.set(address, [...(found.get(address) ?? []), url]);
-  }
+  const found = groupBy(urls, (url) => url.path ?? `${url.host} ${url.port}`);
   return [...found.values()];
 }
 
@@ -111,7 +107,7 @@ async function listenOn(
       return urls.map(({ text }) => text);
     }
     const { port } = await server.listen({ host, port: url.port, security, reusesPort });
-    const authority = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+    const authority = hostAndPort(host, port);
     return urls.map((each) => `${isHttps(each) ? "https" : "http"}://${authority}`);
   } catch (error) {
     const inUse = hasCode(error, "EADDRINUSE");

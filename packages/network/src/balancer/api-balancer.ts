@@ -8,7 +8,7 @@
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { type Clock, delay, type Logger } from "@sagong/base";
+import { type Clock, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { deadline } from "@sagong/client/objects";
 import { isServerReady } from "./server-health.js";
 
@@ -83,7 +83,7 @@ export class ApiBalancer {
   get url(): string {
     const { port } = this.#server.address() as AddressInfo; // The address of a listening TCP server.
     const { host } = this.#options;
-    return `https://${host.includes(":") ? `[${host}]` : host}:${port}`;
+    return `https://${hostAndPort(host, port)}`;
   }
 
   /**
@@ -158,7 +158,7 @@ export class ApiBalancer {
       // Connections are only closed if another server works. Otherwise a slow server is better than
       // none.
       if (!this.#backends.every(isDown)) this.#backends.filter(isDown).forEach(cut);
-      await delay(clock, CHECK_MS, signal).catch(() => {}); // Aborted by `close`.
+      await sleep(clock, CHECK_MS, signal);
     }
   }
 

@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { ENDPOINT_SLICES } from "@sagong/api";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, hostAndPort, type Logger, sleep } from "@sagong/base";
 import { replaceFile } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import type { ApiBalancer } from "./api-balancer.js";
@@ -69,7 +69,7 @@ export function followServers(
       } catch (error) {
         logger.debug("cannot get the list of API servers", { error: errorText(error) });
       }
-      await delay(clock, LOOK_MS, signal).catch(() => {}); // Aborted by the returned function.
+      await sleep(clock, LOOK_MS, signal);
     }
   };
   const done = follow();
@@ -90,8 +90,6 @@ async function fetchServers(
 export function serversOf({ endpoints, ports }: EndpointSlice): readonly string[] {
   const port = ports?.[0]?.port ?? 443;
   return endpoints.flatMap(({ addresses }) =>
-    addresses.map(
-      (address) => `https://${address.includes(":") ? `[${address}]` : address}:${port}`,
-    ),
+    addresses.map((address) => `https://${hostAndPort(address, port)}`),
   );
 }

@@ -10,8 +10,6 @@ import { createHash } from "node:crypto";
  */
 const NAME_LENGTH_MAX = 100;
 const HASH_LENGTH = 12;
-/** Maximum length of a comment in nft, without the quotes. */
-const COMMENT_LENGTH_MAX = 127;
 
 /**
  * Name for a chain or set, for example `pod-1f0c9a3b7d2e-default/web`. `kind` is a single word.
@@ -21,10 +19,4 @@ export function nftName(kind: string, key: string): string {
   const hash = createHash("sha256").update(key).digest("hex").slice(0, HASH_LENGTH);
   const readable = key.replaceAll(/[^a-zA-Z0-9/._-]/g, "_");
   return `${kind}-${hash}-${readable}`.slice(0, NAME_LENGTH_MAX);
-}
-
-/** Formats ` comment "…"` for the end of a rule or element. */
-export function nftComment(text: string): string {
-  const plain = text.replaceAll(/[^ -~]|["\\]/g, "_").slice(0, COMMENT_LENGTH_MAX);
-  return ` comment "${plain}"`;
 }

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { nftComment, nftName } from "./nft-text.js";
+import { nftName } from "./nft-text.js";
 import { Nftables } from "./nftables.js";
 
 describe.skipIf(!canMakeNetworks())("Nftables", () => {
@@ -139,11 +139,10 @@ describe.skipIf(!canMakeNetworks())("Nftables", () => {
     });
   });
 
-  it("nftName() and nftComment() turn any text into valid nft syntax", async () => {
+  it("nftName() turns any text into valid nft syntax", async () => {
     const name = nftName("pod", `default/1"; é\n${"x".repeat(300)}`);
-    const comment = nftComment(`a "quoted" \\ wörd\n${"x".repeat(300)}`);
     await nftables.run(
-      `add table inet names\nadd chain inet names ${name}\nadd rule inet names ${name} accept${comment}`,
+      `add table inet names\nadd chain inet names ${name}\nadd rule inet names ${name} accept`,
     );
     expect(await nftables.run("list table inet names")).toContain(`chain ${name}`);
   });

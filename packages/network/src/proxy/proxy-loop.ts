@@ -10,7 +10,13 @@ import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { TRIGGER_TIME } from "@sagong/api/types";
 import { errorText, TaskGroup, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
-import { BY_SERVICE, type ControllerContext, EventRecorder, referenceTo, serviceKeyOf } from "@sagong/client/controller";
+import {
+  BY_SERVICE,
+  type ControllerContext,
+  EventRecorder,
+  referenceTo,
+  serviceKeyOf,
+} from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import type { HealthCheck } from "./health/health-check-ports.js";
 import type { ProxyHealth } from "./health/proxy-health.js";

@@ -11,7 +11,7 @@
  */
 import { keyText, type KubeObject } from "@sagong/api";
 import { changedFields, fieldChangeText } from "@sagong/api/patch";
-import { randomBelow } from "@sagong/base";
+import { errorText, randomBelow } from "@sagong/base";
 import { elapse } from "@sagong/insight/fork";
 import type { Controller } from "../controller/controller.js";
 import { type ClusterState, differences, isGenerated, stateOf } from "./cluster-state.js";
@@ -214,7 +214,7 @@ async function checked(
   try {
     await check?.(await world.objects());
   } catch (error) {
-    fail(`The check fails: ${error instanceof Error ? error.message : String(error)}`);
+    fail(`The check fails: ${errorText(error)}`);
   }
 }
 

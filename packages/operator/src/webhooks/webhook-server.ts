@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import { isTree, readJson, writeJson } from "@sagong/api/codec";
 import { errorText, type Logger } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
 import { convertObjects } from "./convert-objects.js";
@@ -77,15 +78,10 @@ async function answer(
 }
 
 async function bodyOf(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request) {
-    const buffer: Buffer = chunk;
-    bytes += buffer.length;
-    if (bytes > MAX_BODY_BYTES) {
-      throw new RangeError(`body: ${bytes} bytes and more, expected at most ${MAX_BODY_BYTES}`);
-    }
-    chunks.push(buffer);
-  }
-  return Buffer.concat(chunks).toString("utf8");
+  const body = await readStream(
+    request,
+    MAX_BODY_BYTES,
+    (bytes) => new RangeError(`body: ${bytes} bytes and more, expected at most ${MAX_BODY_BYTES}`),
+  );
+  return body.toString("utf8");
 }

@@ -8,12 +8,11 @@
  * The archive gives full control of the cluster, so only its owner can read the file.
  */
 import { createReadStream } from "node:fs";
-import { open, rename, rm, stat, writeFile } from "node:fs/promises";
-import { dirname } from "node:path";
+import { rm, stat, writeFile } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { errorText } from "@sagong/base";
-import { syncFolder } from "@sagong/base/real";
+import { replaceFileDurably } from "@sagong/base/real";
 import type { SharedKeys } from "@sagong/client/pki";
 import { readTar, TAR_END, tarHeader, type TarItem, tarPadding } from "@sagong/node/images";
 import { type ClusterRecord, parseRecord } from "../layout/cluster-record.js";
@@ -37,26 +36,11 @@ export async function writeArchive(
   { record, keys }: BackupContents,
   snapshotPath: string,
 ): Promise<number> {
-  const part = `${path}.part`;
-  await rm(part, { force: true });
-  const file = await open(part, "wx", OWNER_ONLY);
-  try {
-    const texts = {
-      [RECORD]: `${JSON.stringify(record)}\n`,
-      ...Object.fromEntries(Object.entries(keys).map(([name, key]) => [`${KEYS}${name}`, key])),
-    };
-    await writeFile(file, archiveOf(texts, snapshotPath));
-    await file.sync();
-    const { size } = await file.stat();
-    await file.close();
-    await rename(part, path);
-    await syncFolder(dirname(path));
-    return size;
-  } catch (error) {
-    await file.close().catch(() => {}); // The first error has the reason.
-    await rm(part, { force: true });
-    throw error;
-  }
+  const texts = {
+    [RECORD]: `${JSON.stringify(record)}\n`,
+    ...Object.fromEntries(Object.entries(keys).map(([name, key]) => [`${KEYS}${name}`, key])),
+  };
+  return await replaceFileDurably(path, (file) => writeFile(file, archiveOf(texts, snapshotPath)));
 }
 
 /**

@@ -9,7 +9,7 @@
  */
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Clock, delay, errorText, MetricsRegistry } from "@sagong/base";
+import { type Clock, errorText, MetricsRegistry, sleep } from "@sagong/base";
 import { backupName, type BackupSchedule, backupsOf } from "../layout/backup-schedule.js";
 import { runBackupCommand } from "./run-backup-command.js";
 
@@ -70,7 +70,7 @@ async function follow(options: ScheduledBackupsOptions, around: Surroundings): P
     );
     while (clock.wallMs() < dueMs && !signal.aborted) {
       const waitMs = Math.min(dueMs - clock.wallMs(), TIMER_MS);
-      await delay(clock, waitMs, signal).catch(() => {}); // Aborted: the loop ends.
+      await sleep(clock, waitMs, signal);
     }
     if (signal.aborted) return;
     const atMs = clock.wallMs();

@@ -1,6 +1,6 @@
 /** Renews a certificate before it expires, as long as its holder runs. */
 import { X509Certificate } from "node:crypto";
-import { type Clock, delay, errorText, type Logger, type Random } from "@sagong/base";
+import { type Clock, errorText, type Logger, type Random, sleep } from "@sagong/base";
 
 export interface KeptCertificate {
   /** Description for the log. */
@@ -47,7 +47,7 @@ export async function renewCertificate(
         waitMs = RETRY_MS;
       }
     }
-    await delay(clock, waitMs, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+    await sleep(clock, waitMs, signal);
   }
 }
 

@@ -3,6 +3,7 @@
  * members, another network, or another kind of control plane. A member that lost its data needs
  * `--refill-members`.
  */
+import { counted } from "@sagong/base";
 import type { ClusterRecord } from "./cluster-record.js";
 import { describeLoss, introduceLostMembers, lostMembers } from "./lost-members.js";
 import type { MachineRecord } from "./machine-record.js";
@@ -32,7 +33,7 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   }
   if (record.members !== members) {
     throw new ClusterError(
-      `Cannot start ${members} store member${members === 1 ? "" : "s"} on ${dataDir}: it contains a cluster with --members ${record.members}; ` +
+      `Cannot start ${counted(members, "store member")} on ${dataDir}: it contains a cluster with --members ${record.members}; ` +
         `use --members ${record.members}, choose another --data-dir, or delete the folder to create a new cluster`,
     );
   }

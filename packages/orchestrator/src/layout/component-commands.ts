@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { STORE_ROOT } from "@sagong/apiserver/storage";
+import { urlHost } from "@sagong/base";
 import { REVOCATIONS, STORE_CERTIFICATES } from "@sagong/client/pki";
 import { type ClusterLayout, HOST, type MemberLayout, type NodeLayout } from "./layout.js";
 
@@ -123,8 +124,8 @@ export function partsOf(layout: ClusterLayout): readonly Part[] {
     part("dns", [
       "dns",
       `--kubeconfig=${componentKubeconfig(layout, "dns")}`,
-      `--listen=${hostText(layout.address)}:${layout.dnsPort}`,
-      `--metrics-bind-address=${hostText(layout.address)}:${layout.dnsMetricsPort}`,
+      `--listen=${urlHost(layout.address)}:${layout.dnsPort}`,
+      `--metrics-bind-address=${urlHost(layout.address)}:${layout.dnsMetricsPort}`,
       ...(layout.dnsServiceIp === undefined ? [] : [`--cluster-ip=${layout.dnsServiceIp}`]),
       ...machineArgs,
     ]),
@@ -245,7 +246,7 @@ function proxyArgs(layout: ClusterLayout): readonly string[] {
     `--table-name=${proxyTable(layout)}`,
     "--cleanup-on-exit",
     "--healthz-bind-address=",
-    `--metrics-bind-address=${hostText(layout.metricsHost)}:${layout.proxyPort}`,
+    `--metrics-bind-address=${urlHost(layout.metricsHost)}:${layout.proxyPort}`,
   ];
 }
 
@@ -328,10 +329,6 @@ function rangeArgs({ podIps, serviceIps }: ClusterLayout): readonly string[] {
   if (podIps === undefined) return [];
   const services = `--service-cluster-ip-range=${serviceIps}`;
   return ["--allocate-node-cidrs", `--cluster-cidr=${podIps}`, services];
-}
-
-export function hostText(address: string): string {
-  return address.includes(":") ? `[${address}]` : address;
 }
 
 function nodeArgs(layout: ClusterLayout, node: NodeLayout): readonly string[] {

@@ -3,6 +3,7 @@
  * cluster on one machine. Pure.
  */
 import { join } from "node:path";
+import { hostAndPort } from "@sagong/base";
 import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { type ClusterLayout, clusterLayout } from "./layout.js";
 import { CLIENT_PORT, PEER_PORT, STORE_METRICS_PORT } from "./ports.js";
@@ -75,5 +76,5 @@ function hostOf(endpoint: string): string {
 }
 
 function urlOf(address: string, port: number): string {
-  return `https://${address.includes(":") ? `[${address}]` : address}:${port}`;
+  return `https://${hostAndPort(address, port)}`;
 }

@@ -1,7 +1,6 @@
 /** Connections with which a command on one machine of the control plane administers the others. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Node } from "@sagong/api/gen/core-v1";
 import { type Clock, delay } from "@sagong/base";
 import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
@@ -117,13 +116,6 @@ function statusesOf(
         await client.close();
       }
     }),
-  );
-}
-
-export function isNodeReady(node: Node | undefined): boolean {
-  return (
-    node?.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") ??
-    false
   );
 }
 

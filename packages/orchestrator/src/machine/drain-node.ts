@@ -1,13 +1,10 @@
 /** Removes a node's pods like `kubectl drain`: by eviction, which respects disruption budgets. */
 import { ifFound, isApiError, keyOf, keyText, NODES, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded, isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterError } from "../layout/options.js";
-import {
-  isNodeReady,
-  type ControlPlaneAdminDependencies,
-  waitUntil,
-} from "./control-plane-admin.js";
+import { type ControlPlaneAdminDependencies, waitUntil } from "./control-plane-admin.js";
 
 export interface DrainOptions {
   /** Name of the node. */
@@ -25,7 +22,7 @@ export async function drainNode(
   let isAlive = true;
   const isEmpty = async (): Promise<boolean> => {
     // A machine that has just failed counts as ready until the cluster notices its silence.
-    if (isAlive && !isNodeReady(await ifFound(client.get(NODES, { name })))) {
+    if (isAlive && !isReady(await ifFound(client.get(NODES, { name })))) {
       isAlive = false;
       around.say(`${name} does not answer: deleting its pods without waiting for their end`);
     }
@@ -65,8 +62,4 @@ export async function deletePod(pod: Pod, client: ObjectClient): Promise<void> {
 
 function isDaemons({ metadata }: Pod): boolean {
   return metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") ?? false;
-}
-
-function hasEnded({ status }: Pod): boolean {
-  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }

@@ -4,7 +4,7 @@
  */
 import { CONFIG_MAPS, ifFound, isCertificateRevoked, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterError } from "../layout/options.js";
 import {
@@ -91,7 +91,7 @@ export class MachineTasks {
         if (isCertificateRevoked(error)) return this.#endRemoved();
         logger.debug("cannot reach the cluster", { error: errorText(error) });
       }
-      await delay(clock, LOOK_MS, signal).catch(() => {}); // Rejects only if aborted: the loop ends.
+      await sleep(clock, LOOK_MS, signal);
     }
   }
 
@@ -180,7 +180,7 @@ export class MachineTasks {
         await this.#tell(node, { restarting: `${restarts} ${count}` }, signal).catch(
           (error: unknown) => logger.debug("cannot reach the cluster", { error: errorText(error) }),
         );
-        await delay(clock, RESTARTING_MS, signal).catch(() => {}); // Aborted when the work is done.
+        await sleep(clock, RESTARTING_MS, signal);
       }
     };
     const telling = tell();

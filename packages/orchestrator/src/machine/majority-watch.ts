@@ -1,5 +1,5 @@
 /** Says which machines the control plane waits for while its store has no leader. */
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
 import { connectGroup } from "../layout/store-administrator.js";
@@ -50,7 +50,7 @@ export function watchMajority(
         // Usually the member does not run, which its supervisor reports.
         logger.debug("cannot ask the store for its leader", { error: errorText(error) });
       }
-      await delay(clock, LOOK_MS, signal).catch(() => {}); // Aborted: the loop ends.
+      await sleep(clock, LOOK_MS, signal);
     }
   };
   const done = watch();

@@ -7,13 +7,13 @@
 import { randomUUID } from "node:crypto";
 import { CONFIG_MAPS, ifFound, isApiError, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterService, type Member, MemberRemoveRequest } from "@sagong/kv/client";
 import { publishLiveServer } from "../joining/live-server.js";
 import { ClusterError } from "../layout/options.js";
 import {
-  isNodeReady,
   type ControlPlaneAdmin,
   type ControlPlaneAdminDependencies,
   silentMembers,
@@ -126,7 +126,7 @@ async function askToLeave(
   { client, say, ...around }: ControlPlaneAdminDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   const { name = "" } = node.metadata;
-  if (noteOf(node, "machine") === undefined || !isNodeReady(node)) return;
+  if (noteOf(node, "machine") === undefined || !isReady(node)) return;
   const leave = randomUUID();
   await client.patch(NODES, { name }, notes({ leave }), { type: "merge" });
   const hasLeft = async (): Promise<boolean> =>

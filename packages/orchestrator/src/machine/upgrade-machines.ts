@@ -6,9 +6,9 @@
 import { randomUUID } from "node:crypto";
 import { ifFound, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { ClusterError } from "../layout/options.js";
 import {
-  isNodeReady,
   type ControlPlaneAdmin,
   type ControlPlaneAdminDependencies,
   silentMembers,
@@ -82,7 +82,7 @@ async function obstacleOf(
 ): Promise<string | undefined> {
   const { items } = await client.list(NODES);
   const isWell = (name: string): boolean =>
-    isNodeReady(items.find(({ metadata }) => metadata.name === name));
+    isReady(items.find(({ metadata }) => metadata.name === name));
   const unready = machines.filter((name) => !isWell(name));
   if (unready.length > 0) return `${unready.join(", ")} not ready (kubectl get nodes)`;
   const { members } = await store.memberList();

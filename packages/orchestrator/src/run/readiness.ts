@@ -3,13 +3,13 @@ import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { get as httpGet } from "node:http";
 import { NODES, SERVICES } from "@sagong/api";
-import type { Node } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import type { RunningApiServer } from "@sagong/apiserver";
-import { type Clock, delay } from "@sagong/base";
+import { type Clock, delay, errorText, urlHost } from "@sagong/base";
 import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import { awaitListener } from "../await-listener.js";
-import { hostText, ownKubeconfig } from "../layout/component-commands.js";
+import { ownKubeconfig } from "../layout/component-commands.js";
 import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { startTimeout } from "./start-timeout.js";
@@ -50,14 +50,14 @@ export async function storeReady(
     for (const member of members) if (!(await isHealthy(member))) return false;
     return true;
   };
-  let isReady = false;
+  let isUp = false;
   await until("the store", dependencies, async () => {
-    isReady = await areHealthy();
-    return isReady || machine !== undefined;
+    isUp = await areHealthy();
+    return isUp || machine !== undefined;
   });
-  while (!isReady) {
+  while (!isUp) {
     await delay(clock, MAJORITY_POLL_MS, signal);
-    isReady = await areHealthy().catch(() => false); // The supervisor reports a member that ends.
+    isUp = await areHealthy().catch(() => false); // The supervisor reports a member that ends.
   }
 }
 
@@ -101,17 +101,11 @@ export async function agentsListen(
   dependencies: ReadinessDependencies,
 ): Promise<void> {
   for (const { name, port } of layout.nodes) {
-    const address = `${hostText(addressOnMachine(layout))}:${port}`;
+    const address = `${urlHost(addressOnMachine(layout))}:${port}`;
     await until(`the agent of ${name}`, dependencies, () =>
       awaitListener(address, { ...dependencies, timeoutMs: 0 }),
     );
   }
-}
-
-function isReady({ status }: Node): boolean {
-  return (
-    status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") ?? false
-  );
 }
 
 /** Resolves when DNS answers for the cluster's domain. */
@@ -121,7 +115,7 @@ export async function dnsReady(
 ): Promise<void> {
   const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
   const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
-  resolver.setServers([`${hostText(address)}:${dnsPort}`]);
+  resolver.setServers([`${urlHost(address)}:${dnsPort}`]);
   await until("DNS", dependencies, async () => {
     const versions = await resolver.resolveTxt("dns-version.cluster.local");
     return versions.length > 0;
@@ -146,11 +140,11 @@ export async function apiServerReady(
   return client;
 }
 
-/** Polls `isReady` until it returns true. `isReady` may take as long as its signal allows. */
+/** Polls `check` until it returns true. `check` may take as long as its signal allows. */
 export async function until(
   what: string,
   { clock, signal }: ReadinessDependencies,
-  isReady: (signal: AbortSignal) => Promise<boolean>,
+  check: (signal: AbortSignal) => Promise<boolean>,
 ): Promise<void> {
   const startedMs = clock.monotonicMs();
   const limit = startTimeout(clock, { signal });
@@ -159,9 +153,9 @@ export async function until(
     while (!limit.hasPassed()) {
       signal.throwIfAborted();
       try {
-        if (await isReady(limit.signal)) return;
+        if (await check(limit.signal)) return;
       } catch (error) {
-        if (!limit.hasPassed()) last = error instanceof Error ? error.message : String(error);
+        if (!limit.hasPassed()) last = errorText(error);
       }
       await delay(clock, POLL_MS, signal);
     }

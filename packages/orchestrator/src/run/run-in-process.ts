@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { seededRandom } from "@sagong/base";
+import { counted, seededRandom } from "@sagong/base";
 import { randomSeed, streamLogger } from "@sagong/base/real";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import type { NodeAgent } from "@sagong/node";
@@ -80,7 +80,7 @@ export async function runSingle(
       signal.throwIfAborted();
     }
     const members = layout.members.length;
-    const store = await progress.step(`Store (${members} member${members === 1 ? "" : "s"})`, () =>
+    const store = await progress.step(`Store (${counted(members, "member")})`, () =>
       startMembers(layout, { ...dependencies, ...around }),
     );
     parts.push(store);

@@ -1,6 +1,6 @@
 /** Runs a local cluster whose components are processes. */
 import { availableParallelism } from "node:os";
-import { errorText } from "@sagong/base";
+import { counted, errorText } from "@sagong/base";
 import { makeStoreCertificates } from "@sagong/client/pki";
 import { checkPorts, takenIngressPorts } from "../layout/check-ports.js";
 import { recordedMachine, recordRun } from "../layout/cluster-record.js";
@@ -94,7 +94,7 @@ export async function runProcesses(
       order.get(step)?.forEach((part) => supervisor.start(part));
     await adoptFolder(layout, { clock, progress, signal });
     start("begin");
-    await progress.step(`Store (${members} member${members === 1 ? "" : "s"})`, async () => {
+    await progress.step(`Store (${counted(members, "member")})`, async () => {
       await storeAnswers(layout, { clock, signal });
       start("store-answers");
       await storeReady(layout, { clock, signal });
@@ -106,7 +106,7 @@ export async function runProcesses(
     start("api-server-ready");
     namespace?.localhost.watchObjects();
     const nodes = layout.nodes.length;
-    await progress.step(`Controllers, scheduler, ${nodes} node${nodes === 1 ? "" : "s"}`, () =>
+    await progress.step(`Controllers, scheduler, ${counted(nodes, "node")}`, () =>
       Promise.all([
         nodesReady(layout, { clock, signal, client }).then(() =>
           agentsListen(layout, { clock, signal }),

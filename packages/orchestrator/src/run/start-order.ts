@@ -3,6 +3,7 @@
  * busy for about 0.4 s. If there are fewer processors than processes, those that the others wait for
  * load first.
  */
+import { groupBy } from "@sagong/base";
 import type { Part } from "../layout/component-commands.js";
 
 /** The steps of a start, in their order. The store's members begin before the first one. */
@@ -21,11 +22,7 @@ export function startOrder(
   { processors, hasRun }: StartConditions,
 ): ReadonlyMap<StartStep, readonly Part[]> {
   if (processors >= parts.length) return new Map([["begin", parts]]);
-  const order = new Map<StartStep, Part[]>();
-  for (const part of parts) {
-    const step = stepOf(part.name, hasRun);
-    order.set(step, [...(order.get(step) ?? []), part]);
-  }
+  const order = groupBy(parts, (part) => stepOf(part.name, hasRun));
   return order;
 }
 

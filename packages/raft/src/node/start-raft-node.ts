@@ -13,7 +13,7 @@
  *
  * Owns the log storage, the transport and the ticks. Drives the state machine, but does not own it.
  */
-import { errorText, TaskGroup, type Timer } from "@sagong/base";
+import { errorText, TaskGroup } from "@sagong/base";
 import { ProposalRefusedError, ReadIndexRefusedError } from "../core/errors.js";
 import type { MemberChange } from "../core/configuration-change.js";
 import { isLogLate } from "../core/disk-waits.js";
@@ -42,10 +42,9 @@ import type { RaftView } from "./raft-view.js";
 import { ReadWaiters } from "./read-waiters.js";
 import { matchLogWithState } from "./match-log-with-state.js";
 import { PassScheduler } from "./pass-scheduler.js";
+import { Ticker } from "./ticker.js";
 import { WaitingProposals } from "./waiting-proposals.js";
 
-/** After a pause, the process must not count a whole election timeout of ticks at once. */
-const MAX_TICKS_AT_ONCE = 2;
 /** Bytes in flight (a dozen small requests) below which it is not worth waiting for a larger batch. */
 const LITTLE_BYTES = 4_096;
 
@@ -81,8 +80,7 @@ class Node implements RaftNode, MemberHost {
   readonly #closing = new AbortController();
   /** The last message of each peer, kept while this member does not take part yet. */
   #early: Map<NodeId, Message> | undefined;
-  #ticker: Timer | undefined;
-  #lastTickMs = 0;
+  readonly #ticker = new Ticker(this, (count) => this.#tick(count));
   #isStopped = false;
 
   constructor(
@@ -161,8 +159,7 @@ class Node implements RaftNode, MemberHost {
 
   #takePart(): void {
     this.dependencies.transport.reconnect?.();
-    this.#lastTickMs = this.dependencies.clock.monotonicMs();
-    this.#scheduleTick();
+    this.#ticker.start();
     // A single member has nobody to wait for.
     const { raft } = this.raw;
     if (raft.configuration.isAlone(raft.id)) raft.campaign();
@@ -438,29 +435,12 @@ class Node implements RaftNode, MemberHost {
     this.#leaderWatch.tell(status);
   }
 
-  #scheduleTick(): void {
-    const { clock } = this.dependencies;
-    const { heartbeatMs } = this.options;
-    this.#ticker = clock.schedule(heartbeatMs, () => {
-      const nowMs = clock.monotonicMs();
-      const due = Math.floor((nowMs - this.#lastTickMs) / heartbeatMs);
-      const ticks = Math.max(1, Math.min(due, MAX_TICKS_AT_ONCE));
-      this.#lastTickMs = nowMs;
-      if (due >= 2 && this.raw.raft.role === "leader") {
-        const peers = [...this.raw.raft.replication.progress.keys()];
-        this.dependencies.observer?.heartbeatsLate(
-          peers.filter((id) => id !== this.options.nodeId).length,
-        );
-      }
-      this.guard(() => {
-        for (let i = 0; i < ticks; i++) {
-          this.#diskWatch.tick();
-          this.raw.tick();
-        }
-        this.#pass();
-      });
-      if (!this.#isStopped) this.#scheduleTick();
-    });
+  #tick(count: number): void {
+    for (let i = 0; i < count; i++) {
+      this.#diskWatch.tick();
+      this.raw.tick();
+    }
+    this.#pass();
   }
 
   #hardState(): HardState {
@@ -489,7 +469,7 @@ class Node implements RaftNode, MemberHost {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.disk.stop();
-    this.#ticker?.cancel();
+    this.#ticker.stop();
     this.#firstElection.stop();
     this.#notices.stop();
     this.#held.stop();

@@ -10,6 +10,7 @@
  * process may have been killed between a write, or a new segment, and its sync.
  * F4 after a failed write or fsync this object writes nothing more.
  */
+import { errorText } from "@sagong/base";
 import type { HardState, LogIndex, SnapshotMetadata } from "../core/types.js";
 import { ENTRY_FORMAT } from "./entry-format.js";
 import type { LogFiles } from "./log-files.js";
@@ -160,7 +161,7 @@ export class WriteAheadLog implements LogStorage {
     try {
       await action();
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorText(error);
       this.#broken = new LogStorageError(
         `Cannot write the raft log in ${this.#options.files.dir}: ${why}`,
         { cause: error },

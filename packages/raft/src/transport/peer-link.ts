@@ -11,9 +11,9 @@ import {
   Backoff,
   type BackoffPolicy,
   type Clock,
-  delay,
   errorText,
   type Logger,
+  sleep,
 } from "@sagong/base";
 import {
   type Channel,
@@ -208,7 +208,7 @@ export class PeerLink {
       if (signal.aborted) return;
       this.#pause = new AbortController();
       const { signal: pause } = this.#pause;
-      await delay(clock, this.#backoff.nextMs(), pause).catch(() => {}); // The pause was ended early on purpose.
+      await sleep(clock, this.#backoff.nextMs(), pause);
     }
   }
 
@@ -253,7 +253,7 @@ export class PeerLink {
       const check = this.channel.unary(HealthService.methods.check, request, options);
       if (await answers(check)) onRoundTrip((clock.monotonicMs() - startedMs) / 1_000);
       // The stream has ended, and the loop ends with it.
-      await delay(clock, PROBE_MS, signal).catch(() => {});
+      await sleep(clock, PROBE_MS, signal);
     }
   }
 }

@@ -9,6 +9,7 @@
  * Not verified: that writes with an unknown outcome took effect; anything after the last revision
  * that a watch or a final state reached; anything that depends on a gap.
  */
+import { addToGroup } from "@sagong/base";
 import type { History, Operation, Violation, WatchRecord } from "../history/history.js";
 import { eventRevision } from "../history/recording.js";
 import type { CheckContext, FinalState } from "./check-context.js";
@@ -77,9 +78,7 @@ function seenBy(watch: WatchRecord): Seen | undefined {
     const revision = eventRevision(event);
     first = Math.min(first, revision);
     last = Math.max(last, revision);
-    const known = byRevision.get(revision);
-    if (known) known.push(event);
-    else byRevision.set(revision, [event]);
+    addToGroup(byRevision, revision, event);
   }
   return { first, last, events: byRevision };
 }

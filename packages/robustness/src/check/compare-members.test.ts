@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { AppliedDigests, checkHashes } from "./compare-members.js";
+import { checkHashes } from "./compare-members.js";
 
 describe("checkHashes()", () => {
   const hash = (
@@ -22,15 +22,5 @@ describe("checkHashes()", () => {
       hash("m3", [5, 2, 8]),
     ]);
     expect(found.map(({ guarantee }) => guarantee)).toEqual(["members-equal-hash"]);
-  });
-});
-
-describe("AppliedDigests", () => {
-  it("observe() detects a diverging member, even when the others are far ahead", () => {
-    const digests = new AppliedDigests();
-    expect(digests.observe("m1", { index: 1, digest: "x" })).toBeUndefined();
-    expect(digests.observe("m1", { index: 2, digest: "y" })).toBeUndefined();
-    expect(digests.observe("m2", { index: 1, digest: "x" })).toBeUndefined();
-    expect(digests.observe("m2", { index: 2, digest: "z" })?.guarantee).toBe("members-equal");
   });
 });

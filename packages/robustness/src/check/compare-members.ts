@@ -34,29 +34,3 @@ export function checkHashes(hashes: readonly MemberHash[]): readonly Violation[]
   }
   return violations;
 }
-
-/** Maximum number of indexes whose digests are kept. Members are read within far fewer of them. */
-const INDEXES_MAX = 100_000;
-
-/** Compares digests over a whole run. Must be called with every digest that is taken. */
-export class AppliedDigests {
-  readonly #first = new Map<number, { readonly member: string; readonly digest: string }>();
-
-  observe(
-    member: string,
-    { index, digest }: { readonly index: number; readonly digest: string },
-  ): Violation | undefined {
-    const other = this.#first.get(index);
-    if (!other) {
-      this.#first.set(index, { member, digest });
-      const [oldest] = this.#first.keys();
-      if (this.#first.size > INDEXES_MAX && oldest !== undefined) this.#first.delete(oldest);
-      return undefined;
-    }
-    if (other.digest === digest) return undefined;
-    const text =
-      `the state at applied index ${index} differs: ` +
-      `${other.member} has ${other.digest}, ${member} has ${digest}`;
-    return { guarantee: "members-equal", text };
-  }
-}

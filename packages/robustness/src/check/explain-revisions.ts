@@ -5,7 +5,7 @@
  * possible causes. It is found by augmenting paths (Berge 1957; Kuhn 1955), which find a matching
  * whenever there is one.
  */
-import { assert } from "@sagong/base";
+import { addToGroup, assert } from "@sagong/base";
 import type { History, Operation } from "../history/history.js";
 import { areSameEvents } from "./model/compare-answers.js";
 import { evaluate } from "./model/evaluate.js";
@@ -68,9 +68,7 @@ class Candidates {
     this.#store = store;
     for (const operation of operations) {
       for (const value of putValuesOf(operation.request)) {
-        const known = this.#byValue.get(value);
-        if (known) known.push(operation);
-        else this.#byValue.set(value, [operation]);
+        addToGroup(this.#byValue, value, operation);
       }
     }
     this.#deleting = operations.filter(isDeleting);

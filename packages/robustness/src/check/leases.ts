@@ -22,6 +22,7 @@
  * - `lease-time-to-live`: TimeToLive reports at most the TTL and what a new leader adds.
  * Not verified: leases whose grant was never answered; that leases end during `unsettled` periods.
  */
+import { addToGroup } from "@sagong/base";
 import type {
   History,
   KvRequest,
@@ -330,9 +331,7 @@ function putsByLease(operations: readonly Operation[]): ReadonlyMap<string, read
     const ids = putsOf(operation.request).map(({ lease }) => lease);
     for (const id of new Set(ids)) {
       if (id === undefined) continue;
-      const known = byLease.get(id);
-      if (known) known.push(operation);
-      else byLease.set(id, [operation]);
+      addToGroup(byLease, id, operation);
     }
   }
   return byLease;

@@ -12,6 +12,7 @@
  * `lease-not-outlived`); what a holder does after its lease has expired, because it must compare
  * create revisions for that. If another client may have deleted the key, nothing is checked.
  */
+import { addToGroup } from "@sagong/base";
 import type { History, KvPair, LeaseRecord, Operation, Violation } from "../history/history.js";
 import { describeOperation } from "./describe-operation.js";
 import type { LeaseBounds } from "./lease-bounds.js";
@@ -28,9 +29,7 @@ export function checkLocks(
   for (const operation of operations) {
     const holding = holdingOf(operation, { byId, deletions, bounds });
     if (!holding) continue;
-    const others = byKey.get(holding.key);
-    if (others) others.push(holding);
-    else byKey.set(holding.key, [holding]);
+    addToGroup(byKey, holding.key, holding);
   }
   const violations: Violation[] = [];
   for (const [key, holdings] of byKey) {

@@ -17,6 +17,7 @@
  * Not verified here: linearizability.ts checks whether the sequence explains the history, and
  * watch/ checks whether watches deliver it.
  */
+import { addToGroup } from "@sagong/base";
 import type {
   History,
   KvPair,
@@ -150,9 +151,7 @@ function watchedEvents(
       if (!isWhole) continue;
       for (const event of events) {
         const revision = eventRevision(event);
-        const ofRevision = own.get(revision);
-        if (ofRevision) ofRevision.push(event);
-        else own.set(revision, [event]);
+        addToGroup(own, revision, event);
       }
     }
     for (const [revision, events] of own) {

@@ -9,8 +9,6 @@
  */
 export type DiskArea = "log" | "database" | "image";
 
-export const DISK_AREAS: readonly DiskArea[] = ["log", "database", "image"];
-
 /** The parts that may be on different devices. A snapshot is received beside the database. */
 export type DiskDevice = "log" | "database";
 

@@ -5,6 +5,7 @@
  * A mutant only counts as caught if the same run of the unchanged code violates nothing. Otherwise
  * a suite that always fails would find every mutant.
  */
+import { errorText } from "@sagong/base";
 import type { Violation } from "../history/history.js";
 import type { Mutant, MutantHints, SimulationName } from "./mutant.js";
 
@@ -95,7 +96,7 @@ export async function testMutant(mutant: Mutant, run: Run, limits: HuntLimits): 
       seeds = seeds.filter((seed) => seed > caught.seed);
     }
   } catch (error) {
-    return { kind: "failed", error: error instanceof Error ? error.message : String(error) };
+    return { kind: "failed", error: errorText(error) };
   }
 }
 

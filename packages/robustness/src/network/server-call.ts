@@ -5,13 +5,13 @@
  */
 import { Deferred } from "@sagong/base";
 import {
-  MessageDecodeError,
   type MessageType,
   Outbox,
   type PeerIdentity,
   RpcError,
   type ServerCall,
   StatusCode,
+  toRpcError,
 } from "@sagong/rpc";
 import { encodeMessage } from "@sagong/rpc/message";
 import { certificateOf } from "./client-certificate.js";
@@ -97,7 +97,7 @@ export function serveUnary(
   const rejected = (error: unknown): void => {
     if (call.isOver) return;
     call.done();
-    reply.refuse(rpcError(error));
+    reply.refuse(toRpcError(error));
   };
   try {
     // `implement` has checked the handler against the method's kind.
@@ -125,7 +125,7 @@ export function serveStream(
     if (call.isOver) return;
     call.done();
     up.close({ error: CALL_ENDED });
-    down.finish(ending === "ended" ? ending : { error: rpcError(ending.error) });
+    down.finish(ending === "ended" ? ending : { error: toRpcError(ending.error) });
   };
   call.onBroken = (error) => up.close({ error });
   void begin(method, handler, up, call).then(
@@ -209,11 +209,4 @@ async function pull(responses: Responses, { call, down, end, type }: Outward): P
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof value === "object" && value !== null && "then" in value;
-}
-
-export function rpcError(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  const code = error instanceof MessageDecodeError ? StatusCode.internal : StatusCode.unknown;
-  return new RpcError(code, message, { cause: error });
 }

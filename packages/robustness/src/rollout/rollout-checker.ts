@@ -28,6 +28,7 @@ import type { KubeObject } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Event, Pod } from "@sagong/api/gen/core-v1";
+import { addToGroup } from "@sagong/base";
 import type { Violation } from "../history/history.js";
 import type { World } from "../world/world.js";
 import { isActive, isLive, ownerOf } from "./object-facts.js";
@@ -106,8 +107,8 @@ export class RolloutChecker implements RequestObserver {
     const seen = { atMs: this.#world.nowMs };
     // The resource determines the type.
     if (resource === "deployments")
-      push(knowledge.deployments, uid, { ...seen, object: object as Deployment });
-    else push(knowledge.replicaSets, uid, { ...seen, object: object as ReplicaSet });
+      addToGroup(knowledge.deployments, uid, { ...seen, object: object as Deployment });
+    else addToGroup(knowledge.replicaSets, uid, { ...seen, object: object as ReplicaSet });
   }
 
   changed({ key, before, after }: StoreChange): void {
@@ -349,12 +350,6 @@ function since<T>(shown: readonly Shown<T>[], asked: Asked | undefined): readonl
   const first = shown.findLastIndex(({ atMs }) => atMs <= fromMs);
   const known = shown.slice(Math.max(0, first)).map(({ object }) => object);
   return known.length === 0 ? undefined : known;
-}
-
-function push<T>(map: Map<string, T[]>, key: string, value: T): void {
-  const list = map.get(key);
-  if (list) list.push(value);
-  else map.set(key, [value]);
 }
 
 function set<T>(map: Map<string, T>, key: string, value: T | undefined): void {

@@ -16,7 +16,7 @@ import {
   type Stored,
   type StoredList,
 } from "@sagong/apiserver/storage";
-import { delay } from "@sagong/base";
+import { sleep } from "@sagong/base";
 import type { World } from "../world/world.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 
@@ -163,7 +163,7 @@ export class StoreLink implements Storage {
     for await (const batch of watch) {
       while (world.nowMs < heldUntilMs() && !signal.aborted) {
         // The loop below checks the signal.
-        await delay(process.clock, heldUntilMs() - world.nowMs, signal).catch(() => {});
+        await sleep(process.clock, heldUntilMs() - world.nowMs, signal);
       }
       if (signal.aborted) return;
       yield batch;

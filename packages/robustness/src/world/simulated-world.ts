@@ -58,11 +58,6 @@ export class SimulatedWorld implements World {
     return this.#nowMs;
   }
 
-  /** Number of events that have run. */
-  get eventCount(): number {
-    return this.#events;
-  }
-
   after(delayMs: number, callback: () => void): Timer {
     if (!(delayMs >= 0)) throw new RangeError(`Cannot run something after ${delayMs} ms`);
     return this.#queue.at(this.#nowMs + delayMs, callback);

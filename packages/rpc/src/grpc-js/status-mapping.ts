@@ -1,5 +1,6 @@
 /** Converts errors and metadata between grpc-js and this package. */
 import type { Metadata as GrpcMetadata, ServiceError } from "@grpc/grpc-js";
+import { errorText } from "@sagong/base";
 import { MessageDecodeError } from "../message/decode-error.js";
 import { type Metadata, RpcError, StatusCode } from "../status.js";
 import { grpcJs } from "./library.js";
@@ -16,7 +17,7 @@ export function toRpcError(error: unknown): RpcError {
       cause: error,
     });
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorText(error);
   if (error instanceof MessageDecodeError) return new RpcError(StatusCode.internal, message);
   return new RpcError(StatusCode.unknown, message, { cause: error });
 }

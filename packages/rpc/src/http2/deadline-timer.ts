@@ -1,14 +1,14 @@
 /**
  * The deadlines of all calls of a channel, with a single timer. Most calls end long before their
- * deadline, so adding and removing one must be very cheap. DeadlineTimer are grouped in slots of a few
+ * deadline, so adding and removing one must be very cheap. Deadlines are grouped in slots of a few
  * milliseconds. Each slot is a list that is linked through the calls themselves, and a heap of the
  * slots' times gives the next slot.
  *
  * Invariant: the timer is set for the earliest slot that had a call when it was set, or earlier.
  */
-import type { Clock, Timer } from "@sagong/base";
+import { type Clock, MinHeap, type Timer } from "@sagong/base";
 
-/** DeadlineTimer are up to this many milliseconds late, and never early. */
+/** Deadlines are up to this many milliseconds late, and never early. */
 const SLOT_MS = 5;
 
 /** The links of a call in its slot's list. Only `DeadlineTimer` uses these fields. */
@@ -28,8 +28,8 @@ interface DeadlineSlot {
 export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #slots = new Map<number, DeadlineSlot>();
-  /** The times of the slots, as a binary min-heap. */
-  readonly #ticks: number[] = [];
+  /** The times of the slots. */
+  readonly #ticks = new MinHeap<number>((a, b) => a < b);
   #timer: Timer | undefined;
   #timerTick = Number.POSITIVE_INFINITY;
 
@@ -44,7 +44,7 @@ export class DeadlineTimer {
     if (slot === undefined) {
       slot = { tick, first: undefined };
       this.#slots.set(tick, slot);
-      push(this.#ticks, tick);
+      this.#ticks.push(tick);
     }
     holder.deadlineSlot = slot;
     holder.deadlineAfter = slot.first;
@@ -83,11 +83,11 @@ export class DeadlineTimer {
   #run(): void {
     this.stop();
     const nowMs = this.#clock.monotonicMs();
-    for (let tick = this.#ticks[0]; tick !== undefined; tick = this.#ticks[0]) {
+    for (let tick = this.#ticks.first; tick !== undefined; tick = this.#ticks.first) {
       const first = this.#slots.get(tick)?.first;
       if (first === undefined) {
         this.#slots.delete(tick);
-        pop(this.#ticks);
+        this.#ticks.pop();
       } else if (tick * SLOT_MS > nowMs) {
         // An expired call may already have set the timer.
         if (tick < this.#timerTick) this.#schedule(tick);
@@ -98,35 +98,4 @@ export class DeadlineTimer {
       }
     }
   }
-}
-
-function push(heap: number[], value: number): void {
-  let at = heap.length;
-  heap.push(value);
-  while (at > 0) {
-    const parent = (at - 1) >> 1;
-    const above = heap[parent] as number; // `parent` is below `at`.
-    if (above <= value) break;
-    heap[at] = above;
-    at = parent;
-  }
-  heap[at] = value;
-}
-
-/** Removes the smallest item of a heap that is not empty. */
-function pop(heap: number[]): void {
-  const value = heap.pop() as number; // The caller ensures that there is one.
-  if (heap.length === 0) return;
-  let at = 0;
-  for (;;) {
-    let child = 2 * at + 1;
-    if (child >= heap.length) break;
-    const right = heap[child + 1];
-    if (right !== undefined && right < (heap[child] as number)) child++; // In range, as tested.
-    const below = heap[child] as number; // In range, as tested.
-    if (below >= value) break;
-    heap[at] = below;
-    at = child;
-  }
-  heap[at] = value;
 }

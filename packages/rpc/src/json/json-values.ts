@@ -2,7 +2,7 @@
  * Reads a sequence of JSON objects from a request body. Each object is returned as soon as it is
  * complete. Only white space is allowed between them.
  */
-import { concatBytes, decodeUtf8 } from "@sagong/base";
+import { concatBytes, decodeUtf8, errorText } from "@sagong/base";
 import { RpcError, StatusCode } from "../status.js";
 import type { JsonObject } from "./json-messages.js";
 
@@ -72,7 +72,7 @@ function parse(parts: readonly Uint8Array[]): JsonObject {
   try {
     return JSON.parse(withWholeNumbers(text)) as JsonObject; // The text begins with a brace.
   } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error));
+    throw invalid(errorText(error));
   }
 }
 

@@ -13,12 +13,12 @@ import type {
   UnaryHandler,
 } from "../handler.js";
 import { Interruption } from "../interruption.js";
-import { MessageDecodeError } from "../message/decode-error.js";
 import { type EncodedMessage, encodeMessage } from "../message/encoded-message.js";
 import type { MessageType } from "../message/message-type.js";
 import type { AnyMethod, MethodDescriptor } from "../message/method.js";
 import { RpcError, StatusCode } from "../status.js";
 import type { Clock, Timer } from "@sagong/base";
+import { toRpcError } from "../to-rpc-error.js";
 import { Pipe } from "./pipe.js";
 
 /** Maximum number of requests of a duplex call that wait for the handler. */
@@ -101,7 +101,7 @@ class MemoryChannel implements LocalChannel {
       const answer = (async () => handler(received, open.call))();
       return copy(own.response, await Promise.race([answer, open.cut]), method.response);
     } catch (error) {
-      throw rpcError(error);
+      throw toRpcError(error);
     } finally {
       open.done();
     }
@@ -119,7 +119,7 @@ class MemoryChannel implements LocalChannel {
       const responses = handler(copy(method.request, request, own.request), open.call);
       yield* this.#pull(responses, open, { from: own.response, to: method.response });
     } catch (error) {
-      throw rpcError(error);
+      throw toRpcError(error);
     } finally {
       open.abort(new RpcError(StatusCode.cancelled, "the client cancelled the call"));
       open.done();
@@ -138,7 +138,7 @@ class MemoryChannel implements LocalChannel {
       const answer = handler(copies(method.request, requests, own.request), open.call);
       return copy(own.response, await Promise.race([answer, open.cut]), method.response);
     } catch (error) {
-      const failure = rpcError(error);
+      const failure = toRpcError(error);
       // An error of the requests themselves, or of the handler, which has then ended.
       open.abort(failure);
       throw failure;
@@ -179,7 +179,7 @@ class MemoryChannel implements LocalChannel {
       const types = { from: own.response, to: method.response };
       yield* this.#pull(handler(requests, open.call), open, { ...types, over });
     } catch (error) {
-      throw rpcError(error);
+      throw toRpcError(error);
     } finally {
       open.done();
     }
@@ -298,11 +298,4 @@ async function* copies<T>(
   to: MessageType<T>,
 ): AsyncGenerator<T> {
   for await (const message of messages) yield copy(from, message, to);
-}
-
-function rpcError(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  const code = error instanceof MessageDecodeError ? StatusCode.internal : StatusCode.unknown;
-  return new RpcError(code, message, { cause: error });
 }

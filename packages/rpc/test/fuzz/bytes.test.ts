@@ -8,7 +8,8 @@ import { ClientConnection } from "../../src/http2/connection/client-connection.j
 import { DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
 import { ServerConnection } from "../../src/http2/connection/server-connection.js";
 import { CLIENT_PREFACE } from "../../src/http2/frames/frame.js";
-import { GET, OK } from "../../src/http2/testing/raw-client.js";
+import { GET } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 import {
   continuation,

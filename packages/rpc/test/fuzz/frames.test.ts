@@ -12,7 +12,8 @@ import { ServerConnection } from "../../src/http2/connection/server-connection.j
 import { CLIENT_PREFACE, DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
 import type { HeaderField } from "../../src/http2/hpack/header-field.js";
 import { HpackEncoder } from "../../src/http2/hpack/hpack-encoder.js";
-import { GET, OK } from "../../src/http2/testing/raw-client.js";
+import { GET } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import { Auditor, Cutter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 import {

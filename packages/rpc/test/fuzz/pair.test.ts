@@ -11,7 +11,8 @@ import { ClientConnection } from "../../src/http2/connection/client-connection.j
 import { type ConnectionLimits, DEFAULT_LIMITS } from "../../src/http2/connection/limits.js";
 import { ServerConnection } from "../../src/http2/connection/server-connection.js";
 import { DEFAULT_WINDOW } from "../../src/http2/frames/frame.js";
-import { GET, OK } from "../../src/http2/testing/raw-client.js";
+import { GET } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import { Auditor, Cutter } from "../support/auditor.js";
 import { type Dice, forSeeds } from "../support/dice.js";
 

@@ -1,6 +1,7 @@
 /** Windows of a few bytes, and thousands of streams that wait for them. */
 import { describe, expect, it } from "vitest";
-import { OK, RawClient } from "../../src/http2/testing/raw-client.js";
+import { RawClient } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import { settings, windowUpdate } from "../support/frame-bytes.js";
 
 /** Streams with more to send than the connection's window lets them. */

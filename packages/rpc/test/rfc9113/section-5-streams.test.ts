@@ -1,7 +1,8 @@
 /** RFC 9113 §5: stream states, stream numbers, concurrency, and how errors are told. */
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
-import { OK, RawClient } from "../../src/http2/testing/raw-client.js";
+import { RawClient } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import {
   continuation,
   data,

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../../src/http2/frames/frame.js";
-import { OK, RawClient } from "../../src/http2/testing/raw-client.js";
+import { RawClient } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import {
   ACK,
   data,

@@ -2,7 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import type { HeaderField } from "../../src/http2/hpack/header-field.js";
-import { GET, OK, RawClient } from "../../src/http2/testing/raw-client.js";
+import { GET, RawClient } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import { data } from "../support/frame-bytes.js";
 import { RawServer } from "../support/raw-server.js";
 

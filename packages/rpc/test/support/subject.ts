@@ -6,7 +6,8 @@
 import { concatBytes } from "@sagong/base";
 import { ErrorCode } from "../../src/http2/frames/error-code.js";
 import type { Frame } from "../../src/http2/frames/frame.js";
-import { OK, RawClient } from "../../src/http2/testing/raw-client.js";
+import { RawClient } from "../../src/http2/testing/raw-client.js";
+import { OK } from "../../src/http2/testing/raw-peer.js";
 import {
   END_HEADERS,
   END_STREAM,

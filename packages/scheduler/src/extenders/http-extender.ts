@@ -10,7 +10,7 @@ import { request as httpsRequest } from "node:https";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
-import { OutgoingAgent } from "@sagong/base/real";
+import { OutgoingAgent, readStream } from "@sagong/base/real";
 import { deadline } from "@sagong/client/objects";
 import type { Refusal } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -174,7 +174,12 @@ export class HttpExtender {
       });
       request.end(writeJson(question));
       const [answer] = (await once(request, "response")) as [IncomingMessage]; // The type of this event's argument.
-      const text = await readBody(answer);
+      const body = await readStream(
+        answer,
+        MAX_ANSWER_BYTES,
+        () => new Error(`the answer is over ${MAX_ANSWER_BYTES} bytes`),
+      );
+      const text = body.toString("utf8");
       if (answer.statusCode !== 200) {
         throw new Error(`failed ${verb} with extender at URL ${url}, code ${answer.statusCode}`);
       }
@@ -188,18 +193,6 @@ export class HttpExtender {
       limit.cancel();
     }
   }
-}
-
-async function readBody(answer: IncomingMessage): Promise<string> {
-  const parts: Buffer[] = [];
-  let bytes = 0;
-  for await (const part of answer) {
-    const buffer: Buffer = part;
-    bytes += buffer.length;
-    if (bytes > MAX_ANSWER_BYTES) throw new Error(`the answer is over ${MAX_ANSWER_BYTES} bytes`);
-    parts.push(buffer);
-  }
-  return Buffer.concat(parts).toString("utf8");
 }
 
 /** Finds a field by its name and ignores case, like Go's encoding/json. */

@@ -1,4 +1,5 @@
 /** Equality and order of values. Numbers of different types are compared by value. */
+import { groupBy } from "@sagong/base";
 import { hashesOf } from "./hashes.js";
 import {
   CelError,
@@ -51,12 +52,7 @@ export function placesOf(
   if (Math.min(wanted.length, list.length) <= SHORT_ITEMS)
     return wanted.map((value) => list.findIndex((item) => matches(value, item)));
   const hashes = hashesOf([...list, ...wanted]);
-  const groups = new Map<number | undefined, number[]>();
-  for (const at of list.keys()) {
-    const group = groups.get(hashes[at]);
-    if (group) group.push(at);
-    else groups.set(hashes[at], [at]);
-  }
+  const groups = groupBy(list.keys(), (at) => hashes[at]);
   return wanted.map(
     (value, i) =>
       groups.get(hashes[list.length + i])?.find((at) => matches(value, list[at] ?? null)) ?? -1,

@@ -1,3 +1,4 @@
+import { hostAndPort } from "@sagong/base";
 import type { Endpoints } from "../../gen/core-v1.js";
 import { ENDPOINTS as RESOURCE } from "../../resources.js";
 import { AGE, column, firstOf, NAME } from "../columns.js";
@@ -27,8 +28,6 @@ function textsOf({ subsets = [] }: Endpoints): string[] {
   return subsets.flatMap(({ addresses = [], ports = [] }) =>
     ports.length === 0
       ? addresses.map(({ ip }) => ip)
-      : ports.flatMap(({ port }) =>
-          addresses.map(({ ip }) => `${ip.includes(":") ? `[${ip}]` : ip}:${port}`),
-        ),
+      : ports.flatMap(({ port }) => addresses.map(({ ip }) => hostAndPort(ip, port))),
   );
 }

@@ -4,6 +4,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, PROCESS_HANDLER } from "@sagong/api/types";
+import { addToGroup } from "@sagong/base";
 import { findViolations } from "./find-violations.js";
 import { type LevelVersion, textOf } from "./pod-policy.js";
 
@@ -20,7 +21,7 @@ export function warningsOfPods(
     const violations = spec ? findViolations({ metadata, spec }, enforce) : [];
     if (violations.length === 0) continue;
     const why = violations.map(({ reason }) => reason).join(", ");
-    found.set(why, [...(found.get(why) ?? []), metadata.name ?? ""]);
+    addToGroup(found, why, metadata.name ?? "");
   }
   const [all, some] = [pods.length, checked.length];
   const quoted = `${JSON.stringify(namespace)} violate the new PodSecurity enforce level`;

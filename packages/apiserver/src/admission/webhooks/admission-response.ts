@@ -5,7 +5,7 @@
 import { internalError, REASON_CODES } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
-import { errorText } from "@sagong/base";
+import { errorText, isRecord } from "@sagong/base";
 import { FinalRefusal } from "../final-refusal.js";
 
 export const REVIEW_GROUP = "admission.k8s.io";
@@ -70,7 +70,7 @@ function checkPatch({ patch, patchType }: Tree, mayPatch: boolean): void {
 }
 
 function treeOf(value: unknown, what: string): Tree {
-  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value as Tree;
+  if (isRecord(value)) return value;
   throw new Error(`${what} is no object`);
 }
 

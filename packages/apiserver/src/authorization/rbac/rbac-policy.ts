@@ -117,12 +117,6 @@ export class RbacPolicy implements Authorizer {
     return { rules, missing: [...missing] };
   }
 
-  /** Rules of a binding; undefined if its role does not exist. */
-  rulesBound(binding: Binding): readonly PolicyRule[] | undefined {
-    const role = this.#roleOf(binding);
-    return role && (role.rules ?? []);
-  }
-
   /** Bindings of the user. A binding for several of the user's groups is returned several times. */
   *#bindingsOf({ name, groups }: User, namespace: string): Generator<Binding> {
     const index = this.#indexes.get(namespace);

@@ -1,9 +1,9 @@
 /** Opens the ports of a server: the HTTPS API, and the object service for Sagong's components. */
+import { hostAndPort } from "@sagong/base";
 import { followRevocations, readSharedKeys } from "@sagong/client/pki";
 import type { EtcdClient } from "@sagong/kv/client";
 import { ApiServer } from "../api-server.js";
 import type { StartApiServerOptions } from "../api-server-options.js";
-import { hostAndPort } from "../host-and-port.js";
 import type { KeySharing } from "../join-control-plane.js";
 import { serveObjectService } from "../serve-object-service.js";
 import type { ApiServerDependencies } from "../server-parts.js";

@@ -3,6 +3,7 @@
  * headers that kube-apiserver removes in addition). Pure.
  */
 import type { IncomingMessage } from "node:http";
+import { addToGroup } from "@sagong/base";
 import { CONNECTION_HEADERS, type HttpRequest } from "@sagong/rpc";
 import { protocolsWithoutToken } from "../../authentication/bearer-tokens.js";
 
@@ -45,7 +46,7 @@ export function answerHeaders({ rawHeaders, headers }: IncomingMessage): Map<str
   for (let at = 0; at < rawHeaders.length; at += 2) {
     const [name = "", value = ""] = [rawHeaders[at]?.toLowerCase(), rawHeaders[at + 1]];
     if (dropped.has(name) || OF_ORIGIN.test(name)) continue;
-    passed.set(name, [...(passed.get(name) ?? []), value]);
+    addToGroup(passed, name, value);
   }
   return passed;
 }

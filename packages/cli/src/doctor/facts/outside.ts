@@ -2,7 +2,7 @@
 import { Resolver } from "node:dns/promises";
 import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { type Clock, errorText, hasCode } from "@sagong/base";
+import { type Clock, errorText, hasCode, hostAndPort } from "@sagong/base";
 import { OutgoingSettings } from "@sagong/base/real";
 import { systemServers } from "@sagong/network/dns";
 import {
@@ -100,7 +100,7 @@ async function askServer(
   { clock }: Context,
 ): Promise<DnsFacts["servers"][number]> {
   const resolver = new Resolver({ timeout: DNS_LIMIT_MS / 2, tries: 2 });
-  resolver.setServers([`${host.includes(":") ? `[${host}]` : host}:${port}`]);
+  resolver.setServers([hostAndPort(host, port)]);
   const limit = clock.schedule(DNS_LIMIT_MS, () => resolver.cancel());
   try {
     await resolver.resolve4(name);

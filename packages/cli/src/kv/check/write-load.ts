@@ -2,7 +2,7 @@
  * Generates writes from many clients at a constant rate, and measures their duration. `check perf`
  * and `check datascale` judge the results.
  */
-import { type Clock, delay, encodeUtf8, errorText } from "@sagong/base";
+import { type Clock, encodeUtf8, errorText, sleep } from "@sagong/base";
 
 export interface WriteLoad {
   readonly prefix: string;
@@ -50,7 +50,7 @@ export async function runWriteLoad(
       if (dueMs >= endMs) return;
       nextMs = dueMs + intervalMs;
       const key = keyOf(load, begun++);
-      if (intervalMs > 0) await delay(clock, dueMs - clock.monotonicMs(), signal).catch(() => {});
+      if (intervalMs > 0) await sleep(clock, dueMs - clock.monotonicMs(), signal);
       if (signal.aborted) return;
       const sentMs = clock.monotonicMs();
       try {

@@ -2,7 +2,7 @@
 import { decodeUtf8, EMPTY_BYTES, encodeUtf8 } from "@sagong/base";
 import { Queue, RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { untilAborted, withFirstPlace } from "../queue-place.js";
 import { runProgram } from "../run-program.js";
 import type { Session, WithSession } from "../session.js";
@@ -49,7 +49,7 @@ async function lock(
   flags: { readonly ttl: string },
 ): Promise<void> {
   if (name === undefined) {
-    refuse("lock takes a lock name argument and an optional command to execute");
+    refuseArguments("lock takes a lock name argument and an optional command to execute");
   }
   const print = session.printer("get");
   // etcd's client also uses its default if the TTL is not positive.
@@ -77,10 +77,10 @@ async function elect(
   { listen = false }: { readonly listen?: boolean },
 ): Promise<void> {
   if (name === undefined || others.length > 0) {
-    refuse("elect takes one election name argument and an optional proposal argument");
+    refuseArguments("elect takes one election name argument and an optional proposal argument");
   }
-  if (value === undefined && !listen) refuse("no proposal argument but -l not set");
-  if (value !== undefined && listen) refuse("proposal given but -l is set");
+  if (value === undefined && !listen) refuseArguments("no proposal argument but -l not set");
+  if (value !== undefined && listen) refuseArguments("proposal given but -l is set");
   if (value === undefined) return await observe(session, encodeUtf8(name));
   const print = session.printer("get");
   const spec = { name: encodeUtf8(name), value: encodeUtf8(value), ttl: ELECTION_TTL };
@@ -104,8 +104,4 @@ async function observe(session: Session, name: Uint8Array): Promise<void> {
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }

@@ -3,7 +3,7 @@ import { delay } from "@sagong/base";
 import type { LeaseKeepAliveResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { hexId, leaseId, parseSafeInteger } from "../text/integer.js";
 import { asGroup } from "./group.js";
@@ -56,9 +56,10 @@ export function addLeaseCommands(program: Program, withSession: WithSession): vo
 
 async function grant(session: Session, words: readonly string[]): Promise<void> {
   const [word] = words;
-  if (word === undefined || words.length > 1) refuse("lease grant command needs TTL argument");
+  if (word === undefined || words.length > 1)
+    refuseArguments("lease grant command needs TTL argument");
   const ttl = parseSafeInteger(word);
-  if (ttl.kind === "error") refuse(`bad TTL (${ttl.error})`);
+  if (ttl.kind === "error") refuseArguments(`bad TTL (${ttl.error})`);
   const print = session.printer("lease grant");
   const client = await session.client();
   print(
@@ -91,7 +92,7 @@ async function timeToLive(
 }
 
 async function list(session: Session, words: readonly string[]): Promise<void> {
-  if (words.length > 0) refuse("lease list command does not accept argument");
+  if (words.length > 0) refuseArguments("lease list command does not accept argument");
   const print = session.printer("lease list");
   const client = await session.client();
   print(await client.leaseLeases(session.callOptions));
@@ -130,7 +131,7 @@ async function keepAlive(
 
 function oneLease(words: readonly string[], otherwise: string): bigint {
   const [word] = words;
-  if (word === undefined || words.length > 1) refuse(otherwise);
+  if (word === undefined || words.length > 1) refuseArguments(otherwise);
   return leaseId(word, "lease ID arg");
 }
 
@@ -141,10 +142,6 @@ async function naming<T>(what: string, call: () => Promise<T>): Promise<T> {
   } catch (error) {
     throw new KvError(KV_EXIT.failure, `${what} (${errorMessage(error)})`);
   }
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }
 
 const EXAMPLES = `

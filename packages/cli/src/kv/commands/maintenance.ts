@@ -10,7 +10,7 @@ import {
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { errorMessage } from "../error-message.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { parseUint64Hex, unpaddedHex } from "../text/integer.js";
 import { addCommand, addGroup, expectWords } from "./add-command.js";
@@ -109,8 +109,8 @@ function addDowngradeCommands(program: Program, withSession: WithSession): void 
       examples,
       run: async (session, words) => {
         const [version = ""] = words;
-        if (!isCancel && version === "") refuse("TARGET_VERSION not provided");
-        if (words.length > (isCancel ? 0 : 1)) refuse("too many arguments");
+        if (!isCancel && version === "") refuseArguments("TARGET_VERSION not provided");
+        if (words.length > (isCancel ? 0 : 1)) refuseArguments("too many arguments");
         const print = session.printer("downgrade");
         const request = DowngradeRequest.create({ action, version });
         print({ action: name, response: await session.call(methods.downgrade, request) });
@@ -142,7 +142,7 @@ async function defragment(
 async function moveLeader(session: Session, words: readonly string[]): Promise<void> {
   expectWords(words, 1, "move-leader command needs 1 argument");
   const target = parseUint64Hex(words[0] ?? "");
-  if (target.kind === "error") refuse(target.error);
+  if (target.kind === "error") refuseArguments(target.error);
   const { value: targetId } = target;
   const print = session.printer("done");
   const endpoints = await session.endpoints();
@@ -155,9 +155,5 @@ async function moveLeader(session: Session, words: readonly string[]): Promise<v
     const sentence = `Leadership transferred from ${unpaddedHex(leader)} to ${unpaddedHex(targetId)}`;
     return print({ sentence, response });
   }
-  refuse(`no leader endpoint given at [${endpoints.join(" ")}]`);
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
+  refuseArguments(`no leader endpoint given at [${endpoints.join(" ")}]`);
 }

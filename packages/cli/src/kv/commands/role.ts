@@ -12,7 +12,7 @@ import {
   PermissionType,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import { isOpenEnd } from "../printers/simple-administration.js";
 import { type KeyRange, prefixRange } from "../requests/key-range.js";
 import type { Session, WithSession } from "../session.js";
@@ -107,11 +107,11 @@ function addRangeFlags(command: Program): Program {
 async function grant(session: Session, words: readonly string[], flags: RangeFlags): Promise<void> {
   const [name, type = "", key, ...ends] = words;
   if (name === undefined || key === undefined) {
-    refuse(
+    refuseArguments(
       "role grant command requires role name, permission type, and key [endkey] as its argument",
     );
   }
-  const permType = TYPES[type.toUpperCase()] ?? refuse(`invalid permission type: ${type}`);
+  const permType = TYPES[type.toUpperCase()] ?? refuseArguments(`invalid permission type: ${type}`);
   const perm = Permission.create({ permType, ...permittedRange([key, ...ends], flags) });
   const request = AuthRoleGrantPermissionRequest.create({ name, perm });
   await session.do(`Role ${name} updated`, methods.roleGrantPermission, request);
@@ -126,7 +126,9 @@ async function revoke(
 ): Promise<void> {
   const [role, key, ...ends] = words;
   if (role === undefined || key === undefined) {
-    refuse("role revoke-permission command requires role name and key [endkey] as its argument");
+    refuseArguments(
+      "role revoke-permission command requires role name and key [endkey] as its argument",
+    );
   }
   const range = permittedRange([key, ...ends], flags);
   const request = AuthRoleRevokePermissionRequest.create({ role, ...range });
@@ -144,10 +146,10 @@ function permittedRange(
   [first = "", end]: readonly string[],
   { prefix = false, fromKey = false }: RangeFlags,
 ): KeyRange {
-  if (prefix && fromKey) refuse("--from-key and --prefix flags are mutually exclusive");
+  if (prefix && fromKey) refuseArguments("--from-key and --prefix flags are mutually exclusive");
   if (end !== undefined) {
-    if (prefix) refuse("unexpected endkey argument with --prefix flag");
-    if (fromKey) refuse("unexpected endkey argument with --from-key flag");
+    if (prefix) refuseArguments("unexpected endkey argument with --prefix flag");
+    if (fromKey) refuseArguments("unexpected endkey argument with --from-key flag");
     return { key: encodeUtf8(first), rangeEnd: encodeUtf8(end) };
   }
   // Permissions cannot contain an empty key. The smallest possible key replaces it, and the range
@@ -157,8 +159,4 @@ function permittedRange(
   const key = encodeUtf8(first);
   if (prefix) return prefixRange(key);
   return { key, rangeEnd: fromKey ? all.rangeEnd : EMPTY_BYTES };
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }

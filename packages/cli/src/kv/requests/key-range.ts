@@ -1,13 +1,8 @@
 import { EMPTY_BYTES, prefixEnd } from "@sagong/base";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 
 /** Means the smallest possible key if used as a key, and "up to the last key" if used as a range end. */
 const ZERO_BYTE: Uint8Array = new Uint8Array(1);
-
-export interface RangeSelection {
-  readonly prefix?: true;
-  readonly fromKey?: true;
-}
 
 export interface KeyRange {
   readonly key: Uint8Array;
@@ -22,14 +17,18 @@ export function keyRange(
 ): KeyRange {
   const [key, rangeEnd] = operands;
   if (key === undefined || operands.length > 2) {
-    refuse(`${command} command needs one argument as key and an optional argument as range_end`);
+    refuseArguments(
+      `${command} command needs one argument as key and an optional argument as range_end`,
+    );
   }
   if (prefix && fromKey) {
-    refuse("`--prefix` and `--from-key` cannot be set at the same time, choose one");
+    refuseArguments("`--prefix` and `--from-key` cannot be set at the same time, choose one");
   }
   if (rangeEnd !== undefined) {
     if (prefix || fromKey) {
-      refuse("too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
+      refuseArguments(
+        "too many arguments, only accept one argument when `--prefix` or `--from-key` is set",
+      );
     }
     return { key, rangeEnd };
   }
@@ -42,8 +41,4 @@ export function keyRange(
 export function prefixRange(prefix: Uint8Array): KeyRange {
   if (prefix.length === 0) return { key: ZERO_BYTE, rangeEnd: ZERO_BYTE };
   return { key: prefix, rangeEnd: prefixEnd(prefix) };
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }

@@ -2,7 +2,7 @@
 import { EMPTY_BYTES } from "@sagong/base";
 import type { PutRequest } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import { leaseId } from "../text/integer.js";
 
 export interface PutFlags {
@@ -30,21 +30,17 @@ export function putRequest(operands: readonly Uint8Array[], flags: PutFlags): Pa
   const [key, value] = operands;
   if (flags.ignoreValue) {
     if (value !== undefined) {
-      refuse("put command needs only 1 argument when 'ignore-value' is set");
+      refuseArguments("put command needs only 1 argument when 'ignore-value' is set");
     }
   } else if (value === undefined || operands.length > 2) {
-    refuse("put command needs 1 argument and input from stdin or 2 arguments");
+    refuseArguments("put command needs 1 argument and input from stdin or 2 arguments");
   }
   return {
-    key: key ?? refuse("put command needs 1 argument and input from stdin or 2 arguments"),
+    key: key ?? refuseArguments("put command needs 1 argument and input from stdin or 2 arguments"),
     value: value ?? EMPTY_BYTES,
     lease: leaseId(flags.lease, "lease ID"),
     prevKv: flags.prevKv ?? false,
     ignoreValue: flags.ignoreValue ?? false,
     ignoreLease: flags.ignoreLease ?? false,
   };
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }

@@ -2,7 +2,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { WatchSpec } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import { integerFlag } from "../text/integer.js";
 import { prefixRange } from "./key-range.js";
 
@@ -33,7 +33,7 @@ export function watchRequest(
 ): WatchSpec {
   const [key, rangeEnd] = keysOf(operands, env);
   if (rangeEnd !== undefined && flags.prefix) {
-    refuse("`range_end` and `--prefix` are mutually exclusive");
+    refuseArguments("`range_end` and `--prefix` are mutually exclusive");
   }
   return {
     ...(flags.prefix ? prefixRange(key) : { key, ...(rangeEnd ? { rangeEnd } : {}) }),
@@ -50,15 +50,12 @@ function keysOf(
   const envKey = env["ETCDCTL_WATCH_KEY"] ?? "";
   const envRangeEnd = env["ETCDCTL_WATCH_RANGE_END"] ?? "";
   if (envKey !== "") {
-    if (operands.length > 0) refuse("bad number of arguments (found conflicting environment key)");
+    if (operands.length > 0)
+      refuseArguments("bad number of arguments (found conflicting environment key)");
     const key = encodeUtf8(envKey);
     return envRangeEnd === "" ? [key] : [key, encodeUtf8(envRangeEnd)];
   }
   const [key, rangeEnd] = operands;
-  if (key === undefined || operands.length > 2) refuse("bad number of arguments");
+  if (key === undefined || operands.length > 2) refuseArguments("bad number of arguments");
   return rangeEnd === undefined ? [key] : [key, rangeEnd];
-}
-
-function refuse(message: string): never {
-  throw new KvError(KV_EXIT.badArguments, message);
 }

@@ -1,5 +1,6 @@
 /** Generators for roles, role bindings and service accounts. */
 import { apiVersionOf } from "@sagong/api";
+import { addToGroup } from "@sagong/base";
 import type { ResourceMap } from "@sagong/client/objects";
 import type { Command as Program } from "commander";
 import { CommandError } from "../session/errors.js";
@@ -85,9 +86,7 @@ function rulesOf(flags: RoleFlags, resources: ResourceMap): readonly object[] {
   for (const word of words) {
     const [type = "", subresource] = word.split("/", 2);
     const { group, resource } = resources.find(type);
-    const names = byGroup.get(group) ?? [];
-    names.push(subresource === undefined ? resource : `${resource}/${subresource}`);
-    byGroup.set(group, names);
+    addToGroup(byGroup, group, subresource === undefined ? resource : `${resource}/${subresource}`);
   }
   return [...byGroup].map(([group, names]) => ({
     apiGroups: [group],

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import { decodeManifest, type Manifest, ObjectError, parseManifests } from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
 import { CommandError } from "../session/errors.js";
@@ -35,7 +36,10 @@ export async function readManifests(
       continue;
     }
     try {
-      const bytes = path === undefined ? await readStdin(io) : readFile(path);
+      const bytes =
+        path === undefined
+          ? await readStream(io.stdin, MAX_FILE_BYTES, () => tooLarge("STDIN"))
+          : readFile(path);
       for (const parsed of parseManifests(decodeManifest(bytes, source), source)) {
         if (parsed instanceof ObjectError) errors.push(parsed);
         else manifests.push(parsed);
@@ -113,17 +117,6 @@ function readFile(path: string): Uint8Array {
   const { size } = statSync(path);
   if (size > MAX_FILE_BYTES) throw tooLarge(path);
   return readFileSync(path);
-}
-
-async function readStdin({ stdin }: Pick<Io, "stdin">): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of stdin) {
-    bytes += chunk.length;
-    if (bytes > MAX_FILE_BYTES) throw tooLarge("STDIN");
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }
 
 function tooLarge(source: string): CommandError {

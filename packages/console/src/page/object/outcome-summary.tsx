@@ -1,7 +1,7 @@
 /** The effects of a change: changed fields, pods of each workload, and obstacles. */
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
 import type { Outcome } from "@sagong/insight/fork";
-import { counted } from "@sagong/insight/why";
+import { counted } from "@sagong/base";
 import type { JSX } from "preact";
 import { HealthMark } from "../health-mark.js";
 import { Cause } from "./explanation.js";

@@ -1,5 +1,5 @@
 /** A range of the store that a page follows: sends the changes from now on. */
-import { delay, errorText } from "@sagong/base";
+import { errorText, sleep } from "@sagong/base";
 import { type Event, EventType } from "@sagong/kv/client";
 import type { KeyEvent, KeyRange } from "../../protocol/store.js";
 import { keyText } from "../../store/key-text.js";
@@ -51,7 +51,7 @@ export class OpenKeys {
     this.#isSending = true;
     const { signal } = this.#closing;
     while (this.#events.length > 0 && !signal.aborted) {
-      await delay(cluster.clock, PAUSE_MS, signal).catch(() => {}); // Closed: the loop ends.
+      await sleep(cluster.clock, PAUSE_MS, signal);
       const update = { events: this.#events, omitted: this.#omitted };
       this.#events = [];
       this.#omitted = 0;

@@ -6,7 +6,7 @@
  *                             ▲───any other end: continue from the last version
  */
 import { isApiError } from "@sagong/api";
-import { Backoff, type BackoffPolicy, type Clock, delay, errorText } from "@sagong/base";
+import { Backoff, type BackoffPolicy, type Clock, errorText, sleep } from "@sagong/base";
 import type { ApiCalls, ServerResource, Table } from "@sagong/client/objects";
 import type { ColumnName, SourceState } from "../../protocol/table.js";
 import { readRow } from "../../table/read-row.js";
@@ -106,7 +106,7 @@ export class TableReflector {
         if (isApiError(error)) this.#version = undefined;
         if (!isApiError(error, "Expired", "Gone")) this.#break(errorText(error));
       }
-      await delay(this.#clock, backoff.nextMs(), signal).catch(() => {}); // Only `close` ends it early.
+      await sleep(this.#clock, backoff.nextMs(), signal);
     }
   }
 

@@ -1,7 +1,7 @@
 /** Compares the requested resources of each node before and after a change. Pure. */
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import { type Amounts, amountsOf, plus, podRequests } from "@sagong/scheduler/framework";
-import { hasEnded } from "./workload-outcome.js";
 
 export interface NodeOutcome {
   readonly node: string;

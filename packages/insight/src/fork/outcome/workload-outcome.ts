@@ -4,6 +4,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import { nameOf } from "../../why/answer.js";
 import type { PodChanges } from "./pod-changes.js";
 import { replicasAskedFor, type Workload } from "./workload.js";
@@ -84,11 +85,6 @@ function replicasByName(workloads: readonly Workload[]): ReadonlyMap<string, num
 export function isReady({ metadata, status }: Pod): boolean {
   if (metadata.deletionTimestamp !== undefined) return false;
   return (status?.conditions ?? []).some((one) => one.type === "Ready" && one.status === "True");
-}
-
-/** Whether the pod has finished. A finished pod uses no resources and needs no replacement. */
-export function hasEnded({ status }: Pod): boolean {
-  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
 /** Counts the unfinished pods of one workload. */

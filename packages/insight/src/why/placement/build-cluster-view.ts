@@ -12,7 +12,7 @@ import {
   STORAGE_CLASSES,
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { volumeClaimNames } from "@sagong/api/types";
+import { hasEnded, volumeClaimNames } from "@sagong/api/types";
 import {
   ClusterCache,
   type ClusterView,
@@ -38,11 +38,6 @@ export function clusterOf(facts: Facts, pod: Pod): ClusterView | undefined {
     if (nodeName && !hasEnded(one)) cache.setPod(one, nodeName);
   }
   return cache;
-}
-
-/** Whether the pod has finished. A finished pod uses no resources of its node. */
-function hasEnded({ status }: Pod): boolean {
-  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
 function usesClaims(pod: Pod): boolean {

@@ -3,11 +3,11 @@
  * solutions. Pure.
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { groupBy } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
 import { DEFAULT_PLUGINS } from "@sagong/scheduler/plugins";
 import { type Answer, nameOf, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";
-import { groupBy } from "../group-by.js";
 import { amountText } from "./amount-text.js";
 import { clusterOf } from "./build-cluster-view.js";
 import { checkPlacement, type NodeFit, type Obstacle } from "./check-placement.js";
@@ -77,7 +77,7 @@ export function obstacleAnswers(nodes: readonly NodeFit[]): readonly Answer[] {
   const found = nodes.flatMap(({ node, obstacles }) =>
     obstacles.map((obstacle) => ({ node, obstacle })),
   );
-  return groupBy(found, ({ obstacle }) => obstacle.key).flatMap((kind) => {
+  return [...groupBy(found, ({ obstacle }) => obstacle.key).values()].flatMap((kind) => {
     const [nearest, ...others] = kind.toSorted((a, b) => lackOf(a.obstacle) - lackOf(b.obstacle));
     if (!nearest) return [];
     const { text, field } = nearest.obstacle;

@@ -4,7 +4,7 @@
 import { NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
-import { HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
+import { hasEnded, HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
 import { withNamespace, type Answer, nameOf, trouble, well, withoutHelp } from "../answer.js";
 import { explainClaim } from "../explain-claim.js";
 import { explainFinalizers } from "../explain-deletion.js";
@@ -284,7 +284,7 @@ function nodePressure(facts: Facts, { spec }: Pod): readonly Answer[] {
 function explainLeaving(facts: Facts, pod: Pod): Answer {
   const about = nameOf("pod", pod);
   const held = explainFinalizers(facts, { about, object: pod });
-  const isOver = pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed";
+  const isOver = hasEnded(pod);
   if (held && (isOver || !pod.spec?.nodeName)) return held;
   const { deletionTimestamp = "", deletionGracePeriodSeconds: grace = 0 } = pod.metadata;
   const leftMs = Date.parse(deletionTimestamp) - facts.nowMs;

@@ -1,8 +1,9 @@
 /** Explains why a DaemonSet has no pods on some nodes. Pure. */
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { counted } from "@sagong/base";
 import { nodeAffinity, taintToleration } from "@sagong/scheduler/plugins";
-import { type Answer, counted, nameOf, trouble, well } from "../answer.js";
+import { type Answer, nameOf, trouble, well } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { clusterOf } from "../placement/build-cluster-view.js";

@@ -2,13 +2,15 @@
 import { DEPLOYMENTS, type KubeObject, REPLICA_SETS } from "@sagong/api";
 import type { Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, ReplicationController } from "@sagong/api/gen/core-v1";
-import { withNamespace, type Answer, counted, nameOf, trouble, well } from "../answer.js";
+import { isReady } from "@sagong/api/types";
+import { counted } from "@sagong/base";
+import { withNamespace, type Answer, nameOf, trouble, well } from "../answer.js";
 import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { withMissingImages } from "../pods/missing-image.js";
 import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
-import { creationFailure, isReady, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
+import { creationFailure, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
 
 export function explainDeployment(facts: Facts, deployment: Deployment): Answer {
   const about = nameOf("deployment", deployment);

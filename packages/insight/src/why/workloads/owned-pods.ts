@@ -1,6 +1,7 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
 import { type KubeObject, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { isReady } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
 import { withNamespace, type Answer, trouble } from "../answer.js";
 import type { Facts } from "../facts.js";
@@ -22,10 +23,6 @@ export function ownedBy<T extends KubeObject>(all: readonly T[], { metadata }: K
 
 export function podsOf(facts: Facts, owner: KubeObject): readonly Pod[] {
   return ownedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
-}
-
-export function isReady({ status }: Pod): boolean {
-  return (status?.conditions ?? []).some((one) => one.type === "Ready" && one.status === "True");
 }
 
 /** Problems of the unready pods. If all pods are ready, their other problems. */

@@ -12,7 +12,7 @@
  * B4 changes from before the start of a watch have no time. So a restore to a point in time never
  *    returns the state of another one.
  */
-import { type Clock, delay, errorText } from "@sagong/base";
+import { type Clock, errorText, sleep } from "@sagong/base";
 import { makeFolders } from "@sagong/base/real";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { CompactedError, type EtcdClient, type WatchBatch } from "../../client/etcd-client.js";
@@ -92,7 +92,7 @@ class Backup {
         } catch (error) {
           if (signal.aborted || !(error instanceof RpcError) || !isSilent(error.code)) throw error;
           tell(`the store does not answer: ${errorText(error)}; retrying`);
-          await delay(clock, RETRY_MS, signal).catch(() => {}); // If aborted, the loop ends.
+          await sleep(clock, RETRY_MS, signal);
         }
       }
     } finally {

@@ -3,6 +3,7 @@
  * failed attempt.
  */
 import type { Duplex, Readable } from "node:stream";
+import { errorText } from "@sagong/base";
 import type { SocketEndpoint } from "../routes/service-endpoints.js";
 import type { Cancellation } from "./cancellation.js";
 
@@ -90,7 +91,7 @@ export class AttemptError extends Error {
     cause: unknown,
     { wasTaken, isLate = false }: { readonly wasTaken: "maybe" | "no"; readonly isLate?: boolean },
   ) {
-    super(cause instanceof Error ? cause.message : String(cause), { cause });
+    super(errorText(cause), { cause });
     this.wasTaken = wasTaken;
     this.isLate = isLate;
   }

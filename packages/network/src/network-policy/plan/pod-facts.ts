@@ -1,6 +1,7 @@
 /** The parts of a pod that matter for network policies. */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Labels } from "@sagong/api/selectors";
+import { hasEnded } from "@sagong/api/types";
 import type { Protocol } from "./traffic-rules.js";
 
 export interface PodFacts {
@@ -46,10 +47,6 @@ export function podFacts(pod: Pod): PodFacts | undefined {
       ),
     ),
   };
-}
-
-export function hasEnded({ status }: Pod): boolean {
-  return status?.phase === "Succeeded" || status?.phase === "Failed";
 }
 
 /**

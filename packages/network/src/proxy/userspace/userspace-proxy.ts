@@ -8,7 +8,15 @@
  *   U2  Only the client, the endpoint or the end of the proxy closes a connection.
  *   U3  An address that cannot be opened is tried again until it works or no rule needs it any more.
  */
-import { type Clock, type Logger, type Random, type Timer, Mutex, Backoff, type BackoffPolicy } from "@sagong/base";
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  type Timer,
+  Mutex,
+  Backoff,
+  type BackoffPolicy,
+} from "@sagong/base";
 import type { OnDemandTraffic } from "../on-demand-traffic.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
 import type { ServiceRule } from "../service-rule.js";

@@ -3,7 +3,7 @@
  * Memory use is bounded, and only the requested part of a long log is read: `tailLines` counts back
  * from the end.
  */
-import { type Clock, delay } from "@sagong/base";
+import { type Clock, sleep } from "@sagong/base";
 import { type LogFile, openLogFiles, openNext, openOldest } from "./open-log-files.js";
 import { type LogQuery, parseCriLine, renderLine, selects } from "./log-query.js";
 import { type Position, recordsBackwards, recordsFrom } from "./log-records.js";
@@ -107,6 +107,6 @@ async function* follow(
       continue;
     }
     if ((!running && !next) || signal.aborted) return;
-    await delay(clock, POLL_MS, signal).catch(() => {});
+    await sleep(clock, POLL_MS, signal);
   }
 }

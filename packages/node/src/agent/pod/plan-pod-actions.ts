@@ -12,6 +12,7 @@
  */
 import { allContainers } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
+import { hasEnded } from "@sagong/api/types";
 import type { ContainerState } from "../runtime/runtime.js";
 import { type GraceChoice, graceMsOf } from "./grace-period.js";
 import {
@@ -96,7 +97,7 @@ export function activeDeadlineMs(pod: Pod): number | undefined {
 /** Whether the pod's phase is final: every main container has ended and none will restart. */
 export function isDone(observation: PodObservation): boolean {
   const { pod } = observation;
-  if (pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed") return true;
+  if (hasEnded(pod)) return true;
   if (initFailure(observation)) return true;
   const containers = pod.spec?.containers ?? [];
   return (

@@ -1,5 +1,6 @@
 /** Environment variables that describe services to a container (the kubelet's envvars). Pure. */
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
+import { urlHost } from "@sagong/base";
 
 export interface ServiceVariablesOptions {
   readonly services: readonly Service[];
@@ -63,7 +64,7 @@ function linkVariables(
 }
 
 function urlOf(host: string, { protocol = "TCP", port }: ServicePort): string {
-  const address = host.includes(":") ? `[${host}]` : host;
+  const address = urlHost(host);
   return `${protocol.toLowerCase()}://${address}:${port}`;
 }
 

@@ -1,6 +1,6 @@
 /** Everything that drivers provide for pods: mounted volumes and devices. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, type Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { NodeDevices } from "../devices/node-devices.js";
 import type { PodDevices } from "../pod/node-context.js";
 import type { NodeStorage } from "../storage/node-storage.js";
@@ -48,7 +48,7 @@ export class DriverResources implements PodDevices {
         if (signal.aborted) return;
         logger.warn("devices were not released", { error: errorText(error) });
       }
-      await delay(clock, RETRY_MS, signal).catch(() => {});
+      await sleep(clock, RETRY_MS, signal);
       if (signal.aborted) return;
     }
   }

@@ -9,7 +9,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { isApiError, keyOf, keyText, PODS } from "@sagong/api";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
 import { admitPod, judgeResize, type NodeRoom, type Refusal } from "../pod/admit-pod.js";
@@ -293,7 +293,7 @@ export class NodePods {
       const { signal } = this.#closing;
       // If the agent closes, the object stays. The next agent finds it without containers and
       // deletes it.
-      await delay(clock, FINISH_RETRY_MS, signal).catch(() => {});
+      await sleep(clock, FINISH_RETRY_MS, signal);
       if (signal.aborted) return;
     }
     await this.#workers.get(uid)?.close();

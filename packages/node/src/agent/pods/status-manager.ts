@@ -9,7 +9,16 @@ import { isApiError, keyOf, PODS } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { mergePatchBetween } from "@sagong/api/patch";
-import { type Clock, delay, errorText, type Logger, TaskGroup, Backoff, type BackoffPolicy } from "@sagong/base";
+import {
+  Backoff,
+  type BackoffPolicy,
+  type Clock,
+  delay,
+  errorText,
+  type Logger,
+  sleep,
+  TaskGroup,
+} from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { PASSING_CONDITIONS } from "../pod/pod-conditions.js";
 import { unreadyStatus } from "../pod/unready-status.js";
@@ -157,9 +166,7 @@ export class StatusManager {
         if (isUnrelated && entry.failures >= REFUSALS_MAX) continue;
         entry.written = undefined;
         this.#dependencies.logger.warn("pod status is being retried", { error: errorText(error) });
-        await delay(this.#dependencies.clock, backoff.nextMs(), this.#closing.signal).catch(
-          () => {},
-        );
+        await sleep(this.#dependencies.clock, backoff.nextMs(), this.#closing.signal);
       }
     }
   }

@@ -4,7 +4,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
-import { type Clock, delay, type Logger } from "@sagong/base";
+import { type Clock, type Logger, sleep } from "@sagong/base";
 import type { HostProcessVerdict } from "../pod/node-context.js";
 import type { PodEnd } from "../pod/pod-observation.js";
 
@@ -26,7 +26,7 @@ export async function stopForbiddenProcesses(
 ): Promise<void> {
   while (!signal.aborted) {
     await checkOnce(dependencies, signal);
-    await delay(dependencies.clock, RECHECK_MS, signal).catch(() => {}); // The loop ends.
+    await sleep(dependencies.clock, RECHECK_MS, signal);
   }
 }
 

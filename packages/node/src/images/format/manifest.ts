@@ -3,6 +3,7 @@
  * and a manifest lists the configuration and the layers. Digests, sizes and counts are validated
  * here, so that all other code can trust them. Pure.
  */
+import { isRecord } from "@sagong/base";
 import { ImageError } from "../image-error.js";
 import { checkDigest, type Digest } from "./digest.js";
 import type { Platform } from "./platform.js";
@@ -148,8 +149,4 @@ function parseObject(bytes: Uint8Array, name: string): Record<string, unknown> {
     // The error below is enough: the position of the JSON error does not help.
   }
   throw new ImageError("damaged", `${name} is no JSON object`);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

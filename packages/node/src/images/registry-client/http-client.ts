@@ -12,6 +12,7 @@ import {
   OutgoingAgent,
   type OutgoingSettings,
   outgoingSettings,
+  readStream,
 } from "@sagong/base/real";
 import { ImageError, NoConnectionError } from "../image-error.js";
 
@@ -177,22 +178,17 @@ export async function readAnswer(
   bytesMax: number,
   from: string,
 ): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  let size = 0;
   try {
-    for await (const part of answer as AsyncIterable<Buffer>) {
-      size += part.length;
-      if (size > bytesMax) {
-        throw new ImageError("refused", `${from} answers with more than ${bytesMax} bytes`);
-      }
-      parts.push(part);
-    }
+    return await readStream(
+      answer,
+      bytesMax,
+      () => new ImageError("refused", `${from} answers with more than ${bytesMax} bytes`),
+    );
   } catch (error) {
     throw error instanceof ImageError
       ? error
       : new ImageError("unreachable", `${from}: ${errorText(error)}`);
   }
-  return Buffer.concat(parts);
 }
 
 /** Whether the error occurred while connecting, which includes the DNS lookup. */

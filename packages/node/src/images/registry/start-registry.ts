@@ -6,6 +6,7 @@
 import http, { type IncomingMessage, type ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { type Clock, errorText, type Logger, websiteRefusal } from "@sagong/base";
+import { readStream } from "@sagong/base/real";
 import { isDigest } from "../format/digest.js";
 import { isRepository } from "../format/image-reference.js";
 import { MANIFEST_BYTES_MAX } from "../format/manifest.js";
@@ -250,21 +251,13 @@ class Registry {
   }
 }
 
-async function readBody(request: IncomingMessage): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  let size = 0;
-  for await (const part of request as AsyncIterable<Buffer>) {
-    size += part.length;
-    if (size > MANIFEST_BYTES_MAX) {
-      throw new RegistryError(
-        413,
-        "MANIFEST_INVALID",
-        `A manifest has at most ${MANIFEST_BYTES_MAX} bytes`,
-      );
-    }
-    parts.push(part);
-  }
-  return Buffer.concat(parts);
+function readBody(request: IncomingMessage): Promise<Buffer> {
+  const why = `A manifest has at most ${MANIFEST_BYTES_MAX} bytes`;
+  return readStream(
+    request,
+    MANIFEST_BYTES_MAX,
+    () => new RegistryError(413, "MANIFEST_INVALID", why),
+  );
 }
 
 /** Returns up to `?n=` names after `?last=`. `next` is the query for the next page. */

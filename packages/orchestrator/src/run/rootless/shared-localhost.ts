@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { PODS, SERVICES } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
-import { type Clock, delay, errorText, silentLogger } from "@sagong/base";
+import { type Clock, delay, errorText, silentLogger, sleep } from "@sagong/base";
 import { streamLogger } from "@sagong/base/real";
 import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
 import { Informer } from "@sagong/client/informer";
@@ -96,7 +96,7 @@ export class SharedLocalhost {
     const { clock, say } = this.#dependencies;
     for (;;) {
       // An abort only ends the wait.
-      await delay(clock, LOOK_MS, this.#changed.signal).catch(() => undefined);
+      await sleep(clock, LOOK_MS, this.#changed.signal);
       if (this.#closing.signal.aborted) return;
       this.#changed = new AbortController();
       await this.#update().catch((error: unknown) =>

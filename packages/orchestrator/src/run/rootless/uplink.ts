@@ -9,7 +9,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Clock, delay } from "@sagong/base";
+import { type Clock, delay, sleep } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { examineTun } from "@sagong/node/runtime";
 import { defaultAddress } from "../../layout/machine-address.js";
@@ -94,7 +94,7 @@ export class Uplink {
       if (!this.#hasTried && !signal.aborted && failures.length > 0 && defaultAddress())
         say(`Pods cannot reach other machines: ${failures.join(", ")}; trying again`);
       this.#hasTried = true;
-      await delay(clock, RETRY_MS, signal).catch(() => undefined); // An abort ends the loop.
+      await sleep(clock, RETRY_MS, signal);
     }
   }
 

@@ -15,7 +15,7 @@
 import { DEPLOYMENTS, HORIZONTAL_POD_AUTOSCALERS, type KubeObject } from "@sagong/api";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
-import { type Random, randomBelow } from "@sagong/base";
+import { addToGroup, type Random, randomBelow } from "@sagong/base";
 import { describeUnfinishedRollout } from "../describe-unfinished-rollout.js";
 import { LOAD_ANNOTATION } from "../simulated-metrics.js";
 import type { SimulatedProcess } from "../simulated-process.js";
@@ -135,9 +135,10 @@ class AutoscalerChecker implements WorkloadChecker {
     const { spec } = object as HorizontalPodAutoscaler; // The resource determines the type.
     if (!spec) return;
     const { minReplicas = 1, maxReplicas } = spec;
-    const shown = this.#shown.get(process) ?? [];
-    shown.push({ atMs: this.#scene.world.nowMs, bounds: { minReplicas, maxReplicas } });
-    this.#shown.set(process, shown);
+    addToGroup(this.#shown, process, {
+      atMs: this.#scene.world.nowMs,
+      bounds: { minReplicas, maxReplicas },
+    });
   }
 
   changed({ key, before, after }: StoreChange): void {

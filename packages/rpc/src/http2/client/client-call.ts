@@ -11,11 +11,13 @@
  * §8.7).
  */
 import { setMaxListeners } from "node:events";
+import { errorText } from "@sagong/base";
 import type { CallOptions } from "../../channel.js";
 import type { EncodedMessage } from "../../message/encoded-message.js";
 import type { MessageType } from "../../message/message-type.js";
 import type { AnyMethod } from "../../message/method.js";
 import { RpcError, StatusCode } from "../../status.js";
+import { toRpcError } from "../../to-rpc-error.js";
 import { contentOf } from "../grpc/message-writer.js";
 import { MessageReader, onlyMessageOf } from "../grpc/message-reader.js";
 import type { HeaderField } from "../hpack/header-field.js";
@@ -72,7 +74,7 @@ export abstract class ClientCall extends DeadlineHolder {
     try {
       this.#ownFields = this.host.fields.own(this.#options);
     } catch (error) {
-      return this.finish(toRpcError(error));
+      return this.finish(toRpcError(error, StatusCode.internal));
     }
     if (timeoutMs !== undefined) {
       if (timeoutMs <= 0) return this.expired();
@@ -144,7 +146,7 @@ export abstract class ClientCall extends DeadlineHolder {
       });
       this.receive(this.#reader.push(data), data.length);
     } catch (error) {
-      this.finish(toRpcError(error));
+      this.finish(toRpcError(error, StatusCode.internal));
     }
   }
 
@@ -228,14 +230,8 @@ function encodeRequest<T>(
   try {
     return contentOf(type, request);
   } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
-    throw new RpcError(StatusCode.internal, `Cannot encode a request: ${text}`, { cause: error });
+    throw new RpcError(StatusCode.internal, `Cannot encode a request: ${errorText(error)}`, {
+      cause: error,
+    });
   }
-}
-
-/** Converts an error that occurred while a response was read. */
-export function toRpcError(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  return new RpcError(StatusCode.internal, message, { cause: error });
 }

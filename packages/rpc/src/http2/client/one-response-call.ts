@@ -6,9 +6,10 @@ import { EMPTY_BYTES } from "@sagong/base";
 import type { CallOptions } from "../../channel.js";
 import type { AnyMethod } from "../../message/method.js";
 import { RpcError, StatusCode } from "../../status.js";
+import { toRpcError } from "../../to-rpc-error.js";
 import type { HeaderField } from "../hpack/header-field.js";
 import { Interruption } from "../../interruption.js";
-import { type CallHost, ClientCall, toRpcError } from "./client-call.js";
+import { type CallHost, ClientCall } from "./client-call.js";
 import type { ClientSocket } from "./client-socket.js";
 import { overError, RequestSender } from "./request-sender.js";
 
@@ -67,7 +68,7 @@ export class UnaryCall extends OneResponseCall {
     try {
       this.#request = this.encode(request);
     } catch (error) {
-      return this.finish(toRpcError(error));
+      return this.finish(toRpcError(error, StatusCode.internal));
     }
     this.begin();
   }
@@ -152,15 +153,8 @@ export class ClientStreamCall extends OneResponseCall {
       this.#sender.end();
     } catch (error) {
       // If the call is already over, that is what interrupted this loop.
-      if (!this.isOver) this.finish(requestError(error));
+      if (!this.isOver) this.finish(toRpcError(error, StatusCode.unknown));
       void iterator?.return?.().catch(() => {}); // Errors from the iterator no longer matter.
     }
   }
-}
-
-/** Converts an error from the caller's iterable, or from encoding one of its requests. */
-function requestError(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  return new RpcError(StatusCode.unknown, message, { cause: error });
 }

@@ -6,8 +6,9 @@
 import type { CallOptions, DuplexCall } from "../../channel.js";
 import type { AnyMethod } from "../../message/method.js";
 import { RpcError, StatusCode } from "../../status.js";
+import { toRpcError } from "../../to-rpc-error.js";
 import type { HeaderField } from "../hpack/header-field.js";
-import { type CallHost, ClientCall, toRpcError } from "./client-call.js";
+import { type CallHost, ClientCall } from "./client-call.js";
 import type { ClientSocket } from "./client-socket.js";
 import { overError, RequestSender } from "./request-sender.js";
 import { ResponseQueue } from "./response-queue.js";
@@ -96,7 +97,7 @@ abstract class ResponseStreamCall extends ClientCall implements AsyncIterableIte
     try {
       return Promise.resolve({ done: false, value: this.method.response.decode(message) });
     } catch (error) {
-      const failure = toRpcError(error);
+      const failure = toRpcError(error, StatusCode.internal);
       this.interrupt(failure);
       this.#end = { error: undefined };
       return Promise.reject(failure);
@@ -139,7 +140,7 @@ export class ServerStreamCall extends ResponseStreamCall {
     try {
       this.#parts = this.encode(this.#request);
     } catch (error) {
-      return this.finish(toRpcError(error));
+      return this.finish(toRpcError(error, StatusCode.internal));
     }
     this.begin();
   }
@@ -160,7 +161,7 @@ export class DuplexStreamCall extends ResponseStreamCall implements DuplexCall<u
     try {
       return this.#sender.send(this.encode(request));
     } catch (error) {
-      return Promise.reject(toRpcError(error));
+      return Promise.reject(toRpcError(error, StatusCode.internal));
     }
   }
 

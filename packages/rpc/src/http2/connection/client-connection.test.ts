@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_FRAME_BYTES, DEFAULT_WINDOW, SettingId } from "../frames/frame.js";
-import { fieldsOf, OK } from "../testing/raw-client.js";
+import { fieldsOf, OK } from "../testing/raw-peer.js";
 import { POST, RawServer } from "../testing/raw-server.js";
 import { DEFAULT_LIMITS } from "./limits.js";
 

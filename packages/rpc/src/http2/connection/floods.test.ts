@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_FRAME_BYTES } from "../frames/frame.js";
 import type { FrameWriter } from "../frames/frame-writer.js";
-import { fieldsOf, GET, OK, RawClient } from "../testing/raw-client.js";
+import { GET, RawClient } from "../testing/raw-client.js";
+import { fieldsOf, OK } from "../testing/raw-peer.js";
 import { DEFAULT_LIMITS, pauseBetweenPings } from "./limits.js";
 
 const PING = new Uint8Array(8);

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { DEFAULT_WINDOW, SettingId, WINDOW_MAX } from "../frames/frame.js";
-import { OK, RawClient } from "../testing/raw-client.js";
+import { RawClient } from "../testing/raw-client.js";
+import { OK } from "../testing/raw-peer.js";
 import { DEFAULT_LIMITS } from "./limits.js";
 
 const { streamWindow, queuedBytesMax } = DEFAULT_LIMITS;

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { fieldsOf, GET } from "../testing/raw-client.js";
+import { GET } from "../testing/raw-client.js";
+import { fieldsOf } from "../testing/raw-peer.js";
 import { checkRequestFields, checkTrailerFields, trimValues } from "./message-fields.js";
 
 const fault = (fields: Record<string, string>): string | undefined =>

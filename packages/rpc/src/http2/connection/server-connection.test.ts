@@ -2,7 +2,8 @@ import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../frames/error-code.js";
 import { CLIENT_PREFACE, DEFAULT_FRAME_BYTES, SettingId } from "../frames/frame.js";
-import { fieldsOf, GET, OK, RawClient } from "../testing/raw-client.js";
+import { GET, RawClient } from "../testing/raw-client.js";
+import { fieldsOf, OK } from "../testing/raw-peer.js";
 
 const PING = Uint8Array.of(1, 2, 3, 4, 5, 6, 7, 8);
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { RpcError, StatusCode } from "../../status.js";
-import { fieldsOf } from "../testing/raw-client.js";
 import { metadataOf, parseRequestHead, parseTimeout } from "../server/request-head.js";
 import { errorTrailers, percentEncode, trailersOnly } from "../server/response-fields.js";
+import { fieldsOf } from "../testing/raw-peer.js";
 
 const HEAD = { ":method": "POST", ":path": "/a.B/C", "content-type": "application/grpc" };
 

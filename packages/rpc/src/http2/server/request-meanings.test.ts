@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { HealthService } from "../../gen/health.js";
 import { StatusCode } from "../../status.js";
+import { GET } from "../testing/raw-client.js";
+import { fieldsOf } from "../testing/raw-peer.js";
 import { RequestMeanings } from "./request-meanings.js";
-import { fieldsOf, GET } from "../testing/raw-client.js";
 
 const { check } = HealthService.methods;
 const handler = (): unknown => ({ status: 1 });

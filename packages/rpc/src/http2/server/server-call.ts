@@ -8,10 +8,10 @@
  */
 import { gzipSync } from "node:zlib";
 import type { PeerIdentity, ServerCall } from "../../handler.js";
-import { MessageDecodeError } from "../../message/decode-error.js";
 import { EncodedMessage } from "../../message/encoded-message.js";
 import type { AnyMethod } from "../../message/method.js";
 import { type Metadata, RpcError, StatusCode } from "../../status.js";
+import { toRpcError } from "../../to-rpc-error.js";
 import { DeadlineHolder, type DeadlineTimer } from "../deadline-timer.js";
 import { inflate } from "../inflate.js";
 import type { StreamEnding } from "../connection/stream.js";
@@ -251,12 +251,4 @@ export abstract class OpenServerCall extends DeadlineHolder implements ServerCal
 
 function deflate(message: Uint8Array): Uint8Array {
   return gzipSync(message, { level: GZIP_LEVEL });
-}
-
-/** Converts an error from a handler or a decoder. */
-export function toRpcError(error: unknown): RpcError {
-  if (error instanceof RpcError) return error;
-  const message = error instanceof Error ? error.message : String(error);
-  const code = error instanceof MessageDecodeError ? StatusCode.internal : StatusCode.unknown;
-  return new RpcError(code, message, { cause: error });
 }

@@ -1,16 +1,15 @@
 import { once } from "node:events";
 import {
+  type AddressInfo,
   connect as connectTcp,
   createServer as createTcpServer,
   type Server,
   type Socket,
 } from "node:net";
-import type { AddressInfo } from "node:net";
 import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { HealthCheckRequest, HealthService } from "../../gen/health.js";
 import { StatusCode } from "../../status.js";
-import { DEFAULT_TIMES } from "./connection-timeouts.js";
 import { DEFAULT_LIMITS } from "../connection/limits.js";
 import { DeadlineTimer } from "../deadline-timer.js";
 import { ErrorCode } from "../frames/error-code.js";
@@ -25,9 +24,10 @@ import { FrameWriter } from "../frames/frame-writer.js";
 import { prefixMessage } from "../grpc/message-writer.js";
 import { HpackDecoder } from "../hpack/hpack-decoder.js";
 import { HpackEncoder } from "../hpack/hpack-encoder.js";
+import { fieldsOf } from "../testing/raw-peer.js";
+import { DEFAULT_TIMES } from "./connection-timeouts.js";
 import { ReceiveBudget } from "./receive-budget.js";
 import { ServerSocket } from "./server-socket.js";
-import { fieldsOf } from "../testing/raw-client.js";
 
 const { check } = HealthService.methods;
 const BUDGET_BYTES = 100_000;

@@ -6,7 +6,8 @@
 import type { ServerCall } from "../../handler.js";
 import { Outbox } from "../../outbox.js";
 import { RpcError, StatusCode } from "../../status.js";
-import { type CallHost, type CallRequest, OpenServerCall, toRpcError } from "./server-call.js";
+import { toRpcError } from "../../to-rpc-error.js";
+import { type CallHost, type CallRequest, OpenServerCall } from "./server-call.js";
 import { RequestQueue } from "./request-queue.js";
 import { ResponsePump } from "./response-pump.js";
 import { incomplete, tooMany } from "./unary-call.js";

@@ -1,26 +1,11 @@
-/**
- * A test client that sends arbitrary frames, valid or not, to a `ServerConnection`. It collects the
- * frames that come back, and the connection's events.
- */
-import { concatBytes, encodeUtf8, VirtualClock } from "@sagong/base";
+/** The client's end of a `ServerConnection` in a test. */
+import { encodeUtf8 } from "@sagong/base";
 import type { ServerEvent } from "../connection/connection-event.js";
 import { type ConnectionLimits, DEFAULT_LIMITS } from "../connection/limits.js";
 import { ServerConnection } from "../connection/server-connection.js";
-import {
-  CLIENT_PREFACE,
-  DEFAULT_FRAME_BYTES,
-  FRAME_BYTES_LIMIT,
-  type Frame,
-  type Setting,
-} from "../frames/frame.js";
-import { FrameParser } from "../frames/frame-parser.js";
-import { FrameWriter } from "../frames/frame-writer.js";
+import { CLIENT_PREFACE, type Setting } from "../frames/frame.js";
 import type { HeaderField } from "../hpack/header-field.js";
-import { HpackDecoder } from "../hpack/hpack-decoder.js";
-import { HpackEncoder } from "../hpack/hpack-encoder.js";
-
-/** Larger than any list in a test. */
-const LIST_BYTES_MAX = 1_000_000;
+import { fieldsOf, RawPeer } from "./raw-peer.js";
 
 export const GET: readonly HeaderField[] = fieldsOf({
   ":method": "GET",
@@ -29,46 +14,18 @@ export const GET: readonly HeaderField[] = fieldsOf({
   ":authority": "localhost",
 });
 
-export const OK: readonly HeaderField[] = fieldsOf({ ":status": "200" });
-
-export function fieldsOf(fields: Readonly<Record<string, string>>): HeaderField[] {
-  return Object.entries(fields).map(([name, value]) => ({ name, value }));
-}
-
-export class RawClient {
-  readonly clock: VirtualClock = new VirtualClock();
+export class RawClient extends RawPeer<ServerEvent> {
   readonly connection: ServerConnection;
-  readonly encoder: HpackEncoder = new HpackEncoder();
-  /** Everything that came back since the last `forget`. */
-  readonly frames: Frame[] = [];
-  readonly events: ServerEvent[] = [];
-  readonly #writer = new FrameWriter();
-  readonly #parser = new FrameParser({ frameBytesMax: FRAME_BYTES_LIMIT });
-  readonly #decoder = new HpackDecoder({ listBytesMax: LIST_BYTES_MAX });
 
   constructor(limits: Partial<ConnectionLimits> = {}) {
+    super();
     this.connection = new ServerConnection({ ...DEFAULT_LIMITS, ...limits }, this);
   }
 
-  /** Exchanges prefaces, SETTINGS and acknowledgements. */
-  open(settings: readonly Setting[] = []): this {
-    this.#writer.raw(encodeUtf8(CLIENT_PREFACE));
-    this.write((writer) => {
-      writer.settings(settings);
-      writer.settingsAck();
-    });
-    return this.forget();
-  }
-
-  /** Sends frames. Afterwards the answers are in `frames` and `events`. */
-  write(write: (writer: FrameWriter) => void): this {
-    write(this.#writer);
-    return this.raw(concatBytes(this.#writer.take()));
-  }
-
-  raw(bytes: Uint8Array): this {
-    this.connection.receive(bytes);
-    return this.read();
+  /** Sends the preface first. */
+  override open(settings?: readonly Setting[]): this {
+    this.writer.raw(encodeUtf8(CLIENT_PREFACE));
+    return super.open(settings);
   }
 
   /** Sends the HEADERS of a request. */
@@ -79,61 +36,6 @@ export class RawClient {
       endStream = true,
     }: { fields?: readonly HeaderField[]; endStream?: boolean } = {},
   ): this {
-    const block = this.encoder.encode(fields);
-    return this.write((writer) =>
-      writer.headers(streamId, block, { endStream, frameBytesMax: DEFAULT_FRAME_BYTES }),
-    );
-  }
-
-  data(streamId: number, bytes: number, endStream = false): this {
-    return this.write((writer) => writer.data(streamId, new Uint8Array(bytes), { endStream }));
-  }
-
-  /** Reads all output and events of the connection. */
-  read(): this {
-    this.events.push(...this.connection.takeEvents());
-    while (this.connection.hasOutput) {
-      for (const part of this.connection.takeOutput()) {
-        // A copy, because the parser's frames are views and are kept.
-        this.#parser.parse(part.slice(), (frame) => this.frames.push(frame));
-      }
-      this.events.push(...this.connection.takeEvents());
-    }
-    return this;
-  }
-
-  forget(): this {
-    this.frames.length = 0;
-    this.events.length = 0;
-    return this;
-  }
-
-  /** The fields of a received HEADERS frame. Must be called once for each frame, in order. */
-  fields(frame: Frame | undefined): string[] {
-    if (frame?.kind !== "headers") return [];
-    return this.#decoder
-      .decode(frame.fragment)
-      .fields.map(({ name, value }) => `${name}: ${value}`);
-  }
-
-  /** The error code of the last GOAWAY, if there was one. */
-  get goaway(): number | undefined {
-    const frame = this.frames.findLast(({ kind }) => kind === "goaway");
-    return frame?.kind === "goaway" ? frame.errorCode : undefined;
-  }
-
-  /** The error code of the stream's RST_STREAM, if there was one. */
-  resetOf(streamId: number): number | undefined {
-    const frame = this.frames.find((one) => one.kind === "rst-stream" && one.streamId === streamId);
-    return frame?.kind === "rst-stream" ? frame.errorCode : undefined;
-  }
-
-  /** The kinds of the received frames, for an overview. */
-  get kinds(): string[] {
-    return this.frames.map(({ kind }) => kind);
-  }
-
-  get eventKinds(): string[] {
-    return this.events.map(({ kind }) => kind);
+    return this.headers(streamId, { fields, endStream });
   }
 }

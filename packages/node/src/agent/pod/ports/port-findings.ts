@@ -3,6 +3,7 @@
  * process runtime share the machine's network: a process that listens on all addresses answers for
  * every pod. Pure.
  */
+import { hostAndPort } from "@sagong/base";
 import type { PortHolder } from "../../runtime/runtime.js";
 import type { WatchedPort } from "./watched-ports.js";
 
@@ -94,7 +95,7 @@ function isSagong(outsider: PortHolder["outsider"]): boolean {
 }
 
 function placeText({ address }: PortHolder, port: number): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+  return hostAndPort(address, port);
 }
 
 const SHARED = "Pods here share the network of the machine";

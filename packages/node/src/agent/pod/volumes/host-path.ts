@@ -4,7 +4,7 @@
  */
 import { existsSync, mkdirSync, type Stats, statSync, writeFileSync } from "node:fs";
 import type { HostPathVolumeSource } from "@sagong/api/gen/core-v1";
-import { hasCode } from "@sagong/base";
+import { errorText, hasCode } from "@sagong/base";
 import { VolumeError } from "./volume-context.js";
 
 interface Kind {
@@ -42,8 +42,7 @@ function make(create: (path: string) => void, path: string): void {
   try {
     create(path);
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new VolumeError(`Cannot create hostPath ${path}: ${why}`);
+    throw new VolumeError(`Cannot create hostPath ${path}: ${errorText(error)}`);
   }
 }
 

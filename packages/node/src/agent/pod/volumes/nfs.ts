@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { NFSVolumeSource } from "@sagong/api/gen/core-v1";
-import { errorText } from "@sagong/base";
+import { errorText, urlHost } from "@sagong/base";
 import { isMounted, mayMount, mount, type MountRequest } from "../../runtime/mounts.js";
 import { VolumeError } from "./volume-context.js";
 
@@ -28,7 +28,7 @@ export function nfsRequest(
   { server, path, readOnly }: NFSVolumeSource,
   { target, options }: Pick<MountRequest, "target" | "options">,
 ): MountRequest {
-  const host = server.includes(":") ? `[${server}]` : server; // An IPv6 address needs brackets.
+  const host = urlHost(server);
   const all = readOnly ? [...options, "ro"] : options;
   return { type: "nfs", source: `${host}:${path}`, target, options: all };
 }

@@ -3,7 +3,7 @@
  * second, as in the kubelet (pkg/kubelet/pleg). Continues after the runtime was not available.
  */
 import { RuntimeService } from "@sagong/api/gen/grpc/cri";
-import { type Clock, delay, errorText, type Logger, TaskGroup } from "@sagong/base";
+import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
 import { type CriConnection, isStatus } from "./cri-connection.js";
 
@@ -108,6 +108,6 @@ export class RuntimeWatch {
 
   /** Resolves after the time, or earlier when the watch is closed. */
   async #wait(ms: number): Promise<void> {
-    await delay(this.#dependencies.clock, ms, this.#closing.signal).catch(() => {});
+    await sleep(this.#dependencies.clock, ms, this.#closing.signal);
   }
 }

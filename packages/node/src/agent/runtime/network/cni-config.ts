@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
-import { errorText } from "@sagong/base";
+import { errorText, isRecord } from "@sagong/base";
 
 export interface PluginConfig {
   /** Name of the plug-in's program. */
@@ -75,10 +75,6 @@ function checkList(value: unknown): NetworkList {
 function checkPlugin(value: unknown, index: number): PluginConfig {
   if (isRecord(value) && typeof value["type"] === "string") return value as PluginConfig;
   throw new Error(`plugins[${index}].type: expected the name of a plug-in`);
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 export interface OwnNetwork {

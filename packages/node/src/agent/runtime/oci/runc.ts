@@ -4,6 +4,7 @@
  */
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { basename, join } from "node:path";
+import { errorText } from "@sagong/base";
 import { findExecutable, toolFolders } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
@@ -84,7 +85,7 @@ export class Runc {
     try {
       await this.#run("start", id);
     } catch (error) {
-      throw startError(error instanceof Error ? error.message : String(error));
+      throw startError(errorText(error));
     }
   }
 

@@ -388,7 +388,7 @@ export class ProcessContainer {
       onError: (error) =>
         logger.error("container output was lost", {
           container: this.#record.id,
-          error: error instanceof Error ? error.message : String(error),
+          error: errorText(error),
         }),
     };
   }

@@ -5,7 +5,7 @@
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ControllerService } from "@sagong/api/gen/grpc/csi";
-import { readStream } from "@sagong/client/streaming";
+import { readStream } from "@sagong/base/real";
 import { type MethodDescriptor, RpcError, StatusCode } from "@sagong/rpc";
 import { VolumeError } from "../../pod/volumes/volume-context.js";
 import type { CsiDrivers } from "./csi-drivers.js";

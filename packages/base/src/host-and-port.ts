@@ -1,0 +1,9 @@
+/** The host as it stands in a URL: an IPv6 address is in brackets. */
+export function urlHost(host: string): string {
+  return host.includes(":") ? `[${host}]` : host;
+}
+
+/** `10.0.0.1:80`, `[::1]:80` or `example.com:80`. */
+export function hostAndPort(host: string, port: number | string): string {
+  return `${urlHost(host)}:${port}`;
+}

@@ -1,0 +1,44 @@
+import { createProgram, showCommands } from "./command-line.js";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
+
+type Run = (args: readonly string[], io: Io) => Promise<number>;
+
+/** A command that consists of subcommands, such as `sagong rollout`. */
+export interface CommandGroup {
+  readonly name: string;
+  readonly description: string;
+  readonly usage: string;
+  /** Text after the list of subcommands. */
+  readonly help: string;
+  readonly subcommands: Readonly<Record<string, { readonly run: Run; readonly about: string }>>;
+  readonly aliases?: Readonly<Record<string, string>>;
+  /** Whether wrong usage is reported with kubectl's wording and exit code. */
+  readonly isLikeKubectl?: boolean;
+}
+
+/** Runs the subcommand that the first argument names, or prints the group's help. */
+export async function runCommandGroup(
+  group: CommandGroup,
+  args: readonly string[],
+  io: Io,
+): Promise<number> {
+  const { subcommands, aliases = {}, isLikeKubectl } = group;
+  const [word = "", ...rest] = args;
+  const subcommand = subcommands[aliases[word] ?? word];
+  if (subcommand) return subcommand.run(rest, io);
+  const failure = isLikeKubectl ? EXIT_FAILURE : EXIT_USAGE;
+  if (["", "help", "-h", "--help"].includes(word)) {
+    const program = createProgram(group.name, io)
+      .description(group.description)
+      .usage(group.usage)
+      .addHelpText("after", group.help);
+    showCommands(
+      program,
+      Object.entries(subcommands).map(([name, { about }]) => ({ name, about })),
+    );
+    return word === "" ? failure : EXIT_OK;
+  }
+  const why = `unknown command "${word}", expected one of ${Object.keys(subcommands).join(", ")}`;
+  io.err(isLikeKubectl ? `error: ${why} (see ${group.name} --help)\n` : `${group.name}: ${why}\n`);
+  return failure;
+}
