@@ -162,6 +162,8 @@ describe("sagong get", () => {
     const ask = (flags: string): Promise<Said> => run(getCommand, `configmaps ${flags}`);
     const refusal = `cannot list resource "configmaps" in API group "" in the namespace "${namespace}"`;
     expect((await ask("--as=ådal")).err).toContain(`User "ådal" ${refusal}`);
+    const deleted = await run(deleteCommand, "configmap a --as=ådal");
+    expect(deleted.err).toContain('User "ådal" cannot delete');
     expect(await ask("--as=ada --as-group=system:masters --as-group=dev")).toMatchObject({
       code: 0,
     });

@@ -110,7 +110,8 @@ function answerOf(request: ClientRequest, content: string | undefined): Promise<
         resolve({ code: response.statusCode ?? 0, headers: response.headers, body });
       }, reject);
     });
-    request.end(content);
+    // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
+    request.end(content === undefined ? undefined : Buffer.from(content));
   });
 }
 

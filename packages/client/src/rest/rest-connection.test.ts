@@ -11,6 +11,7 @@ import { RestConnection } from "./rest-connection.js";
 
 let asked: string[];
 let tokens: (string | undefined)[];
+let users: string[];
 let config: Kubeconfig;
 let connection: RestConnection;
 let close: () => void;
@@ -19,10 +20,12 @@ let close: () => void;
 beforeEach(async () => {
   asked = [];
   tokens = [];
+  users = [];
   const served = new WeakSet<object>();
   const server = createServer((request: IncomingMessage, response: ServerResponse) => {
     asked.push(request.method ?? "");
     tokens.push(request.headers.authorization);
+    users.push(Buffer.from(String(request.headers["impersonate-user"]), "latin1").toString());
     if (served.has(request.socket)) request.socket.destroy();
     else response.end("{}");
     served.add(request.socket);
@@ -97,4 +100,11 @@ it("channels close after several unanswered pings, and stay open if pings are an
   }
   for (let unanswered = 0; unanswered < 4; unanswered++) ping();
   await closed;
+});
+
+it("sends the impersonated user in UTF-8, also in a request with a body", async () => {
+  const acting = new RestConnection({ ...config, impersonated: { name: "ådal 漢", groups: [] } });
+  onTestFinished(() => acting.close());
+  await acting.json({ method: "POST", path: "/a", body: {} });
+  expect(users).toEqual(["ådal 漢"]);
 });

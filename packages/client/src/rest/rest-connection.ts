@@ -236,7 +236,8 @@ export class RestConnection {
   async #send(request: RestRequest): Promise<IncomingMessage> {
     const body = request.body === undefined ? undefined : writeJson(request.body);
     const call = this.#call(request, this.#headers(request, body));
-    call.end(body);
+    // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
+    call.end(body === undefined ? undefined : Buffer.from(body));
     try {
       const [response] = (await once(call, "response")) as [IncomingMessage]; // Event of node:http.
       return response;
