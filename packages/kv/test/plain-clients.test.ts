@@ -11,6 +11,7 @@ import {
   MoveLeaderRequest,
 } from "@sagong/kv/client";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { WebAccess } from "../src/http/cors-and-host-whitelist.js";
 import { clusterConfigs } from "./member-cluster.js";
 
 const MIB = 1024 * 1024;
@@ -33,7 +34,7 @@ async function setup(overrides: Partial<StoreConfig> = {}, heapBytes = 1024 * MI
     await Promise.all([plain.close(), known.close()]);
     await store.close();
   });
-  return { url, plain, known };
+  return { url, plain, known, metricsUrl: store.metricsUrls[0] ?? "" };
 }
 
 /** Repeats a write until it is refused. Resolves with the number of accepted ones. */
@@ -144,6 +145,30 @@ describe("HTTP on the client port", () => {
     expect(await statusOf(`${url}/debug/pprof/heap`, {})).toBe(403);
     expect(await statusOf(`${url}/v3/kv/put`, {})).toBe(200);
     expect(await statusOf(`${url}/v3/kv/put`, { origin: "http://localhost:3000" })).toBe(200);
+  });
+
+  it.each([
+    { guardedPrefix: "/registry/", status: 403 },
+    { guardedPrefix: undefined, status: 200 },
+  ])(
+    "answers websites at the metrics port with $status if the guarded prefix is $guardedPrefix",
+    async ({ guardedPrefix, status }) => {
+      const listenMetricsUrls = [{ text: "http://127.0.0.1:0", host: "127.0.0.1", port: 0 }];
+      const { metricsUrl } = await setup({ guardedPrefix, listenMetricsUrls });
+      for (const path of ["/metrics", "/health"]) {
+        for (const headers of FOREIGN)
+          expect(await statusOf(metricsUrl + path, headers)).toBe(status);
+        expect(await statusOf(metricsUrl + path, {})).toBe(200);
+      }
+    },
+  );
+
+  it("lets Prometheus on another machine use any name for the metrics port", () => {
+    const access = new WebAccess({ guardedPrefix: "/registry/" });
+    const refusalOf = (peer: string): string | undefined =>
+      access.refusalAtMetrics({ peer, headers: { host: "one.example.com:2381" } });
+    expect(refusalOf("10.0.0.9:40000")).toBeUndefined();
+    expect(refusalOf("::1:40000")).toContain("Host is");
   });
 
   it.each([

@@ -6,7 +6,7 @@
  * etcd's flags only decide who may read a response: any website can still send a write. A store with
  * guarded keys refuses websites altogether, unless the flags name them.
  */
-import { hostRefusal, originRefusal } from "@sagong/base";
+import { hostRefusal, originRefusal, websiteRefusal } from "@sagong/base";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 
 export interface WebAccessOptions {
@@ -40,6 +40,16 @@ export class WebAccess {
       (isNamedOrigin ? undefined : originRefusal(origin)) ??
       (isNamedHost ? undefined : hostRefusal(host))
     );
+  }
+
+  /**
+   * The same for a metrics port, which has neither flag. Prometheus may know a machine by any name,
+   * so `Host` counts only on a loopback address.
+   */
+  refusalAtMetrics({ headers, peer }: Pick<HttpRequest, "headers" | "peer">): string | undefined {
+    // A client has a loopback address if it has connected to one.
+    const localAddress = peer.replace(/:\d+$/, "");
+    return this.#isGuarded ? websiteRefusal({ headers, socket: { localAddress } }) : undefined;
   }
 
   /** Whether the client may take profiles, which slow the member down. */

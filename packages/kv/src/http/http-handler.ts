@@ -37,6 +37,8 @@ export interface HttpHandlerOptions {
   readonly logger: Logger;
   /** Values for `/debug/vars`. */
   readonly variables?: () => Readonly<Record<string, unknown>>;
+  /** Defined for a metrics listener. */
+  readonly metricsAccess?: WebAccess;
   /** Undefined for a metrics listener, which serves nothing else (etcd's --listen-metrics-urls). */
   readonly client?: {
     /** Undefined if the gateway is disabled (`--enable-grpc-gateway=false`). */
@@ -116,11 +118,12 @@ class Routes {
     const url = parseUrl(request.url);
     if (!url) return plain(400, "400 Bad Request\n");
     const [, first = "", check] = url.pathname.split("/");
-    const { client } = this.#options;
+    const { client, metricsAccess } = this.#options;
     const isListed = HTTP_ROUTES.some((route) => `${url.pathname}/`.startsWith(`${route}/`));
+    const website =
+      client?.access.refusalOfWebsite(request) ?? metricsAccess?.refusalAtMetrics(request);
+    if (website !== undefined) return plain(403, `${website}\n`);
     if (client) {
-      const website = client.access.refusalOfWebsite(request);
-      if (website !== undefined) return plain(403, `${website}\n`);
       const refusal = client.access.admit(request, response);
       if (refusal !== undefined) return plain(421, refusal);
       if (request.method === "OPTIONS") return { status: 200, contentType: TEXT, body: "" };

@@ -106,7 +106,7 @@ export class MemberListeners {
       tls: tls.client?.server,
       flag: "listen-metrics-urls",
       services: [],
-      http: createHttpHandler(source),
+      http: createHttpHandler({ ...source, metricsAccess: http.client.access }),
       maxRequestBytes,
     });
   }
