@@ -4,9 +4,9 @@ import { expect, it } from "vitest";
 import { Turns } from "./turns.js";
 
 /** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
-async function run(requests: Readonly<Record<string, readonly number[]>>): Promise<string> {
+async function run(requests: Readonly<Record<string, readonly number[]>>, cpuShare = 1): Promise<string> {
   let [nowMs, log, isDone] = [0, "", false];
-  const { pause } = new Turns({ ...realClock(), monotonicMs: () => nowMs });
+  const { pause } = new Turns({ ...realClock(), monotonicMs: () => nowMs }, () => nowMs * cpuShare);
   const mark = (): void => {
     log += "|";
     if (!isDone) setImmediate(mark);
@@ -37,4 +37,12 @@ it("runs one long step per turn, and the requests alternate", async () => {
 
 it("resumes many short requests in one turn", async () => {
   expect(await run({ a: [50], b: [1], c: [1], d: [1] })).toBe("a|bcd");
+});
+
+it("does not count the time in which other programs have the CPU", async () => {
+  expect(await run({ a: [16, 16, 16, 16] }, 0.25)).toBe("aaa|a");
+});
+
+it("does not count the CPU time of other threads", async () => {
+  expect(await run({ a: [4, 4, 4, 4] }, 3)).toBe("aaa|a");
 });

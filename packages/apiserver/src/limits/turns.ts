@@ -2,6 +2,9 @@
  * Lets long requests take turns with all others. Code calls `pause()` between the steps of its
  * work. The call costs almost nothing until the current callback of the event loop has run for a
  * slice. Then the caller waits in a queue, and the server handles its connections first.
+ *
+ * A slice counts CPU time. On a busy machine, wall time would send usual requests to the queue. There
+ * they run one by one and share no write to a socket, which costs even more CPU.
  */
 import type { Pause } from "@sagong/api";
 import type { Clock } from "@sagong/base";
@@ -18,19 +21,22 @@ const REST_SHARE = 0.1;
 
 export class Turns {
   readonly #clock: Pick<Clock, "monotonicMs" | "schedule">;
+  readonly #cpuMs: () => number;
   /** First in, first out. The limits of requests in flight bound its length. */
   readonly #waiters: (() => void)[] = [];
   /** Start of the current slice. Undefined between slices. */
   #startMs: number | undefined;
+  #startCpuMs = 0;
   #isScheduled = false;
 
-  constructor(clock: Pick<Clock, "monotonicMs" | "schedule">) {
+  constructor(clock: Pick<Clock, "monotonicMs" | "schedule">, cpuMs: () => number = processCpuMs) {
     this.#clock = clock;
+    this.#cpuMs = cpuMs;
   }
 
   readonly pause: Pause = () => {
     if (this.#startMs === undefined) {
-      this.#startMs = this.#clock.monotonicMs();
+      this.#startSlice();
       afterPromises(() => (this.#startMs = undefined));
     }
     const spentMs = this.#spentMs();
@@ -39,8 +45,20 @@ export class Turns {
     return new Promise((resolve) => this.#waiters.push(resolve));
   };
 
+  #startSlice(): void {
+    this.#startMs = this.#clock.monotonicMs();
+    this.#startCpuMs = this.#cpuMs();
+  }
+
   #spentMs(): number {
-    return this.#startMs === undefined ? 0 : this.#clock.monotonicMs() - this.#startMs;
+    if (this.#startMs === undefined) return 0;
+    const nowMs = this.#clock.monotonicMs();
+    const wallMs = nowMs - this.#startMs;
+    // Reading the CPU time is a system call, so it is only read when the slice seems to be spent.
+    if (wallMs < SLICE_MS) return wallMs;
+    const spentMs = Math.min(wallMs, this.#cpuMs() - this.#startCpuMs);
+    this.#startMs = nowMs - spentMs;
+    return spentMs;
   }
 
   #schedule(spentMs: number): void {
@@ -48,7 +66,7 @@ export class Turns {
     this.#isScheduled = true;
     const start = (): void => {
       this.#isScheduled = false;
-      this.#startMs = this.#clock.monotonicMs();
+      this.#startSlice();
       this.#resume();
     };
     // A single immediate would follow the current callback before any connection is read.
@@ -67,6 +85,12 @@ export class Turns {
       if (this.#waiters.length > 0) this.#schedule(spentMs);
     });
   }
+}
+
+/** Includes the other threads, so it is never less than the time of the main thread. */
+function processCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 /** Runs the callback when no reaction to a promise is left, but before the event loop continues. */
