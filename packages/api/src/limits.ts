@@ -83,6 +83,11 @@ export const MAX_ANSWER_BYTES: number = 16 * MIB;
 export const MAX_CALL_BYTES: number = 4 * MIB;
 /** Maximum number of writes in one call of the object service. */
 export const MAX_BATCH_WRITES = 256;
+/**
+ * Maximum size of one call's writes that run together, with the objects that they change. Their
+ * steps can follow each other without a turn, so together they may be only as large as one object.
+ */
+export const MAX_RUNNING_BATCH_BYTES: number = MIB;
 
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────
 

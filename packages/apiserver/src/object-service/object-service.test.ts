@@ -1,17 +1,25 @@
-import { CONFIG_MAPS, type User } from "@sagong/api";
+import { setMaxListeners } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { CONFIG_MAPS, type KubeObject, type User } from "@sagong/api";
 import {
+  DeleteObjectRequest,
   GetObjectRequest,
   ObjectName,
   ObjectService,
+  ObjectWrite,
+  PatchKind,
+  PatchObjectRequest,
   ResourceName,
+  UpdateObjectRequest,
+  WriteObjectsRequest,
 } from "@sagong/api/gen/grpc/object";
-import { silentLogger } from "@sagong/base";
+import { encodeUtf8, silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import type { ObjectClient } from "@sagong/client";
 import { GrpcObjectClient } from "@sagong/client/grpc";
 import { openMemoryCluster } from "@sagong/insight/fork";
 import { createMemoryChannel, implement, RpcError, type ServerCall } from "@sagong/rpc";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { createObjectService, type ObjectServiceOptions } from "./object-service.js";
 
 const clock = realClock();
@@ -172,5 +180,83 @@ describe("createObjectService()", () => {
       reason: "InternalError",
       message: "Internal error occurred: a bug",
     });
+  });
+});
+
+describe("a call with many writes", () => {
+  const LARGE_BYTES = 500_000;
+  const { write, get } = ObjectService.methods;
+  const target = { resource: ResourceName.create(CONFIG_MAPS), key: ObjectName.create(KEY) };
+  const json = (value: object): Uint8Array => encodeUtf8(JSON.stringify(value));
+  const PATCH = {
+    kind: "patch",
+    value: PatchObjectRequest.create({ ...target, kind: PatchKind.MERGE, patch: json({}) }),
+  } as const;
+  const UPDATE = {
+    kind: "update",
+    value: UpdateObjectRequest.create({
+      resource: target.resource,
+      object: json({ metadata: KEY }),
+    }),
+  } as const;
+  const DELETE = { kind: "delete", value: DeleteObjectRequest.create(target) } as const;
+  const batchOf = (one: ObjectWrite["write"], length: number): WriteObjectsRequest =>
+    WriteObjectsRequest.create({
+      writes: Array.from({ length }, () => ObjectWrite.create({ write: one })),
+    });
+
+  /** A service over a stored object, whose writes are only counted. Each takes one turn of the event loop. */
+  async function setup(storedBytes: number | undefined) {
+    const cluster = await openMemoryCluster({ clock });
+    onTestFinished(() => cluster.close());
+    const counts = { started: 0, running: 0, mostRunning: 0 };
+    const value = async (): Promise<KubeObject> => {
+      counts.started++;
+      counts.mostRunning = Math.max(counts.mostRunning, ++counts.running);
+      await nextTurn();
+      counts.running--;
+      return { metadata: KEY };
+    };
+    const client: ObjectClient = Object.create(cluster.client, {
+      get: { value: () => Promise.resolve({ metadata: KEY }) },
+      patch: { value },
+      update: { value },
+      delete: { value },
+    });
+    const options: ObjectServiceOptions = {
+      clientFor: () => client,
+      storedBytesOf: (_resource, { name }) => (name === KEY.name ? storedBytes : 0),
+    };
+    return { counts, channel: channelTo(options, ALICE) };
+  }
+
+  it.each([
+    { what: "patches of a small object", one: PATCH, bytes: 4_000, together: 256 },
+    { what: "patches of a large object", one: PATCH, bytes: LARGE_BYTES, together: 2 },
+    { what: "small updates of a large object", one: UPDATE, bytes: LARGE_BYTES, together: 2 },
+    { what: "deletions of a large object", one: DELETE, bytes: LARGE_BYTES, together: 2 },
+    { what: "deletions of an uncached object", one: DELETE, bytes: undefined, together: 16 },
+  ])("runs $together of 256 $what together, and answers all", async ({ one, bytes, together }) => {
+    const { counts, channel } = await setup(bytes);
+    const answered = new Set<number>();
+    for await (const { answers } of channel.serverStream(write, batchOf(one, 256)))
+      for (const { index, status } of answers) if (status.length === 0) answered.add(index);
+    expect(answered.size).toBe(256);
+    expect(counts.mostRunning).toBe(together);
+  });
+
+  it("stops the writes of clients that do not read, and serves others meanwhile", async () => {
+    const { counts, channel } = await setup(LARGE_BYTES);
+    const ended = new AbortController();
+    setMaxListeners(0, ended.signal);
+    const calls = 401; // More than may be in flight.
+    for (let call = 0; call < calls; call++) {
+      const stream = channel.serverStream(write, batchOf(PATCH, 8), { signal: ended.signal });
+      await stream[Symbol.asyncIterator]().next();
+    }
+    await channel.unary(get, GetObjectRequest.create(target));
+    ended.abort();
+    for (let turn = 0; turn < 8; turn++) await nextTurn();
+    expect(counts).toMatchObject({ started: 2 * calls, running: 0 });
   });
 });

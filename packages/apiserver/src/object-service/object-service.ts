@@ -12,7 +12,9 @@ import {
   type KubeObject,
   LEASES,
   NO_PAUSE,
+  type ObjectKey,
   type Pause,
+  type Resource,
   type User,
   type WatchEvent,
 } from "@sagong/api";
@@ -64,6 +66,7 @@ import {
 } from "./read-request.js";
 import { WatchBatches } from "./watch-batches.js";
 import { answersAsReady } from "./write-answers.js";
+import { WriteWindow } from "./write-window.js";
 
 export interface ObjectServiceOptions {
   /**
@@ -71,12 +74,16 @@ export interface ObjectServiceOptions {
    * their rights. Throws or rejects with `ApiError` if impersonation is not allowed.
    */
   readonly clientFor: (user: User, metadata: Metadata) => ObjectClient | Promise<ObjectClient>;
+  /** The size of a stored object, or undefined if it is not known without a read. */
+  readonly storedBytesOf?: (resource: Resource, key: ObjectKey) => number | undefined;
 }
 
 /** The same limit as for the REST API. Watches have a separate one, because they last long. */
 const MAX_CALLS_IN_FLIGHT = 400;
 const MAX_WATCHES = 10_000;
 const RETRY_AFTER_SECONDS = 1;
+/** Assumed size of an object that is not cached. It lets about 16 such writes of a call run together. */
+const UNKNOWN_OBJECT_BYTES = 64 * 1024;
 
 export function createObjectService(
   options: ObjectServiceOptions,
@@ -244,9 +251,13 @@ class ObjectServer {
     return request.isUnread ? ObjectResponse.create() : this.#answerOf(created);
   }
 
-  async update(request: UpdateObjectRequest, client: ObjectClient): Promise<ObjectResponse> {
+  async update(
+    request: UpdateObjectRequest,
+    client: ObjectClient,
+    parsed?: KubeObject,
+  ): Promise<ObjectResponse> {
     const resource = resourceOf(request.resource);
-    const object = objectOf(request.object, "object");
+    const object = parsed ?? objectOf(request.object, "object");
     const subresource = request.subresource || undefined;
     const options = { ...writeOptions(request), subresource };
     return this.#answerOf(await client.update(resource, object, options));
@@ -300,10 +311,11 @@ class ObjectServer {
         throw badRequest(
           `writes: Too many: ${writes.length}: must have at most ${MAX_BATCH_WRITES} items`,
         );
-      this.#enter();
-      const answers = writes.map((write, index) => this.#answer(write, index, call));
-      void Promise.all(answers).then(() => this.#calls--);
-      return answersAsReady(answers);
+      if (writes.length > 0) this.#enter();
+      const onBusy = (isBusy: boolean): void => void (this.#calls += isBusy ? 1 : -1);
+      const window = new WriteWindow({ writes: writes.length, call, onBusy });
+      const answers = writes.map((write, index) => this.#answer(write, index, { call, window }));
+      return answersAsReady(answers, ({ index }) => window.release(index));
     } catch (error) {
       throw this.#refusal(error);
     }
@@ -313,37 +325,67 @@ class ObjectServer {
   async #answer(
     { write }: ObjectWrite,
     index: number,
-    call: ServerCall,
+    { call, window }: { readonly call: ServerCall; readonly window: WriteWindow },
   ): Promise<WriteObjectAnswer> {
     try {
       const client = await this.#clientOf(call);
       await this.#pause();
-      return WriteObjectAnswer.create({ index, object: await this.#writeOne(write, client) });
+      const { bytes, run } = this.#prepare(write, client);
+      await window.enter(index, bytes);
+      return WriteObjectAnswer.create({ index, object: (await run()).object });
     } catch (error) {
       return WriteObjectAnswer.create({
         index,
         status: toJsonBytes(this.#apiError(error).toStatus()),
       });
+    } finally {
+      window.finish();
     }
   }
 
-  async #writeOne(write: ObjectWrite["write"], client: ObjectClient): Promise<Uint8Array> {
+  #prepare(write: ObjectWrite["write"], client: ObjectClient): PreparedWrite {
     switch (write?.kind) {
       case "create":
-        return (await this.create(write.value, client)).object;
-      case "update":
-        return (await this.update(write.value, client)).object;
-      case "patch":
-        return (await this.patch(write.value, client)).object;
-      case "createSubresource":
-        return (await this.createSubresource(write.value, client)).object;
+        return { bytes: write.value.object.length, run: () => this.create(write.value, client) };
+      case "update": {
+        const { resource, object: sent } = write.value;
+        const object = objectOf(sent, "object");
+        const bytes = Math.max(sent.length, this.#storedBytes({ resource, key: object.metadata }));
+        return { bytes, run: () => this.update(write.value, client, object) };
+      }
+      case "patch": {
+        const bytes = write.value.patch.length + this.#storedBytes(write.value);
+        return { bytes, run: () => this.patch(write.value, client) };
+      }
+      case "createSubresource": {
+        const bytes = write.value.body.length + this.#storedBytes(write.value);
+        return { bytes, run: () => this.createSubresource(write.value, client) };
+      }
       case "delete":
-        await this.delete(write.value, client);
-        return new Uint8Array();
+        return {
+          bytes: this.#storedBytes(write.value),
+          run: () => this.delete(write.value, client).then(() => ObjectResponse.create()),
+        };
       case undefined:
         throw badRequest("writes: Required value: expected a create, update, patch or delete");
     }
   }
+
+  #storedBytes({ resource, key }: WriteTarget): number {
+    const named = { namespace: key?.namespace || undefined, name: key?.name ?? "" };
+    return this.#options.storedBytesOf?.(resourceOf(resource), named) ?? UNKNOWN_OBJECT_BYTES;
+  }
+}
+
+interface PreparedWrite {
+  /** Estimates the work and the answer, from the request and the stored object. */
+  readonly bytes: number;
+  readonly run: () => Promise<ObjectResponse>;
+}
+
+interface WriteTarget {
+  readonly resource: ResourceName | undefined;
+  readonly key: Pick<KubeObject["metadata"], "name" | "namespace"> | undefined;
 }
 
 // ── Callers and responses ────────────────────────────────────────────────────────────────────────

@@ -4,9 +4,10 @@ import { type WriteObjectAnswer, WriteObjectsAnswers } from "@sagong/api/gen/grp
 /** Size at which a message is full. The answer that exceeds it is still included. */
 const MESSAGE_BYTES = 1024 * 1024;
 
-/** `writes` never reject: errors are answers, too. */
+/** `writes` never reject: errors are answers, too. `onSent` is called when the stream has taken an answer. */
 export async function* answersAsReady(
   writes: readonly Promise<WriteObjectAnswer>[],
+  onSent: (answer: WriteObjectAnswer) => void,
 ): AsyncGenerator<WriteObjectsAnswers> {
   const ready: WriteObjectAnswer[] = [];
   let wake = (): void => {};
@@ -27,6 +28,7 @@ export async function* answersAsReady(
     const answers = ready.splice(0, countWithin(ready));
     left -= answers.length;
     yield WriteObjectsAnswers.create({ answers });
+    for (const answer of answers) onSent(answer);
   }
 }
 

@@ -248,6 +248,13 @@ export class Registry {
     return current;
   }
 
+  /** The size of a stored object. Undefined if it is not cached. Starts no cache. */
+  storedBytesOf(resource: Resource, key: ObjectKey): number | undefined {
+    const kind = this.catalogue.find(resource);
+    if (!kind || isReview(kind)) return undefined;
+    return this.#caches.get(cacheOwner(kind))?.bytesOf(objectKey(kind, key));
+  }
+
   /** Undefined if the resource has no cache yet. */
   #knownOf(kind: KindDefinition): ObjectCache | undefined {
     const cache = this.#caches.get(cacheOwner(kind));

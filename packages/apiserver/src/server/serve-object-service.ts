@@ -17,7 +17,7 @@ export interface ServedObjects {
 
 /** Undefined if no port is configured. */
 export async function serveObjectService(
-  clientFor: ObjectServiceOptions["clientFor"],
+  backEnd: ObjectServiceOptions,
   options: Pick<StartApiServerOptions, "bindAddress" | "objectHost" | "objectPort" | "transport">,
   dependencies: {
     readonly pki: ClusterPki;
@@ -30,7 +30,7 @@ export async function serveObjectService(
   const { objectPort, objectHost = options.bindAddress } = options;
   if (objectPort === undefined) return undefined;
   const { pki, current, clock, logger, pause } = dependencies;
-  const service = createObjectService({ clientFor }, { logger, pause });
+  const service = createObjectService(backEnd, { logger, pause });
   const server = createServer({
     transport: options.transport,
     services: [service, createHealthService(() => true, { clock })],

@@ -153,6 +153,11 @@ export class WatchCache {
     return this.#objects.get(key);
   }
 
+  /** The object's size in the store. Undefined if it is unknown. Does not wait for the first read. */
+  bytesOf(key: string): number | undefined {
+    return this.#objects.get(key)?.bytes || undefined;
+  }
+
   #range({ prefix = this.#prefix, after }: CacheRange = {}): readonly CachedObject[] {
     return this.#keys.range(prefix, after).flatMap((key) => this.#objects.get(key) ?? []);
   }

@@ -61,7 +61,10 @@ export async function openListeners(
     },
   );
   const objects = serveObjectService(
-    (sender, metadata) => clients.clientOf(sender, metadata),
+    {
+      clientFor: (sender, metadata) => clients.clientOf(sender, metadata),
+      storedBytesOf: (resource, key) => dependencies.registry.storedBytesOf(resource, key),
+    },
     options,
     {
       pki,
