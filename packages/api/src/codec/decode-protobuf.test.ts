@@ -36,6 +36,13 @@ describe("decodeProtobuf()", () => {
     expect(() => decodeHex("ConfigMap", hex)).toThrow(error);
   });
 
+  it("keeps only 32 bits of the number in an IntOrString, as Go does", () => {
+    // The target port is 2^56 + 80.
+    expect(decodeHex("Service", "120e0a0c220a10d08080808080808001")).toMatchObject({
+      spec: { ports: [{ targetPort: 80 }] },
+    });
+  });
+
   it("gives a map entry without a value its type's zero value, as Go does", () => {
     expect(decodeHex("ResourceQuota", "12050a030a0161")).toMatchObject({
       spec: { hard: { a: "0" } },

@@ -301,7 +301,9 @@ class Decoder {
   #scalars(end: number, kind: "string" | "number" | "mixed"): Record<number, string | number> {
     const fields: Record<number, string | number> = {};
     this.#each(end, (number, tag) => {
-      if ((tag & 7) === 0 && kind !== "string") fields[number] = this.#reader.int64();
+      // Field 2 is the number of an IntOrString, or the nanoseconds of a time. Both are int32.
+      if ((tag & 7) === 0 && kind !== "string")
+        fields[number] = number === 2 ? this.#reader.int32() : this.#reader.int64();
       else if ((tag & 7) === 2 && kind !== "number")
         fields[number] = decodeUtf8(this.#reader.bytes());
       else return false;

@@ -4,7 +4,10 @@ import { expect, it } from "vitest";
 import { Turns } from "./turns.js";
 
 /** Runs requests whose steps take the given times. Returns the steps, with `|` for each turn of the event loop. */
-async function run(requests: Readonly<Record<string, readonly number[]>>, cpuShare = 1): Promise<string> {
+async function run(
+  requests: Readonly<Record<string, readonly number[]>>,
+  cpuShare = 1,
+): Promise<string> {
   let [nowMs, log, isDone] = [0, "", false];
   const { pause } = new Turns({ ...realClock(), monotonicMs: () => nowMs }, () => nowMs * cpuShare);
   const mark = (): void => {
