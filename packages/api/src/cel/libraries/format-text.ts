@@ -51,7 +51,7 @@ type Given = readonly [text: string | undefined, wanted: string];
 
 const VERBS: Readonly<Record<string, (value: Value, place: Place) => Given>> = {
   s: (value, { style }) => [
-    plainText(value, style, style.scalar),
+    plainText(value, style),
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
   ],
   d: (value) => [
@@ -96,16 +96,33 @@ function numberText(value: Value, ofDouble: (value: number) => string): string |
   return whole && ofDouble(Number(whole));
 }
 
+/** Texts of items. A list can contain one value a million times, and its text is made only once. */
+type ItemTexts = Map<Value, string>;
+
+function plainText(value: Value, style: Style): string | undefined {
+  return isCollection(value) ? collectionText(value, style, new Map()) : style.scalar(value);
+}
+
+function isCollection(value: Value): value is readonly Value[] | MapValue {
+  return isList(value) || value instanceof MapValue;
+}
+
 /** Uses `+`, because `join()` would copy the inner text at each level. Stops above the limit. */
-function plainText(value: Value, style: Style, scalar: Style["scalar"]): string | undefined {
-  if (!isList(value) && !(value instanceof MapValue)) return scalar(value);
+function collectionText(
+  value: readonly Value[] | MapValue,
+  style: Style,
+  texts: ItemTexts,
+): string | undefined {
   const entries = isList(value)
     ? value.map((item) => ["", item] as const)
     : entriesOf(value, style);
   let text = "";
   for (const [i, [label, item]] of entries.entries()) {
-    const part = plainText(item, style, style.item);
+    const part =
+      texts.get(item) ??
+      (isCollection(item) ? collectionText(item, style, texts) : style.item(item));
     if (part === undefined) return undefined;
+    if (item !== 0) texts.set(item, part); // A Map does not tell 0 from -0.
     text += (i === 0 ? "" : ", ") + label + part;
     if (text.length > MAX_LENGTH) break;
   }
