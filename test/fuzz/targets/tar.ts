@@ -123,7 +123,8 @@ function isAmbiguous(archive: Buffer): boolean {
   let flags = "";
   for (let at = 0; at < archive.length; at += TAR_BLOCK) {
     const header = archive.toString("latin1", at, at + TAR_BLOCK);
-    if (header.slice(258, 262) !== "star") continue;
+    const sum = checksumOf(archive.subarray(at, at + TAR_BLOCK));
+    if (Number.parseInt(header.slice(148, 156), 8) !== sum) continue;
     const isFile = /[^1-6]/.test(header.charAt(156));
     const size = Number.parseInt(header.slice(124, 136), 8);
     if (!isFile && size !== 0) return true;
@@ -189,9 +190,13 @@ function damageHeaders(dice: Dice, bytes: Buffer): Buffer {
   return bytes;
 }
 
+/** The checksum's own eight bytes count as spaces. */
+function checksumOf(header: Buffer): number {
+  return header.reduce((total, byte, at) => total + (at >= 148 && at < 156 ? 0x20 : byte), 0);
+}
+
 function withChecksum(header: Buffer): Buffer {
-  const sum = header.fill(" ", 148, 156).reduce((total, byte) => total + byte, 0);
-  header.write(`${sum.toString(8).padStart(6, "0")}\0`, 148, "latin1");
+  header.write(`${checksumOf(header).toString(8).padStart(6, "0")}\0 `, 148, "latin1");
   return header;
 }
 
