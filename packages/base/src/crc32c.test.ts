@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { encodeUtf8 } from "./bytes.js";
-import { crc32c, crc32cOfParts } from "./crc32c.js";
+import { crc32c } from "./crc32c.js";
+import { loadNativeCrc32c } from "./real/native-crc32c.js";
 
-it("crc32c() returns the standard check value", () => {
+it("crc32c() gives the check value of the standard", () => {
   expect(crc32c(encodeUtf8("123456789"))).toBe(0xe3069283);
   expect(crc32c(new Uint8Array(32))).toBe(0x8a9136aa); // RFC 3720 B.4
   expect(crc32c(new Uint8Array(32).fill(0xff))).toBe(0x62a8ab43);
@@ -19,8 +20,7 @@ it("crc32c() continues from a seed", () => {
   );
 });
 
-it("crc32c() is correct for short and long inputs, however they are split", () => {
-  // Far more than WebAssembly is given at once.
+it("crc32c() gives the same result in JavaScript and in native code, wherever the input is split", () => {
   const bytes = Uint8Array.from({ length: 300_000 }, (_, i) => Math.imul(i, 0x9e3779b1) >>> 24);
   let bitwise = -1;
   for (const byte of bytes) {
@@ -30,24 +30,14 @@ it("crc32c() is correct for short and long inputs, however they are split", () =
     }
   }
   const expected = ~bitwise >>> 0;
-  // The first calls use JavaScript, the last ones WebAssembly.
-  for (let done = 0; done < 40_000_000; done += bytes.length) expect(crc32c(bytes)).toBe(expected);
+  expect(crc32c(bytes)).toBe(expected);
+  expect(loadNativeCrc32c()).toBeUndefined();
+  expect(crc32c(bytes)).toBe(expected);
   fc.assert(
     fc.property(fc.nat(bytes.length), fc.nat(300), (at, length) => {
       const end = Math.min(bytes.length, at + length);
       const seed = crc32c(bytes, crc32c(bytes, 0, 0, at), at, end);
       expect(crc32c(bytes.subarray(end), seed)).toBe(expected);
-    }),
-  );
-});
-
-it("crc32cOfParts() returns the checksum of each part, for any length", () => {
-  const bytes = Uint8Array.from({ length: 200_000 }, (_, i) => Math.imul(i, 0x9e3779b1) >>> 24);
-  fc.assert(
-    fc.property(fc.array(fc.nat(bytes.length), { minLength: 1 }), (places) => {
-      const [start = 0, ...ends] = places.toSorted((a, b) => a - b);
-      const each = ends.map((end, i) => crc32c(bytes, 0, i === 0 ? start : ends[i - 1], end));
-      expect([...crc32cOfParts(bytes, start, Uint32Array.from(ends))]).toEqual(each);
     }),
   );
 });

@@ -28,7 +28,7 @@ export {
   toHex,
   uninitializedBytes,
 } from "./bytes.js";
-export { crc32c, crc32cOfParts } from "./crc32c.js";
+export { crc32c } from "./crc32c.js";
 // Text
 export { compareText } from "./compare-text.js";
 export { causeLines } from "./cause-lines.js";

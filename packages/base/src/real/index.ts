@@ -17,6 +17,7 @@ export { replaceFile, replaceFileDurably } from "./replace-file.js";
 export { DirectFile, type DirectFileOptions } from "./direct-file.js";
 export { shareReadBuffer } from "./share-read-buffer.js";
 export { SocketWriter } from "./socket-writer.js";
+export { loadNativeCrc32c } from "./native-crc32c.js";
 export { processorName } from "./processor-name.js";
 export { raisePriority } from "./raise-priority.js";
 export { writeAll } from "./write-all.js";

@@ -7,7 +7,12 @@
  * is transferred to a peer, and raft and the state are closed.
  */
 import { type Clock, errorText, ETCD_API_VERSION, type Logger } from "@sagong/base";
-import { heapLimitBytes, registerFileMetrics, registerProcessMetrics } from "@sagong/base/real";
+import {
+  heapLimitBytes,
+  loadNativeCrc32c,
+  registerFileMetrics,
+  registerProcessMetrics,
+} from "@sagong/base/real";
 import type { RaftStatus, RpcTransport } from "@sagong/raft";
 import { type Channel, createMemoryChannel, type ServiceImplementation } from "@sagong/rpc";
 import { readJwtKeys } from "../authentication/jwt-keys.js";
@@ -109,6 +114,9 @@ class Store implements RunningStore {
       // A member with peers must go on if its disk hangs: it resigns, and reports the disk.
       disk = nodeMemberDisk(config.dataDir, config.walDir, () => this.#isOnlyVoter),
     } = dependencies;
+    // Members in memory start faster without it.
+    const error = dependencies.disk ? undefined : loadNativeCrc32c();
+    if (error) logger.info("checksums are computed in JavaScript, which is slower", { error });
     this.#config = config;
     this.#clock = clock;
     this.#logger = logger;

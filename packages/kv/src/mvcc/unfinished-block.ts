@@ -4,7 +4,7 @@
  * cut one after another from a `BlockArena`, because an array buffer for each block would take more
  * time than writing it.
  */
-import { assert, crc32cOfParts, uninitializedBytes } from "@sagong/base";
+import { assert, crc32c, uninitializedBytes } from "@sagong/base";
 import type { Revision } from "./revision.js";
 import {
   ENTRY_BYTES,
@@ -135,16 +135,11 @@ export class UnfinishedBlock implements VersionSource {
     this.#entries[at + 2] = this.#length;
   }
 
-  /** Computes the missing checksums, all at once, which takes less time than one after the other. */
+  /** Computes the missing checksums. */
   #sum(): void {
-    const from = this.#summed;
-    if (from === this.#count) return;
-    const ends = new Uint32Array(this.#count - from);
-    for (let i = 0; i < ends.length; i++) ends[i] = this.#endAt(from + i);
-    const start = from === 0 ? 0 : this.#endAt(from - 1);
-    const checksums = crc32cOfParts(this.#bytes, start, ends);
-    for (let i = 0; i < checksums.length; i++) {
-      this.#entries[NUMBERS * (from + i) + 3] = checksums[i] as number; // In range by the loop.
+    for (let i = this.#summed; i < this.#count; i++) {
+      const start = i === 0 ? 0 : this.#endAt(i - 1);
+      this.#entries[NUMBERS * i + 3] = crc32c(this.#bytes, 0, start, this.#endAt(i));
     }
     this.#summed = this.#count;
   }
