@@ -33,6 +33,7 @@ import type { RunningApp } from "./running-app.js";
 import { copyPath, stagedPath } from "./watch/copy-path.js";
 import { createVolumes, stageFiles } from "./watch/prepare-shared-folders.js";
 import { effectOf } from "./watch/sync-or-rebuild.js";
+import type { EndWatch } from "./watch/watch-path.js";
 import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.js";
 
 export interface LiveProjectOptions {
@@ -108,7 +109,7 @@ export class LiveProject {
   /** Shows when the services are ready, and follows changes until the user stops the command. */
   async follow(): Promise<void> {
     const { io, progress } = this.#options;
-    let endWatch = this.#watch();
+    let endWatch = await this.#watch();
     try {
       for (let isAnnounced = false; ;) {
         await this.#untilChange(async () => {
@@ -124,12 +125,14 @@ export class LiveProject {
         this.#next = new AbortController();
         await this.#untilChange(async () => {
           if (!(await this.#update())) return;
-          endWatch();
-          endWatch = this.#watch();
+          // The old watch ends last, so that no change is missed.
+          const endOld = endWatch;
+          endWatch = await this.#watch();
+          await endOld();
         });
       }
     } finally {
-      endWatch();
+      await endWatch();
     }
   }
 
@@ -240,21 +243,21 @@ export class LiveProject {
     this.#apps = await deploy(session, manifests, { runsAgain, project: label });
   }
 
-  #watch(): () => void {
+  async #watch(): Promise<EndWatch> {
     const { clock, dataDir, progress } = this.#options;
     const common = { clock, dataDir, onError: (sentence: string) => progress.say(sentence) };
     const { workloads, sources } = this.#project;
-    const ends = [
-      watchRules(workloads, { ...common, onChange: (change) => this.#react(change) }),
-      watchSources(sources, {
+    const ends = await Promise.all([
+      ...watchRules(workloads, { ...common, onChange: (change) => this.#react(change) }),
+      ...watchSources(sources, {
         ...common,
         onChange: () => {
           this.#isToLoad = true;
           this.#next.abort();
         },
       }),
-    ];
-    return () => ends.forEach((end) => end());
+    ]);
+    return () => Promise.all(ends.map((end) => end()));
   }
 
   #react({ workload, rule, paths }: FileChange): void {

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { Clock } from "@sagong/base";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { FilePatterns } from "./file-patterns.js";
-import { FolderWatch } from "./folder-watch.js";
+import { type EndWatch, watchPath } from "./watch-path.js";
 import { isFile, mountedPaths } from "./prepare-shared-folders.js";
 import { ALWAYS_IGNORED, ruleFilter } from "./ignored-files.js";
 import { rulesOf } from "./sync-or-rebuild.js";
@@ -24,18 +24,18 @@ export interface WatchRulesOptions {
   readonly onError: (sentence: string) => void;
 }
 
-/** Returns the function that ends the watch. */
+/** Starts a watch for each rule. */
 export function watchRules(
   workloads: readonly Workload[],
   { clock, dataDir, onChange, onError }: WatchRulesOptions,
-): () => void {
+): readonly Promise<EndWatch>[] {
   const mounted = workloads.flatMap(({ mounts }) =>
     mountedPaths(mounts).map(({ source }) => source),
   );
-  const watches = workloads.flatMap((workload) =>
+  return workloads.flatMap((workload) =>
     rulesOf(workload, mounted).map((rule) => {
       const filter = ruleFilter(workload, rule, dataDir);
-      return new FolderWatch(rule.path, {
+      return watchPath(rule.path, {
         clock,
         onError,
         isIgnored: filter.isIgnored,
@@ -46,9 +46,6 @@ export function watchRules(
       });
     }),
   );
-  return () => {
-    for (const watch of watches) watch.close();
-  };
 }
 
 /** The paths that `initial_sync` copies, folders before their content. */
@@ -84,20 +81,16 @@ export function watchSources(
   }: Omit<WatchRulesOptions, "onChange"> & {
     readonly onChange: () => void;
   },
-): () => void {
+): readonly Promise<EndWatch>[] {
   const ignored = new FilePatterns(ALWAYS_IGNORED);
-  const watches = paths
+  return paths
     .filter((path) => existsSync(dirname(path)))
-    .map(
-      (path) =>
-        new FolderWatch(path, {
-          clock,
-          onError,
-          onChange,
-          isIgnored: (name) => ignored.matches(name) || join(path, name) === dataDir,
-        }),
+    .map((path) =>
+      watchPath(path, {
+        clock,
+        onError,
+        onChange,
+        isIgnored: (name) => ignored.matches(name) || join(path, name) === dataDir,
+      }),
     );
-  return () => {
-    for (const watch of watches) watch.close();
-  };
 }
