@@ -45,6 +45,7 @@ export {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "./resource.js";
 export {

@@ -9,6 +9,20 @@ export interface KubeObject {
 }
 
 /**
+ * An object from the API server, which has set its name, UID and version.
+ *
+ * Objects that the server does not keep lack some of these fields despite this type: bookmarks,
+ * reviews, metrics, component statuses and the results of dry runs.
+ */
+export type Stored<T extends KubeObject = KubeObject> = T & { readonly metadata: StoredMeta };
+
+interface StoredMeta {
+  readonly name: string;
+  readonly uid: string;
+  readonly resourceVersion: string;
+}
+
+/**
  * An object from a client that is not validated yet. Fields that the type requires may be missing.
  * Rules take this type, so that the compiler reports missing checks.
  */

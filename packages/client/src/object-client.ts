@@ -3,7 +3,7 @@
  * the node agent do not depend on a specific API server. Implementations: in-process, Sagong's gRPC
  * object service, and Kubernetes REST. All errors are `ApiError`s with Kubernetes' reasons.
  */
-import type { KubeObject, ObjectKey, ObjectList, Resource, WatchEvent } from "@sagong/api";
+import type { KubeObject, ObjectKey, ObjectList, Resource, Stored, WatchEvent } from "@sagong/api";
 import type { PodCondition } from "@sagong/api/gen/core-v1";
 
 export interface RequestOptions {
@@ -91,9 +91,12 @@ export interface ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options?: RequestOptions,
-  ): Promise<T>;
+  ): Promise<Stored<T>>;
 
-  list<T extends KubeObject>(resource: Resource<T>, options?: ListOptions): Promise<ObjectList<T>>;
+  list<T extends KubeObject>(
+    resource: Resource<T>,
+    options?: ListOptions,
+  ): Promise<ObjectList<Stored<T>>>;
 
   /**
    * Ends normally if the server ends the watch (timeout, shutdown). Then watch again from the last
@@ -103,27 +106,27 @@ export interface ObjectClient {
   watch<T extends KubeObject>(
     resource: Resource<T>,
     options?: WatchOptions,
-  ): AsyncIterable<WatchEvent<T>>;
+  ): AsyncIterable<WatchEvent<Stored<T>>>;
 
   create<T extends KubeObject>(
     resource: Resource<T>,
     object: T,
     options?: CreateOptions,
-  ): Promise<T>;
+  ): Promise<Stored<T>>;
 
   /** Rejects with Conflict if `metadata.resourceVersion` is set and is not the current version. */
   update<T extends KubeObject>(
     resource: Resource<T>,
     object: T,
     options?: UpdateOptions,
-  ): Promise<T>;
+  ): Promise<Stored<T>>;
 
   patch<T extends KubeObject>(
     resource: Resource<T>,
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T>;
+  ): Promise<Stored<T>>;
 
   /** Resolves when the deletion is accepted. The object may exist until its finalizers are removed. */
   delete<T extends KubeObject>(

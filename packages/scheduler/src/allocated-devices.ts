@@ -9,6 +9,7 @@ import {
   type Resource,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
+  type Stored,
 } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type {
@@ -40,9 +41,9 @@ export class AllocatedDevices implements DeviceView {
 
   /** Calls back when devices may have become available. */
   onChange(changed: () => void): void {
-    this.#claims?.onChange((now, before) => {
+    this.#claims?.onChange((now, before, latest) => {
       this.#taken = undefined;
-      const uid = (now ?? before)?.metadata.uid ?? "";
+      const { uid } = latest.metadata;
       if (!now || now.status?.allocation) this.#assumed.delete(uid);
       if (!now || !before || writeJson(now.status) !== writeJson(before.status)) changed();
     });
@@ -50,7 +51,7 @@ export class AllocatedDevices implements DeviceView {
     this.#slices?.onChange(changed);
   }
 
-  claim(namespace: string | undefined, name: string): ResourceClaim | undefined {
+  claim(namespace: string | undefined, name: string): Stored<ResourceClaim> | undefined {
     return this.#claims?.get(keyText({ namespace, name }));
   }
 

@@ -1,5 +1,5 @@
 /** Assigns the claims of a pod to its node before the pod is bound. */
-import { keyOf, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { keyOf, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { findVolume, SELECTED_NODE } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
@@ -19,10 +19,10 @@ export interface ClaimDependencies {
  */
 export async function bindVolumes(
   pod: Pod,
-  node: Node,
+  node: Stored<Node>,
   { client, storage, signal }: ClaimDependencies,
 ): Promise<boolean> {
-  const nodeName = node.metadata.name ?? "";
+  const nodeName = node.metadata.name;
   let isReady = true;
   for (const claim of unboundClaims(pod, storage)) {
     const { uid, resourceVersion, annotations } = claim.metadata;

@@ -15,6 +15,7 @@ import {
   type Resource,
   SERVICES,
   STORAGE_CLASSES,
+  type Stored,
   VOLUME_ATTACHMENTS,
 } from "@sagong/api";
 import type {
@@ -112,7 +113,7 @@ export class ClusterInformers {
    * Calls back when storage objects change. `claim` is undefined for the other kinds, for which any
    * claim may be waiting.
    */
-  onStorage(changed: (claim?: PersistentVolumeClaim) => void): void {
+  onStorage(changed: (claim?: Stored<PersistentVolumeClaim>) => void): void {
     this.#claims.onChange((now, before) => changed(now ?? before));
     const others = [this.#volumes, this.#classes, this.#csiNodes, this.#attachments];
     for (const one of others) one.onChange(() => changed());
@@ -133,8 +134,8 @@ export class ClusterInformers {
       if (before && before.metadata.uid !== now?.metadata.uid) cache.budgets.deletePod(before);
       if (now) cache.budgets.setPod(now);
     });
-    this.#namespaces.onChange((now, before) => {
-      const name = (now ?? before)?.metadata.name ?? "";
+    this.#namespaces.onChange((now, _before, latest) => {
+      const { name } = latest.metadata;
       cache.setNamespace(name, now && (now.metadata.labels ?? {}));
     });
     this.#services.onChange((now, before) => {

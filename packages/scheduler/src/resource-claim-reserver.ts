@@ -5,7 +5,14 @@
  *
  * CR1 A claim whose pod has a node keeps its devices.
  */
-import { ifFound, isApiError, keyOf, PODS, RESOURCE_CLAIMS as CLAIMS } from "@sagong/api";
+import {
+  ifFound,
+  isApiError,
+  keyOf,
+  PODS,
+  RESOURCE_CLAIMS as CLAIMS,
+  type Stored,
+} from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { CLAIM_FINALIZER, consumerOf, isReservedFor } from "@sagong/api/types";
@@ -40,12 +47,12 @@ export class ResourceClaimReserver {
   /**
    * Reserves the devices in memory after the pod got its node. Other pods can no longer get them.
    */
-  note(pod: Pod, node: Node | undefined): void {
+  note(pod: Pod, node: Stored<Node> | undefined): void {
     if (!usesClaims(pod) || !node) return;
     const { ledger } = this.#dependencies;
     const placed = placedClaims(pod, node, ledger) ?? [];
     for (const { claim, allocation } of placed)
-      if (allocation) ledger.assume(claim.metadata.uid ?? "", allocation);
+      if (allocation) ledger.assume(claim.metadata.uid, allocation);
     this.#placed.set(podKey(pod), placed);
   }
 
@@ -66,7 +73,7 @@ export class ResourceClaimReserver {
     this.#placed.delete(podKey(pod));
     for (const { claim } of placed) await this.#release(pod, claim);
     for (const { claim, allocation } of placed)
-      if (allocation) this.#dependencies.ledger.forget(claim.metadata.uid ?? "");
+      if (allocation) this.#dependencies.ledger.forget(claim.metadata.uid);
   }
 
   /**

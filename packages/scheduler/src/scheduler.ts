@@ -8,7 +8,7 @@
  * S2 A failed binding is removed from the cache before the pod is tried again.
  */
 import { setImmediate } from "node:timers/promises";
-import { keyOf, keyText } from "@sagong/api";
+import { keyOf, keyText, type Stored } from "@sagong/api";
 import { loadDeviceSelectors } from "@sagong/api/cel";
 import type { Node, ObjectReference, Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -160,7 +160,7 @@ export class Scheduler {
     this.#dependencies.informers.devices.onChange(() =>
       this.#queue.happened({ event: "devices-changed" }),
     );
-    nodes.onChange((now, before) => this.#onNode(now, before));
+    nodes.onChange((now, before, latest) => this.#onNode(latest.metadata.name, now, before));
     pods.onChange((now, before) => this.#onPod(now, before));
     this.#tasks.run("schedule", () => this.#run());
   }
@@ -175,9 +175,8 @@ export class Scheduler {
     await this.#conditions.close();
   }
 
-  #onNode(now: Node | undefined, before: Node | undefined): void {
+  #onNode(name: string, now: Stored<Node> | undefined, before: Node | undefined): void {
     if (this.#closed) return;
-    const name = (now ?? before)?.metadata.name ?? "";
     this.#cache.setNode(name, now);
     for (const event of nodeEvents(now, before))
       this.#queue.happened({ event, node: this.#cache.node(name), nodeBefore: before });
@@ -220,7 +219,7 @@ export class Scheduler {
     const node = this.#cache.nodeOf(key);
     this.#cache.removePod(key);
     this.#happenedTo(pod, node, { event: "pod-removed" });
-    if (node) this.#preemptor.left(key, node.node.metadata.name ?? "");
+    if (node) this.#preemptor.left(key, node.node.metadata.name);
   }
 
   #happenedTo(

@@ -1,2 +1,3 @@
 /** Helpers for tests. */
+export { asStored } from "./as-stored.js";
 export { errorsOf } from "./kind-errors.js";

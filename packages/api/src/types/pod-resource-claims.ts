@@ -33,11 +33,11 @@ export function isMadeFor(claim: ResourceClaim, pod: Pod): boolean {
 }
 
 /** All claims of the pod in the order of its spec, or the first problem with one of them. */
-export function claimsOfPod(
+export function claimsOfPod<Claim extends ResourceClaim>(
   pod: Pod,
-  find: (name: string) => ResourceClaim | undefined,
-): { readonly claims: readonly ResourceClaim[] } | { readonly problem: string } {
-  const claims: ResourceClaim[] = [];
+  find: (name: string) => Claim | undefined,
+): { readonly claims: readonly Claim[] } | { readonly problem: string } {
+  const claims: Claim[] = [];
   for (const entry of pod.spec?.resourceClaims ?? []) {
     const found = claimNameOf(pod, entry);
     if (found.kind === "not-needed") continue;

@@ -3,7 +3,14 @@
  * share one chain of plug-ins. `admit` runs after defaults and before the kind's strategy and
  * rules, `validate` after them.
  */
-import type { KubeObject, ObjectKey, Pause, Resource, ResourceCatalogue } from "@sagong/api";
+import type {
+  KubeObject,
+  ObjectKey,
+  Pause,
+  Resource,
+  ResourceCatalogue,
+  Stored,
+} from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { Schema } from "@sagong/api/schema";
@@ -95,10 +102,15 @@ export interface AdmissionReader {
     key: ObjectKey,
   ): Promise<Recalled<T> | undefined>;
   /** Lists a resource or a namespace from the cache. Very recent writes may be missing. */
-  list<T extends KubeObject>(resource: Resource<T>, namespace?: string): Promise<readonly T[]>;
+  list<T extends KubeObject>(
+    resource: Resource<T>,
+    namespace?: string,
+  ): Promise<readonly Stored<T>[]>;
   /**
    * Lists a whole resource like `list()`, but without a promise if it is already loaded. Returns
    * the same array until an object changes, so derived data can be cached per array.
    */
-  all<T extends KubeObject>(resource: Resource<T>): readonly T[] | Promise<readonly T[]>;
+  all<T extends KubeObject>(
+    resource: Resource<T>,
+  ): readonly Stored<T>[] | Promise<readonly Stored<T>[]>;
 }

@@ -79,8 +79,7 @@ export class CustomResources {
     // A change of accepted names may affect the other definitions of the group.
     if (equalTrees(now?.status?.acceptedNames, before?.status?.acceptedNames)) return;
     for (const other of this.#definitions.list())
-      if (other.spec.group === (now ?? before)?.spec.group)
-        this.#queue.add(other.metadata.name ?? "");
+      if (other.spec.group === (now ?? before)?.spec.group) this.#queue.add(other.metadata.name);
   }
 
   /** Returns false if the definition is invalid. Another server may have stored it with other rules. */

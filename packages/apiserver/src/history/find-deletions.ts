@@ -5,7 +5,7 @@
 import type { KubeObject } from "@sagong/api";
 import { decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import { STORE_ROOT } from "../storage/key-path.js";
-import type { Stored } from "../storage/storage.js";
+import type { StorageEntry } from "../storage/storage.js";
 import { followChanges } from "./follow-changes.js";
 import type { PartName } from "./history-keys.js";
 import { findNote, NoteTable } from "./note-table.js";
@@ -43,7 +43,7 @@ export interface HistoryRecord {
 }
 
 interface FindDependencies extends PastDependencies {
-  readonly decode: (key: string, value: RawValue) => Stored;
+  readonly decode: (key: string, value: RawValue) => StorageEntry;
 }
 
 const KEYS_AT_ONCE = 1_000;

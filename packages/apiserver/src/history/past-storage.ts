@@ -1,6 +1,6 @@
 /** A past state as a read-only storage. */
 import { ApiError } from "@sagong/api";
-import type { Storage, StorageWatch, Stored, StoredList } from "../storage/storage.js";
+import type { Storage, StorageWatch, StorageEntry, StoredList } from "../storage/storage.js";
 import type { Past } from "./past.js";
 
 export class PastStorage implements Storage {
@@ -12,7 +12,7 @@ export class PastStorage implements Storage {
     this.#revision = revision;
   }
 
-  get(key: string): Promise<Stored | undefined> {
+  get(key: string): Promise<StorageEntry | undefined> {
     return this.#past.get(key, this.#revision);
   }
 

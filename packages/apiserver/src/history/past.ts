@@ -6,7 +6,7 @@ import { type ApiError, badRequest, expired, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
 import type { KeyValue, EtcdClient } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
-import type { Stored, StoredItem } from "../storage/storage.js";
+import type { StorageEntry, StoredItem } from "../storage/storage.js";
 import { isCompacted, isKept } from "./compacted-revisions.js";
 import { type Deletion, type DeletionQuery, findDeletions } from "./find-deletions.js";
 import { followChanges, type RevisionRange } from "./follow-changes.js";
@@ -27,7 +27,7 @@ export interface PastDependencies {
   /** Notes of this server that are not in the store yet. */
   readonly notes: Pick<WriteAuthors, "pending">;
   /** Decodes a value like the storage. */
-  readonly read: (kv: KeyValue) => Stored;
+  readonly read: (kv: KeyValue) => StorageEntry;
   /** The storage's function: older versions of etcd report the progress of a watch too early. */
   readonly tellsTrueProgress: () => Promise<boolean>;
   /** Called between objects. Default: reads do not take turns. */
@@ -44,12 +44,12 @@ export interface ObjectChange {
   readonly ms: number | undefined;
   readonly user: string | undefined;
   /** The object after the change; undefined if it was deleted. */
-  readonly after: Stored | undefined;
+  readonly after: StorageEntry | undefined;
 }
 
 export interface ObjectHistory {
   /** The object before these changes; undefined if it did not exist. */
-  readonly first: Stored | undefined;
+  readonly first: StorageEntry | undefined;
   /** Oldest first. */
   readonly changes: readonly ObjectChange[];
   /** The value of `before` for the page of older changes. Undefined if there are none. */
@@ -104,12 +104,12 @@ export class Past {
     return items;
   }
 
-  async get(key: string, revision: number): Promise<Stored | undefined> {
+  async get(key: string, revision: number): Promise<StorageEntry | undefined> {
     const value = (await this.#valuesAt(key, revision)).get(key);
     return value && this.#read(key, value);
   }
 
-  async now(key: string): Promise<Stored | undefined> {
+  async now(key: string): Promise<StorageEntry | undefined> {
     const { store, read } = this.#dependencies;
     const { kvs } = await store.range({ key: encodeUtf8(`${STORE_ROOT}${key}`) });
     return kvs[0] && read(kvs[0]);
@@ -134,7 +134,7 @@ export class Past {
   /** Deleted objects that do not exist now, latest first. */
   async deletions(query: DeletionQuery): Promise<readonly Deletion[]> {
     const state = (await this.#continuedRecord())?.state;
-    const decode = (key: string, value: RawValue): Stored => this.#read(key, value);
+    const decode = (key: string, value: RawValue): StorageEntry => this.#read(key, value);
     const recorded = state?.recorded ?? 0;
     const parts = await this.#partsBetween(state?.since ?? 0, recorded);
     const record = { reader: this.#record, parts, recorded };
@@ -171,7 +171,7 @@ export class Past {
     const latest = await this.#latest(key, { after: recorded, keep });
     const { older, steps, newer } = pageOf(visible([...found, ...latest.since]), page);
     const last = newer ? newer.before : latest.last;
-    const read = (value: RawValue | undefined): Stored | undefined =>
+    const read = (value: RawValue | undefined): StorageEntry | undefined =>
       value && this.#read(key, value);
     const changes: ObjectChange[] = [];
     for (const [at, { version, before }] of steps.entries()) {
@@ -303,7 +303,7 @@ export class Past {
     return expired(`the history starts later, at ${secondText(firstMs)}${revision}`);
   }
 
-  #read(key: string, { bytes, version }: RawValue): Stored {
+  #read(key: string, { bytes, version }: RawValue): StorageEntry {
     const path = encodeUtf8(`${STORE_ROOT}${key}`);
     const kv = { key: path, value: bytes, modRevision: version };
     return this.#dependencies.read({ createRevision: 0, version: 0, lease: 0n, ...kv });

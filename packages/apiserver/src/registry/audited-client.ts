@@ -9,6 +9,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type User,
   type WatchEvent,
 } from "@sagong/api";
@@ -55,7 +56,7 @@ export class AuditedClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options?: RequestOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const request = { verb: "get", resource, ...key };
     return this.#audited(request, () => this.#client.get(resource, key, options));
   }
@@ -63,7 +64,7 @@ export class AuditedClient implements ObjectClient {
   list<T extends KubeObject>(
     resource: Resource<T>,
     options: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     const request = { verb: "list", resource, namespace: options.namespace };
     return this.#audited(request, () => this.#client.list(resource, options));
   }
@@ -71,7 +72,7 @@ export class AuditedClient implements ObjectClient {
   watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
-  ): AsyncIterable<WatchEvent<T>> {
+  ): AsyncIterable<WatchEvent<Stored<T>>> {
     const events = this.#client.watch(resource, options);
     const audit = this.#begin({ verb: "watch", resource, namespace: options.namespace });
     return audit ? watched(audit, events) : events;
@@ -81,7 +82,7 @@ export class AuditedClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options?: CreateOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const request = { verb: "create", resource, namespace, sent: object };
     return this.#audited(request, () => this.#client.create(resource, object, options));
@@ -91,7 +92,7 @@ export class AuditedClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace, name } = object.metadata;
     const { subresource } = options;
     const request = { verb: "update", resource, namespace, name, subresource, sent: object };
@@ -103,7 +104,7 @@ export class AuditedClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { subresource } = options;
     const request = { verb: "patch", resource, ...key, subresource, sent: patch };
     return this.#audited(request, () => this.#client.patch(resource, key, patch, options));

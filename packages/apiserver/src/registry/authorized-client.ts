@@ -9,6 +9,7 @@ import type {
   ObjectList,
   Resource,
   ResourceCatalogue,
+  Stored,
   User,
   WatchEvent,
 } from "@sagong/api";
@@ -53,7 +54,7 @@ export class AuthorizedClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options?: RequestOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     await this.#require("get", resource, key);
     return this.#client.get(resource, key, options);
   }
@@ -61,7 +62,7 @@ export class AuthorizedClient implements ObjectClient {
   async list<T extends KubeObject>(
     resource: Resource<T>,
     options: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     await this.#require("list", resource, selected(options));
     return this.#client.list(resource, options);
   }
@@ -69,7 +70,7 @@ export class AuthorizedClient implements ObjectClient {
   watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
-  ): AsyncIterable<WatchEvent<T>> {
+  ): AsyncIterable<WatchEvent<Stored<T>>> {
     try {
       const admitted = this.#require("watch", resource, selected(options));
       const events = this.#client.watch(resource, options);
@@ -83,7 +84,7 @@ export class AuthorizedClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options?: CreateOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     await this.#require("create", resource, { namespace: object.metadata.namespace });
     return this.#client.create(resource, object, options);
   }
@@ -92,7 +93,7 @@ export class AuthorizedClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace, name } = object.metadata;
     const { subresource } = options;
     await this.#require("update", resource, { namespace, name, subresource });
@@ -104,7 +105,7 @@ export class AuthorizedClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     await this.#require("patch", resource, { ...key, subresource: options.subresource });
     return this.#client.patch(resource, key, patch, options);
   }

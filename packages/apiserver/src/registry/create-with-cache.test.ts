@@ -4,7 +4,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { MemoryStorage } from "../storage/memory-storage.js";
-import type { StorageWatch, Stored } from "../storage/storage.js";
+import type { StorageWatch, StorageEntry } from "../storage/storage.js";
 import { InProcessClient } from "./in-process-client.js";
 import { Registry } from "./registry.js";
 
@@ -15,7 +15,7 @@ import { Registry } from "./registry.js";
 class SilentStorage extends MemoryStorage {
   reads = 0;
 
-  override async get(key: string): Promise<Stored | undefined> {
+  override async get(key: string): Promise<StorageEntry | undefined> {
     this.reads++;
     return super.get(key);
   }

@@ -2,14 +2,14 @@ import { ApiError, CONFIG_MAPS, conflict, type KubeObject, ResourceCatalogue } f
 import type { KindDefinition } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../admission/write-context.js";
-import type { Stored } from "../storage/storage.js";
+import type { StorageEntry } from "../storage/storage.js";
 import { type TryUpdate, guaranteedUpdate } from "./guaranteed-update.js";
 import { ObjectCache } from "./object-cache.js";
 import type { WriteDependencies } from "./write-dependencies.js";
 
 const KIND = new ResourceCatalogue().find(CONFIG_MAPS) as KindDefinition; // The kind is stored.
 const key = { namespace: "default", name: "a" };
-const stored = (version: number): Stored => ({ object: { metadata: key }, version });
+const stored = (version: number): StorageEntry => ({ object: { metadata: key }, version });
 
 /** The cache has version 1, the store version 2. */
 function change(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {

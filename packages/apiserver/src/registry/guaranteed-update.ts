@@ -14,7 +14,7 @@ import {
 } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { WriteContext } from "../admission/write-context.js";
-import type { Stored } from "../storage/storage.js";
+import type { StorageEntry } from "../storage/storage.js";
 import { MAX_ATTEMPTS, storedObject, type WriteDependencies } from "./write-dependencies.js";
 
 export interface UpdateTarget {
@@ -27,7 +27,10 @@ export interface UpdateTarget {
  * Attempts the change. Undefined if another write was faster, or if `isLatest` is false and nothing
  * was written. Then the change is repeated on a later version.
  */
-export type TryUpdate = (stored: Stored, isLatest: boolean) => Promise<KubeObject | undefined>;
+export type TryUpdate = (
+  stored: StorageEntry,
+  isLatest: boolean,
+) => Promise<KubeObject | undefined>;
 
 /**
  * Errors from the evaluation of an object. Errors of the store are not included: such a write may

@@ -12,6 +12,7 @@ import {
   type ObjectList,
   type Resource,
   type ServedDefinition,
+  type Stored,
   type User,
   type WatchEvent,
 } from "@sagong/api";
@@ -82,32 +83,32 @@ export class InProcessClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options: RequestOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     options.signal?.throwIfAborted();
-    return (await this.#dependencies.registry.get(this.#stored(resource), key)) as T; // Type of the resource.
+    return (await this.#dependencies.registry.get(this.#stored(resource), key)) as Stored<T>; // Type of the resource.
   }
 
   async list<T extends KubeObject>(
     resource: Resource<T>,
     options: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     const { signal, limit, below: _below, metricLabelSelector: _selector, ...query } = options;
     signal?.throwIfAborted();
     const { remote, user = SERVER_USER } = this.#dependencies;
     const others = remote?.list(resource, options, user);
-    if (others) return (await others) as ObjectList<T>; // See above.
+    if (others) return (await others) as ObjectList<Stored<T>>; // See above.
     // Kubernetes treats 0 as "no limit".
     return (await this.#dependencies.registry.list(this.#stored(resource), {
       ...query,
       reader: this.#dependencies.user,
       limit: limit || undefined,
-    })) as ObjectList<T>; // See above.
+    })) as ObjectList<Stored<T>>; // See above.
   }
 
   async *watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { signal = new AbortController().signal, ...query } = options;
     if (signal.aborted) return;
     const kind = this.#stored(resource);
@@ -118,7 +119,7 @@ export class InProcessClient implements ObjectClient {
     })) {
       for (const event of events) {
         if (signal.aborted) return;
-        yield { type: event.type, object: eventObject(kind, event) as T }; // See above.
+        yield { type: event.type, object: eventObject(kind, event) as Stored<T> }; // See above.
       }
     }
   }
@@ -148,20 +149,24 @@ export class InProcessClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: WriteOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const content = { verb: "create", parse: () => ({ tree: object, errors: [] }) } as const;
-    return (await this.#write(resource, { key: { namespace }, content, options })) as T; // See above.
+    return (await this.#write(resource, { key: { namespace }, content, options })) as Stored<T>; // See above.
   }
 
   async update<T extends KubeObject>(
     resource: Resource<T>,
     object: T,
     options: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace, name = "" } = object.metadata;
     const content = { verb: "update", parse: () => ({ tree: object, errors: [] }) } as const;
-    return (await this.#write(resource, { key: { namespace, name }, content, options })) as T; // See above.
+    return (await this.#write(resource, {
+      key: { namespace, name },
+      content,
+      options,
+    })) as Stored<T>; // See above.
   }
 
   async patch<T extends KubeObject>(
@@ -169,13 +174,13 @@ export class InProcessClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { type, force = false } = options;
     const content: WriteContent =
       type === "apply"
         ? { verb: "apply", source: { tree: patch, errors: [] }, force }
         : { verb: "patch", patch: { type, patch, errors: [] } };
-    return (await this.#write(resource, { key, content, options })) as T; // See above.
+    return (await this.#write(resource, { key, content, options })) as Stored<T>; // See above.
   }
 
   async delete<T extends KubeObject>(

@@ -4,7 +4,7 @@
  */
 import type { KubeObject } from "@sagong/api";
 import { BusyMap } from "@sagong/base";
-import type { Stored } from "../storage/storage.js";
+import type { StorageEntry } from "../storage/storage.js";
 import type { WatchCache } from "../storage/watch-cache.js";
 
 /**
@@ -17,7 +17,7 @@ export class ObjectCache {
   readonly #cache: Pick<WatchCache, "get" | "isReady" | "version">;
   /** Converts an object to the form of the cache. `before` is an earlier version from the cache. */
   readonly #read: (object: KubeObject, before: KubeObject | undefined) => KubeObject;
-  readonly #written = new BusyMap<string, Stored>();
+  readonly #written = new BusyMap<string, StorageEntry>();
 
   constructor(
     cache: Pick<WatchCache, "get" | "isReady" | "version">,
@@ -28,7 +28,7 @@ export class ObjectCache {
   }
 
   /** Undefined if the object is not known here. It may still be in the store. */
-  async get(path: string): Promise<Stored | undefined> {
+  async get(path: string): Promise<StorageEntry | undefined> {
     if (!this.#cache.isReady) return undefined;
     const written = this.#written.get(path);
     const cached = await this.#cache.get(path);
@@ -36,7 +36,7 @@ export class ObjectCache {
     return { object: this.#read(written.object, cached?.object), version: written.version };
   }
 
-  wrote(path: string, stored: Stored): void {
+  wrote(path: string, stored: StorageEntry): void {
     this.#written.delete(path);
     this.#written.set(path, stored);
     for (const [oldest, { version }] of this.#written) {

@@ -17,6 +17,7 @@ import {
   type Resource,
   ResourceCatalogue,
   type ServedDefinition,
+  type Stored,
 } from "@sagong/api";
 import { ALLOW_ALL, type Authorizer } from "@sagong/api/access";
 import { isReview, type KindDefinition, listKindOf, type StoredVersions } from "@sagong/api/kinds";
@@ -167,7 +168,7 @@ export class Registry {
       list: async <T extends KubeObject>(resource: Resource<T>, namespace?: string) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return [];
-        return (await this.#listCached(kind, namespace)) as readonly T[]; // See above.
+        return (await this.#listCached(kind, namespace)) as readonly Stored<T>[]; // See above.
       },
       create: async (resource, object) => {
         const kind = this.catalogue.find(resource);
@@ -179,8 +180,9 @@ export class Registry {
         if (!kind || isReview(kind)) return NONE;
         const cached = steady.of(kind);
         const { pending } = dependencies;
-        if (!pending) return cached as readonly T[]; // See above.
-        const merged = (items: readonly KubeObject[]) => pending.merge(items, kind) as readonly T[];
+        if (!pending) return cached as readonly Stored<T>[]; // See above.
+        const merged = (items: readonly KubeObject[]) =>
+          pending.merge(items, kind) as readonly Stored<T>[];
         return cached instanceof Promise ? cached.then(merged) : merged(cached);
       },
     };
@@ -311,9 +313,9 @@ export class Registry {
 
   // ── Reads ────────────────────────────────────────────────────────────────────────────────────
 
-  async get<T extends KubeObject>(kind: KindDefinition<T>, key: ObjectKey): Promise<T> {
+  async get<T extends KubeObject>(kind: KindDefinition<T>, key: ObjectKey): Promise<Stored<T>> {
     const { object } = versioned(await storedObject(kind, key, this.#writes));
-    return fromStored(kind, object) as T; // The storage contains objects of this kind.
+    return fromStored(kind, object) as Stored<T>; // The storage contains objects of this kind.
   }
 
   /** Like `get()`, but in the stored form and with cached encodings. */

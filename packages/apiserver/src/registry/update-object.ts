@@ -16,7 +16,7 @@ import { isSameOwnership } from "@sagong/api/managed-fields";
 import type { WriteContext } from "../admission/write-context.js";
 import { versioned } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
-import type { StorageChange, Stored } from "../storage/storage.js";
+import type { StorageChange, StorageEntry } from "../storage/storage.js";
 import { completed, fromStored, storable, toStored } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
@@ -80,7 +80,7 @@ export function updateObject(
 interface Replacement {
   readonly kind: KindDefinition;
   readonly context: WriteContext;
-  readonly stored: Stored;
+  readonly stored: StorageEntry;
   readonly next: KubeObject;
 }
 

@@ -15,7 +15,7 @@ import type { AdmissionReader } from "../admission/admission.js";
 import type { AdmissionChain } from "../admission/admission-chain.js";
 import type { WriteContext } from "../admission/write-context.js";
 import { objectKey } from "../storage/key-path.js";
-import type { Storage, Stored } from "../storage/storage.js";
+import type { Storage, StorageEntry } from "../storage/storage.js";
 import type { FieldOwnership } from "./field-ownership.js";
 import type { QuotaCharges } from "./quota-charges.js";
 
@@ -31,9 +31,9 @@ export interface WriteDependencies extends AdmissionReader {
    * An object from the cache, for writes that name the version they are based on. Undefined if it
    * is not cached.
    */
-  readonly known: (kind: KindDefinition, key: ObjectKey) => Promise<Stored | undefined>;
+  readonly known: (kind: KindDefinition, key: ObjectKey) => Promise<StorageEntry | undefined>;
   /** Remembers a successful write, so that the next change does not have to wait for the watch. */
-  readonly wrote: (kind: KindDefinition, stored: Stored) => void;
+  readonly wrote: (kind: KindDefinition, stored: StorageEntry) => void;
   /** Records the author of a store version. */
   readonly noted: (kind: KindDefinition, version: number, context: WriteContext) => void;
   /** Returns a random RFC 9562 UUID. */
@@ -48,7 +48,7 @@ export async function storedObject(
   kind: KindDefinition,
   key: ObjectKey,
   { storageOf }: Pick<WriteDependencies, "storageOf">,
-): Promise<Stored> {
+): Promise<StorageEntry> {
   const stored = await storageOf(kind).get(objectKey(kind, key));
   if (!stored) throw notFound(kind, key.name);
   return stored;

@@ -43,7 +43,7 @@ export async function registerApiServices(
   catalogue: ResourceCatalogue,
 ): Promise<void> {
   const { items } = await client.list(API_SERVICES);
-  const known = new Set(items.map(({ metadata }) => metadata.name));
+  const known = new Set<string | undefined>(items.map(({ metadata }) => metadata.name));
   const served = servedVersions(catalogue);
   const missing = served.filter(({ metadata }) => !known.has(metadata.name));
   const names = new Set(served.map(({ metadata }) => metadata.name));
@@ -54,7 +54,7 @@ export async function registerApiServices(
         ({ metadata: { labels, name } }) => labels?.[MANAGED] === "true" && !names.has(name),
       );
   await Promise.all(
-    gone.map(({ metadata: { name = "" } }) => ifFound(client.delete(API_SERVICES, { name }))),
+    gone.map(({ metadata: { name } }) => ifFound(client.delete(API_SERVICES, { name }))),
   );
   await Promise.all(
     missing.map(async (service) => {

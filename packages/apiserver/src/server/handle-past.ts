@@ -21,7 +21,7 @@ import { selectionPredicate, selectItems } from "../registry/selection-predicate
 import { subresourceAccess } from "../registry/subresource-access.js";
 import { CachedObject, versioned } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
-import type { Storage, Stored } from "../storage/storage.js";
+import type { Storage, StorageEntry } from "../storage/storage.js";
 import { fromStored } from "../storage/stored-form.js";
 import { accessOf } from "./authorize.js";
 import { historyParts, historyQuery } from "./history-answer.js";
@@ -167,7 +167,7 @@ async function answerChanges(call: ResourceCall, past: Past, since: number): Pro
   const objects = new Map(
     items.map((stored) => [stored.version, fromStored(kind, versioned(stored).object)]),
   );
-  const objectOf = (stored: Stored | undefined): KubeObject | undefined =>
+  const objectOf = (stored: StorageEntry | undefined): KubeObject | undefined =>
     stored && objects.get(stored.version);
   const parts = await historyParts(history, query, { objectOf, pause: call.server.registry.pause });
   await sendParts(call.response, { code: 200, parts, request });

@@ -11,7 +11,7 @@ import type { PageQuery } from "../history/history-page.js";
 import { secondText } from "../history/moment.js";
 import type { ObjectChange, ObjectHistory } from "../history/past.js";
 import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
-import type { Stored } from "../storage/storage.js";
+import type { StorageEntry } from "../storage/storage.js";
 import { jsonListParts } from "./http-exchange.js";
 import type { RequestUrl } from "./request-info.js";
 import { wholeNumber } from "./resource-request.js";
@@ -37,7 +37,7 @@ export function historyQuery(url: RequestUrl): HistoryQuery {
 
 interface AnswerDependencies {
   /** Converts a version of the history to the form that clients see. */
-  readonly objectOf: (stored: Stored | undefined) => KubeObject | undefined;
+  readonly objectOf: (stored: StorageEntry | undefined) => KubeObject | undefined;
   readonly pause: Pause;
 }
 

@@ -1,12 +1,12 @@
 import type { KubeObject } from "@sagong/api";
 import type { EncodedForm, EncodingCache } from "./encoding-cache.js";
-import type { Stored } from "./storage.js";
+import type { StorageEntry } from "./storage.js";
 
 /**
  * One version of an object in its stored form, with its version in the metadata, where clients
  * expect it. Also caches the object's encodings for clients.
  */
-export class CachedObject implements Stored {
+export class CachedObject implements StorageEntry {
   readonly object: KubeObject;
   readonly version: number;
   /** Size in the store. 0 if it is unknown. */
@@ -16,7 +16,7 @@ export class CachedObject implements Stored {
   #wasAsked = false;
 
   /** Without `forms` no encodings are cached, for an object that is sent only once. */
-  constructor({ object, version, bytes = 0 }: Stored, forms?: EncodingCache) {
+  constructor({ object, version, bytes = 0 }: StorageEntry, forms?: EncodingCache) {
     this.object = versioned({ object, version }).object;
     this.version = version;
     this.bytes = bytes;
@@ -50,7 +50,7 @@ export class CachedObject implements Stored {
 }
 
 /** The object with its version in its metadata. */
-export function versioned({ object, version }: Stored): Stored {
+export function versioned({ object, version }: StorageEntry): StorageEntry {
   return {
     version,
     object: { ...object, metadata: { ...object.metadata, resourceVersion: String(version) } },

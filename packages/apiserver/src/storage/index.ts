@@ -12,9 +12,9 @@ export type {
   StorageBatch,
   StorageChange,
   StorageCondition,
+  StorageEntry,
   StorageEvent,
   StorageWatch,
-  Stored,
   StoredList,
 } from "./storage.js";
 export { completed, storable, toStored } from "./stored-form.js";

@@ -30,7 +30,7 @@ import type {
   StorageCondition,
   StorageEvent,
   StorageWatch,
-  Stored,
+  StorageEntry,
   StoredItem,
   StoredList,
 } from "./storage.js";
@@ -70,7 +70,7 @@ export class KvStorage implements Storage {
     });
   }
 
-  async get(key: string): Promise<Stored | undefined> {
+  async get(key: string): Promise<StorageEntry | undefined> {
     const { kvs } = await guarded(this.#client.range({ key: bytesOf(key) }));
     const [kv] = kvs;
     if (!kv) return undefined;
@@ -239,11 +239,11 @@ export class KvStorage implements Storage {
   }
 
   /** Decodes an object from a current or past state of the store. */
-  read(kv: KeyValue): Stored {
+  read(kv: KeyValue): StorageEntry {
     return this.#stored(kv);
   }
 
-  #stored(kv: KeyValue): Stored {
+  #stored(kv: KeyValue): StorageEntry {
     const { modRevision: version, value } = kv;
     return { object: this.#codec.decode(keyOf(kv), value), version, bytes: value.length };
   }

@@ -10,7 +10,7 @@ import type {
   StorageCondition,
   StorageEvent,
   StorageWatch,
-  Stored,
+  StorageEntry,
   StoredList,
 } from "./storage.js";
 
@@ -22,14 +22,14 @@ interface Watcher {
 }
 
 export class MemoryStorage implements Storage {
-  readonly #objects = new Map<string, Stored>();
+  readonly #objects = new Map<string, StorageEntry>();
   readonly #keys = new SortedKeys();
   readonly #log: StorageEvent[] = [];
   readonly #watchers = new Set<Watcher>();
   #version = 1;
   #compacted = 0;
 
-  async get(key: string): Promise<Stored | undefined> {
+  async get(key: string): Promise<StorageEntry | undefined> {
     return this.#objects.get(key);
   }
 
@@ -135,11 +135,11 @@ export class MemoryStorage implements Storage {
    * The state at `version`, replayed from all events. They are all kept, because this storage only
    * lives as long as a simulation or a test.
    */
-  #objectsAt(version: number): Map<string, Stored> {
+  #objectsAt(version: number): Map<string, StorageEntry> {
     if (version < this.#compacted) throw tooOld();
     if (version > this.#version)
       throw new ApiError("Timeout", `Too large resource version: ${version}`);
-    const objects = new Map<string, Stored>();
+    const objects = new Map<string, StorageEntry>();
     for (const event of this.#log) {
       if (event.version > version) break;
       const { key } = event;

@@ -10,7 +10,7 @@ import type {
   StorageBatch,
   StorageEvent,
   StorageWatch,
-  Stored,
+  StorageEntry,
   StoredItem,
   StoredList,
 } from "./storage.js";
@@ -26,7 +26,7 @@ export class StorageView extends StorageWrapper {
     this.#read = read;
   }
 
-  async get(key: string): Promise<Stored | undefined> {
+  async get(key: string): Promise<StorageEntry | undefined> {
     const stored = await this.storage.get(key);
     return stored && this.#stored(stored);
   }
@@ -54,7 +54,7 @@ export class StorageView extends StorageWrapper {
     return event.type === "put" ? { ...event, object: this.#read(event.object) } : event;
   }
 
-  #stored({ object, ...rest }: Stored): Stored {
+  #stored({ object, ...rest }: StorageEntry): StorageEntry {
     return { ...rest, object: this.#read(object) };
   }
 }

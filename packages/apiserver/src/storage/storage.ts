@@ -4,7 +4,8 @@
  */
 import type { KubeObject } from "@sagong/api";
 
-export interface Stored {
+/** An object with its version. The version is not in the object's metadata yet. */
+export interface StorageEntry {
   readonly object: KubeObject;
   readonly version: number;
   /** Size in the store. Undefined if there is no encoded form. */
@@ -16,7 +17,7 @@ export interface Stored {
   readonly isStale?: boolean;
 }
 
-export interface StoredItem extends Stored {
+export interface StoredItem extends StorageEntry {
   readonly key: string;
 }
 
@@ -79,7 +80,7 @@ export interface StorageChange extends StorageCondition {
 
 /** Storage of objects. All rejections are `ApiError`s. Keys are paths below the registry's root. */
 export interface Storage {
-  get(key: string): Promise<Stored | undefined>;
+  get(key: string): Promise<StorageEntry | undefined>;
   list(prefix: string, request?: ListRequest): Promise<StoredList>;
   /** Resolves with the new version; undefined if the key exists. */
   create(key: string, object: KubeObject, ttlSeconds?: number): Promise<number | undefined>;

@@ -12,7 +12,7 @@ import type {
   StorageChange,
   StorageCondition,
   StorageWatch,
-  Stored,
+  StorageEntry,
   StoredItem,
   StoredList,
 } from "./storage.js";
@@ -74,7 +74,7 @@ export class TransactionStorage implements Storage {
     return this.#storage.commit(changes, others, removed);
   }
 
-  async get(key: string): Promise<Stored | undefined> {
+  async get(key: string): Promise<StorageEntry | undefined> {
     const change = this.#changes.get(key);
     if (change) return change.object && { object: change.object, version: PENDING_VERSION };
     const stored = await this.#storage.get(key);

@@ -11,7 +11,7 @@ import type {
   StorageChange,
   StorageCondition,
   StorageWatch,
-  Stored,
+  StorageEntry,
   StoredList,
 } from "./storage.js";
 import { StorageWrapper } from "./storage-wrapper.js";
@@ -27,7 +27,7 @@ export class VersionedStorage extends StorageWrapper {
     this.#versions = versions;
   }
 
-  async get(key: string): Promise<Stored | undefined> {
+  async get(key: string): Promise<StorageEntry | undefined> {
     const stored = await this.storage.get(key);
     return stored && (await this.#read([stored]))[0];
   }
@@ -76,7 +76,7 @@ export class VersionedStorage extends StorageWrapper {
   }
 
   /** Converts all objects in one call, because a webhook may do the conversion. */
-  async #read<T extends Stored>(all: readonly T[]): Promise<T[]> {
+  async #read<T extends StorageEntry>(all: readonly T[]): Promise<T[]> {
     if (all.length === 0) return [];
     const objects = await this.#versions.read(all.map(({ object }) => object));
     return all.map((stored, i) => ({

@@ -3,7 +3,7 @@ import { VirtualClock, silentLogger } from "@sagong/base";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
-import type { ListRequest, Storage, StorageWatch, Stored, StoredList } from "./storage.js";
+import type { ListRequest, Storage, StorageWatch, StorageEntry, StoredList } from "./storage.js";
 import { WatchStoppedError } from "./watch-broadcaster.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { type CacheWatch, WatchCache } from "./watch-cache.js";
@@ -18,7 +18,7 @@ class FaultyStorage implements Storage {
   watches = 0;
   #breakWatches = new AbortController();
 
-  get(key: string): Promise<Stored | undefined> {
+  get(key: string): Promise<StorageEntry | undefined> {
     return this.inner.get(key);
   }
 
@@ -184,7 +184,7 @@ describe("WatchCache", () => {
     await remove(storage, "a");
     const changes = [];
     while (changes.length < 3) changes.push(...(await watch.next()).changes);
-    const valueOf = (one: Stored | undefined) => one?.object.metadata.labels?.["value"];
+    const valueOf = (one: StorageEntry | undefined) => one?.object.metadata.labels?.["value"];
     expect(
       changes.map(({ before, now, deleted }) => [valueOf(before), valueOf(now), deleted]),
     ).toEqual([

@@ -12,7 +12,7 @@ import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { SingleFlight } from "./single-flight.js";
 import { SortedKeys } from "./sorted-keys.js";
-import type { Storage, StorageWatch, Stored } from "./storage.js";
+import type { Storage, StorageWatch, StorageEntry } from "./storage.js";
 import {
   type ChangeWatcher,
   type TakenChanges,
@@ -323,7 +323,7 @@ export class WatchCache {
     this.#resolveReady();
   }
 
-  #set(key: string, { object, version, bytes }: Stored): CachedObject {
+  #set(key: string, { object, version, bytes }: StorageEntry): CachedObject {
     const { complete } = this.#dependencies;
     const before = this.#objects.get(key);
     if (!before) this.#keys.add(key);
@@ -333,7 +333,7 @@ export class WatchCache {
     return cached;
   }
 
-  #put(key: string, stored: Stored): void {
+  #put(key: string, stored: StorageEntry): void {
     const before = this.#objects.get(key);
     const now = this.#set(key, stored);
     this.#record({ version: stored.version, before, now, deleted: false });

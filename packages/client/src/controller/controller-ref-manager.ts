@@ -3,7 +3,14 @@
  * the objects that it owns and selects, adopts selected orphans, and releases owned objects that it
  * no longer selects. A pure function makes the plan, another function carries it out.
  */
-import { apiVersionOf, ifFound, keyOf, type KubeObject, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  ifFound,
+  keyOf,
+  type KubeObject,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import type { LabelSelector, OwnerReference } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
 import type { ObjectClient } from "../object-client.js";
@@ -66,7 +73,7 @@ export function selects(selector: LabelSelector | undefined, { metadata }: KubeO
 export interface Claimant<O extends KubeObject> {
   readonly client: ObjectClient;
   readonly resource: Resource<O>;
-  readonly owner: O;
+  readonly owner: Stored<O>;
   /** Finalizer that objects have while they belong to the owner. */
   readonly finalizer?: string | undefined;
 }
@@ -75,11 +82,11 @@ export interface Claimant<O extends KubeObject> {
 export async function carryOutClaim<T extends KubeObject, O extends KubeObject>(
   claimant: Claimant<O>,
   resource: Resource<T>,
-  claim: Claim<T>,
-): Promise<T[]> {
+  claim: Claim<Stored<T>>,
+): Promise<Stored<T>[]> {
   for (const one of claim.release) await release(claimant, resource, one);
   if (claim.adopt.length > 0) await assertLives(claimant);
-  const adopted: T[] = [];
+  const adopted: Stored<T>[] = [];
   for (const one of claim.adopt) {
     const object = await adopt(claimant, resource, one);
     if (object) adopted.push(object);
@@ -103,7 +110,7 @@ async function adopt<T extends KubeObject, O extends KubeObject>(
   { client, resource: ownerResource, owner, finalizer }: Claimant<O>,
   resource: Resource<T>,
   object: T,
-): Promise<T | undefined> {
+): Promise<Stored<T> | undefined> {
   const kind = { apiVersion: apiVersionOf(ownerResource), kind: ownerResource.kind };
   return changeOwners(client, resource, {
     object,
@@ -140,7 +147,7 @@ async function changeOwners<T extends KubeObject>(
     readonly owners: (present: readonly OwnerReference[]) => readonly OwnerReference[];
     readonly finalizers: (present: readonly string[]) => readonly string[];
   },
-): Promise<T | undefined> {
+): Promise<Stored<T> | undefined> {
   const { uid, resourceVersion, ownerReferences = [], finalizers = [] } = change.object.metadata;
   const metadata = {
     uid,

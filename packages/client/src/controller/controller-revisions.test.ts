@@ -1,5 +1,7 @@
+import type { Stored } from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import {
   dataOf,
@@ -17,11 +19,12 @@ const owner = (image: string, revisionHistoryLimit?: number): Templated => ({
   metadata: { name: "o" },
   spec: { selector: {}, template: template(image), revisionHistoryLimit },
 });
-const revision = (number: number, image: string): ControllerRevision => ({
-  metadata: { name: `${image}@${number}` },
-  data: dataOf(template(image)),
-  revision: number,
-});
+const revision = (number: number, image: string): Stored<ControllerRevision> =>
+  asStored({
+    metadata: { name: `${image}@${number}` },
+    data: dataOf(template(image)),
+    revision: number,
+  });
 
 describe("planRevision()", () => {
   const [a, b] = [revision(1, "a"), revision(2, "b")];
@@ -55,7 +58,7 @@ describe("planRevision()", () => {
       metadata: { ...template.metadata, ...metadata },
       $patch: "replace",
     };
-    const before = { ...revision(1, "i"), data: { spec: { template: written } } };
+    const before = asStored({ ...revision(1, "i"), data: { spec: { template: written } } });
     expect(planRevision(now, [before])).toEqual({ kind: "keep", revision: before });
   });
 });

@@ -3,7 +3,7 @@
  * rollout history` and `undo`. Decides which revision is current and which ones can be deleted.
  * Pure.
  */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import {
   compactJson,
   compareIntegers,
@@ -32,9 +32,13 @@ export interface Templated extends KubeObject {
 }
 
 export type RevisionPlan =
-  | { readonly kind: "keep"; readonly revision: ControllerRevision }
+  | { readonly kind: "keep"; readonly revision: Stored<ControllerRevision> }
   /** An earlier template is used again, so its revision becomes the newest. */
-  | { readonly kind: "renew"; readonly revision: ControllerRevision; readonly number: number }
+  | {
+      readonly kind: "renew";
+      readonly revision: Stored<ControllerRevision>;
+      readonly number: number;
+    }
   | { readonly kind: "create"; readonly number: number };
 
 const DEFAULT_LIMIT = 10;
@@ -42,7 +46,7 @@ const DEFAULT_LIMIT = 10;
 /** The change after which the newest revision contains the owner's current template. */
 export function planRevision(
   { spec }: Templated,
-  revisions: readonly ControllerRevision[],
+  revisions: readonly Stored<ControllerRevision>[],
 ): RevisionPlan {
   const sorted = revisions.toSorted(byRevision);
   const newest = sorted.at(-1)?.revision ?? 0;
@@ -55,9 +59,12 @@ export function planRevision(
 /** The oldest unused revisions beyond the owner's limit. */
 export function surplusRevisions(
   { spec }: Templated,
-  { revisions, live }: { revisions: readonly ControllerRevision[]; live: ReadonlySet<string> },
-): readonly ControllerRevision[] {
-  const old = revisions.filter(({ metadata }) => !live.has(metadata.name ?? ""));
+  {
+    revisions,
+    live,
+  }: { revisions: readonly Stored<ControllerRevision>[]; live: ReadonlySet<string> },
+): readonly Stored<ControllerRevision>[] {
+  const old = revisions.filter(({ metadata }) => !live.has(metadata.name));
   const surplus = old.length - (spec?.revisionHistoryLimit ?? DEFAULT_LIMIT);
   return old.toSorted(byRevision).slice(0, Math.max(0, surplus));
 }
@@ -72,7 +79,7 @@ export function dataOf(template: PodTemplateSpec | undefined): ControllerRevisio
 }
 
 /** Hash for the name of a revision, the same as kube-controller-manager uses for stateful sets. */
-export function revisionHash(data: ControllerRevision["data"], collisionCount = 0): string {
+export function revisionHash(data: Stored<ControllerRevision>["data"], collisionCount = 0): string {
   return safeEncode(fnv1(encodeUtf8(compactJson(data) + String(collisionCount))));
 }
 
@@ -112,11 +119,8 @@ function withoutTimestamp({ creationTimestamp: _unset, ...metadata }: ObjectMeta
   return metadata;
 }
 
-function byRevision(a: ControllerRevision, b: ControllerRevision): number {
-  return (
-    compareIntegers(a.revision, b.revision) ||
-    compareText(a.metadata.name ?? "", b.metadata.name ?? "")
-  );
+function byRevision(a: Stored<ControllerRevision>, b: Stored<ControllerRevision>): number {
+  return compareIntegers(a.revision, b.revision) || compareText(a.metadata.name, b.metadata.name);
 }
 
 function fnv1(bytes: Uint8Array): number {

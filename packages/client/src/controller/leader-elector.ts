@@ -13,7 +13,7 @@
  *    them.
  * L3 The watch only tells when to check the lease. The lease is taken with the version that was read.
  */
-import { ifFound, isApiError, LEASES } from "@sagong/api";
+import { ifFound, isApiError, LEASES, type Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import { microTimeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, sleep, TaskGroup, type Timer } from "@sagong/base";
@@ -297,9 +297,9 @@ export class LeaderElector {
   }
 
   /** Remembers the lease and returns its version. */
-  #hold(lease: Lease): string {
+  #hold(lease: Stored<Lease>): string {
     this.#held = lease;
-    return lease.metadata.resourceVersion ?? "";
+    return lease.metadata.resourceVersion;
   }
 
   #read(signal: AbortSignal): Promise<Lease | undefined> {
@@ -333,7 +333,7 @@ export class LeaderElector {
 }
 
 /** Resolves with undefined if the lease has changed or is gone. */
-async function ifCurrent(update: Promise<Lease>): Promise<Lease | undefined> {
+async function ifCurrent(update: Promise<Stored<Lease>>): Promise<Stored<Lease> | undefined> {
   try {
     return await update;
   } catch (error) {

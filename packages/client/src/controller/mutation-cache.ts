@@ -3,7 +3,7 @@
  * controller would plan as if its last write had not happened. Versions of one resource are
  * compared as numbers, as KEP-5504 allows.
  */
-import { keyOf, keyText, type KubeObject } from "@sagong/api";
+import { keyOf, keyText, type KubeObject, type Stored } from "@sagong/api";
 import type { Informer } from "../informer/informer.js";
 import type { IndexDefinition } from "../informer/object-index.js";
 
@@ -13,14 +13,14 @@ export class MutationCache<T extends KubeObject> {
    * Written objects by `namespace/name`. Objects that the informer has caught up with are removed
    * at the next read.
    */
-  readonly #written = new Map<string, T>();
+  readonly #written = new Map<string, Stored<T>>();
 
   constructor(informer: Informer<T>) {
     this.#informer = informer;
   }
 
   /** Adds an object as the server returned it. */
-  wrote(object: T): void {
+  wrote(object: Stored<T>): void {
     this.#written.set(keyText(keyOf(object)), object);
   }
 
@@ -31,13 +31,13 @@ export class MutationCache<T extends KubeObject> {
   }
 
   /** The latest known state of an object. */
-  get(key: string): T | undefined {
+  get(key: string): Stored<T> | undefined {
     this.#forgetShown();
     return this.#written.get(key) ?? this.#informer.get(key);
   }
 
   /** The informer's index, updated with the written objects. */
-  index(definition: IndexDefinition<T>): { get(key: string): T[] } {
+  index(definition: IndexDefinition<Stored<T>>): { get(key: string): Stored<T>[] } {
     const index = this.#informer.index(definition);
     return {
       get: (key) => {

@@ -2,7 +2,7 @@
  * Processes each object of a resource when it is created or changed. A small controller needs
  * nothing else besides its work function.
  */
-import { keyOf, keyText, type KubeObject, type Resource } from "@sagong/api";
+import { keyOf, keyText, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { Informer } from "../informer/informer.js";
 import type { ControllerContext } from "./controller-context.js";
 import { WorkQueue } from "./work-queue.js";
@@ -14,7 +14,7 @@ export class ObjectQueue<T extends KubeObject> {
   /** `work` receives the object as the informer shows it. It is not called for deleted objects. */
   constructor(
     resource: Resource<T>,
-    work: (object: T) => Promise<void>,
+    work: (object: Stored<T>) => Promise<void>,
     context: ControllerContext,
   ) {
     this.#objects = context.informer(resource);

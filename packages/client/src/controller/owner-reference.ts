@@ -1,18 +1,18 @@
 /** Creates and reads references between objects. */
-import { apiVersionOf, type KubeObject, type Resource } from "@sagong/api";
+import { apiVersionOf, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { ObjectReference, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { safeEncode } from "@sagong/api/meta";
 
 export function controllerRef(
-  owner: KubeObject,
+  owner: Stored,
   kind: { readonly apiVersion: string; readonly kind: string },
 ): OwnerReference {
   return {
     ...kind,
-    name: owner.metadata.name ?? "",
-    uid: owner.metadata.uid ?? "",
+    name: owner.metadata.name,
+    uid: owner.metadata.uid,
     controller: true,
     blockOwnerDeletion: true,
   };

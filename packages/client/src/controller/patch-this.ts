@@ -1,4 +1,4 @@
-import { keyOf, type KubeObject, type Resource } from "@sagong/api";
+import { keyOf, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { ObjectClient } from "../object-client.js";
 
 export interface ObjectChanges {
@@ -20,7 +20,7 @@ export function patchThis<T extends KubeObject>(
   resource: Resource<T>,
   object: T,
   changes: ObjectChanges,
-): Promise<T> {
+): Promise<Stored<T>> {
   const { uid, resourceVersion } = object.metadata;
   const patch = { ...changes, metadata: { ...changes.metadata, uid, resourceVersion } };
   return client.patch(resource, keyOf(object), patch, { type: "merge" });

@@ -16,6 +16,7 @@ import {
   type KubeObject,
   PODS,
   type Resource,
+  type Stored,
 } from "@sagong/api";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
@@ -34,7 +35,7 @@ export interface PodOwners<O extends KubeObject> {
   readonly resource: Resource<O>;
   readonly selectorOf: (owner: O) => LabelSelector | undefined;
   /** Whether `claim` should consider a pod. Default: all active pods. */
-  readonly isCandidate?: (pod: Pod, owner: O) => boolean;
+  readonly isCandidate?: (pod: Stored<Pod>, owner: O) => boolean;
   /** Finalizer that pods have while they belong to the owner. New pods are created with it. */
   readonly finalizer?: string;
 }
@@ -50,7 +51,7 @@ export interface WantedPod {
 
 export interface PodChange {
   readonly create: readonly WantedPod[];
-  readonly remove: readonly Pod[];
+  readonly remove: readonly Stored<Pod>[];
 }
 
 /** Size of the first batch of creations. */
@@ -77,13 +78,12 @@ export class PodControl<O extends KubeObject> {
 
   /** Calls `enqueue` with the key of each owner that has changed or whose pods have changed. */
   follow(enqueue: (key: string) => void): void {
-    this.#owners.onChange((now, before) => {
+    this.#owners.onChange((now, _before, latest) => {
       if (!now) {
-        this.#expected.forget(before?.metadata.uid ?? "");
-        this.#open.settle(before?.metadata.uid ?? "");
+        this.#expected.forget(latest.metadata.uid);
+        this.#open.settle(latest.metadata.uid);
       }
-      const object = now ?? before;
-      if (object) enqueue(keyText(keyOf(object)));
+      enqueue(keyText(keyOf(latest)));
     });
     this.#pods.onChange((now, before) => {
       // Enqueues the previous owner, the current owner and, if there is no owner, the owners that
@@ -100,7 +100,7 @@ export class PodControl<O extends KubeObject> {
   }
 
   /** Adopts and releases pods. Resolves with the pods that belong to the owner afterwards. */
-  async claim(owner: O): Promise<readonly Pod[]> {
+  async claim(owner: Stored<O>): Promise<readonly Stored<Pod>[]> {
     if (this.#open.waitMs(uidOf(owner)) === 0) await this.#ask(owner);
     const { resource, selectorOf, isCandidate = isActive, finalizer } = this.#owned;
     const candidates = claimable(this.#pods.index(BY_CONTROLLER), owner).filter((pod) =>
@@ -112,29 +112,29 @@ export class PodControl<O extends KubeObject> {
   }
 
   /** All pods of an owner of any kind, as the informer shows them. */
-  podsOf(ownerUid: string): readonly Pod[] {
+  podsOf(ownerUid: string): readonly Stored<Pod>[] {
     return this.#pods.index(BY_CONTROLLER).get(ownerUid);
   }
 
-  countTerminating(owner: O): number {
+  countTerminating(owner: Stored<O>): number {
     const selector = this.#owned.selectorOf(owner);
     const going = this.podsOf(uidOf(owner)).filter(isTerminating);
     return going.filter((pod) => selects(selector, pod)).length;
   }
 
   /** Maximum time to wait until pods may be created and deleted (PO1). 0: allowed now. */
-  waitMs(owner: O): number {
+  waitMs(owner: Stored<O>): number {
     const uid = uidOf(owner);
     return this.#open.waitMs(uid) ?? this.#expected.waitMs(uid);
   }
 
   /** Creates `count` equal pods. Same rules as `change`. */
-  create(owner: O, template: PodTemplateSpec | undefined, count: number): Promise<void> {
+  create(owner: Stored<O>, template: PodTemplateSpec | undefined, count: number): Promise<void> {
     return this.change(owner, { create: Array.from({ length: count }, () => ({ template })) });
   }
 
   /** Deletes pods. Same rules as `change`. */
-  remove(owner: O, pods: readonly Pod[]): Promise<void> {
+  remove(owner: Stored<O>, pods: readonly Stored<Pod>[]): Promise<void> {
     return this.change(owner, { remove: pods });
   }
 
@@ -142,7 +142,7 @@ export class PodControl<O extends KubeObject> {
    * Creates and deletes pods. Waits for all requests, and then rejects with the first error, if
    * there is any.
    */
-  async change(owner: O, { create = [], remove = [] }: Partial<PodChange>): Promise<void> {
+  async change(owner: Stored<O>, { create = [], remove = [] }: Partial<PodChange>): Promise<void> {
     this.#expected.begin(uidOf(owner));
     await allOrFirstError([
       this.#createSlowly(owner, create),
@@ -161,7 +161,7 @@ export class PodControl<O extends KubeObject> {
   }
 
   #observe(
-    pod: Pod,
+    pod: Stored<Pod>,
     { isGoing, enqueue }: { readonly isGoing: boolean; readonly enqueue: (key: string) => void },
   ): void {
     const owner = controllerOf(pod);
@@ -180,7 +180,7 @@ export class PodControl<O extends KubeObject> {
    * Reads the owner's pods from the API server after a creation or deletion without a response.
    * Afterwards it is known which changes the informer still has to report.
    */
-  async #ask(owner: O): Promise<void> {
+  async #ask(owner: Stored<O>): Promise<void> {
     const uid = uidOf(owner);
     const { namespace } = owner.metadata;
     const { items } = await this.#context.client.list(PODS, { namespace });
@@ -202,7 +202,7 @@ export class PodControl<O extends KubeObject> {
     this.#open.settle(uid);
   }
 
-  async #createSlowly(owner: O, wanted: readonly WantedPod[]): Promise<void> {
+  async #createSlowly(owner: Stored<O>, wanted: readonly WantedPod[]): Promise<void> {
     let batch = FIRST_BATCH;
     for (let made = 0; made < wanted.length;) {
       const next = wanted.slice(made, made + batch);
@@ -212,7 +212,7 @@ export class PodControl<O extends KubeObject> {
     }
   }
 
-  #podOf(owner: O, { template, name, generateName }: WantedPod): Pod {
+  #podOf(owner: Stored<O>, { template, name, generateName }: WantedPod): Pod {
     const { resource } = this.#owned;
     const kind = { apiVersion: apiVersionOf(resource), kind: resource.kind };
     return {
@@ -230,7 +230,7 @@ export class PodControl<O extends KubeObject> {
     };
   }
 
-  async #create(owner: O, pod: Pod): Promise<void> {
+  async #create(owner: Stored<O>, pod: Pod): Promise<void> {
     try {
       const created = await this.#context.client.create(PODS, pod);
       this.#expected.created(uidOf(owner), uidOf(created));
@@ -244,7 +244,7 @@ export class PodControl<O extends KubeObject> {
     }
   }
 
-  async #remove(owner: O, pod: Pod): Promise<void> {
+  async #remove(owner: Stored<O>, pod: Stored<Pod>): Promise<void> {
     const [ownerUid, uid] = [uidOf(owner), uidOf(pod)];
     this.#expected.deleted(ownerUid, uid);
     try {
@@ -260,8 +260,8 @@ export class PodControl<O extends KubeObject> {
   }
 }
 
-function uidOf({ metadata }: KubeObject): string {
-  return metadata.uid ?? "";
+function uidOf({ metadata }: Stored): string {
+  return metadata.uid;
 }
 
 /** Waits for all calls, and then throws the first error. */

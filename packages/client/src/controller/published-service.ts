@@ -4,7 +4,15 @@
  * for its ports. With a selector, the service belongs to the user, and has no slice of the
  * component.
  */
-import { ENDPOINT_SLICES, isApiError, keyOf, keyText, NODES, SERVICES } from "@sagong/api";
+import {
+  ENDPOINT_SLICES,
+  isApiError,
+  keyOf,
+  keyText,
+  NODES,
+  SERVICES,
+  type Stored,
+} from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Node, Service, ServicePort, ServiceSpec } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
@@ -95,7 +103,7 @@ export class PublishedService implements Controller {
   }
 
   /** The current service. Undefined before it is created. */
-  get service(): Service | undefined {
+  get service(): Stored<Service> | undefined {
     return this.#services.get(this.#key);
   }
 
@@ -225,7 +233,7 @@ function asPublished({ name, protocol, port, appProtocol }: ServicePort): Servic
 }
 
 function sliceOf(
-  service: Service,
+  service: Stored<Service>,
   { namespace, name, ports, nodeName }: PublishedServiceOptions,
   place: PublishedPlace,
 ): EndpointSlice {

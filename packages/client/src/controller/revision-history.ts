@@ -2,7 +2,14 @@
  * Keeps the ControllerRevisions of an owner: one for each template that the owner has had, up to
  * its history limit.
  */
-import { apiVersionOf, CONTROLLER_REVISIONS, isApiError, keyOf, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  CONTROLLER_REVISIONS,
+  isApiError,
+  keyOf,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { ControllerContext } from "./controller-context.js";
 import { carryOutClaim, claimable, planClaim } from "./controller-ref-manager.js";
@@ -28,8 +35,8 @@ export interface RevisionOwners<O extends Templated> {
 
 export interface Revisions {
   /** Revision of the owner's current template. */
-  readonly present: ControllerRevision;
-  readonly all: readonly ControllerRevision[];
+  readonly present: Stored<ControllerRevision>;
+  readonly all: readonly Stored<ControllerRevision>[];
 }
 
 /**
@@ -54,7 +61,7 @@ export class RevisionHistory<O extends Templated> {
    * Returns undefined if the revision's name was already taken. The collision is then counted in
    * the owner's status, and the next run uses another name.
    */
-  async follow(owner: O): Promise<Revisions | undefined> {
+  async follow(owner: Stored<O>): Promise<Revisions | undefined> {
     const { client } = this.#context;
     const { resource } = this.#owned;
     const candidates = claimable(this.#written.index(BY_CONTROLLER), owner);
@@ -77,7 +84,7 @@ export class RevisionHistory<O extends Templated> {
    * existing pods use.
    */
   async trim(owner: O, revisions: Revisions, live: ReadonlySet<string>): Promise<void> {
-    const used = new Set([...live, revisions.present.metadata.name ?? ""]);
+    const used = new Set([...live, revisions.present.metadata.name]);
     for (const one of surplusRevisions(owner, { revisions: revisions.all, live: used })) {
       const preconditions = { uid: one.metadata.uid };
       try {
@@ -88,17 +95,20 @@ export class RevisionHistory<O extends Templated> {
     }
   }
 
-  #renew(revision: ControllerRevision, number: number): Promise<ControllerRevision> {
+  #renew(revision: ControllerRevision, number: number): Promise<Stored<ControllerRevision>> {
     const patch = { metadata: { uid: revision.metadata.uid }, revision: number };
     return this.#context.client.patch(CONTROLLER_REVISIONS, keyOf(revision), patch, {
       type: "merge",
     });
   }
 
-  async #create(owner: O, revision: number): Promise<ControllerRevision | undefined> {
+  async #create(
+    owner: Stored<O>,
+    revision: number,
+  ): Promise<Stored<ControllerRevision> | undefined> {
     const { resource, hashLabel } = this.#owned;
     const { client } = this.#context;
-    const { name = "", namespace, annotations } = owner.metadata;
+    const { name, namespace, annotations } = owner.metadata;
     const template = owner.spec?.template;
     const data = dataOf(template);
     const hash = revisionHash(data, owner.status?.collisionCount);

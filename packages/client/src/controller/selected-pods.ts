@@ -1,4 +1,5 @@
 /** The pods that a label selector matches. */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { matchesLabels } from "@sagong/api/selectors";
@@ -9,7 +10,7 @@ export function selectedPods(
   informer: Informer<Pod>,
   namespace: string | undefined,
   selector: LabelSelector | undefined,
-): readonly Pod[] {
+): readonly Stored<Pod>[] {
   // One label reduces the number of pods to check.
   const [label] = Object.entries(selector?.matchLabels ?? {});
   const pods = label

@@ -1,5 +1,5 @@
 /** Writes the status of objects for controllers. */
-import { keyOf, type KubeObject, type Resource } from "@sagong/api";
+import { keyOf, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import { mergePatchBetween } from "@sagong/api/patch";
 import type { ObjectClient } from "../object-client.js";
 
@@ -8,7 +8,7 @@ interface WithStatus extends KubeObject {
 }
 
 export interface StatusChange<T extends WithStatus> {
-  readonly object: T;
+  readonly object: Stored<T>;
   readonly wanted: T["status"];
   /**
    * Whether to reject with a Conflict if the object has changed since it was read. Default: false.
@@ -24,7 +24,7 @@ export async function writeStatus<T extends WithStatus>(
   client: ObjectClient,
   resource: Resource<T>,
   { object, wanted, onlyThisVersion = false }: StatusChange<T>,
-): Promise<T> {
+): Promise<Stored<T>> {
   const status = mergePatchBetween(object.status ?? {}, wanted);
   if (status === undefined) return object;
   return patchStatus(client, resource, { object, status, onlyThisVersion });
@@ -49,7 +49,7 @@ export function countCollision<
   T extends KubeObject & {
     readonly status?: { readonly collisionCount?: number | undefined } | undefined;
   },
->(client: ObjectClient, resource: Resource<T>, object: T): Promise<T> {
+>(client: ObjectClient, resource: Resource<T>, object: T): Promise<Stored<T>> {
   const status = { collisionCount: (object.status?.collisionCount ?? 0) + 1 };
   return patchStatus(client, resource, { object, status });
 }
@@ -58,7 +58,7 @@ function patchStatus<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   change: { readonly object: T; readonly status: unknown; readonly onlyThisVersion?: boolean },
-): Promise<T> {
+): Promise<Stored<T>> {
   const { object, status, onlyThisVersion = false } = change;
   // The UID ensures that the status of another object with the same name is not changed.
   const { uid, resourceVersion } = object.metadata;

@@ -13,6 +13,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import {
@@ -132,7 +133,7 @@ export class GrpcObjectClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options: RequestOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const request = GetObjectRequest.create({ resource: named(resource), key: keyed(key) });
     const call = (): Promise<ObjectResponse> =>
       this.#unary(ObjectService.methods.get, request, options);
@@ -142,7 +143,7 @@ export class GrpcObjectClient implements ObjectClient {
   list<T extends KubeObject>(
     resource: Resource<T>,
     options: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     const { signal: _signal, ...query } = options;
     const request = ListObjectsRequest.create({ resource: named(resource), ...given(query) });
     return this.#read(() => this.#list<T>(request, options), options);
@@ -151,9 +152,9 @@ export class GrpcObjectClient implements ObjectClient {
   async #list<T extends KubeObject>(
     request: ListObjectsRequest,
     options: RequestOptions,
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     const { list } = ObjectService.methods;
-    const items: T[] = [];
+    const items: Stored<T>[] = [];
     let head: unknown;
     try {
       for await (const part of this.#channel.serverStream(
@@ -161,7 +162,7 @@ export class GrpcObjectClient implements ObjectClient {
         request,
         this.#callOptions(options),
       )) {
-        for (const item of part.items) items.push(fromJsonBytes(item, "item") as T); // The resource determines the type.
+        for (const item of part.items) items.push(fromJsonBytes(item, "item") as Stored<T>); // The resource determines the type.
         if (part.head.length > 0) head = fromJsonBytes(part.head, "head");
       }
     } catch (error) {
@@ -169,13 +170,13 @@ export class GrpcObjectClient implements ObjectClient {
       throw this.#refusal(error);
     }
     if (head === undefined) throw new ApiError("InternalError", "Cannot list: the list has no end");
-    return { ...(head as Omit<ObjectList<T>, "items">), items }; // The service sends the fields of a list.
+    return { ...(head as Omit<ObjectList<Stored<T>>, "items">), items }; // The service sends the fields of a list.
   }
 
   async *watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { signal, ...query } = options;
     if (signal?.aborted) return;
     const request = WatchObjectsRequest.create({ resource: named(resource), ...given(query) });
@@ -190,7 +191,7 @@ export class GrpcObjectClient implements ObjectClient {
         hasBegun = true;
         for (const event of events) {
           if (signal?.aborted) return;
-          yield watchEventOf<T>(event);
+          yield watchEventOf<Stored<T>>(event);
         }
       }
     } catch (error) {
@@ -205,7 +206,7 @@ export class GrpcObjectClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: CreateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const request = CreateObjectRequest.create({
       resource: named(resource),
       object: toJsonBytes(object),
@@ -213,14 +214,15 @@ export class GrpcObjectClient implements ObjectClient {
       ...writeFields(options),
     });
     const answer = await this.#write(resource, { kind: "create", value: request }, options);
-    return answer.length === 0 ? object : objectOf(answer);
+    // The answer is empty if the caller ignores the result.
+    return answer.length === 0 ? (object as Stored<T>) : objectOf(answer);
   }
 
   async update<T extends KubeObject>(
     resource: Resource<T>,
     object: T,
     options: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const request = UpdateObjectRequest.create({
       resource: named(resource),
       object: toJsonBytes(object),
@@ -235,7 +237,7 @@ export class GrpcObjectClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const request = PatchObjectRequest.create({
       resource: named(resource),
       key: keyed(key),

@@ -14,6 +14,7 @@ import {
   keyText,
   type KubeObject,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import {
@@ -47,9 +48,9 @@ export interface InformerDependencies {
 /**
  * Handles a change. `now` is undefined after a deletion, `before` for a new object. Both always
  * belong to the same object: if another object gets the same name, the deletion of the old one is
- * reported first.
+ * reported first. `latest` is `now`, or `before` after a deletion.
  */
-export type InformerHandler<T> = (now: T | undefined, before: T | undefined) => void;
+export type InformerHandler<T> = (now: T | undefined, before: T | undefined, latest: T) => void;
 
 interface AwaitedVersion {
   version: number;
@@ -63,7 +64,7 @@ const REACH_LIMIT_MS = 1_000;
 export class Informer<T extends KubeObject> {
   readonly #options: InformerOptions<T>;
   readonly #dependencies: InformerDependencies;
-  readonly #handlers = new Set<InformerHandler<T>>();
+  readonly #handlers = new Set<InformerHandler<Stored<T>>>();
   readonly #tasks: TaskGroup;
   readonly #closing = new AbortController();
   /** Cancels the current watch, so that another one starts immediately. */
@@ -71,7 +72,7 @@ export class Informer<T extends KubeObject> {
   readonly #awaited = new Set<AwaitedVersion>();
   readonly #synced: Promise<void>;
   #resolveSynced: () => void = () => {};
-  readonly #objects = new ObjectStore<T>();
+  readonly #objects = new ObjectStore<Stored<T>>();
   #version: string | undefined;
   #hasSynced = false;
   readonly #backoff = new Backoff(RETRY);
@@ -139,22 +140,24 @@ export class Informer<T extends KubeObject> {
     timer?.cancel();
   }
 
-  onChange(handler: InformerHandler<T>): void {
+  onChange(handler: InformerHandler<Stored<T>>): void {
     this.#handlers.add(handler);
-    for (const object of this.#objects.list()) handler(object, undefined);
+    for (const object of this.#objects.list()) handler(object, undefined, object);
   }
 
-  list(): T[] {
+  list(): Stored<T>[] {
     return this.#objects.list();
   }
 
   /** `namespace/name`, or `name` for resources without namespaces. */
-  get(key: string): T | undefined {
+  get(key: string): Stored<T> | undefined {
     return this.#objects.get(key);
   }
 
   /** An index, which finds objects without searching all of them. */
-  index(definition: IndexDefinition<T>): Pick<ObjectIndex<T>, "get" | "has" | "keys"> {
+  index(
+    definition: IndexDefinition<Stored<T>>,
+  ): Pick<ObjectIndex<Stored<T>>, "get" | "has" | "keys"> {
     return this.#objects.index(definition);
   }
 
@@ -198,7 +201,7 @@ export class Informer<T extends KubeObject> {
 
   /** Watches with all existing objects as initial events. */
   async #read(): Promise<void> {
-    const fresh = new Map<string, T>();
+    const fresh = new Map<string, Stored<T>>();
     let complete = false;
     const { signal } = this.#watching;
     for await (const event of this.#watch({ sendInitialEvents: true })) {
@@ -224,7 +227,7 @@ export class Informer<T extends KubeObject> {
   #watch(from: {
     readonly sendInitialEvents?: true;
     readonly resourceVersion?: string;
-  }): AsyncIterable<WatchEvent<T>> {
+  }): AsyncIterable<WatchEvent<Stored<T>>> {
     const { resource, ...filter } = this.#options;
     return this.#dependencies.client.watch(resource, {
       ...from,
@@ -235,21 +238,21 @@ export class Informer<T extends KubeObject> {
     });
   }
 
-  #take(event: WatchEvent<T>): void {
+  #take(event: WatchEvent<Stored<T>>): void {
     this.#backoff.reset(); // The server answers, so earlier errors no longer matter.
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
     if (event.type === "BOOKMARK") return this.#tellAwaited();
     const key = keyText(keyOf(event.object));
     const before = this.#objects.change(key, event.type === "DELETED" ? undefined : event.object);
     if (event.type !== "DELETED") this.#change(event.object, before);
-    else if (before) this.#tell(undefined, before);
+    else if (before) this.#tell(undefined, before, before);
     this.#tellAwaited();
   }
 
-  #replace(fresh: Map<string, T>): void {
+  #replace(fresh: Map<string, Stored<T>>): void {
     const old = this.#objects.replace(fresh);
     this.#backoff.reset();
-    for (const [key, before] of old) if (!fresh.has(key)) this.#tell(undefined, before);
+    for (const [key, before] of old) if (!fresh.has(key)) this.#tell(undefined, before, before);
     for (const [key, object] of fresh) this.#change(object, old.get(key));
     this.#hasSynced = true;
     this.#resolveSynced();
@@ -268,17 +271,17 @@ export class Informer<T extends KubeObject> {
     }
   }
 
-  #change(now: T, before: T | undefined): void {
+  #change(now: Stored<T>, before: Stored<T> | undefined): void {
     const same = before?.metadata.uid === now.metadata.uid;
-    if (before && !same) this.#tell(undefined, before);
-    this.#tell(now, same ? before : undefined);
+    if (before && !same) this.#tell(undefined, before, before);
+    this.#tell(now, same ? before : undefined, now);
   }
 
   /** Calls the handlers in the order of their registration. An error in one does not affect the others. */
-  #tell(now: T | undefined, before: T | undefined): void {
+  #tell(now: Stored<T> | undefined, before: Stored<T> | undefined, latest: Stored<T>): void {
     for (const handler of this.#handlers) {
       try {
-        handler(now, before);
+        handler(now, before, latest);
       } catch (error) {
         const { resource } = this.#options.resource;
         this.#dependencies.logger.error("informer handler threw", {

@@ -10,6 +10,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
 } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
 import type { Status } from "@sagong/api/gen/meta-v1";
@@ -131,7 +132,7 @@ export class ApiCalls {
     this.#onWarning(text);
   }
 
-  get(resource: Resource, key: ObjectKey & { readonly subresource?: string }): Promise<KubeObject> {
+  get(resource: Resource, key: ObjectKey & { readonly subresource?: string }): Promise<Stored> {
     return this.#object({ method: "GET", path: resourcePath(resource, key) });
   }
 
@@ -282,8 +283,8 @@ export class ApiCalls {
     }
   }
 
-  async #object(request: RestRequest): Promise<KubeObject> {
-    return (await this.json(request)) as KubeObject; // The response to an object's path is this object.
+  async #object(request: RestRequest): Promise<Stored> {
+    return (await this.json(request)) as Stored; // The response to an object's path is this object.
   }
 
   #send(request: RestRequest): Promise<IncomingMessage> {

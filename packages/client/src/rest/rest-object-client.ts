@@ -10,6 +10,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import type { Status } from "@sagong/api/gen/meta-v1";
@@ -61,7 +62,7 @@ export class RestObjectClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options: RequestOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const path = resourcePath(resource, key);
     return this.#object({ method: "GET", path, signal: options.signal });
   }
@@ -69,17 +70,17 @@ export class RestObjectClient implements ObjectClient {
   async list<T extends KubeObject>(
     resource: Resource<T>,
     options: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     const { signal, namespace, below: subresource, ...query } = options;
     const path = `${resourcePath(resource, { namespace, subresource })}${queryText(query)}`;
     // A list request returns the list kind of its resource.
-    return (await this.#connection.json({ method: "GET", path, signal })) as ObjectList<T>;
+    return (await this.#connection.json({ method: "GET", path, signal })) as ObjectList<Stored<T>>;
   }
 
   async *watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions = {},
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     if (!options.sendInitialEvents) return yield* this.#watch(resource, options);
     if (!this.#listsFirst) {
       try {
@@ -98,7 +99,7 @@ export class RestObjectClient implements ObjectClient {
   async *#initialEvents<T extends KubeObject>(
     resource: Resource<T>,
     { namespace, labelSelector, fieldSelector, signal }: WatchOptions,
-  ): AsyncGenerator<WatchEvent<T>, string | undefined> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>, string | undefined> {
     let token: string | undefined;
     for (;;) {
       const selected = { namespace, labelSelector, fieldSelector, signal };
@@ -109,7 +110,7 @@ export class RestObjectClient implements ObjectClient {
       if (token !== undefined) continue;
       const { resourceVersion } = metadata;
       const end = { resourceVersion, annotations: { [INITIAL_EVENTS_END]: "true" } };
-      yield { type: "BOOKMARK", object: { metadata: end } as KubeObject as T }; // Bookmarks have no other fields.
+      yield { type: "BOOKMARK", object: { metadata: end } as KubeObject as Stored<T> }; // Bookmarks have no other fields.
       return resourceVersion;
     }
   }
@@ -117,7 +118,7 @@ export class RestObjectClient implements ObjectClient {
   async *#watch<T extends KubeObject>(
     resource: Resource<T>,
     options: WatchOptions,
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { signal, namespace, ...rest } = options;
     const query = queryText({
       ...rest,
@@ -130,7 +131,7 @@ export class RestObjectClient implements ObjectClient {
       for await (const line of jsonLines(body)) {
         if (signal?.aborted) return;
         // The format of watch events: meta/v1 WatchEvent.
-        const event = line as WatchEvent<T> | { type: "ERROR"; object: Status };
+        const event = line as WatchEvent<Stored<T>> | { type: "ERROR"; object: Status };
         if (event.type === "ERROR") throw ApiError.fromStatus(event.object);
         yield event;
       }
@@ -143,7 +144,7 @@ export class RestObjectClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: WriteOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace } = object.metadata;
     const path = `${resourcePath(resource, { namespace })}${writeQuery(options)}`;
     return this.#object({
@@ -158,7 +159,7 @@ export class RestObjectClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { namespace, name = "" } = object.metadata;
     const place = { namespace, name, subresource: options.subresource };
     const path = `${resourcePath(resource, place)}${writeQuery(options)}`;
@@ -175,7 +176,7 @@ export class RestObjectClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const place = { ...key, subresource: options.subresource };
     return this.#object({
       method: "PATCH",
@@ -279,10 +280,12 @@ export class RestObjectClient implements ObjectClient {
       .map(({ name, kind, namespaced }) => ({ group, version, resource: name, kind, namespaced }));
   }
 
-  async #object<T>(request: Parameters<RestConnection["json"]>[0]): Promise<T> {
+  async #object<T extends KubeObject>(
+    request: Parameters<RestConnection["json"]>[0],
+  ): Promise<Stored<T>> {
     // The response to an object's path is an object of this resource.
     const onWarning = request.method === "GET" ? undefined : this.#onWarning;
-    return (await this.#connection.json({ ...request, onWarning })) as T;
+    return (await this.#connection.json({ ...request, onWarning })) as Stored<T>;
   }
 }
 

@@ -85,7 +85,7 @@ export class AttachDetachController implements Controller {
       }
     });
     this.#volumes.onChange((volume) => {
-      if (volume?.spec?.csi) this.#volumeQueue.add(volume.metadata.name ?? "");
+      if (volume?.spec?.csi) this.#volumeQueue.add(volume.metadata.name);
     });
     this.#attachments.onChange((now, before) => {
       const { spec } = now ?? before ?? {};

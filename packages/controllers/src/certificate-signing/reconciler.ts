@@ -2,7 +2,7 @@
  * Signs approved certificate signing requests with the cluster's certificate authority. A rejected
  * request gets the reason in its status.
  */
-import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api";
+import { CERTIFICATE_SIGNING_REQUESTS, type Stored } from "@sagong/api";
 import type {
   CertificateSigningRequest,
   CertificateSigningRequestCondition,
@@ -37,7 +37,8 @@ export class CertificateSigningController implements Controller {
     const context = shared.as("certificate-controller");
     this.#context = context;
     this.#options = options;
-    const work = (request: CertificateSigningRequest): Promise<void> => this.#reconcile(request);
+    const work = (request: Stored<CertificateSigningRequest>): Promise<void> =>
+      this.#reconcile(request);
     this.#requests = new ObjectQueue(CERTIFICATE_SIGNING_REQUESTS, work, context);
   }
 
@@ -49,7 +50,7 @@ export class CertificateSigningController implements Controller {
     return this.#requests.close();
   }
 
-  async #reconcile(object: CertificateSigningRequest): Promise<void> {
+  async #reconcile(object: Stored<CertificateSigningRequest>): Promise<void> {
     const plan = planSigning(object);
     if (plan.kind === "nothing") return;
     const wanted =

@@ -24,7 +24,7 @@ export class ClusterRoleAggregationController implements Controller {
   start(): void {
     this.#roles.onChange(() => {
       for (const { aggregationRule, metadata } of this.#roles.list())
-        if (aggregationRule) this.#queue.add(metadata.name ?? "");
+        if (aggregationRule) this.#queue.add(metadata.name);
     });
   }
 

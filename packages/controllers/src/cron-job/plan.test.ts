@@ -1,31 +1,33 @@
+import type { Stored } from "@sagong/api";
 import type { CronJob, CronJobSpec, CronJobStatus, Job } from "@sagong/api/gen/batch-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { planCronJob } from "./plan.js";
 
 const NOW = Date.parse("2026-01-01T12:00:30Z");
 const CREATED = "2026-01-01T11:59:30Z";
 
-function cronJob(spec: Partial<CronJobSpec> = {}, status: CronJobStatus = {}): CronJob {
+function cronJob(spec: Partial<CronJobSpec> = {}, status: CronJobStatus = {}): Stored<CronJob> {
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "i" }] } };
-  return {
+  return asStored({
     metadata: { name: "sum", namespace: "default", uid: "cj", creationTimestamp: CREATED },
     spec: { schedule: "* * * * *", jobTemplate: { spec: { template } }, ...spec },
     status,
-  };
+  });
 }
 
-function job(name: string, { end, at }: { end?: string; at?: string } = {}): Job {
-  return {
+function job(name: string, { end, at }: { end?: string; at?: string } = {}): Stored<Job> {
+  return asStored({
     metadata: { name, namespace: "default", uid: name },
     status: {
       startTime: at,
       conditions: end === undefined ? [] : [{ type: end, status: "True" }],
       ...(end === "Complete" ? { completionTime: at } : {}),
     },
-  };
+  });
 }
 
-const plan = (of: CronJob, jobs: readonly Job[] = [], nowMs = NOW) =>
+const plan = (of: Stored<CronJob>, jobs: readonly Stored<Job>[] = [], nowMs = NOW) =>
   planCronJob({ cronJob: of, jobs, nowMs });
 const namesOf = (jobs: readonly Job[]) => jobs.map(({ metadata }) => metadata.name);
 const MINUTE = Date.parse("2026-01-01T12:00:00Z") / 60_000;

@@ -4,7 +4,7 @@
  * The name of a job contains the minute at which the job was due. Therefore a controller that lost
  * its state, or a second controller, cannot create the same job again.
  */
-import { apiVersionOf, CRON_JOBS, JOBS, type ObjectKey } from "@sagong/api";
+import { apiVersionOf, CRON_JOBS, JOBS, type ObjectKey, type Stored } from "@sagong/api";
 import type { CronJob, CronJobStatus, Job } from "@sagong/api/gen/batch-v1";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import { type CronTimes, cronTimes, timeText, zonedTimeText } from "@sagong/api/meta";
@@ -13,9 +13,9 @@ import { controllerRef, referenceTo } from "@sagong/client/controller";
 import { finishedBy, isFinished } from "../job/conditions.js";
 
 export interface CronJobObservation {
-  readonly cronJob: CronJob;
+  readonly cronJob: Stored<CronJob>;
   /** All jobs that the cron job owns. */
-  readonly jobs: readonly Job[];
+  readonly jobs: readonly Stored<Job>[];
   /**
    * Time of the last schedule change. Runs that the new schedule missed before this time do not
    * count.
@@ -151,8 +151,8 @@ function latestDue(
   };
 }
 
-function jobAt(cronJob: CronJob, dueMs: number): Job {
-  const { name = "", namespace } = cronJob.metadata;
+function jobAt(cronJob: Stored<CronJob>, dueMs: number): Job {
+  const { name, namespace } = cronJob.metadata;
   const { jobTemplate, timeZone } = cronJob.spec ?? {};
   const kind = { apiVersion: apiVersionOf(CRON_JOBS), kind: CRON_JOBS.kind };
   const key: ObjectKey = { name: `${name}-${Math.floor(dueMs / MINUTE_MS)}`, namespace };
@@ -182,7 +182,7 @@ function lastSuccess(
     .at(-1);
 }
 
-function surplusHistory({ spec }: CronJob, jobs: readonly Job[]): readonly Job[] {
+function surplusHistory({ spec }: CronJob, jobs: readonly Stored<Job>[]): readonly Job[] {
   const limits = [
     ["Complete", spec?.successfulJobsHistoryLimit],
     ["Failed", spec?.failedJobsHistoryLimit],
@@ -193,11 +193,9 @@ function surplusHistory({ spec }: CronJob, jobs: readonly Job[]): readonly Job[]
   });
 }
 
-function byStart(a: Job, b: Job): number {
+function byStart(a: Stored<Job>, b: Stored<Job>): number {
   const [one, other] = [a, b].map(({ status }) => status?.startTime ?? "9");
-  return (
-    compareText(one ?? "", other ?? "") || compareText(a.metadata.name ?? "", b.metadata.name ?? "")
-  );
+  return compareText(one ?? "", other ?? "") || compareText(a.metadata.name, b.metadata.name);
 }
 
 /** Events about jobs that were active when the status was last written. */

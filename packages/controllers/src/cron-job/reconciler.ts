@@ -42,9 +42,9 @@ export class CronJobController implements Controller {
   }
 
   start(): void {
-    this.#cronJobs.onChange((now, before) => {
+    this.#cronJobs.onChange((now, _before, latest) => {
       if (now) this.#queue.add(keyText(keyOf(now)));
-      else this.#schedules.delete(before?.metadata.uid ?? "");
+      else this.#schedules.delete(latest.metadata.uid);
     });
     this.#jobs.onChange((now, before) => {
       const job = now ?? before;
@@ -61,7 +61,7 @@ export class CronJobController implements Controller {
   async #reconcile(key: string): Promise<void> {
     const cronJob = this.#writtenCronJobs.get(key);
     if (!cronJob) return;
-    const jobs = this.#writtenJobs.index(BY_CONTROLLER).get(cronJob.metadata.uid ?? "");
+    const jobs = this.#writtenJobs.index(BY_CONTROLLER).get(cronJob.metadata.uid);
     const nowMs = this.#context.clock.wallMs();
     const scheduledSinceMs = this.#scheduledSince(cronJob, nowMs);
     const plan = planCronJob({ cronJob, jobs, scheduledSinceMs, nowMs });

@@ -7,7 +7,7 @@
  *    removed after the driver has detached the volume, even if the node and the volume are gone by
  *    then.
  */
-import { PERSISTENT_VOLUMES, VOLUME_ATTACHMENTS as ATTACHMENTS } from "@sagong/api";
+import { PERSISTENT_VOLUMES, type Stored, VOLUME_ATTACHMENTS as ATTACHMENTS } from "@sagong/api";
 import { ControllerCapability, ControllerService } from "@sagong/api/gen/grpc/csi";
 import type { VolumeAttachment, VolumeAttachmentStatus } from "@sagong/api/gen/storage-v1";
 import { capabilityOf, csiVolumeOf, entriesOf } from "@sagong/api/types";
@@ -50,10 +50,10 @@ export class CsiAttacher implements Controller {
       const isSame = isGoing(now) === (before && isGoing(before));
       // A failure that was only written to the status is no reason for an immediate retry.
       if (!isSame || now.status?.attached !== before?.status?.attached)
-        this.#queue.add(now.metadata.name ?? "");
+        this.#queue.add(now.metadata.name);
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#attachments.list()) this.#queue.add(metadata.name ?? "");
+      for (const { metadata } of this.#attachments.list()) this.#queue.add(metadata.name);
     });
   }
 
@@ -137,7 +137,7 @@ export class CsiAttacher implements Controller {
     await patchThis(this.#context.client, ATTACHMENTS, attachment, { metadata });
   }
 
-  async #tellFailure(attachment: VolumeAttachment, message: string): Promise<void> {
+  async #tellFailure(attachment: Stored<VolumeAttachment>, message: string): Promise<void> {
     const field = isGoing(attachment) ? "detachError" : "attachError";
     const { status = { attached: false } } = attachment;
     if (status[field]?.message === message) return;
@@ -145,7 +145,10 @@ export class CsiAttacher implements Controller {
     await this.#write(attachment, { ...status, [field]: failure });
   }
 
-  async #write(attachment: VolumeAttachment, wanted: VolumeAttachmentStatus): Promise<void> {
+  async #write(
+    attachment: Stored<VolumeAttachment>,
+    wanted: VolumeAttachmentStatus,
+  ): Promise<void> {
     await writeStatus(this.#context.client, ATTACHMENTS, { object: attachment, wanted });
   }
 }

@@ -2,7 +2,7 @@
  * Shared by all controllers that call storage drivers: finds the driver, its node, its secrets and
  * its topology.
  */
-import { CSI_DRIVERS, CSI_NODES, ifFound, NODES, SECRETS } from "@sagong/api";
+import { CSI_DRIVERS, CSI_NODES, ifFound, NODES, SECRETS, type Stored } from "@sagong/api";
 import type { Node, SecretReference } from "@sagong/api/gen/core-v1";
 import { ControllerService, type Entry } from "@sagong/api/gen/grpc/csi";
 import type { ControllerContext } from "@sagong/client/controller";
@@ -45,7 +45,7 @@ export class DriverAccess {
     return driver !== undefined && comesAlone(this.#drivers.get(driver));
   }
 
-  node(name: string | undefined): Node | undefined {
+  node(name: string | undefined): Stored<Node> | undefined {
     return this.#nodes.get(name ?? "");
   }
 
@@ -56,7 +56,7 @@ export class DriverAccess {
 
   /** Node labels that the driver uses as topology. */
   topologyOf({ driver, node }: DriverPlace): Readonly<Record<string, string>> {
-    const { spec } = this.#csiNodes.get(node.metadata.name ?? "") ?? {};
+    const { spec } = this.#csiNodes.get(node.metadata.name) ?? {};
     const keys = spec?.drivers.find(({ name }) => name === driver)?.topologyKeys ?? [];
     const { labels = {} } = node.metadata;
     return Object.fromEntries(keys.flatMap((key) => (labels[key] ? [[key, labels[key]]] : [])));

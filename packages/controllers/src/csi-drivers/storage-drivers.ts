@@ -3,6 +3,7 @@
  * Controllers call only drivers that are installed without their own sidecars (external-attacher,
  * external-provisioner, external-resizer, csi-snapshotter). An annotation of the CSIDriver says so.
  */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { CSIDriver, CSINode } from "@sagong/api/gen/storage-v1";
 import { type MethodDescriptor, StatusCode } from "@sagong/rpc";
@@ -14,7 +15,7 @@ const WITHOUT_SIDECARS = "sagong.dev/without-sidecars";
 
 export interface DriverPlace {
   readonly driver: string;
-  readonly node: Node;
+  readonly node: Stored<Node>;
 }
 
 export interface StorageDrivers {
@@ -59,9 +60,12 @@ export function comesAlone(driver: CSIDriver | undefined): boolean {
 /** The ready nodes on which the driver is registered. Preferred nodes come first. */
 export function nodesWith(
   driver: string,
-  { csiNodes, nodes }: { readonly csiNodes: readonly CSINode[]; readonly nodes: readonly Node[] },
+  {
+    csiNodes,
+    nodes,
+  }: { readonly csiNodes: readonly CSINode[]; readonly nodes: readonly Stored<Node>[] },
   isPreferred: (node: Node) => boolean,
-): readonly Node[] {
+): readonly Stored<Node>[] {
   const names = new Set(
     csiNodes
       .filter(({ spec }) => spec.drivers.some(({ name }) => name === driver))

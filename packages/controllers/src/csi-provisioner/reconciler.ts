@@ -230,7 +230,7 @@ export class CsiProvisioner implements Controller {
         const isFull =
           error.code === StatusCode.resourceExhausted && request.accessibilityRequirements;
         if (error.isFinal || (isFull && selected)) this.#open.delete(key);
-        if (isFull && selected) await this.#leaveNode(key, claim, selected.metadata.name ?? "");
+        if (isFull && selected) await this.#leaveNode(key, claim, selected.metadata.name);
         throw error;
       });
     if (!made) throw new DriverError("the driver's answer to CreateVolume has no volume");

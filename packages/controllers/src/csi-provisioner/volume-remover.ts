@@ -46,13 +46,13 @@ export class VolumeRemover implements Controller {
 
   start(): void {
     this.#volumes.onChange((now) => {
-      if (now) this.#queue.add(now.metadata.name ?? "");
+      if (now) this.#queue.add(now.metadata.name);
     });
     this.#attachments.onChange((now, before) => {
       if (!now && before) this.#queue.add(before.spec.source.persistentVolumeName ?? "");
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#volumes.list()) this.#queue.add(metadata.name ?? "");
+      for (const { metadata } of this.#volumes.list()) this.#queue.add(metadata.name);
     });
   }
 

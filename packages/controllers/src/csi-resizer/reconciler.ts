@@ -8,6 +8,7 @@ import {
   keyText,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   PERSISTENT_VOLUMES as VOLUMES,
+  type Stored,
 } from "@sagong/api";
 import type {
   PersistentVolume,
@@ -47,7 +48,7 @@ const RETRY_MS = 10_000;
 const NODE_IS_NEXT = "FileSystemResizePending";
 
 interface Expansion {
-  readonly claim: PersistentVolumeClaim;
+  readonly claim: Stored<PersistentVolumeClaim>;
   readonly volume: PersistentVolume;
   readonly asked: CsiVolume;
   readonly storage: string;
@@ -102,7 +103,7 @@ export class CsiResizer implements Controller {
   }
 
   /** The next expansion of the claim. Undefined if there is nothing to expand. */
-  #expansionOf(claim: PersistentVolumeClaim | undefined): Expansion | undefined {
+  #expansionOf(claim: Stored<PersistentVolumeClaim> | undefined): Expansion | undefined {
     const volume = this.#volumes.get(claim?.spec?.volumeName ?? "");
     const asked = volume && csiVolumeOf(volume);
     if (!claim || !asked || isGoing(claim) || !this.#drivers.isAsked(asked.driver))

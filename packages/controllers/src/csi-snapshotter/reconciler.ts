@@ -8,6 +8,7 @@
  */
 import {
   PERSISTENT_VOLUMES,
+  type Stored,
   VOLUME_SNAPSHOT_CLASSES as CLASSES,
   VOLUME_SNAPSHOT_CONTENTS as CONTENTS,
 } from "@sagong/api";
@@ -81,10 +82,10 @@ export class CsiSnapshotter implements Controller {
 
   start(): void {
     this.#contents.onChange((now) => {
-      if (now) this.#queue.add(now.metadata.name ?? "");
+      if (now) this.#queue.add(now.metadata.name);
     });
     this.#drivers.onChange(() => {
-      for (const { metadata } of this.#contents.list()) this.#queue.add(metadata.name ?? "");
+      for (const { metadata } of this.#contents.list()) this.#queue.add(metadata.name);
     });
   }
 
@@ -189,7 +190,7 @@ export class CsiSnapshotter implements Controller {
   }
 
   async #tellFailure(
-    content: VolumeSnapshotContent,
+    content: Stored<VolumeSnapshotContent>,
     { reason, what }: typeof NOT_TAKEN,
     error: DriverError,
   ): Promise<void> {

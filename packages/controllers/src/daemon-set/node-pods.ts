@@ -1,4 +1,5 @@
 /** Groups the pods of a daemon set by the node that they belong to. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { compareText, groupBy } from "@sagong/base";
 import { HASH_LABEL, type Placement } from "./placement.js";
@@ -10,13 +11,13 @@ export interface NodePods extends Placement {
    * All pods of the node, oldest first. Pods that are bound to the node come before pods that still
    * wait for the scheduler.
    */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
 }
 
 /** Groups the pods. The result also contains nodes that have no pod and need none. */
 export function podsByNode(
   nodes: readonly Node[],
-  pods: readonly Pod[],
+  pods: readonly Stored<Pod>[],
   placementOn: (node: Node) => Placement,
 ): readonly NodePods[] {
   const byName = groupBy(pods.toSorted(byAge), (pod) => nodeNameOf(pod) ?? "");
@@ -30,11 +31,11 @@ export function isUpdated({ metadata }: Pod, hash: string): boolean {
   return metadata.labels?.[HASH_LABEL] === hash;
 }
 
-function byAge(a: Pod, b: Pod): number {
+function byAge(a: Stored<Pod>, b: Stored<Pod>): number {
   const time = ({ metadata }: Pod): string => metadata.creationTimestamp ?? "";
   return (
     Number(Boolean(b.spec?.nodeName)) - Number(Boolean(a.spec?.nodeName)) ||
     compareText(time(a), time(b)) ||
-    compareText(a.metadata.name ?? "", b.metadata.name ?? "")
+    compareText(a.metadata.name, b.metadata.name)
   );
 }

@@ -1,5 +1,7 @@
+import type { Stored } from "@sagong/api";
 import type { DaemonSet, DaemonSetUpdateStrategy } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { type DaemonSetPlan, planDaemonSet } from "./plan.js";
 
@@ -13,11 +15,11 @@ interface Setting {
 }
 
 /** Creates a pod from a text like `n1 old ready`: node, revision and state. */
-function pod(text: string): Pod {
+function pod(text: string): Stored<Pod> {
   const [nodeName = "", hash = "", ...words] = text.split(" ");
   const is = (word: string): boolean => words.includes(word);
   const readySince = is("just") ? "2026-01-01T00:09:55Z" : "2026-01-01T00:00:00Z";
-  return {
+  return asStored({
     metadata: {
       name: text,
       labels: { "controller-revision-hash": hash },
@@ -31,7 +33,7 @@ function pod(text: string): Pod {
         ? [{ type: "Ready", status: "True", lastTransitionTime: readySince }]
         : [],
     },
-  };
+  });
 }
 
 function plan(pods: readonly string[], setting: Setting = {}): DaemonSetPlan {
@@ -180,10 +182,10 @@ describe("planDaemonSet()", () => {
         ],
       },
     };
-    const lost = {
+    const lost = asStored({
       metadata: { name: "lost" },
       spec: { containers: [], affinity: { nodeAffinity } },
-    };
+    });
     const daemonSet = { metadata: { name: "d" } };
     const planned = planDaemonSet({
       daemonSet,

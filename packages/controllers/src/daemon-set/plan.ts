@@ -4,6 +4,7 @@
  * have. Then the pods are updated to the current template. placement.ts selects the nodes,
  * rolling-update.ts the steps of an update.
  */
+import type { Stored } from "@sagong/api";
 import type { DaemonSet, DaemonSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -28,7 +29,7 @@ export interface DaemonSetObservation {
   readonly daemonSet: DaemonSet;
   readonly nodes: readonly Node[];
   /** The pods that the daemon set owns, except pods that have ended and are being deleted. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /** Revision hash of the current template. */
   readonly hash: string;
   readonly nowMs: number;
@@ -91,7 +92,7 @@ function keepAll(
 }
 
 /** Selects the running pods of a node that are surplus. `running` has the oldest pod first. */
-type Surplus = (running: readonly Pod[], rollout: Rollout) => readonly Pod[];
+type Surplus = (running: readonly Stored<Pod>[], rollout: Rollout) => readonly Stored<Pod>[];
 
 function keepOne(
   { name, pods, shouldRun, mayStay }: NodePods,

@@ -1,5 +1,5 @@
 /** Carries out daemon set plans: keeps revisions, creates and deletes pods, writes the status. */
-import { DAEMON_SETS, keyOf, keyText, NODES } from "@sagong/api";
+import { DAEMON_SETS, keyOf, keyText, NODES, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
@@ -89,7 +89,7 @@ export class DaemonSetController implements Controller {
   }
 
   async #change(
-    daemonSet: DaemonSet,
+    daemonSet: Stored<DaemonSet>,
     { create, remove }: DaemonChange,
     hash: string,
   ): Promise<void> {
@@ -110,11 +110,11 @@ export class DaemonSetController implements Controller {
     await this.#pods.change(daemonSet, { create: wanted, remove });
   }
 
-  #trim(daemonSet: DaemonSet, revisions: Revisions): Promise<void> {
-    const pods = this.#pods.podsOf(daemonSet.metadata.uid ?? "");
+  #trim(daemonSet: Stored<DaemonSet>, revisions: Revisions): Promise<void> {
+    const pods = this.#pods.podsOf(daemonSet.metadata.uid);
     const hashes = new Set(pods.map(({ metadata }) => metadata.labels?.[HASH_LABEL]));
     const live = revisions.all.filter(({ metadata }) => hashes.has(metadata.labels?.[HASH_LABEL]));
-    const names = new Set(live.map(({ metadata }) => metadata.name ?? ""));
+    const names = new Set(live.map(({ metadata }) => metadata.name));
     return this.#history.trim(daemonSet, revisions, names);
   }
 }

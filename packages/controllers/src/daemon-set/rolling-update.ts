@@ -7,6 +7,7 @@
  * DU2 With maxSurge, the new pod is created beside the old one. The old pod is deleted when the new
  *     one is available.
  */
+import type { Stored } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
@@ -17,7 +18,7 @@ import { isUpdated, type NodePods } from "./node-pods.js";
 export interface DaemonChange {
   /** Names of the nodes that need a new pod. */
   readonly create: readonly string[];
-  readonly remove: readonly Pod[];
+  readonly remove: readonly Stored<Pod>[];
 }
 
 export const NO_CHANGE: DaemonChange = { create: [], remove: [] };
@@ -54,7 +55,7 @@ export function rollOn(
 
 interface NodeState {
   readonly name: string;
-  readonly old: Pod | undefined;
+  readonly old: Stored<Pod> | undefined;
   readonly isOldAvailable: boolean;
   readonly hasNew: boolean;
   readonly isNewAvailable: boolean;

@@ -3,6 +3,7 @@
  * calculates revision numbers and the annotations that replica sets copy from their deployment.
  * Pure.
  */
+import type { Stored } from "@sagong/api";
 import { equalTrees, type Integer, parseInteger } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { completePod } from "@sagong/api/kinds";
@@ -30,8 +31,8 @@ const MAX_HISTORY = 2_000;
 /** The replica set with the deployment's current template. If there are several, the oldest one. */
 export function newReplicaSet(
   deployment: Deployment,
-  owned: readonly ReplicaSet[],
-): ReplicaSet | undefined {
+  owned: readonly Stored<ReplicaSet>[],
+): Stored<ReplicaSet> | undefined {
   return owned
     .filter((replicaSet) => hasTemplateOf(deployment, replicaSet))
     .toSorted(compareByAge)[0];
@@ -42,9 +43,9 @@ export function hasTemplateOf(deployment: Deployment, replicaSet: ReplicaSet): b
 }
 
 /** Sorts the oldest first. */
-export function compareByAge(a: ReplicaSet, b: ReplicaSet): number {
+export function compareByAge(a: Stored<ReplicaSet>, b: Stored<ReplicaSet>): number {
   const time = ({ metadata }: ReplicaSet): string => metadata.creationTimestamp ?? "";
-  return compareText(time(a), time(b)) || compareText(a.metadata.name ?? "", b.metadata.name ?? "");
+  return compareText(time(a), time(b)) || compareText(a.metadata.name, b.metadata.name);
 }
 
 /** Name and hash for a replica set of the current template. Each collision changes the hash. */

@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Deployment, DeploymentCondition, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { asStored } from "@sagong/api/testing";
 import { REVISION_ANNOTATION } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import {
@@ -43,9 +45,9 @@ interface SetOptions {
   readonly conditions?: NonNullable<ReplicaSet["status"]>["conditions"];
 }
 
-function replicaSet(version: number, options: SetOptions = {}): ReplicaSet {
+function replicaSet(version: number, options: SetOptions = {}): Stored<ReplicaSet> {
   const { size = 0, revision = version, annotations = {}, conditions } = options;
-  return {
+  return asStored({
     metadata: {
       name: `web-${version}`,
       uid: `rs-${version}`,
@@ -59,10 +61,14 @@ function replicaSet(version: number, options: SetOptions = {}): ReplicaSet {
       availableReplicas: size,
       ...(conditions ? { conditions } : {}),
     },
-  };
+  });
 }
 
-function plan(wanted: Deployment, owned: readonly ReplicaSet[], nowMs = NOW): DeploymentPlan {
+function plan(
+  wanted: Deployment,
+  owned: readonly Stored<ReplicaSet>[],
+  nowMs = NOW,
+): DeploymentPlan {
   return planDeployment({ deployment: wanted, owned, withLivePods: new Set(), nowMs });
 }
 
@@ -191,7 +197,7 @@ describe("planDeployment()", () => {
 
 describe("planDeployment() status", () => {
   it("reports terminatingReplicas only if every replica set reports it", () => {
-    const seen = (one: ReplicaSet, terminatingReplicas?: number): ReplicaSet => ({
+    const seen = (one: Stored<ReplicaSet>, terminatingReplicas?: number): Stored<ReplicaSet> => ({
       ...one,
       status: { replicas: 0, ...one.status, observedGeneration: 1, terminatingReplicas },
     });

@@ -3,6 +3,7 @@
  * (kube-controller-manager's pkg/controller/deployment). new-replica-set.ts finds the replica set of
  * the current template, rolling-update.ts and scaling.ts calculate the sizes, status.ts the status.
  */
+import type { Stored } from "@sagong/api";
 import { compareIntegers, equalTrees, type Integer, successor } from "@sagong/api/codec";
 import type { Deployment, DeploymentStatus, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
@@ -16,7 +17,7 @@ import { deploymentOutlook } from "./status.js";
 export interface DeploymentObservation {
   readonly deployment: Deployment;
   /** The replica sets that the deployment owns. */
-  readonly owned: readonly ReplicaSet[];
+  readonly owned: readonly Stored<ReplicaSet>[];
   /** UIDs of replica sets with at least one pod that has not ended yet. Terminating pods count. */
   readonly withLivePods: ReadonlySet<string>;
   readonly nowMs: number;
@@ -86,7 +87,7 @@ function scalingOf(
     const scaled = wasScaled(deployment, replicaSets);
     return scaled ? scale(deployment, replicaSets) : roll(deployment, replicaSets);
   }
-  const oldPodsLive = replicaSets.old.some(({ metadata }) => withLivePods.has(metadata.uid ?? ""));
+  const oldPodsLive = replicaSets.old.some(({ metadata }) => withLivePods.has(metadata.uid));
   return recreate(deployment, replicaSets, oldPodsLive);
 }
 

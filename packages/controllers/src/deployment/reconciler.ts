@@ -1,5 +1,13 @@
 /** Carries out deployment plans: reads from informers, plans, acts. */
-import { DEPLOYMENTS, isApiError, keyOf, keyText, PODS, REPLICA_SETS } from "@sagong/api";
+import {
+  DEPLOYMENTS,
+  isApiError,
+  keyOf,
+  keyText,
+  PODS,
+  REPLICA_SETS,
+  type Stored,
+} from "@sagong/api";
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -57,10 +65,9 @@ export class DeploymentController implements Controller {
   }
 
   start(): void {
-    this.#deployments.onChange((now, before) => {
-      if (!now) this.#open.settle(before?.metadata.uid ?? "");
-      const object = now ?? before;
-      if (object) this.#queue.add(keyText(keyOf(object)));
+    this.#deployments.onChange((now, _before, latest) => {
+      if (!now) this.#open.settle(latest.metadata.uid);
+      this.#queue.add(keyText(keyOf(latest)));
     });
     this.#replicaSets.onChange((now, before) => {
       // Enqueues the previous owner, the current owner and, if there is no owner, the deployments
@@ -108,7 +115,7 @@ export class DeploymentController implements Controller {
     const deployment = this.#deployments.get(key);
     if (!deployment) return;
     const { client, clock } = this.#context;
-    const { uid = "" } = deployment.metadata;
+    const { uid } = deployment.metadata;
     const waitMs = this.#open.waitMs(uid);
     if (waitMs !== undefined && waitMs > 0) return this.#queue.addAfter(key, waitMs);
     if (waitMs !== undefined) await this.#ask(deployment);
@@ -134,13 +141,13 @@ export class DeploymentController implements Controller {
     this.#open.settle(uid);
   }
 
-  #withLivePods(replicaSets: readonly ReplicaSet[]): ReadonlySet<string> {
+  #withLivePods(replicaSets: readonly Stored<ReplicaSet>[]): ReadonlySet<string> {
     const pods = this.#pods.index(BY_CONTROLLER);
-    const uids = replicaSets.map(({ metadata }) => metadata.uid ?? "");
+    const uids = replicaSets.map(({ metadata }) => metadata.uid);
     return new Set(uids.filter((uid) => pods.get(uid).some(isLive)));
   }
 
-  async #act(deployment: Deployment, action: DeploymentAction): Promise<void> {
+  async #act(deployment: Stored<Deployment>, action: DeploymentAction): Promise<void> {
     const { client } = this.#context;
     switch (action.kind) {
       case "create":
@@ -159,7 +166,7 @@ export class DeploymentController implements Controller {
   /**
    * Updates exactly the version for which the plan was made: an outdated plan must not scale twice.
    */
-  async #update(deployment: Deployment, update: Update): Promise<void> {
+  async #update(deployment: Stored<Deployment>, update: Update): Promise<void> {
     const { replicaSet, replicas, annotations, minReadySeconds } = update;
     const { resourceVersion, name } = replicaSet.metadata;
     const before = replicaSet.spec?.replicas ?? 1;
@@ -176,16 +183,16 @@ export class DeploymentController implements Controller {
     this.#event(deployment, `Scaled ${way} replica set ${name} from ${before} to ${replicas}`);
   }
 
-  async #answered<T>({ metadata }: Deployment, write: Promise<T>): Promise<T> {
+  async #answered<T>({ metadata }: Stored<Deployment>, write: Promise<T>): Promise<T> {
     try {
       return await write;
     } catch (error) {
-      this.#open.failed(metadata.uid ?? "", error);
+      this.#open.failed(metadata.uid, error);
       throw error;
     }
   }
 
-  async #create(deployment: Deployment, { replicas, annotations }: Create): Promise<void> {
+  async #create(deployment: Stored<Deployment>, { replicas, annotations }: Create): Promise<void> {
     const { spec, metadata } = deployment;
     if (!spec) return;
     const { name, hash } = nameOf(deployment);

@@ -1,11 +1,12 @@
 /** Sizes of the replica sets of a deployment, and the limits for them. */
+import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { resolvePercent } from "@sagong/api/meta";
 
 /** The replica sets of a deployment. `fresh` has the current template. */
 export interface ReplicaSets {
-  readonly fresh: ReplicaSet | undefined;
-  readonly old: readonly ReplicaSet[];
+  readonly fresh: Stored<ReplicaSet> | undefined;
+  readonly old: readonly Stored<ReplicaSet>[];
 }
 
 export interface Scaling {
@@ -58,7 +59,10 @@ export function isBehind({ metadata, status }: ReplicaSet): boolean {
   return (status?.observedGeneration ?? 0) < (metadata.generation ?? 0);
 }
 
-export function present(fresh: ReplicaSet | undefined, old: readonly ReplicaSet[]): ReplicaSet[] {
+export function present(
+  fresh: Stored<ReplicaSet> | undefined,
+  old: readonly Stored<ReplicaSet>[],
+): Stored<ReplicaSet>[] {
   return fresh ? [...old, fresh] : [...old];
 }
 

@@ -9,6 +9,7 @@
  * Both rules hold at every moment, because nothing changes while a replica set's controller is
  * behind: until then the counts in its status belong to an earlier size.
  */
+import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import {
   availableOf,
@@ -62,7 +63,7 @@ export function roll(deployment: Deployment, { fresh, old }: ReplicaSets): Scali
 /** Removes unhealthy old pods first, then as many healthy ones as maxUnavailable allows. */
 function shrinkOld(
   fresh: ReplicaSet,
-  old: readonly ReplicaSet[],
+  old: readonly Stored<ReplicaSet>[],
   { replicas, maxUnavailable }: { readonly replicas: number; readonly maxUnavailable: number },
 ): Scaling {
   const least = replicas - maxUnavailable;

@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import { asStored } from "@sagong/api/testing";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bounds, type Scaling, sizeOf } from "./replica-set-sizes.js";
@@ -40,8 +42,8 @@ interface Counts {
 function replicaSet(
   version: number,
   { size, pods = size, available = pods, max }: Counts,
-): ReplicaSet {
-  return {
+): Stored<ReplicaSet> {
+  return asStored({
     metadata: {
       name: `rs-${version}`,
       creationTimestamp: new Date(version * 1000).toISOString(),
@@ -53,7 +55,7 @@ function replicaSet(
       template: { metadata: { annotations: { version: `${version}` } } },
     },
     status: { replicas: pods, availableReplicas: available },
-  };
+  });
 }
 
 function sizes({ create, sizes: changed }: Scaling): Record<string, number> {
@@ -80,7 +82,7 @@ describe("recreate()", () => {
 
   it("stops all old pods, waits until they have terminated, then creates new ones", () => {
     const running = replicaSet(1, { size: 2 });
-    const old = (one: ReplicaSet) => ({ fresh: undefined, old: [one] });
+    const old = (one: Stored<ReplicaSet>) => ({ fresh: undefined, old: [one] });
     expect(sizes(recreate(wanted, old(running), true))).toEqual({ "rs-1": 0 });
     const stopping = replicaSet(1, { size: 0, pods: 1 });
     expect(sizes(recreate(wanted, old(stopping), true))).toEqual({});
@@ -165,7 +167,7 @@ describe("scale()", () => {
 
 describe("wasScaled()", () => {
   it("uses the size annotation of active replica sets", () => {
-    const noted = (size: number, desired: string): ReplicaSet => {
+    const noted = (size: number, desired: string): Stored<ReplicaSet> => {
       const one = replicaSet(1, { size });
       return {
         ...one,
@@ -173,7 +175,8 @@ describe("wasScaled()", () => {
       };
     };
     const wanted = deployment({ replicas: 3 }, 1);
-    const scaledBy = (one: ReplicaSet): boolean => wasScaled(wanted, { fresh: one, old: [] });
+    const scaledBy = (one: Stored<ReplicaSet>): boolean =>
+      wasScaled(wanted, { fresh: one, old: [] });
     expect([noted(2, "3"), noted(2, "5"), noted(0, "5")].map(scaledBy)).toEqual([
       false,
       true,
@@ -189,7 +192,7 @@ class Rollout {
   /**
    * Replica sets by version: the object that the deployment controller sees, and the actual pods.
    */
-  readonly sets = new Map<number, { object: ReplicaSet; ready: number; unready: number }>();
+  readonly sets = new Map<number, { object: Stored<ReplicaSet>; ready: number; unready: number }>();
 
   constructor(wanted: Shape) {
     this.wanted = wanted;
@@ -269,13 +272,13 @@ class Rollout {
   }
 }
 
-function withGeneration(one: ReplicaSet, generation: number, observed: number): ReplicaSet {
+function withGeneration(one: ReplicaSet, generation: number, observed: number): Stored<ReplicaSet> {
   const { status } = one;
-  return {
+  return asStored({
     ...one,
     metadata: { ...one.metadata, generation },
     status: { replicas: 0, ...status, observedGeneration: observed },
-  };
+  });
 }
 
 describe("roll()", () => {

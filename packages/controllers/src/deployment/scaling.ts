@@ -2,6 +2,7 @@
  * Distributes a new size of a deployment over its replica sets (kube-controller-manager's sync.go).
  * Pure. A scale operation never creates more than replicas + maxSurge pods in total.
  */
+import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import {
   availableOf,
@@ -78,7 +79,7 @@ function isSaturated(fresh: ReplicaSet, wanted: number): boolean {
  */
 function proportions(
   deployment: Deployment,
-  active: readonly ReplicaSet[],
+  active: readonly Stored<ReplicaSet>[],
 ): ReadonlyMap<ReplicaSet, number> {
   const wanted = wantedOf(deployment);
   const allowed = wanted > 0 ? wanted + bounds(deployment).maxSurge : 0;
@@ -88,7 +89,7 @@ function proportions(
     (a, b) => sizeOf(b) - sizeOf(a) || newerFirst * compareByAge(a, b),
   );
   const sizes = new Map(ordered.map((replicaSet) => [replicaSet, sizeOf(replicaSet)]));
-  const change = (replicaSet: ReplicaSet, share: number): void => {
+  const change = (replicaSet: Stored<ReplicaSet>, share: number): void => {
     const size = sizes.get(replicaSet) ?? 0;
     // A step has the direction of the total change, is not larger than it, and never leads to a
     // negative size.

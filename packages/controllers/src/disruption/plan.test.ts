@@ -1,5 +1,7 @@
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { type BudgetPlan, planBudget } from "./plan.js";
 
@@ -13,29 +15,29 @@ interface PodFacts {
   readonly going?: boolean;
 }
 
-function pod(name: string, { owner, ready = true, going = false }: PodFacts = {}): Pod {
+function pod(name: string, { owner, ready = true, going = false }: PodFacts = {}): Stored<Pod> {
   const reference = {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
     name: owner ?? "",
     uid: owner ?? "",
   };
-  return {
+  return asStored({
     metadata: {
       name,
       ...(owner ? { ownerReferences: [{ ...reference, controller: true }] } : {}),
       ...(going ? { deletionTimestamp: ago(1) } : {}),
     },
     status: { conditions: [{ type: "Ready", status: ready ? "True" : "False" }] },
-  };
+  });
 }
 
-const pods = (count: number, facts: PodFacts): Pod[] =>
+const pods = (count: number, facts: PodFacts): Stored<Pod>[] =>
   Array.from({ length: count }, (_, i) => pod(`${facts.owner}-${i}`, facts));
 
 function plan(
   spec: PodDisruptionBudget["spec"],
-  selected: readonly Pod[],
+  selected: readonly Stored<Pod>[],
   disruptedPods?: Readonly<Record<string, string>>,
 ): BudgetPlan {
   const counts = { currentHealthy: 9, desiredHealthy: 9, disruptionsAllowed: 9, expectedPods: 9 };

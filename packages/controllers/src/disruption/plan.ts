@@ -1,4 +1,5 @@
 /** Calculates the status of a disruption budget from its pods (pkg/controller/disruption). Pure. */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from "@sagong/api/gen/policy-v1";
@@ -16,7 +17,7 @@ export interface OwnerScale {
 export interface BudgetObservation {
   readonly budget: PodDisruptionBudget;
   /** The pods that the budget selects. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /**
    * Scale of a pod's controller. Undefined if the controller does not exist or its kind has no
    * scale.
@@ -61,7 +62,7 @@ export function planBudget(observation: BudgetObservation): BudgetPlan {
   const currentHealthy = pods.filter(
     (pod) =>
       pod.metadata.deletionTimestamp === undefined &&
-      disruptedPods[pod.metadata.name ?? ""] === undefined &&
+      disruptedPods[pod.metadata.name] === undefined &&
       isReady(pod),
   ).length;
   const status = {
@@ -101,7 +102,7 @@ function expect(observation: BudgetObservation): Expected | { readonly failure: 
   const unmanaged: string[] = [];
   for (const pod of pods) {
     const controller = controllerOf(pod);
-    const { name = "" } = pod.metadata;
+    const { name } = pod.metadata;
     if (!controller) {
       unmanaged.push(name);
       continue;
@@ -122,7 +123,7 @@ function stillDisrupted({ budget, pods, nowMs }: BudgetObservation): {
   readonly wakeAtMs: number | undefined;
 } {
   const known = budget.status?.disruptedPods ?? {};
-  const open = pods.flatMap(({ metadata: { name = "", deletionTimestamp } }) => {
+  const open = pods.flatMap(({ metadata: { name, deletionTimestamp } }) => {
     const since = known[name];
     if (since === undefined || deletionTimestamp !== undefined) return [];
     const endMs = Date.parse(since) + DELETION_LIMIT_MS;

@@ -3,6 +3,7 @@
  * (pkg/controller/endpointslicemirroring). Clients that only watch slices then find these
  * addresses, too. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { EndpointAddress, Endpoints, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointPort, EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
@@ -33,7 +34,7 @@ export interface MirrorPlan {
 const NOTHING: MirrorPlan = { slices: [], skipped: 0 };
 
 export function planMirror(
-  endpoints: Endpoints | undefined,
+  endpoints: Stored<Endpoints> | undefined,
   service: Service | undefined,
 ): MirrorPlan {
   if (!endpoints || !service || service.spec?.selector !== undefined) return NOTHING;
@@ -62,11 +63,11 @@ export function planMirror(
 }
 
 function sliceHead(
-  endpoints: Endpoints,
+  endpoints: Stored<Endpoints>,
   addressType: IpFamily,
   ports: readonly EndpointPort[],
 ): Omit<EndpointSlice, "endpoints"> {
-  const { name = "", namespace, uid, labels, annotations = {} } = endpoints.metadata;
+  const { name, namespace, uid, labels, annotations = {} } = endpoints.metadata;
   const suffix = sliceSuffix(hashText(JSON.stringify([uid, addressType, ports])));
   return {
     metadata: {

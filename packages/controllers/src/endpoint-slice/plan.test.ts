@@ -1,19 +1,21 @@
+import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { planEndpoints } from "./legacy-endpoints.js";
 import { planEndpointSlices } from "./plan.js";
 
-function service(spec: Partial<NonNullable<Service["spec"]>> = {}): Service {
-  return {
+function service(spec: Partial<NonNullable<Service["spec"]>> = {}): Stored<Service> {
+  return asStored({
     metadata: { namespace: "default", name: "web", uid: "svc", labels: { team: "t" } },
     spec: {
       selector: { app: "web" },
       ports: [{ name: "http", port: 80, targetPort: 8080 }],
       ...spec,
     },
-  };
+  });
 }
 
 interface PodTraits {
@@ -28,11 +30,11 @@ interface PodTraits {
   readonly hostname?: string;
 }
 
-function pod(name: string, traits: PodTraits = {}): Pod {
+function pod(name: string, traits: PodTraits = {}): Stored<Pod> {
   const { ip = "10.0.0.1", ready = true, going = false, phase = "Running", app = "web" } = traits;
   const { port, hostname, second } = traits;
   const ports = port === undefined ? [] : [{ name: "serve", containerPort: port }];
-  return {
+  return asStored({
     metadata: {
       namespace: "default",
       name,
@@ -51,7 +53,7 @@ function pod(name: string, traits: PodTraits = {}): Pod {
       ...(second === undefined ? {} : { podIPs: [{ ip }, { ip: second }] }),
       conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
     },
-  };
+  });
 }
 
 /** The only node, which is in a zone. */
@@ -60,14 +62,14 @@ const nodeOf = (name: string): Node | undefined =>
     ? { metadata: { name, labels: { "topology.kubernetes.io/zone": "z1" } } }
     : undefined;
 
-function slicesOf(of: Service, pods: readonly Pod[]): readonly EndpointSlice[] {
+function slicesOf(of: Stored<Service>, pods: readonly Stored<Pod>[]): readonly EndpointSlice[] {
   const slices = planEndpointSlices(of, { pods, nodeOf });
   if (!slices) throw new Error("The service's endpoints are not ours to make");
   return slices;
 }
 
 /** The conditions of each pod's endpoint: r(eady), s(erving), t(erminating). */
-function conditionsOf(of: Service, pods: readonly Pod[]): Record<string, string> {
+function conditionsOf(of: Stored<Service>, pods: readonly Stored<Pod>[]): Record<string, string> {
   const endpoints = slicesOf(of, pods).flatMap((slice) => slice.endpoints);
   return Object.fromEntries(
     endpoints.map(({ targetRef, conditions }) => [
@@ -230,7 +232,7 @@ describe("planEndpointSlices()", () => {
     const pods = Array.from({ length: 250 }, (_, i) => pod(`p${String(i).padStart(3, "0")}`));
     const present = slicesOf(service(), pods);
     const [first, second, third] = present.map(({ metadata }) => metadata.name);
-    const planned = (some: readonly Pod[]) =>
+    const planned = (some: readonly Stored<Pod>[]) =>
       planEndpointSlices(service(), { pods: some, nodeOf, present })?.map(
         ({ metadata, endpoints }) => [metadata.name, endpoints.length],
       );
@@ -277,7 +279,7 @@ describe("planEndpointSlices()", () => {
       { ...service(), metadata: { name: "web", deletionTimestamp: "2026-01-01T00:00:00Z" } },
     ],
   ])("ignores a service %s", (_what, of) => {
-    expect(planEndpointSlices(of, { pods: [pod("a")], nodeOf })).toBeUndefined();
+    expect(planEndpointSlices(asStored(of), { pods: [pod("a")], nodeOf })).toBeUndefined();
   });
 });
 

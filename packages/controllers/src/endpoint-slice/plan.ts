@@ -1,4 +1,5 @@
 /** Builds the EndpointSlices of a service from its pods and their nodes. Pure. */
+import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import type { Endpoint, EndpointSlice } from "@sagong/api/gen/discovery-v1";
@@ -15,7 +16,7 @@ import { packPods } from "./slice-packing.js";
 export const MANAGED_BY = "endpointslice-controller.k8s.io";
 
 export interface EndpointSources {
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /** Finds a node by name. Undefined if the node does not exist. */
   readonly nodeOf: (name: string) => Node | undefined;
   /** Existing slices. Pods stay in their slice. */
@@ -27,7 +28,7 @@ export interface EndpointSources {
  * services without a selector get their endpoints from others, and ExternalName services have none.
  */
 export function planEndpointSlices(
-  service: Service,
+  service: Stored<Service>,
   { pods, nodeOf, present = [] }: EndpointSources,
 ): EndpointSlice[] | undefined {
   const selector = Object.entries(service.spec?.selector ?? {});
@@ -56,7 +57,7 @@ function addressOf({ status }: Pod, family: IpFamily): string | undefined {
 }
 
 function slicesOfFamily(
-  service: Service,
+  service: Stored<Service>,
   family: IpFamily,
   { pods, nodeOf, present = [] }: EndpointSources,
 ): readonly EndpointSlice[] {
@@ -113,7 +114,7 @@ function isOnNode({ spec }: Pod, nodeOf: EndpointSources["nodeOf"]): boolean {
 }
 
 function slice(
-  service: Service,
+  service: Stored<Service>,
   {
     family,
     name: sliceName,
@@ -126,7 +127,7 @@ function slice(
     readonly endpoints: readonly Endpoint[];
   },
 ): EndpointSlice {
-  const { name = "", namespace } = service.metadata;
+  const { name, namespace } = service.metadata;
   return {
     metadata: {
       name: sliceName,

@@ -3,6 +3,7 @@
  * and new pods fill free places. A change of one pod therefore changes only one slice, which saves
  * writes and watch traffic. Half-empty slices are not merged. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { compareText } from "@sagong/base";
@@ -24,10 +25,10 @@ const MAX_ENDPOINTS = 100;
  * Returns at least one place, even without pods.
  */
 export function packPods(
-  pods: readonly Pod[],
+  pods: readonly Stored<Pod>[],
   present: readonly EndpointSlice[],
 ): readonly Place[] {
-  const left = new Map(pods.map((pod) => [pod.metadata.uid, pod]));
+  const left = new Map<string | undefined, Stored<Pod>>(pods.map((pod) => [pod.metadata.uid, pod]));
   const places = present.map(({ metadata: { name }, endpoints }) => {
     const kept = endpoints.flatMap(({ targetRef }) => {
       const pod = left.get(targetRef?.uid);
@@ -38,7 +39,7 @@ export function packPods(
     return { name, pods: kept, isChanged: kept.length < endpoints.length };
   });
   const others = [...left.values()].toSorted((a, b) =>
-    compareText(a.metadata.name ?? "", b.metadata.name ?? ""),
+    compareText(a.metadata.name, b.metadata.name),
   );
   // Slices that must be written anyway are filled first.
   for (const { pods: placed } of places.toSorted(

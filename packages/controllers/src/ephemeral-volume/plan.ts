@@ -1,6 +1,7 @@
 /**
  * Plans the missing claims of a pod's ephemeral volumes (pkg/controller/volume/ephemeral). Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { notForPod, volumeClaimName } from "@sagong/api/types";
 import { controllerRef, isGoing } from "@sagong/client/controller";
@@ -11,7 +12,7 @@ export type EphemeralPlan =
   | { readonly kind: "taken"; readonly volume: string; readonly why: string };
 
 export function planEphemeral(
-  pod: Pod,
+  pod: Stored<Pod>,
   find: (name: string) => PersistentVolumeClaim | undefined,
 ): readonly EphemeralPlan[] {
   if (isGoing(pod)) return [];

@@ -1,11 +1,11 @@
 /**
  * Every known object by its UID, and the ownership between objects, as reported by the informers.
  */
-import type { KubeObject, Resource } from "@sagong/api";
+import type { KubeObject, Resource, Stored } from "@sagong/api";
 
 export interface Known {
   readonly resource: Resource;
-  readonly object: KubeObject;
+  readonly object: Stored;
 }
 
 export class OwnerGraph {
@@ -23,7 +23,7 @@ export class OwnerGraph {
 
   /** Adds or updates an object. Returns the UIDs of other objects that must be checked again. */
   set(known: Known): string[] {
-    const uid = known.object.metadata.uid ?? "";
+    const uid = known.object.metadata.uid;
     const before = ownersOf(this.#known.get(uid)?.object);
     const now = ownersOf(known.object);
     this.#known.set(uid, known);

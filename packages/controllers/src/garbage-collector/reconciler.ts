@@ -66,7 +66,7 @@ export class GarbageCollector implements Controller {
   #follow(resource: Resource): void {
     this.#context.informer(resource).onChange((now, before) => {
       if (!now) return before && this.#forget(before);
-      const { uid = "", ownerReferences = [], deletionTimestamp } = now.metadata;
+      const { uid, ownerReferences = [], deletionTimestamp } = now.metadata;
       const affected = this.#graph.set({ resource, object: now });
       if (ownerReferences.length > 0 || deletionTimestamp !== undefined) this.#queue.add(uid);
       for (const other of affected) this.#queue.add(other);
@@ -117,7 +117,7 @@ export class GarbageCollector implements Controller {
     for (const owner of object.metadata.ownerReferences ?? []) {
       states.set(owner, await this.#stateOf(owner, known));
     }
-    const { uid = "", resourceVersion } = object.metadata;
+    const { uid, resourceVersion } = object.metadata;
     const dependents = (): readonly KubeObject[] =>
       this.#graph.dependentsOf(uid).map((one) => one.object);
     const stateOf = (owner: OwnerReference): OwnerState => states.get(owner) ?? "solid";
@@ -169,7 +169,7 @@ export class GarbageCollector implements Controller {
 
   /** Records why the dependent is deleted: its owner is in another namespace. */
   #tellOfStranger(owner: OwnerReference, { resource, object }: Known): void {
-    const { namespace = "", name = "", uid = "" } = object.metadata;
+    const { namespace = "", name, uid } = object.metadata;
     const about = { apiVersion: apiVersionOf(resource), kind: resource.kind, namespace, name, uid };
     const named = `[${owner.apiVersion}/${owner.kind}, namespace: ${namespace}, name: ${owner.name}, uid: ${owner.uid}]`;
     const message = `ownerRef ${named} does not exist in namespace ${JSON.stringify(namespace)}`;
@@ -177,16 +177,16 @@ export class GarbageCollector implements Controller {
   }
 
   async #deleteDependents({ resource, object }: Known): Promise<void> {
-    const { uid = "" } = object.metadata;
+    const { uid } = object.metadata;
     const waiting = this.#graph.dependentsOf(uid);
     this.#queue.rest(uid, waiting.length);
-    for (const dependent of waiting) this.#queue.add(dependent.object.metadata.uid ?? "");
+    for (const dependent of waiting) this.#queue.add(dependent.object.metadata.uid);
     if (waiting.some((dependent) => blocks(dependent.object, uid))) return;
     await this.#dropFinalizer({ resource, object }, FOREGROUND);
   }
 
   async #orphanDependents(known: Known): Promise<void> {
-    const { uid = "" } = known.object.metadata;
+    const { uid } = known.object.metadata;
     for (const dependent of this.#graph.dependentsOf(uid)) {
       const owners = dependent.object.metadata.ownerReferences ?? [];
       try {

@@ -10,6 +10,7 @@ import {
   type KubeObject,
   NETWORK_POLICIES,
   SERVICES,
+  type Stored,
 } from "@sagong/api";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Event, Service } from "@sagong/api/gen/core-v1";
@@ -91,7 +92,7 @@ export class OnDemandServices {
   }
 
   /** Marks exactly these Services with the name of the autoscaler, which is given by its key. */
-  async #mark(autoscaler: string, wanted: readonly Service[]): Promise<void> {
+  async #mark(autoscaler: string, wanted: readonly Stored<Service>[]): Promise<void> {
     const [namespace = "", name = ""] = autoscaler.split("/");
     const own = this.#services
       .index(BY_NAMESPACE)

@@ -3,7 +3,14 @@
  * created or changed, and then periodically together with all others. Without autoscalers no timer
  * runs.
  */
-import { HORIZONTAL_POD_AUTOSCALERS, isApiError, keyOf, keyText, PODS } from "@sagong/api";
+import {
+  HORIZONTAL_POD_AUTOSCALERS,
+  isApiError,
+  keyOf,
+  keyText,
+  PODS,
+  type Stored,
+} from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type {
   HorizontalPodAutoscaler,
@@ -246,7 +253,7 @@ export class HorizontalPodAutoscalerController implements Controller {
   }
 
   async #report(
-    autoscaler: HorizontalPodAutoscaler,
+    autoscaler: Stored<HorizontalPodAutoscaler>,
     findings: readonly Finding[],
     counts: Partial<NonNullable<HorizontalPodAutoscaler["status"]>> = {},
   ): Promise<void> {

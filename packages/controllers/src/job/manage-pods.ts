@@ -1,4 +1,5 @@
 /** Decides which pods an unfinished job creates and deletes. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { isActive, isTerminating } from "@sagong/api/types";
@@ -25,13 +26,13 @@ import type { PodCounts } from "./pod-counts.js";
 export interface PodChanges {
   readonly create: readonly WantedPod[];
   /** Surplus pods, and pods whose index another pod already has. They do not count as failed. */
-  readonly drop: readonly Pod[];
+  readonly drop: readonly Stored<Pod>[];
   /** Time at which delayed pods may be created. */
   readonly wakeAtMs: number | undefined;
 }
 
 export interface PodChangesView {
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   readonly tally: PodCounts;
   readonly failures: Failures;
   readonly nowMs: number;
@@ -130,9 +131,9 @@ function wantedCount({ spec }: Job, active: number, { succeeded }: PodCounts): n
 
 function surplus(
   job: Job,
-  active: readonly Pod[],
+  active: readonly Stored<Pod>[],
   { count, nowMs }: { readonly count: number; readonly nowMs: number },
-): readonly Pod[] {
+): readonly Stored<Pod>[] {
   const ordered = inDeletionOrder(active, { related: active, nowMs });
   if (!isIndexed(job)) return ordered.slice(0, Math.max(0, count));
   // If several pods have the same index, the last one in deletion order is kept.

@@ -36,7 +36,7 @@ export class OrphanedPods {
     this.#jobs.onChange((now, before) => {
       if (now || !before) return;
       const pods = this.#pods.index(BY_CONTROLLER);
-      for (const pod of pods.get(before.metadata.uid ?? "")) this.#addOrphan(pod);
+      for (const pod of pods.get(before.metadata.uid)) this.#addOrphan(pod);
     });
   }
 

@@ -1,6 +1,8 @@
+import type { Stored } from "@sagong/api";
 import type { Job, JobSpec, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { COMPLETION_INDEX, INDEX_FAILURES, TRACKING } from "./job-pod.js";
 import { planJob } from "./plan.js";
@@ -28,10 +30,10 @@ interface Traits {
   readonly isReleased?: boolean;
 }
 
-function pod(name: string, traits: Traits = {}): Pod {
+function pod(name: string, traits: Traits = {}): Stored<Pod> {
   const { phase = "Running", index, failures = 0, exitCode, restarts = 0, condition } = traits;
   const marks = { [COMPLETION_INDEX]: String(index), [INDEX_FAILURES]: String(failures) };
-  return {
+  return asStored({
     metadata: {
       name,
       namespace: "default",
@@ -56,13 +58,13 @@ function pod(name: string, traits: Traits = {}): Pod {
         },
       ],
     },
-  };
+  });
 }
 
 const NOT_YET = { failures: undefined, nowMs: NOW };
-const plan = (of: Job, pods: readonly Pod[]) => planJob({ job: of, pods, ...NOT_YET });
+const plan = (of: Job, pods: readonly Stored<Pod>[]) => planJob({ job: of, pods, ...NOT_YET });
 const namesOf = (pods: readonly Pod[]) => pods.map(({ metadata }) => metadata.name);
-const decision = (of: Job, pods: readonly Pod[]): string | undefined => {
+const decision = (of: Job, pods: readonly Stored<Pod>[]): string | undefined => {
   const { type, message } = plan(of, pods).status.conditions?.[0] ?? {};
   return type && `${type}: ${message}`;
 };
@@ -230,7 +232,7 @@ describe("planJob()", () => {
   it("does not finish a job until all its pods have terminated and are counted", () => {
     const decided = { type: "SuccessCriteriaMet", status: "True", reason: "CompletionsReached" };
     const done = job({ completions: 1 }, { succeeded: 1, conditions: [decided] });
-    const typesWith = (pods: readonly Pod[]) =>
+    const typesWith = (pods: readonly Stored<Pod>[]) =>
       plan(done, pods).status.conditions?.map(({ type }) => type);
     expect(typesWith([pod("a", { isGoing: true, isReleased: true })])).toEqual([decided.type]);
     expect(typesWith([pod("a", { phase: "Succeeded" })])).toEqual([decided.type]);

@@ -7,6 +7,7 @@
  * J2 One step decides the end (SuccessCriteriaMet, FailureTarget). A later step reports it (Complete,
  *    Failed), after every pod has ended and is counted.
  */
+import type { Stored } from "@sagong/api";
 import type { Job, JobStatus } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isActive, isReady, isTerminating } from "@sagong/api/types";
@@ -23,7 +24,7 @@ import { type PodCounts, countPods } from "./pod-counts.js";
 export interface JobObservation {
   readonly job: Job;
   /** All pods that the job owns, including terminating and finished ones. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /**
    * Recent failures. Undefined at the first check; then they are calculated from the existing pods.
    */
@@ -36,9 +37,9 @@ export interface JobPlan {
   readonly create: readonly WantedPod[];
   readonly status: JobStatus;
   /** Pods whose finalizer is removed after the status was written. */
-  readonly release: readonly Pod[];
+  readonly release: readonly Stored<Pod>[];
   /** Pods to delete after that. */
-  readonly remove: readonly Pod[];
+  readonly remove: readonly Stored<Pod>[];
   readonly failures: Failures;
   /** Time of the next plan if nothing changes before. */
   readonly wakeAtMs: number | undefined;
@@ -122,7 +123,7 @@ function letGo(
   // If a job fails, all its unfinished pods count as failed.
   const isFailure = (pod: Pod): boolean => hasFailed(pod, job) || outcome?.isSuccess === false;
   const known = new Set([...tally.named.succeeded, ...tally.named.failed]);
-  const isKnown = ({ metadata }: Pod): boolean => known.has(metadata.uid ?? "");
+  const isKnown = ({ metadata }: Stored<Pod>): boolean => known.has(metadata.uid);
   const fresh = tally.held.filter((pod) => !isKnown(pod) && isFree(pod));
   const next = fresh.slice(0, Math.max(0, MAX_NAMED - known.size));
   const valid = next.filter((pod) => isValid(pod, job));
@@ -139,8 +140,8 @@ function letGo(
   };
 }
 
-function uidsOf(pods: readonly Pod[]): string[] {
-  return pods.map(({ metadata }) => metadata.uid ?? "");
+function uidsOf(pods: readonly Stored<Pod>[]): string[] {
+  return pods.map(({ metadata }) => metadata.uid);
 }
 
 function orNone(count: number): number | undefined {

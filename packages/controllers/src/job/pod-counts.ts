@@ -10,6 +10,7 @@
  * Therefore only a pod that has the finalizer and is not in the list is new. A late informer shows the
  * finalizer for longer; the pod is then counted later, but not twice. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isCounted, judgeFailure } from "./failure-policy.js";
@@ -27,7 +28,7 @@ import {
 
 export interface PodCounts {
   /** Pods with the job finalizer. */
-  readonly held: readonly Pod[];
+  readonly held: readonly Stored<Pod>[];
   /** Finished, valid pods with the finalizer whose UIDs are not in the list yet. */
   readonly fresh: { readonly succeeded: readonly Pod[]; readonly failed: readonly Pod[] };
   /** UIDs in the list whose pods still have the finalizer. */
@@ -42,17 +43,17 @@ export interface PodCounts {
   readonly failedIndexes: Indexes | undefined;
 }
 
-export function countPods(job: Job, pods: readonly Pod[]): PodCounts {
+export function countPods(job: Job, pods: readonly Stored<Pod>[]): PodCounts {
   const { spec, status = {} } = job;
   const { succeeded: goodUids = [], failed: badUids = [] } = status.uncountedTerminatedPods ?? {};
   const held = pods.filter(isTracked);
-  const heldUids = new Set(held.map(({ metadata }) => metadata.uid ?? ""));
+  const heldUids = new Set(held.map(({ metadata }) => metadata.uid));
   const named = {
     succeeded: goodUids.filter((uid) => heldUids.has(uid)),
     failed: badUids.filter((uid) => heldUids.has(uid)),
   };
   const known = new Set([...goodUids, ...badUids]);
-  const unnamed = held.filter((pod) => !known.has(pod.metadata.uid ?? "") && isValid(pod, job));
+  const unnamed = held.filter((pod) => !known.has(pod.metadata.uid) && isValid(pod, job));
   const fresh = {
     succeeded: unnamed.filter(hasSucceeded),
     failed: unnamed.filter((pod) => hasFailed(pod, job)),

@@ -1,5 +1,5 @@
 /** Carries out job plans: adopts and creates pods, writes the status, and then releases pods. */
-import { JOBS, PODS } from "@sagong/api";
+import { JOBS, PODS, type Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import {
@@ -60,11 +60,11 @@ export class JobController implements Controller {
   }
 
   start(): void {
-    this.#podInformer.onChange((now, before) => {
-      if (!now || !isTracked(now)) this.#released.delete((now ?? before)?.metadata.uid ?? "");
+    this.#podInformer.onChange((now, _before, latest) => {
+      if (!now || !isTracked(now)) this.#released.delete(latest.metadata.uid);
     });
-    this.#jobs.onChange((now, before) => {
-      if (!now) this.#failures.delete(before?.metadata.uid ?? "");
+    this.#jobs.onChange((now, _before, latest) => {
+      if (!now) this.#failures.delete(latest.metadata.uid);
     });
     this.#pods.follow((key) => this.#queue.add(key));
     this.#orphans.start();
@@ -77,7 +77,7 @@ export class JobController implements Controller {
   async #reconcile(key: string): Promise<void> {
     const job = this.#written.get(key);
     if (!job || isManagedByOthers(job)) return;
-    const { uid = "" } = job.metadata;
+    const { uid } = job.metadata;
     const pods = await this.#pods.claim(job);
     this.#queue.rest(key, pods.length);
     if (isFinished(job)) {
@@ -100,7 +100,10 @@ export class JobController implements Controller {
     if (refusal) throw refusal.error;
   }
 
-  async #create(job: Job, { create }: JobPlan): Promise<{ readonly error: unknown } | undefined> {
+  async #create(
+    job: Stored<Job>,
+    { create }: JobPlan,
+  ): Promise<{ readonly error: unknown } | undefined> {
     if (create.length === 0) return undefined;
     try {
       await this.#pods.change(job, { create });
@@ -114,18 +117,18 @@ export class JobController implements Controller {
    * Writes the status for exactly the version that was planned. After a Conflict the newer version
    * is planned again.
    */
-  async #writeStatus(job: Job, wanted: Job["status"]): Promise<void> {
+  async #writeStatus(job: Stored<Job>, wanted: Job["status"]): Promise<void> {
     const { client } = this.#context;
     const written = await writeStatus(client, JOBS, { object: job, wanted, onlyThisVersion: true });
     this.#written.wrote(written);
     this.#tell(written, job);
   }
 
-  async #release(pods: readonly Pod[]): Promise<void> {
-    const held = pods.filter(({ metadata }) => !this.#released.has(metadata.uid ?? ""));
+  async #release(pods: readonly Stored<Pod>[]): Promise<void> {
+    const held = pods.filter(({ metadata }) => !this.#released.has(metadata.uid));
     const outcomes = await Promise.allSettled(
       held.map(async (pod) => {
-        const { uid = "" } = pod.metadata;
+        const { uid } = pod.metadata;
         // Added before the request, because the informer may report the change before the response
         // arrives.
         this.#released.add(uid);

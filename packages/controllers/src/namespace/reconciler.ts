@@ -34,7 +34,7 @@ export class NamespaceController implements Controller {
 
   start(): void {
     this.#namespaces.onChange((now) => {
-      if (now?.metadata.deletionTimestamp !== undefined) this.#queue.add(now.metadata.name ?? "");
+      if (now?.metadata.deletionTimestamp !== undefined) this.#queue.add(now.metadata.name);
     });
   }
 

@@ -41,12 +41,12 @@ export class NodeIpamController implements Controller {
   }
 
   start(): void {
-    this.#nodes.onChange((now, before) => {
+    this.#nodes.onChange((now, before, latest) => {
       // Existing nodes are registered with their ranges before the first node without one is
       // processed.
       if (now) this.#ranges.occupy(rangesOf(now));
       else if (before) this.#ranges.release(rangesOf(before));
-      const name = (now ?? before)?.metadata.name ?? "";
+      const { name } = latest.metadata;
       if (!now || rangesOf(now).length === 0 || this.#promised.has(name)) this.#queue.add(name);
     });
   }
@@ -59,7 +59,7 @@ export class NodeIpamController implements Controller {
     const node = this.#nodes.get(name);
     if (!node || rangesOf(node).length > 0) return this.#settle(name, node ? rangesOf(node) : []);
     const podCIDRs = this.#promised.get(name) ?? this.#ranges.allocate();
-    const { uid = "" } = node.metadata;
+    const { uid } = node.metadata;
     if (!podCIDRs) {
       this.#events.record({
         about: { kind: "Node", name, uid },

@@ -1,9 +1,11 @@
+import type { Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { NodeHeartbeats } from "./node-heartbeats.js";
 
-const node: Node = { metadata: { name: "n", uid: "u" } };
+const node: Stored<Node> = asStored({ metadata: { name: "n", uid: "u" } });
 const renewedAt = (renewTime: string): Lease => ({ metadata: { name: "n" }, spec: { renewTime } });
 
 describe("NodeHeartbeats", () => {

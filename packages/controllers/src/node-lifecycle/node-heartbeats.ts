@@ -4,6 +4,7 @@
  *
  * HB1 Time in which this controller could not observe any heartbeat does not count.
  */
+import type { Stored } from "@sagong/api";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 
@@ -32,8 +33,8 @@ export class NodeHeartbeats {
   }
 
   /** Time since the node's last heartbeat. A new node starts with 0. */
-  silentMs(node: Node, lease: Lease | undefined, nowMs: number): number {
-    const uid = node.metadata.uid ?? "";
+  silentMs(node: Stored<Node>, lease: Lease | undefined, nowMs: number): number {
+    const uid = node.metadata.uid;
     const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
     const text = `${lease?.spec?.renewTime ?? ""}/${ready?.lastHeartbeatTime ?? ""}`;
     const known = this.#heard.get(uid);

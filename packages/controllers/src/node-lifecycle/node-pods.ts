@@ -3,7 +3,7 @@
  * tolerate the node's NoExecute taints (any longer) are evicted (kube-controller-manager's
  * taint-eviction-controller).
  */
-import { isApiError, keyOf, PODS } from "@sagong/api";
+import { isApiError, keyOf, PODS, type Stored } from "@sagong/api";
 import type { Node, Pod, PodCondition, Taint } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isReady } from "@sagong/api/types";
@@ -45,11 +45,11 @@ export class NodePods {
    * evicted.
    */
   async evict(
-    node: Node,
+    node: Stored<Node>,
     { taints, pods }: { readonly taints: readonly Taint[]; readonly pods: readonly Pod[] },
   ): Promise<number | undefined> {
     const nowMs = this.#context.clock.monotonicMs();
-    const seen = this.#seeTaints(node.metadata.uid ?? "", taints, nowMs);
+    const seen = this.#seeTaints(node.metadata.uid, taints, nowMs);
     let waitMs: number | undefined;
     for (const pod of pods) {
       if (pod.metadata.deletionTimestamp !== undefined) continue;

@@ -3,7 +3,7 @@
  * and their pods become unready. Pods that do not tolerate the taints are evicted at the rate that
  * eviction-rate-limiter.ts allows. plan.ts contains the decisions.
  */
-import { LEASES, NODES, PODS } from "@sagong/api";
+import { LEASES, NODES, PODS, type Stored } from "@sagong/api";
 import type { Node, ObjectReference } from "@sagong/api/gen/core-v1";
 import type { Timer } from "@sagong/base";
 import {
@@ -82,7 +82,7 @@ export class NodeLifecycleController implements Controller {
     const { metrics } = this.#context;
     if (metrics) registerZoneMetrics(metrics, () => this.#observed());
     this.#nodes.onChange((now, before) => {
-      if (now) this.#queue.add(now.metadata.name ?? "");
+      if (now) this.#queue.add(now.metadata.name);
       if (now && !before) {
         const { name } = now.metadata;
         this.#nodeEvent(now, "RegisteredNode", `Registered Node ${name} in Controller`);
@@ -120,7 +120,7 @@ export class NodeLifecycleController implements Controller {
       nowMs,
     );
     this.#tellDisruption(wasNoneReady, nowMs);
-    for (const { metadata } of nodes) this.#queue.add(metadata.name ?? "");
+    for (const { metadata } of nodes) this.#queue.add(metadata.name);
     if (this.#closed) return;
     this.#timer = this.#context.clock.schedule(monitorMs, () => this.#monitor());
   }
@@ -136,8 +136,8 @@ export class NodeLifecycleController implements Controller {
     }
   }
 
-  #healthOf(node: Node): NodeHealth {
-    const { uid = "", labels = {} } = node.metadata;
+  #healthOf(node: Stored<Node>): NodeHealth {
+    const { uid, labels = {} } = node.metadata;
     const region = labels["topology.kubernetes.io/region"] ?? "";
     const zone = labels["topology.kubernetes.io/zone"] ?? "";
     return {
@@ -148,7 +148,7 @@ export class NodeLifecycleController implements Controller {
     };
   }
 
-  #silenceOf(node: Node): { node: Node; silentMs: number; graceMs: number } {
+  #silenceOf(node: Stored<Node>): { node: Node; silentMs: number; graceMs: number } {
     const lease = this.#leases.get(`${LEASE_NAMESPACE}/${node.metadata.name}`);
     const silentMs = this.#heartbeats.silentMs(node, lease, this.#context.clock.monotonicMs());
     return { node, silentMs, graceMs: this.#options.graceMs };
@@ -160,7 +160,7 @@ export class NodeLifecycleController implements Controller {
     const plan = planNode({
       ...this.#silenceOf(node),
       nowMs: this.#context.clock.wallMs(),
-      mayEvict: this.#pace.isAdmitted(node.metadata.uid ?? ""),
+      mayEvict: this.#pace.isAdmitted(node.metadata.uid),
     });
     await this.#change(node, plan);
     const pods = this.#pods.index(BY_NODE).get(name);

@@ -12,6 +12,7 @@ import {
   PERSISTENT_VOLUMES as VOLUMES,
   PODS,
   STORAGE_CLASSES,
+  type Stored,
 } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { defaultClassOf } from "@sagong/api/kinds";
@@ -87,7 +88,7 @@ export class PersistentVolumeController implements Controller {
       if (name) this.#volumeQueue.add(name);
     });
     this.#volumes.onChange((now, before) => {
-      if (now) this.#volumeQueue.add(now.metadata.name ?? "");
+      if (now) this.#volumeQueue.add(now.metadata.name);
       const claim = (now ?? before)?.spec?.claimRef;
       if (claim)
         this.#claimQueue.add(keyText({ namespace: claim.namespace, name: claim.name ?? "" }));
@@ -154,7 +155,7 @@ export class PersistentVolumeController implements Controller {
     }
   }
 
-  async #bind(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<void> {
+  async #bind(claim: Stored<PersistentVolumeClaim>, volume: PersistentVolume): Promise<void> {
     const { client } = this.#context;
     if (!isHeldBy(volume, claim)) {
       const { finalizers = [] } = volume.metadata;
@@ -172,7 +173,7 @@ export class PersistentVolumeController implements Controller {
     await this.#expand(await writeStatus(client, CLAIMS, { object: bound, wanted }), volume);
   }
 
-  async #expand(claim: PersistentVolumeClaim, volume: PersistentVolume): Promise<void> {
+  async #expand(claim: Stored<PersistentVolumeClaim>, volume: PersistentVolume): Promise<void> {
     const { client } = this.#context;
     const plan = planExpansion(claim, volume);
     switch (plan.kind) {

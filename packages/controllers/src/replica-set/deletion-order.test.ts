@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { inDeletionOrder } from "./deletion-order.js";
 
@@ -14,7 +16,7 @@ interface Traits {
   readonly ageMs?: number;
 }
 
-function pod(name: string, traits: Traits = {}): Pod {
+function pod(name: string, traits: Traits = {}): Stored<Pod> {
   const {
     node = "n",
     phase = "Running",
@@ -25,7 +27,7 @@ function pod(name: string, traits: Traits = {}): Pod {
   } = traits;
   const text = (agoMs: number): string => new Date(NOW - agoMs).toISOString();
   const ready = { type: "Ready", status: "True", lastTransitionTime: text(readyMs) };
-  return {
+  return asStored({
     metadata: {
       name,
       uid: name,
@@ -42,10 +44,13 @@ function pod(name: string, traits: Traits = {}): Pod {
         { name: "c", image: "", imageID: "", ready: true, restartCount: restarts },
       ],
     },
-  };
+  });
 }
 
-const order = (pods: readonly Pod[], related: readonly Pod[] = pods): (string | undefined)[] =>
+const order = (
+  pods: readonly Stored<Pod>[],
+  related: readonly Pod[] = pods,
+): (string | undefined)[] =>
   inDeletionOrder(pods, { related, nowMs: NOW }).map(({ metadata }) => metadata.name);
 
 describe("inDeletionOrder()", () => {

@@ -6,6 +6,7 @@
  * before available ones. A Deployment that removes unavailable pods from an old replica set means
  * exactly these pods. Otherwise it could remove available pods beyond its maxUnavailable.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isAvailable, isReady, readyText } from "@sagong/api/types";
 import { compareText } from "@sagong/base";
@@ -20,9 +21,9 @@ export interface DeletionContext {
 
 /** Sorts pods so that the first one should be deleted first. */
 export function inDeletionOrder(
-  pods: readonly Pod[],
+  pods: readonly Stored<Pod>[],
   { related, nowMs, minReadyMs = 0 }: DeletionContext,
-): readonly Pod[] {
+): readonly Stored<Pod>[] {
   const onNode = new Map<string, number>();
   for (const { spec } of related) {
     const node = spec?.nodeName ?? "";
@@ -41,7 +42,7 @@ export function inDeletionOrder(
       byTime(readyText(a), readyText(b), nowMs) ||
       restartsOf(b) - restartsOf(a) ||
       byTime(a.metadata.creationTimestamp, b.metadata.creationTimestamp, nowMs) ||
-      compareText(a.metadata.uid ?? "", b.metadata.uid ?? ""),
+      compareText(a.metadata.uid, b.metadata.uid),
   );
 }
 

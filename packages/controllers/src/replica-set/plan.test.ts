@@ -1,5 +1,7 @@
+import type { Stored } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { planReplicaSet, withFailure } from "./plan.js";
 
@@ -20,10 +22,10 @@ function replicaSet(replicas: number, more: Partial<ReplicaSet["metadata"]> = {}
 function pod(
   name: string,
   more: { readyForMs?: number; phase?: string; going?: boolean } = {},
-): Pod {
+): Stored<Pod> {
   const { readyForMs, phase = "Running", going = false } = more;
   const since = new Date(NOW - (readyForMs ?? 0)).toISOString();
-  return {
+  return asStored({
     metadata: { name, labels: { app: "a" }, ...(going ? { deletionTimestamp: since } : {}) },
     spec: { nodeName: "n", containers: [] },
     status: {
@@ -33,10 +35,10 @@ function pod(
           ? []
           : [{ type: "Ready", status: "True", lastTransitionTime: since }],
     },
-  };
+  });
 }
 
-const plan = (set: ReplicaSet, pods: readonly Pod[]) =>
+const plan = (set: ReplicaSet, pods: readonly Stored<Pod>[]) =>
   planReplicaSet({ replicaSet: set, pods, related: () => pods, terminating: 0, nowMs: NOW });
 
 describe("planReplicaSet()", () => {

@@ -1,5 +1,5 @@
 /** Calculates how many pods a replica set creates or deletes, and its status. Pure. */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import type { ReplicaSetCondition, ReplicaSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
@@ -27,7 +27,7 @@ export interface Replicated extends KubeObject {
 export interface ReplicaSetObservation {
   readonly replicaSet: Replicated;
   /** The pods that the replica set owns. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /**
    * Number of its other pods that are terminating. Undefined if the status of this kind has no such
    * field.
@@ -40,7 +40,7 @@ export interface ReplicaSetObservation {
 
 export interface ReplicaSetPlan {
   readonly create: number;
-  readonly remove: readonly Pod[];
+  readonly remove: readonly Stored<Pod>[];
   readonly status: ReplicaSetStatus;
   /** Time at which the next ready pod becomes available. Undefined if none is waiting. */
   readonly wakeAtMs: number | undefined;

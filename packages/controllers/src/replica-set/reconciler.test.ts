@@ -1,4 +1,4 @@
-import { ApiError, keyOf, NAMESPACES, PODS, REPLICA_SETS } from "@sagong/api";
+import { ApiError, keyOf, NAMESPACES, PODS, REPLICA_SETS, type Stored } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
@@ -63,7 +63,7 @@ function creating(
     create: async (resource, object, options) => {
       if (resource.resource !== "pods") return client.create(resource, object, options);
       const go = (): Promise<Pod> => client.create(PODS, object as Pod, options); // Checked above.
-      return (await create(object as Pod, go)) as typeof object; // Also a pod.
+      return (await create(object as Pod, go)) as Stored<typeof object>; // Also a pod.
     },
   });
 }

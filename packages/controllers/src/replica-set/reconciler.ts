@@ -2,7 +2,7 @@
  * Carries out replica set plans: adopts, creates and deletes pods, and writes the status. The same
  * code serves replication controllers.
  */
-import { REPLICA_SETS } from "@sagong/api";
+import { REPLICA_SETS, type Stored } from "@sagong/api";
 import type { ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isActive } from "@sagong/api/types";
@@ -82,7 +82,7 @@ export class ReplicatedController<O extends Replicated> implements Controller {
 
   /** Creates and deletes pods. Returns the failure, if there is any, in the form for the status. */
   async #manage(
-    replicaSet: O,
+    replicaSet: Stored<O>,
     { create, remove }: ReplicaSetPlan,
   ): Promise<{ readonly condition: ReplicaSetFailure; readonly error: unknown } | undefined> {
     const reason = create > 0 ? "FailedCreate" : "FailedDelete";
@@ -100,9 +100,7 @@ export class ReplicatedController<O extends Replicated> implements Controller {
     const owner = controllerOf(replicaSet)?.uid;
     if (owner === undefined) return pods;
     const siblings = this.#replicaSets.index(BY_CONTROLLER).get(owner);
-    return siblings
-      .flatMap(({ metadata }) => this.#pods.podsOf(metadata.uid ?? ""))
-      .filter(isActive);
+    return siblings.flatMap(({ metadata }) => this.#pods.podsOf(metadata.uid)).filter(isActive);
   }
 }
 

@@ -1,17 +1,20 @@
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
+import { asStored } from "@sagong/api/testing";
 import { CLAIM_FINALIZER } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { claimFromTemplate, lackingClaims, planClaim, POD_CLAIM_NAME } from "./plan.js";
 
-const pod = (parts: Partial<Pod> = {}): Pod => ({
-  metadata: { name: "web", namespace: "default", uid: "u1" },
-  spec: {
-    containers: [],
-    resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
-  },
-  ...parts,
-});
+const pod = (parts: Partial<Pod> = {}): Stored<Pod> =>
+  asStored({
+    metadata: { name: "web", namespace: "default", uid: "u1" },
+    spec: {
+      containers: [],
+      resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-gpu" }],
+    },
+    ...parts,
+  });
 const template = {
   metadata: { name: "one-gpu" },
   spec: { metadata: { labels: { a: "1" } }, spec: {} },

@@ -1,4 +1,5 @@
 /** Plans the missing claims of a pod, and the changes of a claim whose pods have changed. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
 import type {
   ResourceClaim,
@@ -55,14 +56,14 @@ export function lackingClaims(
 }
 
 export function claimFromTemplate(
-  pod: Pod,
+  pod: Stored<Pod>,
   { name }: PodResourceClaim,
   { spec: { metadata = {}, spec } }: ResourceClaimTemplate,
 ): ResourceClaim {
   return {
     metadata: {
       namespace: pod.metadata.namespace,
-      generateName: baseName(pod.metadata.name ?? "", name),
+      generateName: baseName(pod.metadata.name, name),
       labels: metadata.labels,
       annotations: { ...metadata.annotations, [POD_CLAIM_NAME]: name },
       ownerReferences: [controllerRef(pod, { apiVersion: "v1", kind: "Pod" })],

@@ -10,6 +10,7 @@ import {
   PODS,
   RESOURCE_CLAIM_TEMPLATES as TEMPLATES,
   RESOURCE_CLAIMS as CLAIMS,
+  type Stored,
 } from "@sagong/api";
 import type { Pod, PodResourceClaim, PodResourceClaimStatus } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim, ResourceClaimConsumerReference } from "@sagong/api/gen/resource-v1";
@@ -102,7 +103,7 @@ export class ResourceClaimController implements Controller {
   async #reconcilePod(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod) return;
-    const owned = this.#claims.index(BY_OWNER).get(pod.metadata.uid ?? "");
+    const owned = this.#claims.index(BY_OWNER).get(pod.metadata.uid);
     const made: PodResourceClaimStatus[] = [];
     for (const lacking of lackingClaims(pod, owned)) {
       const claim = await this.#claimFor(pod, lacking);
@@ -126,7 +127,10 @@ export class ResourceClaimController implements Controller {
    * Finds or creates the claim. Returns undefined if the pod is gone or the template does not exist
    * yet.
    */
-  async #claimFor(pod: Pod, { entry, made }: LackingClaim): Promise<ResourceClaim | undefined> {
+  async #claimFor(
+    pod: Stored<Pod>,
+    { entry, made }: LackingClaim,
+  ): Promise<ResourceClaim | undefined> {
     const { client } = this.#context;
     const { namespace } = pod.metadata;
     if (made) return made;

@@ -39,13 +39,13 @@ export class RootCaPublisher implements Controller {
   }
 
   start(): void {
-    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name ?? ""));
+    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name));
     this.#maps.onChange((now, before) =>
       this.#queue.add((now ?? before)?.metadata.namespace ?? ""),
     );
     // A renewed CA changes every config map.
     this.#stopRenewal = renewCertificates(() => {
-      for (const { metadata } of this.#namespaces.list()) this.#queue.add(metadata.name ?? "");
+      for (const { metadata } of this.#namespaces.list()) this.#queue.add(metadata.name);
       return Promise.resolve();
     }, this.#context);
   }

@@ -18,7 +18,7 @@ export class ServiceAccountController implements Controller {
   }
 
   start(): void {
-    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name ?? ""));
+    this.#namespaces.onChange((now) => now && this.#queue.add(now.metadata.name));
     this.#accounts.onChange((now, before) => {
       if (!now && before?.metadata.name === "default")
         this.#queue.add(before.metadata.namespace ?? "");

@@ -1,5 +1,5 @@
 /** Creates and updates the volume claims of a stateful set's pods. */
-import { isApiError, keyOf, keyText, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { isApiError, keyOf, keyText, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
@@ -25,7 +25,7 @@ export class ClaimControl {
    * Creates the missing claims of the pod with this ordinal, and records an event for each. Returns
    * false if one of the claims is being deleted. The pod must then wait until that claim is gone.
    */
-  async prepare(set: StatefulSet, ordinal: number): Promise<boolean> {
+  async prepare(set: Stored<StatefulSet>, ordinal: number): Promise<boolean> {
     for (const wanted of claimsOf(set, ordinal)) {
       const claim = this.#claims.get(keyText(keyOf(wanted)));
       if (claim && isClaimGoing(set, { claim, ordinal })) return false;
@@ -44,7 +44,7 @@ export class ClaimControl {
   }
 
   /** Sets the owners of the pods' claims, which decide when a claim is deleted. */
-  async own(set: StatefulSet, pods: readonly Pod[]): Promise<void> {
+  async own(set: Stored<StatefulSet>, pods: readonly Stored<Pod>[]): Promise<void> {
     for (const pod of pods) {
       const ordinal = ordinalOf(set, pod) ?? 0;
       for (const { metadata } of claimsOf(set, ordinal)) {

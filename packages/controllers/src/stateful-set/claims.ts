@@ -2,6 +2,7 @@
  * The volume claims of a stateful set's pods, and their owners. A claim is deleted together with
  * its owner (persistentVolumeClaimRetentionPolicy). Pure.
  */
+import type { Stored } from "@sagong/api";
 import type {
   StatefulSet,
   StatefulSetPersistentVolumeClaimRetentionPolicy,
@@ -15,7 +16,10 @@ const SET_KIND = { apiVersion: "apps/v1", kind: "StatefulSet" };
 const POD_KIND = { apiVersion: "v1", kind: "Pod" };
 
 /** The claims from the templates for the pod with this ordinal. */
-export function claimsOf(set: StatefulSet, ordinal: number): readonly PersistentVolumeClaim[] {
+export function claimsOf(
+  set: Stored<StatefulSet>,
+  ordinal: number,
+): readonly PersistentVolumeClaim[] {
   const { spec, metadata } = set;
   return (spec?.volumeClaimTemplates ?? []).map((template) => {
     const { name = "", labels, annotations } = template.metadata;
@@ -38,8 +42,8 @@ export function claimsOf(set: StatefulSet, ordinal: number): readonly Persistent
  * them.
  */
 export function newOwnersOf(
-  set: StatefulSet,
-  { claim, pod, ordinal }: { claim: PersistentVolumeClaim; pod: Pod; ordinal: number },
+  set: Stored<StatefulSet>,
+  { claim, pod, ordinal }: { claim: PersistentVolumeClaim; pod: Stored<Pod>; ordinal: number },
 ): readonly OwnerReference[] | undefined {
   const before = claim.metadata.ownerReferences ?? [];
   const others = before.filter((one) => !isSet(one, set) && !isPod(one, pod.metadata.name));
@@ -74,7 +78,7 @@ export function isClaimGoing(
   );
 }
 
-function ownersOfPresent(set: StatefulSet): readonly OwnerReference[] {
+function ownersOfPresent(set: Stored<StatefulSet>): readonly OwnerReference[] {
   return policyOf(set).whenDeleted === "Delete" ? [controllerRef(set, SET_KIND)] : [];
 }
 

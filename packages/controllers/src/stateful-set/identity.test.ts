@@ -1,4 +1,5 @@
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
+import { asStored } from "@sagong/api/testing";
 import { dataOf } from "@sagong/client/controller";
 import { describe, expect, it } from "vitest";
 import { ordinalOf, podOf } from "./identity.js";
@@ -22,7 +23,7 @@ describe("ordinalOf()", () => {
     ["db-a-1", undefined],
     ["other-1", undefined],
   ])("parses %s", (name, expected) => {
-    expect(ordinalOf(SET, { metadata: { name } })).toBe(expected);
+    expect(ordinalOf(SET, asStored({ metadata: { name } }))).toBe(expected);
   });
 });
 

@@ -2,6 +2,7 @@
  * Identity of a stateful set's pod with a certain ordinal: name, labels, host name and volumes.
  * Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, PodTemplateSpec, Volume } from "@sagong/api/gen/core-v1";
 import { templateOf, type WantedPod } from "@sagong/client/controller";
@@ -12,8 +13,11 @@ const POD_NAME_LABEL = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX_LABEL = "apps.kubernetes.io/pod-index";
 
 /** The pod's ordinal. Undefined if the pod's name does not belong to the set. */
-export function ordinalOf({ metadata: { name = "" } }: StatefulSet, pod: Pod): number | undefined {
-  const own = pod.metadata.name ?? "";
+export function ordinalOf(
+  { metadata: { name = "" } }: StatefulSet,
+  pod: Stored<Pod>,
+): number | undefined {
+  const own = pod.metadata.name;
   if (!own.startsWith(`${name}-`)) return undefined;
   const digits = own.slice(name.length + 1);
   // Leading zeros are not allowed, because one ordinal would then have two names.

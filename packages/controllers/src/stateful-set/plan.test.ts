@@ -1,5 +1,7 @@
+import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSetSpec } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { planStatefulSet, type StatefulSetPlan } from "./plan.js";
 
@@ -7,11 +9,11 @@ const NOW = Date.parse("2026-01-01T00:10:00Z");
 const revision = (name: string): ControllerRevision => ({ metadata: { name }, revision: 1 });
 
 /** Creates a pod from a text like `0 old ready`: ordinal, revision and state. */
-function pod(text: string): Pod {
+function pod(text: string): Stored<Pod> {
   const [ordinal, hash = "", ...words] = text.split(" ");
   const is = (word: string): boolean => words.includes(word);
   const readySince = is("just") ? "2026-01-01T00:09:55Z" : "2026-01-01T00:00:00Z";
-  return {
+  return asStored({
     metadata: {
       name: `db-${ordinal}`,
       labels: { "controller-revision-hash": hash },
@@ -23,7 +25,7 @@ function pod(text: string): Pod {
         ? [{ type: "Ready", status: "True", lastTransitionTime: readySince }]
         : [],
     },
-  };
+  });
 }
 
 function plan(pods: readonly string[], spec: Partial<StatefulSetSpec> = {}): StatefulSetPlan {

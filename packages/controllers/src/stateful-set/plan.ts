@@ -10,6 +10,7 @@
  * template does not continue the update: somebody must delete that pod, as Kubernetes documents it
  * ("forced rollback").
  */
+import type { Stored } from "@sagong/api";
 import type { ControllerRevision, StatefulSet, StatefulSetStatus } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
@@ -26,7 +27,7 @@ import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";
 export interface StatefulSetObservation {
   readonly set: StatefulSet;
   /** All pods that the set owns, in any state. */
-  readonly pods: readonly Pod[];
+  readonly pods: readonly Stored<Pod>[];
   /** Revision of the pods that the update has not reached yet. */
   readonly current: ControllerRevision;
   /** Revision of the current template. */
@@ -41,7 +42,7 @@ export interface NumberedPod {
 
 export interface StatefulSetChange {
   readonly create: readonly NumberedPod[];
-  readonly remove: readonly Pod[];
+  readonly remove: readonly Stored<Pod>[];
 }
 
 export interface StatefulSetPlan extends StatefulSetChange {
@@ -69,7 +70,7 @@ export function planStatefulSet(observation: StatefulSetObservation): StatefulSe
 
 interface Member {
   readonly ordinal: number;
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   /** Whether the pod is available and not terminating. Other pods wait for this. */
   readonly isWell: boolean;
 }
@@ -131,7 +132,7 @@ function allAtOnce(members: Members): StatefulSetChange {
   return { create, remove: [...remove].slice(0, MAX_AT_ONCE) };
 }
 
-function staying(members: readonly Member[]): readonly Pod[] {
+function staying(members: readonly Member[]): readonly Stored<Pod>[] {
   return members.map(({ pod }) => pod).filter((pod) => !isGoing(pod));
 }
 
@@ -146,7 +147,7 @@ function numbered({ observation, first }: Members, ordinal: number): NumberedPod
 }
 
 /** The pods that the update replaces next. */
-function outdated({ observation, first, end, byOrdinal }: Members): readonly Pod[] {
+function outdated({ observation, first, end, byOrdinal }: Members): readonly Stored<Pod>[] {
   const { set, update } = observation;
   const { type, rollingUpdate } = set.spec?.updateStrategy ?? {};
   if (type === "OnDelete") return [];

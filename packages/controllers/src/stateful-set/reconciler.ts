@@ -2,7 +2,7 @@
  * Carries out stateful set plans: keeps revisions and claims, creates and deletes pods, writes the
  * status.
  */
-import { STATEFUL_SETS } from "@sagong/api";
+import { STATEFUL_SETS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import {
   asBefore,
@@ -94,7 +94,7 @@ export class StatefulSetController implements Controller {
   }
 
   /** Creates and deletes pods. Returns false if a pod must wait for a claim. */
-  async #change(set: StatefulSet, { create, remove }: StatefulSetChange): Promise<boolean> {
+  async #change(set: Stored<StatefulSet>, { create, remove }: StatefulSetChange): Promise<boolean> {
     const prepared: NumberedPod[] = [];
     for (const one of create) if (await this.#claims.prepare(set, one.ordinal)) prepared.push(one);
     if (prepared.length + remove.length > 0) {

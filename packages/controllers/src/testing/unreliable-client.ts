@@ -1,5 +1,11 @@
 /** A client that can delay watch events, lose responses and refuse writes. */
-import { ApiError, type KubeObject, type Resource, type WatchEvent } from "@sagong/api";
+import {
+  ApiError,
+  type KubeObject,
+  type Resource,
+  type Stored,
+  type WatchEvent,
+} from "@sagong/api";
 import type { ObjectClient, WatchOptions } from "@sagong/client";
 
 export interface UnreliableClient extends ObjectClient {
@@ -36,7 +42,7 @@ export function unreliable(client: ObjectClient): UnreliableClient {
   async function* watch<T extends KubeObject>(
     resource: Resource<T>,
     options?: WatchOptions,
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     for await (const event of client.watch(resource, options)) {
       while (held.has(resource.resource) && !options?.signal?.aborted) {
         await new Promise<void>((resolve) => {

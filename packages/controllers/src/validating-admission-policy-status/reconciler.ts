@@ -16,7 +16,7 @@ export class PolicyStatusController implements Controller {
   }
 
   start(): void {
-    this.#policies.onChange((now) => now && this.#queue.add(now.metadata.name ?? ""));
+    this.#policies.onChange((now) => now && this.#queue.add(now.metadata.name));
   }
 
   close(): Promise<void> {

@@ -85,7 +85,7 @@ export class VolumeSnapshotController implements Controller {
       else if (before) this.#addOfClaim(BY_CLAIM.keysOf(before)[0]);
     });
     this.#contents.onChange((now, before) => {
-      if (now) this.#contentQueue.add(now.metadata.name ?? "");
+      if (now) this.#contentQueue.add(now.metadata.name);
       const { namespace, name = "" } = (now ?? before)?.spec.volumeSnapshotRef ?? {};
       this.#snapshotQueue.add(keyText({ namespace, name }));
     });

@@ -10,6 +10,7 @@ import {
   PODS,
   type Resource,
   SERVICES,
+  type Stored,
 } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
@@ -79,7 +80,7 @@ export function put(resource: Resource, object: KubeObject): Change {
       return [];
     } catch (error) {
       if (!isApiError(error)) throw error;
-      const about = nameOf(resource.kind.toLowerCase(), object);
+      const about = `${resource.kind.toLowerCase()}/${keyOf(object).name}`;
       return [
         trouble(about, `cannot be simulated, so its effects are not predicted: ${error.message}`),
       ];
@@ -160,7 +161,7 @@ export function removeNode(name: string): Change {
   };
 }
 
-function movable({ pods }: ClusterFork, name: string): readonly Pod[] {
+function movable({ pods }: ClusterFork, name: string): readonly Stored<Pod>[] {
   return pods.list().filter(({ metadata, spec, status }) => {
     const isDaemon = metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet");
     const isOver = status?.phase === "Succeeded" || status?.phase === "Failed";
@@ -170,8 +171,8 @@ function movable({ pods }: ClusterFork, name: string): readonly Pod[] {
 }
 
 /** Evicts a pod. Resolves with the reason if the eviction is refused. */
-async function evict({ client }: ClusterFork, pod: Pod): Promise<Answer | undefined> {
-  const { name = "", namespace } = pod.metadata;
+async function evict({ client }: ClusterFork, pod: Stored<Pod>): Promise<Answer | undefined> {
+  const { name, namespace } = pod.metadata;
   const body = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name, namespace } };
   try {
     await client.createSubresource(PODS, keyOf(pod), "eviction", body);

@@ -8,7 +8,14 @@
  *     copy and the same change always have the same result.
  */
 import { randomUUID } from "node:crypto";
-import { type KubeObject, NODES, PERSISTENT_VOLUMES, PODS, type Resource } from "@sagong/api";
+import {
+  type KubeObject,
+  NODES,
+  PERSISTENT_VOLUMES,
+  PODS,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { CUSTOM_RESOURCE_DEFINITIONS } from "@sagong/api/kinds";
@@ -63,7 +70,7 @@ export interface ForkOptions {
   /** Time at which the objects were read. */
   readonly wallMs: number;
   /** Whether a pod has everything that it needs to start. Otherwise it stays unchanged. */
-  readonly canStart: (pod: Pod) => Promise<boolean>;
+  readonly canStart: (pod: Stored<Pod>) => Promise<boolean>;
   /** Reads external data that `canStart` needs. Called before the time advances. */
   readonly prepare?: (client: ObjectClient) => Promise<void>;
 }

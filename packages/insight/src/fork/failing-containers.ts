@@ -2,6 +2,7 @@
  * Containers that currently fail, as an indication for new pods. A fork runs no programs and pulls
  * no images, so it cannot find such failures itself. Pure.
  */
+import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
 import { type Answer, nameOf, trouble } from "../why/answer.js";
@@ -32,7 +33,7 @@ export class FailingContainers {
   readonly #failures: readonly Failure[];
 
   /** `pods`: the pods of the original cluster. */
-  constructor(pods: readonly Pod[]) {
+  constructor(pods: readonly Stored<Pod>[]) {
     const works = pods.flatMap((pod) => containersOf(pod, (status) => status?.ready === true));
     this.#failures = pods.flatMap((pod) =>
       containersOf(pod, (status) => failureOf(status) !== undefined).flatMap((one) => {
@@ -45,7 +46,7 @@ export class FailingContainers {
   }
 
   /** The reason why a new pod would not start. Undefined if there is none. */
-  why(pod: Pod): Answer | undefined {
+  why(pod: Stored<Pod>): Answer | undefined {
     for (const [i, container] of (pod.spec?.containers ?? []).entries()) {
       const known = this.#failures.find((one) =>
         one.kind === "pull"

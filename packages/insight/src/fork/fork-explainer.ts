@@ -5,7 +5,7 @@
  * FJ1 The original cluster is only read while the fork's clock stands still. The requirements of starting
  *     pods are therefore already known, and slow responses do not change the result.
  */
-import { isApiError, type KubeObject, type Resource, ROOT_CA_NAME } from "@sagong/api";
+import { isApiError, type KubeObject, type Resource, ROOT_CA_NAME, type Stored } from "@sagong/api";
 import type { ConfigMap, Pod } from "@sagong/api/gen/core-v1";
 import { errorText, groupBy } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -63,7 +63,7 @@ export class ForkExplainer {
   /**
    * Missing objects that prevent a pod from starting. Only uses the data that `prepare` has read.
    */
-  missing(pod: Pod): Promise<readonly Answer[]> {
+  missing(pod: Stored<Pod>): Promise<readonly Answer[]> {
     const read = async (question: Question): Promise<Reply> =>
       this.#live.get(questionKey(question)) ?? { kind: "refused", why: "it was not read" };
     return gatherFacts((facts) => missingReferences(facts, pod), this.#asked(read));
@@ -90,7 +90,7 @@ export class ForkExplainer {
    * Explains the state of objects. Pods of one owner in the same state have the same reason, so
    * only one of them is checked.
    */
-  async why(resource: Resource, objects: readonly KubeObject[]): Promise<readonly Answer[]> {
+  async why(resource: Resource, objects: readonly Stored[]): Promise<readonly Answer[]> {
     const ofCluster = (question: Question) => this.#ofCluster(question);
     const asked = { ...this.#asked(ofCluster), replies: new Map<string, Reply>() };
     const answers: Answer[] = [];

@@ -2,7 +2,7 @@
  * Predicts the effects of a change on a cluster's pods and nodes. A fork runs until it is stable,
  * is changed, and runs until it is stable again.
  */
-import { NODES, POD_DISRUPTION_BUDGETS, PODS } from "@sagong/api";
+import { NODES, POD_DISRUPTION_BUDGETS, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { type Answer, nameOf } from "../why/answer.js";
@@ -51,7 +51,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
   const asked: { fork?: ClusterFork } = {};
   const pods = objects.find(({ resource }) => resource.resource === PODS.resource)?.items ?? [];
   const failing = failingOwners(pods as readonly Pod[]); // The list contains objects of this resource.
-  const failures = new FailingContainers(pods as readonly Pod[]);
+  const failures = new FailingContainers(pods as readonly Stored<Pod>[]);
   const explainer = new ForkExplainer(copy, () => asked.fork);
   const fork = await ClusterFork.open({
     objects,
@@ -102,7 +102,7 @@ export async function predictChange(copy: ClusterCopy, change: Change): Promise<
       budgets: await explainer.why(
         POD_DISRUPTION_BUDGETS,
         (await fork.client.list(POD_DISRUPTION_BUDGETS)).items.filter(({ metadata }) =>
-          strict.includes(metadata.uid ?? ""),
+          strict.includes(metadata.uid),
         ),
       ),
       nodes: unseen.includes(NODES.resource)
@@ -160,7 +160,7 @@ async function strictBudgets({ client }: ClusterFork): Promise<readonly string[]
   const { items } = await client.list(POD_DISRUPTION_BUDGETS);
   return items
     .filter(({ status }) => (status?.expectedPods ?? 0) > 0 && status?.disruptionsAllowed === 0)
-    .map(({ metadata }) => metadata.uid ?? "");
+    .map(({ metadata }) => metadata.uid);
 }
 
 /** Whether all pods of every changed workload are ready in the end, and there are no obstacles. */

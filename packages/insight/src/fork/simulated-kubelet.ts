@@ -2,7 +2,7 @@
  * Simulates the kubelets of all nodes in a fork. New pods start after one second, and deleted pods
  * end after one second.
  */
-import { isApiError, keyOf, PODS } from "@sagong/api";
+import { isApiError, keyOf, PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { type Clock, errorText, type Logger, TaskGroup } from "@sagong/base";
@@ -14,7 +14,7 @@ export interface SimulatedKubeletDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly pods: Informer<Pod>;
-  readonly canStart: (pod: Pod) => Promise<boolean>;
+  readonly canStart: (pod: Stored<Pod>) => Promise<boolean>;
 }
 
 const START_MS = 1_000;
@@ -53,7 +53,7 @@ export class SimulatedKubelet {
     return this.#tasks.settled();
   }
 
-  #look(pod: Pod): void {
+  #look(pod: Stored<Pod>): void {
     const { clock } = this.#dependencies;
     const uid = uidOf(pod);
     if (pod.metadata.deletionTimestamp !== undefined) {
@@ -66,7 +66,7 @@ export class SimulatedKubelet {
     }
   }
 
-  async #run(pod: Pod): Promise<void> {
+  async #run(pod: Stored<Pod>): Promise<void> {
     const { client, clock, canStart } = this.#dependencies;
     if (!(await canStart(pod))) return;
     const now = timeText(clock.wallMs());
@@ -87,15 +87,15 @@ export class SimulatedKubelet {
     );
   }
 
-  async #stop(pod: Pod): Promise<void> {
+  async #stop(pod: Stored<Pod>): Promise<void> {
     const preconditions = { uid: uidOf(pod) };
     const options = { gracePeriodSeconds: 0, preconditions };
     await unlessGone(this.#dependencies.client.delete(PODS, keyOf(pod), options));
   }
 }
 
-function uidOf({ metadata }: Pod): string {
-  return metadata.uid ?? "";
+function uidOf({ metadata }: Stored<Pod>): string {
+  return metadata.uid;
 }
 
 async function unlessGone(written: Promise<unknown>): Promise<void> {

@@ -8,6 +8,7 @@ import {
   REPLICATION_CONTROLLERS,
   type Resource,
   STATEFUL_SETS,
+  type Stored,
 } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ObjectClient } from "@sagong/client";
@@ -27,19 +28,21 @@ export async function workloadsOf(client: ObjectClient): Promise<readonly Worklo
   for (const resource of WORKLOADS) {
     const { items } = await client.list(resource);
     // All of these resources have the fields of `WorkloadObject`.
-    found.push(...items.map((item) => ({ resource, object: item as WorkloadObject })));
+    found.push(...items.map((item) => ({ resource, object: item as Stored<WorkloadObject> })));
   }
   return found;
 }
 
 /** All existing pods, and one pod for each template from which more may be created. */
-export async function podsToCome(client: ObjectClient): Promise<readonly Pod[]> {
+export async function podsToCome(client: ObjectClient): Promise<readonly Stored<Pod>[]> {
   const { items } = await client.list(PODS);
-  const templates = (await workloadsOf(client)).flatMap(({ resource, object }): readonly Pod[] => {
-    const spec = object.spec?.template?.spec;
-    // Replica sets of earlier rollouts stay empty.
-    const isOver = resource === REPLICA_SETS && object.spec?.replicas === 0;
-    return spec && !isOver ? [{ metadata: object.metadata, spec }] : [];
-  });
+  const templates = (await workloadsOf(client)).flatMap(
+    ({ resource, object }): readonly Stored<Pod>[] => {
+      const spec = object.spec?.template?.spec;
+      // Replica sets of earlier rollouts stay empty.
+      const isOver = resource === REPLICA_SETS && object.spec?.replicas === 0;
+      return spec && !isOver ? [{ metadata: object.metadata, spec }] : [];
+    },
+  );
   return [...items, ...templates];
 }

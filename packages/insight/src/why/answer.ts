@@ -2,7 +2,7 @@
  * Explains the state of an object: a sentence about it, the deciding field, possible solutions, and
  * the causes.
  */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import type { NodeFit } from "./placement/check-placement.js";
 
 export interface Answer {
@@ -49,8 +49,8 @@ export function withoutHelp({ help: _help, causes, ...answer }: Answer): Answer 
   return causes ? { ...answer, causes: causes.map(withoutHelp) } : answer;
 }
 
-export function nameOf(kind: string, { metadata }: KubeObject): string {
-  return `${kind}/${metadata.name ?? ""}`;
+export function nameOf(kind: string, { metadata }: Stored): string {
+  return `${kind}/${metadata.name}`;
 }
 
 /** Adds the namespace in the form of kubectl: `pod/web-1 -n shop`. */

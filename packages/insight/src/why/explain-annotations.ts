@@ -1,5 +1,5 @@
 /** Explains what Sagong's ingress does with the annotations and back ends that it cannot serve. Pure. */
-import { INGRESS_CLASSES, NAMESPACES } from "@sagong/api";
+import { INGRESS_CLASSES, NAMESPACES, type Stored } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { Ingress } from "@sagong/api/gen/networking-v1";
 import { allowsExternalBackends, foreignSettings, isOurIngress } from "@sagong/api/kinds";
@@ -11,7 +11,7 @@ export interface AnnotationAnswers {
   readonly notes: readonly Answer[];
 }
 
-export function explainAnnotations(facts: Facts, ingress: Ingress): AnnotationAnswers {
+export function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
   const { closedBy, ignored } = foreignSettings(ingress);
   if (closedBy.length + ignored.length === 0 || !isServed(facts, ingress))
     return { errors: [], notes: [] };

@@ -5,6 +5,7 @@ import {
   REPLICA_SETS,
   REPLICATION_CONTROLLERS,
   STATEFUL_SETS,
+  type Stored,
 } from "@sagong/api";
 import type { HorizontalPodAutoscaler } from "@sagong/api/gen/autoscaling-v2";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -19,7 +20,7 @@ import { troubledPods } from "./workloads/owned-pods.js";
 /** Messages that say that the metrics API works, but has no metrics of these pods. */
 const NO_METRICS = /no metrics returned from resource metrics API|did not receive metrics for/;
 
-export function explainAutoscaler(facts: Facts, scaler: HorizontalPodAutoscaler): Answer {
+export function explainAutoscaler(facts: Facts, scaler: Stored<HorizontalPodAutoscaler>): Answer {
   const about = nameOf("horizontalpodautoscaler", scaler);
   const held = explainFinalizers(facts, { about, object: scaler });
   if (held) return held;
@@ -66,7 +67,7 @@ export function explainAutoscaler(facts: Facts, scaler: HorizontalPodAutoscaler)
 /** Explains that no pod of the target runs. Undefined if one runs or the pods are unknown. */
 function explainIdle(
   facts: Facts,
-  scaler: HorizontalPodAutoscaler,
+  scaler: Stored<HorizontalPodAutoscaler>,
   target: string,
 ): Answer | undefined {
   const about = nameOf("horizontalpodautoscaler", scaler);

@@ -1,5 +1,5 @@
 /** Explains why a disruption budget allows no disruptions. Pure. */
-import { PODS } from "@sagong/api";
+import { PODS, type Stored } from "@sagong/api";
 import type { PodDisruptionBudget } from "@sagong/api/gen/policy-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
 import { counted } from "@sagong/base";
@@ -8,7 +8,7 @@ import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 import { troubledPods } from "./workloads/owned-pods.js";
 
-export function explainBudget(facts: Facts, budget: PodDisruptionBudget): Answer {
+export function explainBudget(facts: Facts, budget: Stored<PodDisruptionBudget>): Answer {
   const about = nameOf("poddisruptionbudget", budget);
   const held = explainFinalizers(facts, { about, object: budget });
   if (held) return held;

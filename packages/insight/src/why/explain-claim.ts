@@ -2,7 +2,7 @@
  * Explains why a claim has no volume or is not deleted. Pure. Uses the rules of the scheduler and
  * the controller.
  */
-import { PERSISTENT_VOLUMES, PODS, STORAGE_CLASSES } from "@sagong/api";
+import { PERSISTENT_VOLUMES, PODS, STORAGE_CLASSES, type Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import {
@@ -20,7 +20,7 @@ import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
 /** Explains a claim. A claim that only waits for its first pod counts as well. */
-export function explainClaim(facts: Facts, claim: PersistentVolumeClaim): Answer {
+export function explainClaim(facts: Facts, claim: Stored<PersistentVolumeClaim>): Answer {
   const about = nameOf("persistentvolumeclaim", claim);
   const { status, spec } = claim;
   const held = explainFinalizers(facts, { about, object: claim });
@@ -44,7 +44,7 @@ export function explainClaim(facts: Facts, claim: PersistentVolumeClaim): Answer
   return explainUnbound(facts, claim, { classes, volumes });
 }
 
-function missingVolume(claim: PersistentVolumeClaim, what: string): Answer {
+function missingVolume(claim: Stored<PersistentVolumeClaim>, what: string): Answer {
   const { volumeName = "" } = claim.spec ?? {};
   const about = nameOf("persistentvolumeclaim", claim);
   const text = `${what}: persistentvolume/${volumeName}, which it names, does not exist`;
@@ -82,7 +82,11 @@ interface Storage {
   readonly volumes: readonly PersistentVolume[];
 }
 
-function explainUnbound(facts: Facts, claim: PersistentVolumeClaim, storage: Storage): Answer {
+function explainUnbound(
+  facts: Facts,
+  claim: Stored<PersistentVolumeClaim>,
+  storage: Storage,
+): Answer {
   const about = nameOf("persistentvolumeclaim", claim);
   const className = classNameOf(claim);
   const field = "spec.storageClassName";
@@ -133,8 +137,8 @@ function volumeWanted(claim: PersistentVolumeClaim): string {
   return `a free persistentvolume${ofClass} with ${size} or more and ${accessModes.join(", ")}`;
 }
 
-function usersOf(facts: Facts, { metadata }: PersistentVolumeClaim): readonly string[] {
+function usersOf(facts: Facts, { metadata }: Stored<PersistentVolumeClaim>): readonly string[] {
   const uses = (pod: Pod): boolean =>
-    !hasEnded(pod) && volumeClaimNames(pod).includes(metadata.name ?? "");
+    !hasEnded(pod) && volumeClaimNames(pod).includes(metadata.name);
   return (facts.list(PODS, metadata.namespace) ?? []).filter(uses).map((pod) => nameOf("pod", pod));
 }

@@ -2,7 +2,7 @@
  * Explains why the data for a claim's new volume is not available yet. The source can be a snapshot
  * or another claim. Pure.
  */
-import { PERSISTENT_VOLUME_CLAIMS, VOLUME_SNAPSHOTS } from "@sagong/api";
+import { PERSISTENT_VOLUME_CLAIMS, type Stored, VOLUME_SNAPSHOTS } from "@sagong/api";
 import type { PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { unitsOf } from "@sagong/api/meta";
@@ -16,7 +16,7 @@ const FIELD = "spec.dataSource";
 /** Undefined if the data source is not the problem. */
 export function explainDataSource(
   facts: Facts,
-  claim: PersistentVolumeClaim,
+  claim: Stored<PersistentVolumeClaim>,
   { provisioner, metadata }: StorageClass,
 ): Answer | undefined {
   const { kind, name, apiGroup = "" } = claim.spec?.dataSource ?? {};
@@ -38,7 +38,7 @@ export function explainDataSource(
 
 function explainRestoring(
   facts: Facts,
-  claim: PersistentVolumeClaim,
+  claim: Stored<PersistentVolumeClaim>,
   name: string,
 ): Answer | undefined {
   const about = nameOf("persistentvolumeclaim", claim);
@@ -56,7 +56,7 @@ function explainRestoring(
 
 function explainCopying(
   facts: Facts,
-  claim: PersistentVolumeClaim,
+  claim: Stored<PersistentVolumeClaim>,
   name: string,
 ): Answer | undefined {
   const about = nameOf("persistentvolumeclaim", claim);
@@ -84,7 +84,11 @@ function going(about: string, source: string): Answer {
   return trouble(about, text, { field: FIELD, help: ["name another one in a new claim"] });
 }
 
-function tooSmall(claim: PersistentVolumeClaim, source: string, least = "0"): Answer | undefined {
+function tooSmall(
+  claim: Stored<PersistentVolumeClaim>,
+  source: string,
+  least = "0",
+): Answer | undefined {
   const wanted = claim.spec?.resources?.requests?.["storage"] ?? "0";
   if (unitsOf(wanted) >= unitsOf(least)) return undefined;
   const text = `has no volume: it requests ${wanted}, but its data source ${source} has ${least}`;

@@ -102,7 +102,7 @@ function dependents(facts: Facts, { metadata }: KubeObject): readonly Answer[] {
   const owned = (resource: Resource, kind: string): readonly string[] =>
     (facts.list(resource, metadata.namespace) ?? [])
       .filter((one) => ownersOf(one).some(({ uid }) => uid === metadata.uid))
-      .map((one) => `${kind}/${one.metadata.name ?? ""}`);
+      .map((one) => `${kind}/${one.metadata.name}`);
   const names = [...owned(REPLICA_SETS, "replicaset"), ...owned(PODS, "pod")];
   const [first] = names;
   if (first === undefined) return [];

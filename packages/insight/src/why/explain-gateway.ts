@@ -2,7 +2,7 @@
  * Explains gateways and their attached routes with the conditions that their controllers have
  * written. Pure.
  */
-import { GATEWAY_CLASSES, GATEWAYS } from "@sagong/api";
+import { GATEWAY_CLASSES, GATEWAYS, type Stored } from "@sagong/api";
 import type { Gateway, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { counted } from "@sagong/base";
@@ -10,7 +10,7 @@ import { type Answer, nameOf, trouble, well } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
-export function explainGateway(facts: Facts, gateway: Gateway): Answer {
+export function explainGateway(facts: Facts, gateway: Stored<Gateway>): Answer {
   const about = nameOf("gateway", gateway);
   const held = explainFinalizers(facts, { about, object: gateway });
   if (held) return held;
@@ -36,7 +36,7 @@ export function explainGateway(facts: Facts, gateway: Gateway): Answer {
   return well(about, `accepts requests for ${counted(routes, "route")}`);
 }
 
-export function explainHttpRoute(facts: Facts, route: HTTPRoute): Answer {
+export function explainHttpRoute(facts: Facts, route: Stored<HTTPRoute>): Answer {
   const about = nameOf("httproute", route);
   const held = explainFinalizers(facts, { about, object: route });
   if (held) return held;

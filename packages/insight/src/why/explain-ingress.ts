@@ -2,7 +2,7 @@
  * Explains why an ingress does not work: checks its class, its certificates, and the service behind
  * each path. Pure.
  */
-import { INGRESS_CLASSES, SECRETS, SERVICES } from "@sagong/api";
+import { INGRESS_CLASSES, SECRETS, SERVICES, type Stored } from "@sagong/api";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
 import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
 import { counted, shellWord } from "@sagong/base";
@@ -20,7 +20,7 @@ interface PlacedBackend {
   readonly field: string;
 }
 
-export function explainIngress(facts: Facts, ingress: Ingress): Answer {
+export function explainIngress(facts: Facts, ingress: Stored<Ingress>): Answer {
   const about = nameOf("ingress", ingress);
   const held = explainFinalizers(facts, { about, object: ingress });
   if (held) return held;
@@ -56,7 +56,7 @@ function backendsOf({ spec = {} }: Ingress): readonly PlacedBackend[] {
   return [...paths, { ...rest, field: "spec.defaultBackend" }];
 }
 
-function classError(facts: Facts, ingress: Ingress): readonly Answer[] {
+function classError(facts: Facts, ingress: Stored<Ingress>): readonly Answer[] {
   const { metadata, spec, status } = ingress;
   const about = nameOf("ingress", ingress);
   const classes = facts.list(INGRESS_CLASSES);
@@ -91,7 +91,7 @@ function classError(facts: Facts, ingress: Ingress): readonly Answer[] {
   ];
 }
 
-function certificateErrors(facts: Facts, ingress: Ingress): readonly Answer[] {
+function certificateErrors(facts: Facts, ingress: Stored<Ingress>): readonly Answer[] {
   const { namespace = "" } = ingress.metadata;
   return (ingress.spec?.tls ?? []).flatMap(({ secretName: name, hosts = [] }, i) => {
     if (!name) return [];
@@ -113,7 +113,7 @@ function certificateErrors(facts: Facts, ingress: Ingress): readonly Answer[] {
 
 function backendError(
   facts: Facts,
-  ingress: Ingress,
+  ingress: Stored<Ingress>,
   { backend, place, field }: PlacedBackend,
 ): readonly Answer[] {
   const about = nameOf("ingress", ingress);

@@ -1,5 +1,5 @@
 /** Explains a node that no longer reports: since when, what happens to its pods, and what to do. Pure. */
-import { LEASES } from "@sagong/api";
+import { LEASES, type Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration, removeNodeCommand } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble } from "./answer.js";
@@ -12,8 +12,12 @@ const UNREACHABLE = "node.kubernetes.io/unreachable";
 const TOLERATION_MS = 300_000;
 
 /** `reportedAt`: time of the last change of the node's Ready condition. */
-export function explainLostNode(facts: Facts, node: Node, reportedAt: string | undefined): Answer {
-  const { name = "" } = node.metadata;
+export function explainLostNode(
+  facts: Facts,
+  node: Stored<Node>,
+  reportedAt: string | undefined,
+): Answer {
+  const { name } = node.metadata;
   const lease = facts.get(LEASES, { namespace: LEASE_NAMESPACE, name });
   const renewed = lease?.spec?.renewTime;
   const silence =

@@ -2,7 +2,7 @@
  * Explains why a deleted namespace still exists: which objects remain, and what prevents their
  * deletion. Pure.
  */
-import { qualifiedResource, type Resource } from "@sagong/api";
+import { qualifiedResource, type Resource, type Stored } from "@sagong/api";
 import type { Namespace, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { counted } from "@sagong/base";
@@ -16,10 +16,10 @@ import { together } from "./similar-answers.js";
 const PASSING = ["events", "events.events.k8s.io", "endpoints"];
 const MAX_EXPLAINED = 10;
 
-export function explainNamespace(facts: Facts, namespace: Namespace): Answer {
+export function explainNamespace(facts: Facts, namespace: Stored<Namespace>): Answer {
   const about = nameOf("namespace", namespace);
   const { metadata, status } = namespace;
-  const { name = "", deletionTimestamp } = metadata;
+  const { name, deletionTimestamp } = metadata;
   if (deletionTimestamp === undefined) return well(about, "exists and accepts objects");
   const left = facts.resources
     .filter((resource) => resource.namespaced && !PASSING.includes(qualifiedResource(resource)))
@@ -27,7 +27,7 @@ export function explainNamespace(facts: Facts, namespace: Namespace): Answer {
       (facts.list(resource, name) ?? []).map((object) => ({ resource, object })),
     );
   const causes = left.slice(0, MAX_EXPLAINED).map(({ resource, object }): Answer => {
-    if (isPod(resource)) return explainPod(facts, object as Pod); // The condition above checks the resource.
+    if (isPod(resource)) return explainPod(facts, object as Stored<Pod>); // The condition above checks the resource.
     const place = nameOf(resource.kind.toLowerCase(), object);
     return (
       explainFinalizers(facts, { about: place, object }) ?? trouble(place, "is about to be deleted")

@@ -1,4 +1,5 @@
 /** Explains why a node accepts no pods or is not ready. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
@@ -10,7 +11,7 @@ import { explainPressure } from "./explain-pressure.js";
 import type { Facts } from "./facts.js";
 import { taintHelp, taintText, uncordonHelp } from "./taint-help.js";
 
-export function explainNode(facts: Facts, node: Node): Answer {
+export function explainNode(facts: Facts, node: Stored<Node>): Answer {
   const about = nameOf("node", node);
   const causes = [
     explainFinalizers(facts, { about, object: node }),
@@ -27,7 +28,7 @@ export function explainNode(facts: Facts, node: Node): Answer {
 }
 
 /** Explains why a node is not ready. Undefined if it is ready. */
-export function readiness(facts: Facts, node: Node): Answer | undefined {
+export function readiness(facts: Facts, node: Stored<Node>): Answer | undefined {
   const about = nameOf("node", node);
   const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
   if (ready?.status === "True") return undefined;
@@ -49,21 +50,21 @@ export function readiness(facts: Facts, node: Node): Answer | undefined {
   );
 }
 
-function cordon(node: Node): Answer | undefined {
+function cordon(node: Stored<Node>): Answer | undefined {
   if (node.spec?.unschedulable !== true) return undefined;
-  const help = [uncordonHelp(node.metadata.name ?? "")];
+  const help = [uncordonHelp(node.metadata.name)];
   const text = "is cordoned: it keeps its pods and accepts no new ones";
   return trouble(nameOf("node", node), text, { field: "spec.unschedulable", help });
 }
 
 /** Taints that do not come from conditions or cordoning. Those are explained separately. */
-function foreignTaints(node: Node): readonly Answer[] {
+function foreignTaints(node: Stored<Node>): readonly Answer[] {
   return (node.spec?.taints ?? []).flatMap((taint, i) => {
     const isCondition = taint.key.startsWith("node.kubernetes.io/");
     if (isCondition || taint.effect === "PreferNoSchedule") return [];
     return trouble(nameOf("node", node), `accepts only pods that tolerate ${taintText(taint)}`, {
       field: `spec.taints[${i}]`,
-      help: [taintHelp(taint, node.metadata.name ?? "", "a pod")],
+      help: [taintHelp(taint, node.metadata.name, "a pod")],
     });
   });
 }

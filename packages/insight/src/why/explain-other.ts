@@ -2,7 +2,7 @@
  * Explains objects of any kind, including custom resources, with their finalizers and conditions.
  * Pure.
  */
-import type { KubeObject, Resource } from "@sagong/api";
+import type { KubeObject, Resource, Stored } from "@sagong/api";
 import { isTree } from "@sagong/api/codec";
 import type { Condition } from "@sagong/api/gen/meta-v1";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
@@ -17,7 +17,7 @@ const NEGATIVE = ["Failed", "Stalled", "Reconciling", "Degraded"];
 export function explainOther(
   facts: Facts,
   resource: Resource,
-  { object, owned }: { readonly object: KubeObject; readonly owned: () => readonly Answer[] },
+  { object, owned }: { readonly object: Stored; readonly owned: () => readonly Answer[] },
 ): Answer {
   const about = nameOf(resource.kind.toLowerCase(), object);
   const held = explainFinalizers(facts, { about, object });

@@ -1,9 +1,10 @@
 /** Explains a node whose pod check has failed. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { FIX_PREFIX, POD_CHECK_CONDITION } from "@sagong/api/types";
 import { type Answer, nameOf, trouble } from "./answer.js";
 
-export function explainPodCheck(node: Node): Answer | undefined {
+export function explainPodCheck(node: Stored<Node>): Answer | undefined {
   const failed = node.status?.conditions?.find(({ type }) => type === POD_CHECK_CONDITION);
   if (failed?.status !== "True") return undefined;
   const lines = (failed.message ?? "").split("\n");

@@ -2,7 +2,15 @@
  * Explains a network policy: which pods it applies to, what it allows, and who can reach these pods
  * with all policies together. Pure.
  */
-import { keyOf, keyText, NAMESPACES, NETWORK_POLICIES, NODES, PODS } from "@sagong/api";
+import {
+  keyOf,
+  keyText,
+  NAMESPACES,
+  NETWORK_POLICIES,
+  NODES,
+  PODS,
+  type Stored,
+} from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NetworkPolicy } from "@sagong/api/gen/networking-v1";
 import { matchesLabels, selectorText } from "@sagong/api/selectors";
@@ -25,7 +33,7 @@ import { policyText, portText } from "./policy-text.js";
 /** Maximum number of ports and groups of pods in an answer. More would hide the important ones. */
 const SHOWN = 5;
 
-export function explainPolicy(facts: Facts, policy: NetworkPolicy): Answer {
+export function explainPolicy(facts: Facts, policy: Stored<NetworkPolicy>): Answer {
   const about = nameOf("networkpolicy", policy);
   const stuck = explainFinalizers(facts, { about, object: policy });
   if (stuck) return stuck;
@@ -41,7 +49,7 @@ export function explainPolicy(facts: Facts, policy: NetworkPolicy): Answer {
   }
   const [held, free] = [true, false].map((isHeld) =>
     pods.filter((pod) => hasNodesNetwork(facts, pod) !== isHeld),
-  ) as [Pod[], Pod[]]; // One list for each value.
+  ) as [Stored<Pod>[], Stored<Pod>[]]; // One list for each value.
   if (held.length === 0) {
     const text = `applies to no pod: no pod that it selects has its own network (${namesOf(free)})`;
     return trouble(about, text, {
@@ -88,7 +96,7 @@ function hasNodesNetwork(facts: Facts, pod: Pod): boolean {
   return nodes.length > 0 && nodes.every(({ spec }) => spec?.podCIDR?.startsWith("127."));
 }
 
-function namesOf(pods: readonly Pod[]): string {
+function namesOf(pods: readonly Stored<Pod>[]): string {
   return listed(pods.map((pod) => nameOf("pod", pod)));
 }
 
@@ -98,7 +106,7 @@ function namesOf(pods: readonly Pod[]): string {
  */
 function reachOf(
   facts: Facts,
-  { policy, held }: { readonly policy: NetworkPolicy; readonly held: readonly Pod[] },
+  { policy, held }: { readonly policy: NetworkPolicy; readonly held: readonly Stored<Pod>[] },
 ): readonly Answer[] {
   const { ingress } = policyRules(policy);
   const all = (facts.list(PODS) ?? []).filter((pod) => !hasNodesNetwork(facts, pod));
@@ -128,7 +136,7 @@ function reachOf(
 }
 
 function reachersText(
-  reaching: readonly Pod[],
+  reaching: readonly Stored<Pod>[],
   { senders, pod }: { readonly senders: readonly Pod[]; readonly pod: Pod },
 ): string {
   const others = counted(senders.length, "other pod");
@@ -143,7 +151,7 @@ function reachersText(
 
 function knownOf(facts: Facts, pods: readonly Pod[]): Known {
   const plan = new TrafficPlan();
-  for (const one of facts.list(NAMESPACES) ?? []) plan.setNamespace(one.metadata.name ?? "", one);
+  for (const one of facts.list(NAMESPACES) ?? []) plan.setNamespace(one.metadata.name, one);
   for (const one of facts.list(NETWORK_POLICIES) ?? []) plan.setPolicy(keyText(keyOf(one)), one);
   for (const one of pods) plan.setPod(keyText(keyOf(one)), one);
   const { standings, policies } = plan.takeChange();

@@ -2,6 +2,7 @@
  * Explains why a node is under pressure: the remaining resources, the eviction threshold, the
  * largest consumers, and solutions. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { type Answer, nameOf, trouble } from "./answer.js";
@@ -40,7 +41,7 @@ const MAX_PODS = 3;
 /** Undefined if the node is not under this pressure. */
 export function explainPressure(
   facts: Facts,
-  node: Node,
+  node: Stored<Node>,
   { type, status, message, lastTransitionTime }: NodeCondition,
 ): Answer | undefined {
   if (status !== "True") return undefined;
@@ -51,7 +52,7 @@ export function explainPressure(
   }
   const pressure = PRESSURES[type];
   if (!pressure) return undefined;
-  const room = facts.room(node.metadata.name ?? "");
+  const room = facts.room(node.metadata.name);
   const scarce = room && scarcest(room, pressure);
   if (!room || !scarce) {
     const text = `has too little ${pressure.noun}${message ? `: ${message}` : ""}`;

@@ -1,5 +1,5 @@
 /** Explains why a Service does not respond. Pure. */
-import { ENDPOINT_SLICES, PODS } from "@sagong/api";
+import { ENDPOINT_SLICES, PODS, type Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { ageOf } from "@sagong/api/meta";
 import { selectorText } from "@sagong/api/selectors";
@@ -11,13 +11,13 @@ import { explainTargetPorts } from "./explain-target-ports.js";
 import type { Facts } from "./facts.js";
 import { troubledPods } from "./workloads/owned-pods.js";
 
-export function explainService(facts: Facts, service: Service): Answer {
+export function explainService(facts: Facts, service: Stored<Service>): Answer {
   const answer = explainAnswers(facts, service);
   return answer.isWell ? (explainUnready(facts, service) ?? answer) : answer;
 }
 
 /** Explains a service of which some pods are ready, but not all. */
-export function explainUnready(facts: Facts, service: Service): Answer | undefined {
+export function explainUnready(facts: Facts, service: Stored<Service>): Answer | undefined {
   const pods = matchedPods(facts, service).filter(stays);
   const ready = pods.filter(isReady).length;
   if (ready === 0 || ready === pods.length) return undefined;
@@ -32,7 +32,7 @@ function stays(pod: Pod): boolean {
   return !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
 }
 
-function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Pod[] {
+function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Stored<Pod>[] {
   const selector = Object.entries(spec?.selector ?? {});
   if (selector.length === 0 || spec?.type === "ExternalName") return [];
   return (facts.list(PODS, metadata.namespace) ?? []).filter((pod) =>
@@ -41,7 +41,7 @@ function matchedPods(facts: Facts, { metadata, spec }: Service): readonly Pod[] 
 }
 
 /** Explains why nobody answers at the service. One ready pod is enough to answer. */
-export function explainAnswers(facts: Facts, service: Service): Answer {
+export function explainAnswers(facts: Facts, service: Stored<Service>): Answer {
   const about = nameOf("service", service);
   const { spec, metadata } = service;
   const held = explainFinalizers(facts, { about, object: service });
@@ -72,7 +72,7 @@ export function explainAnswers(facts: Facts, service: Service): Answer {
 }
 
 /** Explains the last event about an address that a node's proxy cannot serve. */
-function explainProxy(facts: Facts, service: Service): Answer | undefined {
+function explainProxy(facts: Facts, service: Stored<Service>): Answer | undefined {
   const about = nameOf("service", service);
   const last = facts.events(service).findLast(({ reason }) => reason === "FailedToProxy");
   const { message } = last ?? {};
@@ -90,7 +90,7 @@ function explainProxy(facts: Facts, service: Service): Answer | undefined {
   });
 }
 
-function explainByHand(facts: Facts, service: Service): Answer {
+function explainByHand(facts: Facts, service: Stored<Service>): Answer {
   const about = nameOf("service", service);
   const slices = (facts.list(ENDPOINT_SLICES, service.metadata.namespace) ?? []).filter(
     ({ metadata }) => metadata.labels?.["kubernetes.io/service-name"] === service.metadata.name,

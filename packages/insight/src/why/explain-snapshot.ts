@@ -5,6 +5,7 @@
 import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
+  type Stored,
   VOLUME_SNAPSHOT_CLASSES,
   VOLUME_SNAPSHOT_CONTENTS,
   VOLUME_SNAPSHOTS,
@@ -16,7 +17,7 @@ import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./ans
 import { explainFinalizers } from "./explain-deletion.js";
 import type { Facts } from "./facts.js";
 
-export function explainSnapshot(facts: Facts, snapshot: VolumeSnapshot): Answer {
+export function explainSnapshot(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer {
   const about = nameOf("volumesnapshot", snapshot);
   const { status, spec } = snapshot;
   const held = explainFinalizers(facts, { about, object: snapshot });
@@ -55,7 +56,7 @@ export function explainSnapshot(facts: Facts, snapshot: VolumeSnapshot): Answer 
 }
 
 /** Explains that a deleted snapshot is still needed by claims that restore it. */
-function restoredBy(facts: Facts, snapshot: VolumeSnapshot): Answer | undefined {
+function restoredBy(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | undefined {
   const isMadeOfIt = ({ spec, status }: PersistentVolumeClaim): boolean =>
     status?.phase === "Pending" &&
     spec?.dataSource?.kind === VOLUME_SNAPSHOTS.kind &&
@@ -72,7 +73,11 @@ function restoredBy(facts: Facts, snapshot: VolumeSnapshot): Answer | undefined 
 }
 
 /** Explains problems of the claim from which the snapshot is taken. */
-function explainSource(facts: Facts, snapshot: VolumeSnapshot, name: string): Answer | undefined {
+function explainSource(
+  facts: Facts,
+  snapshot: Stored<VolumeSnapshot>,
+  name: string,
+): Answer | undefined {
   const about = nameOf("volumesnapshot", snapshot);
   const field = "spec.source.persistentVolumeClaimName";
   const source = `persistentvolumeclaim/${name}`;
@@ -103,13 +108,13 @@ function explainSource(facts: Facts, snapshot: VolumeSnapshot, name: string): An
   );
 }
 
-function explainClass(facts: Facts, snapshot: VolumeSnapshot): Answer | undefined {
+function explainClass(facts: Facts, snapshot: Stored<VolumeSnapshot>): Answer | undefined {
   const about = nameOf("volumesnapshot", snapshot);
   const field = "spec.volumeSnapshotClassName";
   const { volumeSnapshotClassName: wanted } = snapshot.spec;
   const classes = facts.list(VOLUME_SNAPSHOT_CLASSES);
   if (!classes || classes.some(({ metadata }) => metadata.name === wanted)) return undefined;
-  const names = classes.map(({ metadata }) => metadata.name ?? "");
+  const names = classes.map(({ metadata }) => metadata.name);
   if (wanted !== undefined) {
     const create = `create volumesnapshotclass/${wanted}`;
     const other = `use an existing class (${listed(names)}) in a new snapshot, or ${create}`;

@@ -1,4 +1,5 @@
 /** Checks whether pods listen on the ports to which a Service sends connections. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { portsOf } from "@sagong/api/types";
 import { hostAndPort } from "@sagong/base";
@@ -12,12 +13,12 @@ const ALL: readonly string[] = ["0.0.0.0", "::"];
 /** Undefined if there is a listener on every port, or if this is unknown. */
 export function explainTargetPorts(
   facts: Facts,
-  service: Service,
-  ready: readonly Pod[],
+  service: Stored<Service>,
+  ready: readonly Stored<Pod>[],
 ): Answer | undefined {
   // Requests the data of all pods before the first one is judged, so that it is read in parallel.
   const asked = ready.slice(0, ASKED).map((pod) => {
-    const { namespace = "", name = "" } = pod.metadata;
+    const { namespace = "", name } = pod.metadata;
     const listeners = facts.listeners({ node: pod.spec?.nodeName ?? "", namespace, pod: name });
     return { pod, listeners };
   });
@@ -29,8 +30,8 @@ export function explainTargetPorts(
 }
 
 function explainPod(
-  service: Service,
-  pod: Pod,
+  service: Stored<Service>,
+  pod: Stored<Pod>,
   listeners: readonly Listener[],
 ): Answer | undefined {
   const ips = [pod.status?.podIP, ...(pod.status?.podIPs ?? []).map(({ ip }) => ip)];

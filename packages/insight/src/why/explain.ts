@@ -24,6 +24,7 @@ import {
   type Resource,
   SERVICES,
   STATEFUL_SETS,
+  type Stored,
   VOLUME_SNAPSHOTS,
 } from "@sagong/api";
 import { type Answer } from "./answer.js";
@@ -49,7 +50,7 @@ import {
   explainStatefulSet,
 } from "./workloads/explain-replicas.js";
 
-type Explain = (facts: Facts, object: KubeObject) => Answer;
+type Explain = (facts: Facts, object: Stored) => Answer;
 
 const BY_RESOURCE: ReadonlyMap<string, Explain> = new Map([
   rule(PODS, explainPod),
@@ -75,7 +76,7 @@ const BY_RESOURCE: ReadonlyMap<string, Explain> = new Map([
   rule(HTTP_ROUTES, explainHttpRoute),
 ]);
 
-export function explain(facts: Facts, resource: Resource, object: KubeObject): Answer {
+export function explain(facts: Facts, resource: Resource, object: Stored): Answer {
   const known = BY_RESOURCE.get(qualifiedResource(resource));
   if (known) return known(facts, object);
   return explainOther(facts, resource, { object, owned: () => ownedTroubles(facts, object) });
@@ -108,8 +109,8 @@ function ownedTroubles(
 
 function rule<T extends KubeObject>(
   resource: Resource<T>,
-  judge: (facts: Facts, object: T) => Answer,
+  judge: (facts: Facts, object: Stored<T>) => Answer,
 ): readonly [string, Explain] {
   // The API server returns objects of the requested resource.
-  return [qualifiedResource(resource), (facts, object) => judge(facts, object as T)];
+  return [qualifiedResource(resource), (facts, object) => judge(facts, object as Stored<T>)];
 }

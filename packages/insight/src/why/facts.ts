@@ -9,6 +9,7 @@ import {
   type ObjectKey,
   qualifiedResource,
   type Resource,
+  type Stored,
 } from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import type { FieldChange } from "@sagong/api/patch";
@@ -133,20 +134,26 @@ export class Facts {
   }
 
   /** The objects of a resource. Undefined if they are unknown. */
-  list<T extends KubeObject>(resource: Resource<T>, namespace?: string): readonly T[] | undefined {
+  list<T extends KubeObject>(
+    resource: Resource<T>,
+    namespace?: string,
+  ): readonly Stored<T>[] | undefined {
     const reply = this.#ask({ kind: "list", resource, namespace });
-    return reply?.kind === "objects" ? (reply.items as readonly T[]) : undefined; // The reply has this type.
+    return reply?.kind === "objects" ? (reply.items as readonly Stored<T>[]) : undefined; // The reply has this type.
   }
 
   /** An object, or "absent" if it does not exist. Undefined if this is unknown. */
-  find<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): T | "absent" | undefined {
+  find<T extends KubeObject>(
+    resource: Resource<T>,
+    key: ObjectKey,
+  ): Stored<T> | "absent" | undefined {
     const reply = this.#ask({ kind: "object", resource, key });
     if (reply?.kind !== "objects") return undefined;
-    return (reply.items[0] as T | undefined) ?? "absent"; // The reply contains an object of this resource.
+    return (reply.items[0] as Stored<T> | undefined) ?? "absent"; // The reply contains an object of this resource.
   }
 
   /** An object. Undefined if it does not exist or is unknown. */
-  get<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): T | undefined {
+  get<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): Stored<T> | undefined {
     const found = this.find(resource, key);
     return found === "absent" ? undefined : found;
   }

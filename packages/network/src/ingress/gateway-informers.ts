@@ -12,6 +12,7 @@ import {
   REFERENCE_GRANTS,
   SECRETS,
   SERVICES,
+  type Stored,
 } from "@sagong/api";
 import type { Gateway, GatewayClass, HTTPRoute } from "@sagong/api/gen/gateway-v1";
 import { CONTROLLER_NAME } from "@sagong/api/kinds";
@@ -166,7 +167,7 @@ export class GatewayInformers {
     });
   }
 
-  async #writeClass(object: GatewayClass | undefined): Promise<void> {
+  async #writeClass(object: Stored<GatewayClass> | undefined): Promise<void> {
     if (object?.spec.controllerName !== CONTROLLER_NAME) return;
     const context = { nowText: this.#context.nowText(), generation: object.metadata.generation };
     const conditions = merged(object.status?.conditions, context, [
@@ -178,7 +179,7 @@ export class GatewayInformers {
     });
   }
 
-  async #writeGateway(object: Gateway | undefined, key: string): Promise<void> {
+  async #writeGateway(object: Stored<Gateway> | undefined, key: string): Promise<void> {
     const listeners = this.#plan?.listeners.get(key);
     if (!object || !listeners) return;
     const around = { nowText: this.#context.nowText(), addresses: this.#addresses?.() ?? [] };
@@ -186,7 +187,7 @@ export class GatewayInformers {
     await writeStatus(this.#context.client, GATEWAYS, { object, wanted });
   }
 
-  async #writeRoute(object: HTTPRoute | undefined, key: string): Promise<void> {
+  async #writeRoute(object: Stored<HTTPRoute> | undefined, key: string): Promise<void> {
     if (!object) return;
     const parents = this.#plan?.parents.get(key) ?? [];
     const wanted = routeStatus(object, parents, this.#context.nowText());

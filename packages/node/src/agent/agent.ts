@@ -12,6 +12,7 @@
  * running, and the new agent finds them by the pod's uid.
  */
 import { resolve } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodCheckResult } from "@sagong/api/types";
 import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
@@ -182,7 +183,7 @@ class Agent implements NodeAgent {
   }
 
   /** The pods that are on this node now, the newest last. */
-  get #known(): readonly Pod[] {
+  get #known(): readonly Stored<Pod>[] {
     return this.#pods?.list() ?? [];
   }
 
@@ -209,7 +210,7 @@ class Agent implements NodeAgent {
     await Promise.race([Promise.all(ready), closed]);
     if (signal.aborted || !pods) return;
     nodeEvents.started(this.#dependencies.runtime.features);
-    assignedPods.onChange((now, before) => pods.take(now, before));
+    assignedPods.onChange((now, _before, latest) => pods.take(latest.metadata.uid, now));
     assignedPods.start();
     await Promise.race([assignedPods.synced(), closed]);
     if (signal.aborted) return;

@@ -6,7 +6,15 @@
  * OO2 A write is visible to the next read, even if the watch has not reported it yet.
  * OO3 No request is sent for an object that is already as wanted.
  */
-import { apiVersionOf, ifFound, keyOf, keyText, type KubeObject, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  ifFound,
+  keyOf,
+  keyText,
+  type KubeObject,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import {
   BY_CONTROLLER,
@@ -71,7 +79,7 @@ export class OwnedObjects {
         const object = now ?? before;
         if (!object) return;
         const key = keyText(keyOf(object));
-        const uid = object.metadata.uid ?? "";
+        const uid = object.metadata.uid;
         const isPruned = this.#pruned.has(uid);
         if (!now) {
           applied.delete(key);
@@ -100,7 +108,7 @@ export class OwnedObjects {
   /** Creates or changes an object. Resolves with the object as the server has it. */
   async apply(
     wanted: Wanted<KubeObject>,
-    owner: KubeObject,
+    owner: Stored,
   ): Promise<{ resource: Resource; object: KubeObject }> {
     const place = this.#find(wanted);
     const { resource, cache, applied } = place;
@@ -124,11 +132,11 @@ export class OwnedObjects {
   }
 
   /** Deletes the objects of an owner that are not in `kept`, by their UIDs. */
-  async prune({ metadata }: KubeObject, kept: ReadonlyMap<string, unknown>): Promise<void> {
+  async prune({ metadata }: Stored, kept: ReadonlyMap<string, unknown>): Promise<void> {
     const { client } = this.#context;
     for (const { resource, cache } of this.#resources) {
-      for (const object of cache.index(BY_CONTROLLER).get(metadata.uid ?? "")) {
-        const { uid = "" } = object.metadata;
+      for (const object of cache.index(BY_CONTROLLER).get(metadata.uid)) {
+        const { uid } = object.metadata;
         if (kept.has(uid) || isGoing(object)) continue;
         const how = { preconditions: { uid }, propagationPolicy: "Background" } as const;
         this.#pruned.add(uid);
@@ -150,7 +158,7 @@ export class OwnedObjects {
 
   #complete(
     wanted: Wanted<KubeObject>,
-    { resource, owner }: { resource: Resource; owner: KubeObject },
+    { resource, owner }: { resource: Resource; owner: Stored },
   ): KubeObject {
     const { metadata = {} } = wanted;
     const { name = owner.metadata.name, labels } = metadata;

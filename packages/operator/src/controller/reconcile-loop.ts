@@ -9,7 +9,7 @@
  * RL2 The controller's own writes do not start another run.
  * RL3 Owned objects are deleted only after a run that has named all of them.
  */
-import { isApiError, keyOf, keyText, type KubeObject } from "@sagong/api";
+import { isApiError, keyOf, keyText, type KubeObject, type Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import { errorText, parseDurationMs, type Timer } from "@sagong/base";
 import {
@@ -146,7 +146,7 @@ export class ReconcileLoop implements ControlLoop {
     await this.#controller.options.cleanup?.(object, tools);
   }
 
-  async #reconcile(object: WithStatus): Promise<void> {
+  async #reconcile(object: Stored<WithStatus>): Promise<void> {
     await this.#run(object, async (tools) => {
       const outcome = (await this.#controller.options.reconcile(object, tools)) ?? {};
       const { againAfter, complete = againAfter === undefined } = outcome;
@@ -161,7 +161,7 @@ export class ReconcileLoop implements ControlLoop {
 
   /** Runs one of the author's functions, and writes the status that it reports, also if it fails. */
   async #run(
-    object: WithStatus,
+    object: Stored<WithStatus>,
     work: (tools: RunTools) => Promise<Outcome<object> | undefined>,
   ): Promise<void> {
     const { recorder, context } = this.#dependencies;
@@ -204,7 +204,7 @@ export class ReconcileLoop implements ControlLoop {
   }
 
   async #report(
-    object: WithStatus,
+    object: Stored<WithStatus>,
     report: {
       conditions: readonly ReportedCondition[];
       fields?: object | undefined;
@@ -228,7 +228,10 @@ export class ReconcileLoop implements ControlLoop {
     return `${this.name}/cleanup`;
   }
 
-  async #setFinalizers(object: WithStatus, finalizers: readonly string[]): Promise<WithStatus> {
+  async #setFinalizers(
+    object: WithStatus,
+    finalizers: readonly string[],
+  ): Promise<Stored<WithStatus>> {
     const { uid, resourceVersion } = object.metadata;
     const patch = { metadata: { uid, resourceVersion, finalizers } };
     const { client } = this.#dependencies.context;

@@ -1,5 +1,5 @@
 /** The functions that `reconcile` and `cleanup` get, for one run with one object. */
-import { ifFound, type KubeObject, type Resource } from "@sagong/api";
+import { ifFound, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { ObjectReference } from "@sagong/api/gen/core-v1";
 import type { Clock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -11,7 +11,7 @@ import { type KnownKind, type OtherKind, resourceOf } from "./owned-kinds.js";
 import type { OwnedObjects, Wanted } from "./owned-objects.js";
 
 export interface RunToolsOptions {
-  readonly object: KubeObject;
+  readonly object: Stored;
   readonly about: ObjectReference;
   readonly client: ObjectClient;
   readonly recorder: EventRecorder;

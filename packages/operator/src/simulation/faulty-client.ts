@@ -12,6 +12,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import { type Clock, delay } from "@sagong/base";
@@ -64,20 +65,23 @@ export class FaultyClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options?: RequestOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     return this.#call(`get ${nameOf(resource, key)}`, (client) =>
       client.get(resource, key, options),
     );
   }
 
-  list<T extends KubeObject>(resource: Resource<T>, options?: ListOptions): Promise<ObjectList<T>> {
+  list<T extends KubeObject>(
+    resource: Resource<T>,
+    options?: ListOptions,
+  ): Promise<ObjectList<Stored<T>>> {
     return this.#call(`list ${resource.resource}`, (client) => client.list(resource, options));
   }
 
   async *watch<T extends KubeObject>(
     resource: Resource<T>,
     options?: WatchOptions,
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { client, clock, faults, crashed } = this.#options;
     const signal = AbortSignal.any([crashed, ...(options?.signal ? [options.signal] : [])]);
     for await (const event of client.watch(resource, { ...options, signal })) {
@@ -93,7 +97,7 @@ export class FaultyClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options?: CreateOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     return this.#write("create", { resource, key: keyOf(object) }, (client) =>
       client.create(resource, object, options),
     );
@@ -103,7 +107,7 @@ export class FaultyClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     options?: UpdateOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     return this.#write("update", { resource, key: keyOf(object) }, (client) =>
       client.update(resource, object, options),
     );
@@ -114,7 +118,7 @@ export class FaultyClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     options: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const applied = options.type === "apply" ? patch : undefined;
     return this.#write("change", { resource, key, applied }, (client) =>
       client.patch(resource, key, patch, options),

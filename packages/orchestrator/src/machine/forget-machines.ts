@@ -21,7 +21,7 @@ export async function forgetMachines(
   const { items } = await client.list(NODES);
   const lost = new Set<string>();
   for (const node of items) {
-    const { name = "", labels } = node.metadata;
+    const { name, labels } = node.metadata;
     if (name === own || labels?.[CONTROL_PLANE_LABEL] === undefined) continue;
     await forgetMachine({ name, node }, { client, say });
     lost.add(name);

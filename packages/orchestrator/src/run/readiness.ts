@@ -88,7 +88,7 @@ export async function nodesReady(
     const watch = { sendInitialEvents: true, allowWatchBookmarks: true, signal };
     for await (const { type, object } of dependencies.client.watch(NODES, watch)) {
       if (type === "BOOKMARK" || !isReady(object)) continue;
-      waiting.delete(object.metadata.name ?? "");
+      waiting.delete(object.metadata.name);
       if (waiting.size === 0) return true;
     }
     return false;

@@ -14,6 +14,7 @@ import {
   type ObjectKey,
   type ObjectList,
   type Resource,
+  type Stored,
   type WatchEvent,
 } from "@sagong/api";
 import { randomBelow, randomFraction } from "@sagong/base";
@@ -52,14 +53,14 @@ export class SimulatedApiClient implements ObjectClient {
     resource: Resource<T>,
     key: ObjectKey,
     options: RequestOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     return this.#call(options.signal, (client) => client.get(resource, key));
   }
 
   list<T extends KubeObject>(
     resource: Resource<T>,
     { signal, ...options }: ListOptions = {},
-  ): Promise<ObjectList<T>> {
+  ): Promise<ObjectList<Stored<T>>> {
     return this.#call(signal, (client) => client.list(resource, options));
   }
 
@@ -67,7 +68,7 @@ export class SimulatedApiClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     { signal, ...options }: WriteOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const { name, ownerReferences } = object.metadata;
     this.#asked("create", resource, { name: name ?? ownerReferences?.[0]?.uid ?? "" });
     return this.#call(signal, (client) => client.create(resource, object, options));
@@ -77,7 +78,7 @@ export class SimulatedApiClient implements ObjectClient {
     resource: Resource<T>,
     object: T,
     { signal, ...options }: UpdateOptions = {},
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     const verb = options.subresource === "scale" ? "scale" : "change";
     this.#asked(verb, resource, { name: object.metadata.name ?? "" });
     return this.#call(signal, (client) => client.update(resource, object, options));
@@ -88,7 +89,7 @@ export class SimulatedApiClient implements ObjectClient {
     key: ObjectKey,
     patch: unknown,
     { signal, ...options }: PatchOptions,
-  ): Promise<T> {
+  ): Promise<Stored<T>> {
     this.#asked("change", resource, key);
     return this.#call(signal, (client) => client.patch(resource, key, patch, options));
   }
@@ -130,7 +131,7 @@ export class SimulatedApiClient implements ObjectClient {
   async *watch<T extends KubeObject>(
     resource: Resource<T>,
     { signal, ...options }: WatchOptions = {},
-  ): AsyncGenerator<WatchEvent<T>> {
+  ): AsyncGenerator<WatchEvent<Stored<T>>> {
     if (signal?.aborted) return;
     const server = await this.#connected(signal);
     if (signal?.aborted) return;

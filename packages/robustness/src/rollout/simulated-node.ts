@@ -4,7 +4,7 @@
  * ever becomes ready, and whether it ends by itself. Pods belong to the machine: a new agent finds
  * them, and after a power loss they start again.
  */
-import { isApiError, keyOf, PODS, type Resource } from "@sagong/api";
+import { isApiError, keyOf, PODS, type Resource, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { randomBelow, silentLogger, type Timer } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -28,7 +28,7 @@ const STOPPED = 143;
 
 /** The container of one pod on this machine. */
 interface Container {
-  pod: Pod;
+  pod: Stored<Pod>;
   isReady: boolean;
   restarts: number;
   /** Seconds since the epoch as text, at the last change of readiness. */
@@ -67,7 +67,7 @@ export class SimulatedNode {
   }
 
   /** Pods with a running process on this machine. */
-  get running(): readonly Pod[] {
+  get running(): readonly Stored<Pod>[] {
     if (!this.#hasPower) return [];
     const running = [...this.#containers.values()].filter((one) => one.exitCode === undefined);
     return running.map(({ pod }) => pod);
@@ -95,7 +95,7 @@ export class SimulatedNode {
     );
     informer.onChange((now, before) => {
       if (now) this.#take(agent, now);
-      else if (before) this.#drop(before.metadata.uid ?? "");
+      else if (before) this.#drop(before.metadata.uid);
     });
     informer.start();
     void informer.synced().then(() => this.#removeOrphans(informer));
@@ -141,8 +141,8 @@ export class SimulatedNode {
     return true;
   }
 
-  #take(agent: Agent, pod: Pod): void {
-    const uid = pod.metadata.uid ?? "";
+  #take(agent: Agent, pod: Stored<Pod>): void {
+    const uid = pod.metadata.uid;
     const known = this.#containers.get(uid);
     const container = known ?? {
       pod,
@@ -227,8 +227,8 @@ export class SimulatedNode {
     });
   }
 
-  async #finish(agent: Agent, pod: Pod): Promise<void> {
-    const uid = pod.metadata.uid ?? "";
+  async #finish(agent: Agent, pod: Stored<Pod>): Promise<void> {
+    const uid = pod.metadata.uid;
     agent.statuses.remove(uid);
     try {
       const preconditions = { uid };

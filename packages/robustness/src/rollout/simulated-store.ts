@@ -13,7 +13,7 @@ import {
   type StorageChange,
   type StorageCondition,
   type StorageWatch,
-  type Stored,
+  type StorageEntry,
   type StoredList,
 } from "@sagong/apiserver/storage";
 import { sleep } from "@sagong/base";
@@ -102,7 +102,7 @@ export class StoreLink implements Storage {
     this.#options = options;
   }
 
-  get(key: string): Promise<Stored | undefined> {
+  get(key: string): Promise<StorageEntry | undefined> {
     return this.#through(() => this.#options.store.memory.get(key));
   }
 

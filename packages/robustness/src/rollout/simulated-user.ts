@@ -160,7 +160,7 @@ export class SimulatedUser {
     const pod = pods[randomBelow(random, Math.max(1, pods.length))];
     const node = nodes[randomBelow(random, Math.max(1, nodes.length))];
     if (!pod || !node) return;
-    const { name = "" } = node.metadata;
+    const { name } = node.metadata;
     const binding = { metadata: pod.metadata, target: { kind: "Node", name } };
     try {
       await this.#client.createSubresource(PODS, keyOf(pod), "binding", binding);

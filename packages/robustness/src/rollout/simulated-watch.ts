@@ -1,5 +1,5 @@
 /** The state of a program's network, and the watches over it. Each watch shows its objects late, but in order. */
-import type { KubeObject, Resource, WatchEvent } from "@sagong/api";
+import type { KubeObject, Resource, Stored, WatchEvent } from "@sagong/api";
 import { randomBelow } from "@sagong/base";
 import type { WatchOptions } from "@sagong/client";
 import type { World } from "../world/world.js";
@@ -60,7 +60,7 @@ export class SimulatedWatch<T extends KubeObject> {
   readonly #resource: Resource<T>;
   readonly #options: Surroundings & { readonly server: ApiServer };
   readonly #abort = new AbortController();
-  #arrived: WatchEvent<T>[] = [];
+  #arrived: WatchEvent<Stored<T>>[] = [];
   #wake: (() => void) | undefined;
   #lastMs = 0;
   #isOver = false;
@@ -92,7 +92,7 @@ export class SimulatedWatch<T extends KubeObject> {
   }
 
   /** The next event; undefined at the end. Rejects with the server's error. */
-  async next(): Promise<WatchEvent<T> | undefined> {
+  async next(): Promise<WatchEvent<Stored<T>> | undefined> {
     while (this.#arrived.length === 0 && !this.#isOver) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -112,7 +112,7 @@ export class SimulatedWatch<T extends KubeObject> {
     this.#wake?.();
   }
 
-  async #read(events: AsyncIterable<WatchEvent<T>>): Promise<void> {
+  async #read(events: AsyncIterable<WatchEvent<Stored<T>>>): Promise<void> {
     try {
       for await (const event of events) {
         if (this.#abort.signal.aborted) return;
@@ -138,7 +138,7 @@ export class SimulatedWatch<T extends KubeObject> {
     });
   }
 
-  #show(event: WatchEvent<T>): void {
+  #show(event: WatchEvent<Stored<T>>): void {
     const { observer, process } = this.#options;
     if (event.type === "ADDED" || event.type === "MODIFIED") {
       observer.shown(process, this.#resource.resource, event.object);

@@ -6,7 +6,7 @@
  * To add one: create such a file, add it to `workloads/all-workloads.ts`, and add its guarantees with
  * their sources to `rollout-guarantees.ts`.
  */
-import type { KubeObject, Resource } from "@sagong/api";
+import type { KubeObject, Resource, Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Random } from "@sagong/base";
 import type { World } from "../world/world.js";
@@ -64,7 +64,7 @@ export interface Scene {
   /** The program that last requested such a write of `resource/name`, and the time. */
   readonly askedBy: (verb: Verb, key: string) => Asked | undefined;
   /** Pods with running containers, on any machine. */
-  readonly running: () => readonly Pod[];
+  readonly running: () => readonly Stored<Pod>[];
 }
 
 export interface Asked {

@@ -3,6 +3,7 @@
  * choice of a node therefore stays pure. A node without an answer counts as accepted and is
  * recorded as open. The caller then asks the extenders and repeats the choice. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type { ClusterEvent } from "../framework/cluster-event.js";
 import type { FilterPlugin, Plugins, Refusal, ScorePlugin } from "../framework/plugin.js";
@@ -34,28 +35,28 @@ export class ExtenderAnswers {
   /** Nodes whose pods must not be evicted. */
   readonly #kept = new Set<string>();
   readonly #isScored: boolean;
-  #openNodes = new Map<string, Node>();
-  #openScores: readonly Node[] = [];
+  #openNodes = new Map<string, Stored<Node>>();
+  #openScores: readonly Stored<Node>[] = [];
 
   constructor({ isScored }: { readonly isScored: boolean }) {
     this.#isScored = isScored;
   }
 
   /** Nodes that all plugins accept, but for which the extenders have not been asked yet. */
-  get openNodes(): readonly Node[] {
+  get openNodes(): readonly Stored<Node>[] {
     return [...this.#openNodes.values()];
   }
 
   /** Nodes that still need scores from the extenders. */
-  get openScores(): readonly Node[] {
+  get openScores(): readonly Stored<Node>[] {
     return this.#openScores;
   }
 
-  answer(nodes: readonly Node[], refusals: ReadonlyMap<string, Refusal>): void {
+  answer(nodes: readonly Stored<Node>[], refusals: ReadonlyMap<string, Refusal>): void {
     for (const name of nodes.map(nameOf)) this.#refusals.set(name, refusals.get(name) ?? "takes");
   }
 
-  score(nodes: readonly Node[], scores: ReadonlyMap<string, number>): void {
+  score(nodes: readonly Stored<Node>[], scores: ReadonlyMap<string, number>): void {
     for (const name of nodes.map(nameOf)) this.#scores.set(name, scores.get(name) ?? 0);
   }
 
@@ -109,6 +110,6 @@ export class ExtenderAnswers {
   }
 }
 
-function nameOf({ metadata }: Node): string {
-  return metadata.name ?? "";
+function nameOf({ metadata }: Stored<Node>): string {
+  return metadata.name;
 }

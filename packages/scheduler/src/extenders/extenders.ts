@@ -1,4 +1,5 @@
 /** All extenders of the scheduler, in their configured order. */
+import type { Stored } from "@sagong/api";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import { type Choice, type ChooseOptions, chooseNode } from "../framework/choose-node.js";
@@ -80,11 +81,11 @@ export class Extenders {
   async #filter(
     asked: readonly HttpExtender[],
     pod: Pod,
-    nodes: readonly Node[],
+    nodes: readonly Stored<Node>[],
   ): Promise<ReadonlyMap<string, Refusal>> {
     const refusals = new Map<string, Refusal>();
     for (const one of asked.filter(({ settings }) => settings.verbs.filter !== "")) {
-      const left = nodes.filter(({ metadata }) => !refusals.has(metadata.name ?? ""));
+      const left = nodes.filter(({ metadata }) => !refusals.has(metadata.name));
       if (left.length === 0) break;
       const found = await this.#hear(one, one.filter(pod, left));
       for (const [name, refusal] of found ?? []) refusals.set(name, refusal);

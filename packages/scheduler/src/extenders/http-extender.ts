@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { Agent as HttpAgent, type IncomingMessage, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
+import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText } from "@sagong/base";
@@ -62,19 +63,17 @@ export class HttpExtender {
   }
 
   /** The nodes that the extender refuses, by name. */
-  async filter(pod: Pod, nodes: readonly Node[]): Promise<ReadonlyMap<string, Refusal>> {
+  async filter(pod: Pod, nodes: readonly Stored<Node>[]): Promise<ReadonlyMap<string, Refusal>> {
     const { verbs, url, knowsNodes } = this.settings;
     const result = await this.#ask(verbs.filter, { Pod: pod, ...this.#nodesText(nodes) });
     const error = field(result, "Error");
     if (error) throw new Error(textOf(error));
     const names = field(result, "NodeNames") as readonly string[] | null | undefined; // Types of the extender API.
-    const objects = field(result, "Nodes") as { readonly items?: readonly Node[] } | null;
+    const objects = field(result, "Nodes") as { readonly items?: readonly Stored<Node>[] } | null;
     const taken = new Set(
-      knowsNodes && names
-        ? names
-        : (objects?.items ?? []).map(({ metadata }) => metadata.name ?? ""),
+      knowsNodes && names ? names : (objects?.items ?? []).map(({ metadata }) => metadata.name),
     );
-    const all = nodes.map(({ metadata }) => metadata.name ?? "");
+    const all = nodes.map(({ metadata }) => metadata.name);
     const stranger = [...taken].find((name) => !all.includes(name));
     if (stranger !== undefined) {
       throw new Error(

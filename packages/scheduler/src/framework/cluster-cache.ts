@@ -6,6 +6,7 @@
  * CC1 A pod is on at most one node. Data from the API server replaces the assumption.
  * CC2 The sums of a node are those of the pods that are counted on it.
  */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { Labels } from "@sagong/api/selectors";
@@ -98,7 +99,7 @@ export class ClusterCache implements ClusterView {
     else this.#namespaces.delete(name);
   }
 
-  setNode(name: string, node: Node | undefined): void {
+  setNode(name: string, node: Stored<Node> | undefined): void {
     const info = this.#info(name);
     const before = info.node;
     const isNew = before === undefined;

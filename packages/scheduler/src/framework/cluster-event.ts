@@ -2,6 +2,7 @@
  * Changes in the cluster that may make a waiting pod schedulable (the subset of kube-scheduler's
  * ClusterEvents that our plugins need). Heartbeats are not included. Pure.
  */
+import type { Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { NamespaceLabels } from "./affinity-term.js";
@@ -43,7 +44,7 @@ export interface ClusterChange {
   /** The pod that was added, changed or removed. */
   readonly pod?: PodInfo | undefined;
   readonly podBefore?: PodInfo | undefined;
-  readonly claim?: PersistentVolumeClaim | undefined;
+  readonly claim?: Stored<PersistentVolumeClaim> | undefined;
   readonly namespaceLabels?: NamespaceLabels | undefined;
 }
 

@@ -1,4 +1,5 @@
 /** The state of the cluster that plugins can read besides the pod and the node. Pure. */
+import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import type { DeviceClass, ResourceClaim, ResourceSlice } from "@sagong/api/gen/resource-v1";
@@ -31,7 +32,7 @@ export interface ClusterView {
 
 /** Volume claims and everything that they can be bound to. */
 export interface StorageView {
-  claim(namespace: string | undefined, name: string): PersistentVolumeClaim | undefined;
+  claim(namespace: string | undefined, name: string): Stored<PersistentVolumeClaim> | undefined;
   volume(name: string): PersistentVolume | undefined;
   volumes(): readonly PersistentVolume[];
   storageClass(name: string | undefined): StorageClass | undefined;
@@ -55,7 +56,7 @@ export const NO_STORAGE: StorageView = {
 
 /** Resource claims and the devices that drivers offer. */
 export interface DeviceView {
-  claim(namespace: string | undefined, name: string): ResourceClaim | undefined;
+  claim(namespace: string | undefined, name: string): Stored<ResourceClaim> | undefined;
   /** Whether the claim has devices that are not written to its status yet. */
   isBeingAllocated(uid: string): boolean;
   deviceClass(name: string): DeviceClass | undefined;

@@ -1,3 +1,4 @@
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { seededRandom } from "@sagong/base";
 import fc from "fast-check";
@@ -39,7 +40,7 @@ const KINDS: readonly PodParts[] = [
   { labels: web, spec: spread(HOST, "DoNotSchedule", { nodeTaintsPolicy: "Honor" }) },
   { labels: web, spec: spread(ZONE, "ScheduleAnyway") },
 ];
-const NODES: readonly ((name: string) => Node)[] = [
+const NODES: readonly ((name: string) => Stored<Node>)[] = [
   (name) => nodeOf(name, { labels: { [ZONE]: "a", [HOST]: name } }),
   (name) => nodeOf(name, { labels: { [ZONE]: "b", [HOST]: name } }),
   (name) => nodeOf(name, { labels: { [HOST]: name } }),

@@ -117,5 +117,5 @@ function earlier(
 }
 
 function nameOf({ node }: CandidateNode): string {
-  return node.metadata.name ?? "";
+  return node.metadata.name;
 }

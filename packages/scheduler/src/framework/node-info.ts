@@ -1,4 +1,5 @@
 /** A node as plugins see it: the API object, and the sums over its pods. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { type Amounts, amountsOf, minus, plus } from "./amounts.js";
 import type { HostPort } from "./host-ports.js";
@@ -6,7 +7,7 @@ import { type Images, imagesOf } from "./image-spread.js";
 import type { PodInfo } from "./pod-info.js";
 
 export class NodeInfo {
-  #node: Node | undefined;
+  #node: Stored<Node> | undefined;
   #allocatable: Amounts = {};
   #images: Images = imagesOf(undefined);
   #requested: Amounts = {};
@@ -16,11 +17,11 @@ export class NodeInfo {
   slot = 0;
 
   /** The API object. Undefined while only pods of the node are known. */
-  get node(): Node | undefined {
+  get node(): Stored<Node> | undefined {
     return this.#node;
   }
 
-  set node(node: Node | undefined) {
+  set node(node: Stored<Node> | undefined) {
     this.#node = node;
     this.#allocatable = amountsOf(node?.status?.allocatable);
     this.#images = imagesOf(node);

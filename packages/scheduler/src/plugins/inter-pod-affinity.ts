@@ -153,7 +153,7 @@ function survey(
 
 function neighboursOn({ node }: CandidateNode, pods: readonly PodInfo[]): Neighbours {
   const one = new DomainTally({ version: 0, labelsOf: () => node.metadata.labels ?? {} });
-  one.add(node.metadata.name ?? "", 1);
+  one.add(node.metadata.name, 1);
   return {
     classes: pods.map(({ namespace, labels }) => ({ namespace, labels, pods: one })),
     circles: pods.map(({ terms }) => ({ terms, pods: one })),

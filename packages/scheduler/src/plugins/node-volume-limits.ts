@@ -24,7 +24,7 @@ export const nodeVolumeLimits: FilterPlugin = {
     const wanted = volumesOf(pod, storage);
     if (wanted.size === 0) return undefined;
     return (node) => {
-      const nodeName = node.node.metadata.name ?? "";
+      const nodeName = node.node.metadata.name;
       const limits = limitsOf(storage.csiNode(nodeName));
       if (![...wanted.values()].some((driver) => limits.has(driver))) return undefined;
       const there = new Map(storage.attachments(nodeName));

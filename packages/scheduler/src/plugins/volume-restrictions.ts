@@ -24,7 +24,7 @@ export const volumeRestrictions: FilterPlugin = {
     const exclusive = claimsOf(pod, cluster.storage).filter(({ spec }) =>
       spec?.accessModes?.includes("ReadWriteOncePod"),
     );
-    const names = new Set(exclusive.map(({ metadata }) => metadata.name ?? ""));
+    const names = new Set(exclusive.map(({ metadata }) => metadata.name));
     const uses = (pods: Iterable<PodInfo>): number => countUses(pods, pod, names);
     const all = names.size === 0 ? 0 : usesInCluster(cluster, uses);
     if (disks.length === 0 && all === 0) return undefined;

@@ -1,4 +1,5 @@
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { ClusterChange } from "../framework/cluster-event.js";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
@@ -130,8 +131,14 @@ const CASES: readonly (readonly [string, PodParts, ClusterChange, ClusterChange]
   [
     "VolumeBinding",
     { spec: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] } },
-    { event: "storage-changed", claim: { metadata: { namespace: "default", name: "data" } } },
-    { event: "storage-changed", claim: { metadata: { namespace: "default", name: "logs" } } },
+    {
+      event: "storage-changed",
+      claim: asStored({ metadata: { namespace: "default", name: "data" } }),
+    },
+    {
+      event: "storage-changed",
+      claim: asStored({ metadata: { namespace: "default", name: "logs" } }),
+    },
   ],
 ];
 

@@ -2,6 +2,7 @@
  * Creates nodes and pods for tests of the scheduler. Tests only specify the fields that matter to
  * them.
  */
+import type { Stored } from "@sagong/api";
 import type { Container, Node, NodeSpec, Pod, PodSpec } from "@sagong/api/gen/core-v1";
 import { ClusterCache } from "../framework/cluster-cache.js";
 import type { ClusterView } from "../framework/cluster-view.js";
@@ -32,8 +33,12 @@ export interface PodParts {
 const ROOM: Texts = { cpu: "4", memory: "8Gi", "ephemeral-storage": "100Gi", pods: "110" };
 
 /** Creates a node. Default: 4 CPUs, 8 GiB of memory and room for 110 pods. */
-export function nodeOf(name: string, { labels, allocatable = ROOM, spec }: NodeParts = {}): Node {
-  return { metadata: { name, uid: `uid-of-${name}`, labels }, spec, status: { allocatable } };
+export function nodeOf(
+  name: string,
+  { labels, allocatable = ROOM, spec }: NodeParts = {},
+): Stored<Node> {
+  const metadata = { name, uid: `uid-of-${name}`, resourceVersion: "1", labels };
+  return { metadata, spec, status: { allocatable } };
 }
 
 /** Creates a pod with one container in the namespace `default`. */
@@ -49,7 +54,7 @@ export function containerOf(requests?: Texts, parts: Partial<Container> = {}): C
 }
 
 /** Creates a node with the given pods. */
-export function nodeInfoOf(node: Node, pods: readonly Pod[] = []): CandidateNode {
+export function nodeInfoOf(node: Stored<Node>, pods: readonly Pod[] = []): CandidateNode {
   const info = new NodeInfo();
   info.node = node;
   for (const pod of pods) info.add(podInfoOf(pod));
@@ -61,7 +66,7 @@ export function clusterOf(nodes: readonly CandidateNode[]): ClusterCache {
   const cache = new ClusterCache();
   cache.setNamespace("default", {});
   for (const info of nodes) {
-    const name = info.node.metadata.name ?? "";
+    const name = info.node.metadata.name;
     cache.setNode(name, info.node);
     for (const { pod } of info.pods()) cache.setPod(pod, name);
   }

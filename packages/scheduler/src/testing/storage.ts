@@ -1,4 +1,5 @@
 /** Creates claims, volumes and related objects for tests of the storage plugins. */
+import type { Stored } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Volume } from "@sagong/api/gen/core-v1";
 import type { ClusterCache } from "../framework/cluster-cache.js";
 import { NO_STORAGE, type StorageView } from "../framework/cluster-view.js";
@@ -9,9 +10,9 @@ import { clusterOf, podOf } from "./cluster-objects.js";
 export function claimOf(
   name: string,
   spec: PersistentVolumeClaim["spec"] = {},
-): PersistentVolumeClaim {
+): Stored<PersistentVolumeClaim> {
   return {
-    metadata: { name, namespace: "default" },
+    metadata: { name, namespace: "default", uid: `uid-of-${name}`, resourceVersion: "1" },
     spec: { volumeName: `pv-of-${name}`, ...spec },
     status: { phase: "Bound" },
   };
@@ -34,7 +35,7 @@ export function podWithVolumes(name: string, ...volumes: readonly Volume[]): Pod
 }
 
 export function storageOf(
-  claims: readonly PersistentVolumeClaim[],
+  claims: readonly Stored<PersistentVolumeClaim>[],
   volumes: readonly PersistentVolume[] = [],
   more: Partial<StorageView> = {},
 ): StorageView {

@@ -2,6 +2,7 @@
  * Warnings about existing pods if their namespace gets a stricter level. The pods continue to run,
  * unless they are host processes. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, PROCESS_HANDLER } from "@sagong/api/types";
 import { addToGroup } from "@sagong/base";
@@ -12,7 +13,7 @@ import { type LevelVersion, textOf } from "./pod-policy.js";
 const MAX_PODS = 3_000;
 
 export function warningsOfPods(
-  pods: readonly Pod[],
+  pods: readonly Stored<Pod>[],
   { namespace, enforce }: { readonly namespace: string; readonly enforce: LevelVersion },
 ): readonly string[] {
   const checked = byOwners(pods).slice(0, MAX_PODS);
@@ -21,7 +22,7 @@ export function warningsOfPods(
     const violations = spec ? findViolations({ metadata, spec }, enforce) : [];
     if (violations.length === 0) continue;
     const why = violations.map(({ reason }) => reason).join(", ");
-    addToGroup(found, why, metadata.name ?? "");
+    addToGroup(found, why, metadata.name);
   }
   const [all, some] = [pods.length, checked.length];
   const quoted = `${JSON.stringify(namespace)} violate the new PodSecurity enforce level`;
@@ -38,23 +39,23 @@ export function warningsOfPods(
 }
 
 /** Only the status shows that a node has chosen host processes for a pod. */
-function hostProcessWarnings(pods: readonly Pod[]): readonly string[] {
+function hostProcessWarnings(pods: readonly Stored<Pod>[]): readonly string[] {
   const isOnHost = ({ status }: Pod): boolean =>
     [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
       ({ containerID }) => containerID?.startsWith(`${PROCESS_HANDLER}://`),
     );
   const names = pods
     .filter((pod) => isOnHost(pod) && !hasEnded(pod))
-    .map(({ metadata }) => metadata.name ?? "");
+    .map(({ metadata }) => metadata.name);
   if (names.length === 0) return [];
   return [`nodes will stop the pods that run as host processes: ${namesText(names.toSorted())}`];
 }
 
 /** Sorts the first pod of each owner to the front, because the other pods of an owner are similar. */
-function byOwners(pods: readonly Pod[]): readonly Pod[] {
+function byOwners(pods: readonly Stored<Pod>[]): readonly Stored<Pod>[] {
   const seen = new Set<string>();
-  const first: Pod[] = [];
-  const others: Pod[] = [];
+  const first: Stored<Pod>[] = [];
+  const others: Stored<Pod>[] = [];
   for (const pod of pods) {
     const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
     (owner !== undefined && seen.has(owner) ? others : first).push(pod);

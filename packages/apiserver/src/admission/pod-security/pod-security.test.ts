@@ -6,6 +6,7 @@ import {
   type Resource,
   RUNTIME_CLASSES,
 } from "@sagong/api";
+import { asStored } from "@sagong/api/testing";
 import { HOST_PROCESS_CHECK } from "@sagong/api/types";
 import { silentLogger } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
@@ -150,7 +151,11 @@ describe("PodSecurity and host processes", () => {
     const containerStatuses = [
       { ...plain, imageID: "", ready: true, restartCount: 0, containerID: "process://1" },
     ];
-    const running = { metadata, spec: { containers: [plain] }, status: { containerStatuses } };
+    const running = asStored({
+      metadata,
+      spec: { containers: [plain] },
+      status: { containerStatuses },
+    });
     const enforce = { level: "baseline", version: "latest" } as const;
     expect(warningsOfPods([running], { namespace: "strict", enforce })).toEqual([
       "nodes will stop the pods that run as host processes: p",

@@ -122,7 +122,7 @@ async function change(
   for (const one of missing) io.err(`${noun} "${one}" not found.\n`);
   const isSame = Object.keys(patch).length === 0;
   const metadata = { [field]: patch, resourceVersion: flags.resourceVersion };
-  let after = before;
+  let after: KubeObject = before;
   if (dryRun === "client")
     after = mergePatch(before, { metadata: { [field]: patch } }) as KubeObject; // The patch only changes metadata.
   else if (!isSame || flags.resourceVersion !== undefined) {

@@ -52,7 +52,10 @@ export async function findTopOwner(
   cluster: ClusterAccess,
 ): Promise<FoundObject> {
   const located = await cluster.locate(place);
-  let top = { ...located, object: await cluster.session.calls.get(located.resource, located.key) };
+  let top: FoundObject = {
+    ...located,
+    object: await cluster.session.calls.get(located.resource, located.key),
+  };
   for (let height = 0; height < MAX_HEIGHT; height++) {
     const owner = await findOwner(top.object, cluster);
     if (!owner) break;

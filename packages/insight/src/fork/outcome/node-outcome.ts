@@ -1,4 +1,5 @@
 /** Compares the requested resources of each node before and after a change. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { type Amounts, amountsOf, plus, podRequests } from "@sagong/scheduler/framework";
@@ -13,7 +14,7 @@ export interface NodeOutcome {
 }
 
 export interface ClusterState {
-  readonly nodes: readonly Node[];
+  readonly nodes: readonly Stored<Node>[];
   readonly pods: Iterable<Pod>;
 }
 
@@ -29,8 +30,8 @@ export function nodeOutcomes(before: ClusterState, after: ClusterState): readonl
   }));
 }
 
-function byName(nodes: readonly Node[]): ReadonlyMap<string, Node> {
-  return new Map(nodes.map((node) => [node.metadata.name ?? "", node]));
+function byName(nodes: readonly Stored<Node>[]): ReadonlyMap<string, Node> {
+  return new Map(nodes.map((node) => [node.metadata.name, node]));
 }
 
 function requestsOf(pods: Iterable<Pod>): ReadonlyMap<string, Amounts> {

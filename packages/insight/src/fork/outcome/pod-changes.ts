@@ -1,13 +1,14 @@
 /** Records all changes of a cluster's pods. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 
 export class PodChanges {
   /** Pods by UID, as they were at the start of the log. */
-  readonly before: ReadonlyMap<string, Pod>;
+  readonly before: ReadonlyMap<string, Stored<Pod>>;
   readonly #changes: PodChange[] = [];
-  readonly #now: Map<string, Pod>;
+  readonly #now: Map<string, Stored<Pod>>;
 
-  constructor(pods: readonly Pod[]) {
+  constructor(pods: readonly Stored<Pod>[]) {
     this.before = byUid(pods);
     this.#now = new Map(this.before);
   }
@@ -17,12 +18,12 @@ export class PodChanges {
     return this.#changes;
   }
 
-  get after(): ReadonlyMap<string, Pod> {
+  get after(): ReadonlyMap<string, Stored<Pod>> {
     return this.#now;
   }
 
   /** Adds a change. Has the signature of an informer's callback. */
-  readonly add = (now: Pod | undefined, before: Pod | undefined): void => {
+  readonly add = (now: Stored<Pod> | undefined, before: Stored<Pod> | undefined): void => {
     const pod = now ?? before;
     const uid = pod?.metadata.uid;
     if (!pod || uid === undefined || this.#now.get(uid) === now) return;
@@ -35,10 +36,10 @@ export class PodChanges {
 export interface PodChange {
   readonly uid: string;
   /** The pod after the change. For a deleted pod its last state. */
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly isGone: boolean;
 }
 
-function byUid(pods: readonly Pod[]): ReadonlyMap<string, Pod> {
-  return new Map(pods.map((pod) => [pod.metadata.uid ?? "", pod]));
+function byUid(pods: readonly Stored<Pod>[]): ReadonlyMap<string, Stored<Pod>> {
+  return new Map(pods.map((pod) => [pod.metadata.uid, pod]));
 }

@@ -2,7 +2,7 @@
  * Summarizes the effects of a change on the pods of each workload: new, deleted and assigned pods,
  * and the lowest number of ready pods in between. Pure.
  */
-import type { KubeObject } from "@sagong/api";
+import type { KubeObject, Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { nameOf } from "../../why/answer.js";
@@ -50,7 +50,7 @@ export function workloadOutcomes(
     owners.set(key, known);
     return known;
   };
-  const tallyOf = (pod: Pod): Tally => tally(pod.metadata.namespace ?? "", nameOwner(pod));
+  const tallyOf = (pod: Stored<Pod>): Tally => tally(pod.metadata.namespace ?? "", nameOwner(pod));
   for (const [uid, pod] of log.before) tallyOf(pod).begin(uid, pod);
   for (const { uid, pod, isGone } of log.changes) tallyOf(pod).see(uid, isGone ? undefined : pod);
   // Adds workloads without pods, because all of their pods may have been refused.
@@ -91,8 +91,8 @@ export function isReady({ metadata, status }: Pod): boolean {
 class Tally {
   readonly #about: string;
   readonly #namespace: string;
-  readonly #before = new Map<string, Pod>();
-  readonly #now = new Map<string, Pod>();
+  readonly #before = new Map<string, Stored<Pod>>();
+  readonly #now = new Map<string, Stored<Pod>>();
   #least: number | undefined;
 
   constructor(about: string, namespace: string) {
@@ -100,13 +100,13 @@ class Tally {
     this.#namespace = namespace;
   }
 
-  begin(uid: string, pod: Pod): void {
+  begin(uid: string, pod: Stored<Pod>): void {
     if (hasEnded(pod)) return;
     this.#before.set(uid, pod);
     this.#now.set(uid, pod);
   }
 
-  see(uid: string, pod: Pod | undefined): void {
+  see(uid: string, pod: Stored<Pod> | undefined): void {
     this.#least ??= readyOf(this.#before);
     if (pod && !hasEnded(pod)) this.#now.set(uid, pod);
     else this.#now.delete(uid);
@@ -141,9 +141,11 @@ function readyOf(pods: ReadonlyMap<string, Pod>): number {
   return [...pods.values()].filter(isReady).length;
 }
 
-function placesOf(pods: readonly (readonly [uid: string, pod: Pod])[]): readonly PlacedPod[] {
+function placesOf(
+  pods: readonly (readonly [uid: string, pod: Stored<Pod>])[],
+): readonly PlacedPod[] {
   return pods.map(([, { metadata, spec }]) => {
-    const pod = metadata.name ?? "";
+    const pod = metadata.name;
     return spec?.nodeName ? { pod, node: spec.nodeName } : { pod };
   });
 }
@@ -152,11 +154,11 @@ function placesOf(pods: readonly (readonly [uid: string, pod: Pod])[]): readonly
  * Returns a function for the name of a pod's workload. For a ReplicaSet of a Deployment, this is
  * the Deployment.
  */
-function ownerNames(workloads: readonly Workload[]): (pod: Pod) => string {
+function ownerNames(workloads: readonly Workload[]): (pod: Stored<Pod>) => string {
   const sets = new Map(workloads.map(({ object }) => [object.metadata.uid, object]));
   return (pod) => {
     const owner = controllerOf(pod);
-    if (!owner) return `pod/${pod.metadata.name ?? ""}`;
+    if (!owner) return `pod/${pod.metadata.name}`;
     const set = sets.get(owner.uid);
     const { kind, name } = (set && controllerOf(set)) ?? owner;
     return `${kind.toLowerCase()}/${name}`;

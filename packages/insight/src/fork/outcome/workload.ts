@@ -1,10 +1,10 @@
 /** Workloads, for which pods are created, and their requested replicas. Pure. */
-import { DAEMON_SETS, JOBS, type KubeObject, type Resource } from "@sagong/api";
+import { DAEMON_SETS, JOBS, type KubeObject, type Resource, type Stored } from "@sagong/api";
 import type { PodTemplateSpec } from "@sagong/api/gen/core-v1";
 
 export interface Workload {
   readonly resource: Resource;
-  readonly object: WorkloadObject;
+  readonly object: Stored<WorkloadObject>;
 }
 
 export interface WorkloadObject extends KubeObject {

@@ -30,9 +30,9 @@ export function clusterOf(facts: Facts, pod: Pod): ClusterView | undefined {
   if (usesClaims(pod)) cache.storage = storageOf(facts, pod.metadata.namespace);
   if (pod.spec?.resourceClaims?.length) cache.devices = devicesOf(facts);
   for (const { metadata } of namespaces ?? []) {
-    cache.setNamespace(metadata.name ?? "", metadata.labels ?? {});
+    cache.setNamespace(metadata.name, metadata.labels ?? {});
   }
-  for (const node of nodes) cache.setNode(node.metadata.name ?? "", node);
+  for (const node of nodes) cache.setNode(node.metadata.name, node);
   for (const one of pods) {
     const { nodeName } = one.spec ?? {};
     if (nodeName && !hasEnded(one)) cache.setPod(one, nodeName);

@@ -2,6 +2,7 @@
  * Checks with the scheduler's own plugins which nodes accept a pod. Finds all obstacles of each
  * node, while the scheduler stops at the first one. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   type CandidateNode,
@@ -63,7 +64,7 @@ export function checkPlacement(
     };
   });
   const nodes = cluster.nodes().map((node) => ({
-    node: node.node.metadata.name ?? "",
+    node: node.node.metadata.name,
     obstacles: judges.flatMap((judge) => judge(node)),
   }));
   return { nodes };
@@ -214,6 +215,6 @@ function requestField({ spec }: Pod, name: string): string {
   return `spec.containers[${Math.max(0, asking)}].resources.requests.${name}`;
 }
 
-function nodeName({ metadata }: Node): string {
-  return metadata.name ?? "";
+function nodeName({ metadata }: Stored<Node>): string {
+  return metadata.name;
 }

@@ -2,6 +2,7 @@
  * Explains why a pod has no node. Each kind of obstacle is listed once, together with the simplest
  * solutions. Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { groupBy } from "@sagong/base";
 import type { Plugins } from "@sagong/scheduler/framework";
@@ -16,7 +17,7 @@ import { explainLostVolumes } from "./explain-lost-volumes.js";
 /** Maximum number of solutions. Each one is sufficient on its own. */
 const MAX_WAYS = 3;
 
-export function explainPlacement(facts: Facts, pod: Pod): Answer {
+export function explainPlacement(facts: Facts, pod: Stored<Pod>): Answer {
   const about = nameOf("pod", pod);
   const { nominatedNodeName: nominated } = pod.status ?? {};
   if (nominated) {

@@ -1,4 +1,5 @@
 /** Explains why a container does not run, restarts repeatedly, or is not ready. Pure. */
+import type { Stored } from "@sagong/api";
 import type {
   Container,
   ContainerStateTerminated,
@@ -27,7 +28,7 @@ import { crashTimes, recentChange } from "./recent-change.js";
 import { volumeHelp } from "./volume-help.js";
 
 export interface PlacedContainer {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly container: Container;
   /** Field of the container, for example `spec.containers[0]`. */
   readonly place: string;
@@ -54,7 +55,7 @@ const NOT_EXECUTABLE_CODE = 126;
 
 function startHelp(
   facts: Facts,
-  pod: Pod,
+  pod: Stored<Pod>,
   { reason, message = "" }: ContainerStateWaiting,
 ): readonly string[] {
   if (reason === HOST_PROCESS_FORBIDDEN) return hostProcessHelp(facts, pod);
@@ -179,7 +180,7 @@ function crash(facts: Facts, placed: PlacedContainer, last: ContainerStateTermin
     restarts === 0 ? "" : `; restarted ${restarts === 1 ? "once" : `${restarts} times`}`;
   const lines = facts.log({
     namespace: pod.metadata.namespace ?? "",
-    pod: pod.metadata.name ?? "",
+    pod: pod.metadata.name,
     container: container.name,
     runs: endedRun(status),
   });

@@ -1,7 +1,7 @@
 /**
  * Explains why a pod waits, is not ready, restarts repeatedly, has failed, or is not deleted. Pure.
  */
-import { NODES, PERSISTENT_VOLUME_CLAIMS } from "@sagong/api";
+import { NODES, PERSISTENT_VOLUME_CLAIMS, type Stored } from "@sagong/api";
 import type { Container, Event, Pod } from "@sagong/api/gen/core-v1";
 import { ageOf, humanDuration } from "@sagong/api/meta";
 import { hasEnded, HOST_PROCESS_FORBIDDEN, volumeClaimName, WAIT_FOR } from "@sagong/api/types";
@@ -22,7 +22,7 @@ import { explainMissingPath } from "./missing-path.js";
 import { missingReferences } from "./missing-references.js";
 import { podTemplate } from "./pod-template.js";
 
-export function explainPod(facts: Facts, pod: Pod): Answer {
+export function explainPod(facts: Facts, pod: Stored<Pod>): Answer {
   if (pod.metadata.deletionTimestamp !== undefined) return explainLeaving(facts, pod);
   const answer = explainStaying(facts, pod);
   return answer.isWell ? answer : explainOldTemplate(facts, pod, answer);
@@ -32,7 +32,7 @@ export function explainPod(facts: Facts, pod: Pod): Answer {
  * Replaces the advice for a pod from an outdated template. The template may already be corrected;
  * then only a new pod is missing.
  */
-function explainOldTemplate(facts: Facts, pod: Pod, answer: Answer): Answer {
+function explainOldTemplate(facts: Facts, pod: Stored<Pod>, answer: Answer): Answer {
   const template = podTemplate(facts, pod);
   if (!template?.isOld || !template.staysWhenBroken) return answer;
   return {
@@ -42,7 +42,7 @@ function explainOldTemplate(facts: Facts, pod: Pod, answer: Answer): Answer {
   };
 }
 
-function explainStaying(facts: Facts, pod: Pod): Answer {
+function explainStaying(facts: Facts, pod: Stored<Pod>): Answer {
   const { spec, status } = pod;
   if (status?.phase === "Succeeded") return well(nameOf("pod", pod), "has completed");
   if (status?.phase === "Failed") return explainFailure(facts, pod);
@@ -54,7 +54,7 @@ function explainStaying(facts: Facts, pod: Pod): Answer {
     : { ...answer, causes: [...(answer.causes ?? []), ...policies] };
 }
 
-function explainPlaced(facts: Facts, pod: Pod): Answer {
+function explainPlaced(facts: Facts, pod: Stored<Pod>): Answer {
   const troubles = [nodeTrouble(facts, pod), ...containerTroubles(facts, pod)].filter(
     (one) => one !== undefined,
   );
@@ -67,7 +67,7 @@ function explainPlaced(facts: Facts, pod: Pod): Answer {
   return others.length === 0 ? first : { ...first, causes: [...(first.causes ?? []), ...others] };
 }
 
-function explainReady(facts: Facts, pod: Pod): Answer {
+function explainReady(facts: Facts, pod: Stored<Pod>): Answer {
   const about = nameOf("pod", pod);
   const restarted = (pod.status?.containerStatuses ?? []).find(
     ({ restartCount }) => restartCount > 0,
@@ -84,7 +84,7 @@ function explainReady(facts: Facts, pod: Pod): Answer {
 
 // ── Before it has a node ───────────────────────────────────────────────────────────────────────
 
-function explainWaiting(facts: Facts, pod: Pod): Answer {
+function explainWaiting(facts: Facts, pod: Stored<Pod>): Answer {
   const [gate] = pod.spec?.schedulingGates ?? [];
   if (!gate)
     return missingClaims(facts, pod) ?? unboundClaims(facts, pod) ?? explainPlacement(facts, pod);
@@ -101,14 +101,14 @@ function explainWaiting(facts: Facts, pod: Pod): Answer {
   });
 }
 
-function missingClaims(facts: Facts, pod: Pod): Answer | undefined {
+function missingClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const hasClaims = pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim);
   if (!hasClaims) return undefined;
   return missingReferences(facts, pod).find(({ text }) => text.includes("persistentvolumeclaim/"));
 }
 
 /** Claims that need a volume before the scheduler looks for a node. */
-function unboundClaims(facts: Facts, pod: Pod): Answer | undefined {
+function unboundClaims(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const { namespace = "" } = pod.metadata;
   for (const [i, volume] of (pod.spec?.volumes ?? []).entries()) {
     const name = volumeClaimName(pod, volume);
@@ -126,7 +126,7 @@ function unboundClaims(facts: Facts, pod: Pod): Answer | undefined {
 
 // ── On its node ────────────────────────────────────────────────────────────────────────────────
 
-function nodeTrouble(facts: Facts, pod: Pod): Answer | undefined {
+function nodeTrouble(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const name = pod.spec?.nodeName ?? "";
   const node = facts.find(NODES, { name });
   if (node === undefined) return undefined;
@@ -159,7 +159,7 @@ function forceHelp(about: string, pod: Pod): string {
  * Problems of the containers. A running init container delays all others, so only that one is
  * reported.
  */
-function containerTroubles(facts: Facts, pod: Pod): readonly Answer[] {
+function containerTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const { spec, status } = pod;
   const explained =
     (list: "initContainers" | "containers") => (container: Container, i: number) => {
@@ -192,7 +192,7 @@ function containerTroubles(facts: Facts, pod: Pod): readonly Answer[] {
 const LOG_LINES = 5;
 
 function starting(facts: Facts, { pod, container, place, status }: PlacedContainer): Answer {
-  const { namespace = "", name = "" } = pod.metadata;
+  const { namespace = "", name } = pod.metadata;
   const since = ageOf(status?.state?.running?.startedAt, facts.nowMs);
   return trouble(
     nameOf("pod", pod),
@@ -213,7 +213,7 @@ const START_EVENTS = [
   "NetworkNotReady",
 ];
 
-function startTroubles(facts: Facts, pod: Pod): readonly Answer[] {
+function startTroubles(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const missing = missingReferences(facts, pod);
   if (missing.length > 0) return missing;
   const about = nameOf("pod", pod);
@@ -239,7 +239,7 @@ function messageOf({ message, reason }: Event): string {
   return message ?? reason ?? "";
 }
 
-function explainGates(facts: Facts, pod: Pod): Answer {
+function explainGates(facts: Facts, pod: Stored<Pod>): Answer {
   const { conditions = [] } = pod.status ?? {};
   const about = nameOf("pod", pod);
   const gate = (pod.spec?.readinessGates ?? []).findIndex(
@@ -261,7 +261,7 @@ function explainGates(facts: Facts, pod: Pod): Answer {
 
 // ── At its end ─────────────────────────────────────────────────────────────────────────────────
 
-function explainFailure(facts: Facts, pod: Pod): Answer {
+function explainFailure(facts: Facts, pod: Stored<Pod>): Answer {
   const { reason, message } = pod.status ?? {};
   const about = nameOf("pod", pod);
   const text = `has failed${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
@@ -281,7 +281,7 @@ function nodePressure(facts: Facts, { spec }: Pod): readonly Answer[] {
   );
 }
 
-function explainLeaving(facts: Facts, pod: Pod): Answer {
+function explainLeaving(facts: Facts, pod: Stored<Pod>): Answer {
   const about = nameOf("pod", pod);
   const held = explainFinalizers(facts, { about, object: pod });
   const isOver = hasEnded(pod);

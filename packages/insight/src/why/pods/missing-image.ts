@@ -2,7 +2,7 @@
  * Finds pods that run programs of the machine because their image is not available. They can be
  * ready without running what their image contains. Pure.
  */
-import { NODES } from "@sagong/api";
+import { NODES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isHostImage, PROCESS_HANDLER } from "@sagong/api/types";
 import { type Answer, nameOf, well } from "../answer.js";
@@ -13,12 +13,16 @@ import { together } from "../similar-answers.js";
 const PROCESS = `${PROCESS_HANDLER}://`;
 
 /** Adds the pods that run without their image to an answer. Equal additions are merged. */
-export function withMissingImages(facts: Facts, answer: Answer, pods: readonly Pod[]): Answer {
+export function withMissingImages(
+  facts: Facts,
+  answer: Answer,
+  pods: readonly Stored<Pod>[],
+): Answer {
   const found = together(pods.flatMap((pod) => explainMissingImage(facts, pod) ?? []));
   return found.length === 0 ? answer : { ...answer, causes: [...(answer.causes ?? []), ...found] };
 }
 
-function explainMissingImage(facts: Facts, pod: Pod): Answer | undefined {
+function explainMissingImage(facts: Facts, pod: Stored<Pod>): Answer | undefined {
   const { spec, status } = pod;
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   if (!statuses.some(({ containerID }) => containerID?.startsWith(PROCESS))) return undefined;

@@ -2,7 +2,7 @@
  * Explains a pod whose volume needs a folder, file or device that its node does not have. The node
  * names only the path, in an event. Pure.
  */
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from "@sagong/api";
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES, type Stored } from "@sagong/api";
 import type { Pod, Volume } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
@@ -27,7 +27,11 @@ interface FoundVolume {
 }
 
 /** `message` is that of a FailedMount event. Undefined if it has another reason. */
-export function explainMissingPath(facts: Facts, pod: Pod, message: string): Answer | undefined {
+export function explainMissingPath(
+  facts: Facts,
+  pod: Stored<Pod>,
+  message: string,
+): Answer | undefined {
   const [, path, kind = "directory"] = MISSING.exec(message) ?? [];
   if (path === undefined) return undefined;
   const found = (pod.spec?.volumes ?? [])

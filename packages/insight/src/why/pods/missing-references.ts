@@ -1,5 +1,11 @@
 /** Finds missing objects that a pod needs: config maps, secrets, their keys, and claims. Pure. */
-import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, type Resource, SECRETS } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  PERSISTENT_VOLUME_CLAIMS,
+  type Resource,
+  SECRETS,
+  type Stored,
+} from "@sagong/api";
 import type {
   ConfigMap,
   Container,
@@ -27,7 +33,7 @@ interface Reference {
   readonly optional?: boolean | undefined;
 }
 
-export function missingReferences(facts: Facts, pod: Pod): readonly Answer[] {
+export function missingReferences(facts: Facts, pod: Stored<Pod>): readonly Answer[] {
   const namespace = pod.metadata.namespace ?? "";
   const seen = new Set<string>();
   return referencesOf(pod).flatMap((reference): readonly Answer[] => {
@@ -52,7 +58,7 @@ export function missingReferences(facts: Facts, pod: Pod): readonly Answer[] {
         ];
       }
       const text = `needs ${kind}/${name}, which does not exist in ${namespace}`;
-      const all = (facts.list(resource, namespace) ?? []).map((one) => one.metadata.name ?? "");
+      const all = (facts.list(resource, namespace) ?? []).map((one) => one.metadata.name);
       const meant = similarNames(name, all).map((one) => `use ${kind}/${one}, which exists`);
       return [
         trouble(about, text, {

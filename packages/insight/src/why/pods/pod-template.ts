@@ -10,6 +10,7 @@ import {
   REPLICA_SETS,
   type Resource,
   STATEFUL_SETS,
+  type Stored,
 } from "@sagong/api";
 import { compareIntegers } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -33,7 +34,7 @@ export interface PodTemplate {
 const HASH_LABEL = "controller-revision-hash";
 
 /** Undefined if the pod belongs to no such workload, or if this is unknown. */
-export function podTemplate(facts: Facts, pod: Pod): PodTemplate | undefined {
+export function podTemplate(facts: Facts, pod: Stored<Pod>): PodTemplate | undefined {
   const { namespace, ownerReferences = [], labels } = pod.metadata;
   const find = <T extends KubeObject>(resource: Resource<T>, refs: readonly OwnerReference[]) => {
     const ref = refs.find(({ controller, kind }) => controller && kind === resource.kind);
@@ -90,7 +91,7 @@ export function podTemplate(facts: Facts, pod: Pod): PodTemplate | undefined {
  * Advice to correct the image or command in the workload's template, because the pod itself cannot
  * be changed.
  */
-export function templateHelp(facts: Facts, pod: Pod): readonly string[] {
+export function templateHelp(facts: Facts, pod: Stored<Pod>): readonly string[] {
   const template = podTemplate(facts, pod);
   if (!template || template.isOld) return [];
   return [

@@ -2,7 +2,7 @@
  * Solutions if another pod uses the port of a pod. Pods that are processes share the machine's
  * network. If one of them listens on all addresses, it occupies the port for every pod. Pure.
  */
-import { PODS } from "@sagong/api";
+import { PODS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { Facts } from "../facts.js";
 import { podTemplate } from "./pod-template.js";
@@ -44,7 +44,7 @@ export function portHolder(message: string): PortHolder | undefined {
 /** Undefined if the messages are not about an occupied port. */
 export function portHelp(
   facts: Facts,
-  pod: Pod,
+  pod: Stored<Pod>,
   messages: readonly string[],
 ): readonly string[] | undefined {
   const holder = messages.map(portHolder).findLast((one) => one !== undefined);

@@ -11,6 +11,7 @@ import {
   type Resource,
   SECRETS,
   STATEFUL_SETS,
+  type Stored,
 } from "@sagong/api";
 import { isTree } from "@sagong/api/codec";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
@@ -65,7 +66,7 @@ export interface Failure {
  */
 export function recentChange(
   facts: Facts,
-  pod: Pod,
+  pod: Stored<Pod>,
   { sinceMs, triedMs, isRunning = false }: Failure,
 ): Answer | undefined {
   const suspects = [...references(facts, pod, sinceMs), ...template(facts, pod, sinceMs)];
@@ -110,7 +111,7 @@ export function rolloutChange(facts: Facts, object: SuspectedObject): Answer | u
 /** Maximum wait of the kubelet between two starts of a container. */
 const MAX_BACK_OFF = "5 minutes";
 
-function restartHelp(pod: Pod, isRunning: boolean): readonly string[] {
+function restartHelp(pod: Stored<Pod>, isRunning: boolean): readonly string[] {
   const isReplaced = pod.metadata.ownerReferences?.some(({ controller }) => controller);
   const removal = `kubectl delete ${withNamespace(nameOf("pod", pod), pod)}`;
   return [
@@ -201,7 +202,7 @@ function references(facts: Facts, pod: Pod, failedMs: number): readonly Suspect[
   });
 }
 
-function template(facts: Facts, pod: Pod, failedMs: number): readonly Suspect[] {
+function template(facts: Facts, pod: Stored<Pod>, failedMs: number): readonly Suspect[] {
   const found = podTemplate(facts, pod);
   const resource = WORKLOADS.find(({ kind }) => found?.about.startsWith(`${kind.toLowerCase()}/`));
   if (!found || !resource || found.isOld) return [];

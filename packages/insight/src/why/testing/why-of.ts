@@ -1,5 +1,13 @@
 /** Calls `explain` for a simulated cluster that consists of a list of objects. */
-import { apiVersionOf, keyText, type KubeObject, PODS, type Resource } from "@sagong/api";
+import {
+  apiVersionOf,
+  keyOf,
+  keyText,
+  type KubeObject,
+  PODS,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import type { Event } from "@sagong/api/gen/core-v1";
 import type { Answer } from "../answer.js";
 import { explain } from "../explain.js";
@@ -37,7 +45,8 @@ export function whyOf(resource: Resource, cluster: GivenCluster): Answer {
   const { profiles, resources = [] } = cluster;
   for (;;) {
     const facts = new Facts(replies, { nowMs: Date.parse(NOW), profiles, resources });
-    const answer = explain(facts, resource, object);
+    // Tests give only the fields that the answer needs.
+    const answer = explain(facts, resource, object as Stored);
     if (facts.open.size === 0) return answer;
     for (const [name, question] of facts.open) replies.set(name, reply(question, cluster));
   }
@@ -72,8 +81,7 @@ function reply(
   );
   const items = all.filter(({ metadata }) =>
     question.kind === "object"
-      ? keyText({ namespace: metadata.namespace, name: metadata.name ?? "" }) ===
-        keyText(question.key)
+      ? keyText(keyOf({ metadata })) === keyText(question.key)
       : question.namespace === undefined || metadata.namespace === question.namespace,
   );
   return { kind: "objects", items };

@@ -1,4 +1,5 @@
 /** Explains why a DaemonSet has no pods on some nodes. Pure. */
+import type { Stored } from "@sagong/api";
 import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { counted } from "@sagong/base";
@@ -13,7 +14,7 @@ import { withMissingImages } from "../pods/missing-image.js";
 import { explainUnseen } from "./explain-replicas.js";
 import { creationFailure, podsOf, troubledPods } from "./owned-pods.js";
 
-export function explainDaemonSet(facts: Facts, set: DaemonSet): Answer {
+export function explainDaemonSet(facts: Facts, set: Stored<DaemonSet>): Answer {
   const about = nameOf("daemonset", set);
   const { status, spec, metadata } = set;
   const unseen =

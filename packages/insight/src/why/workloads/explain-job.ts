@@ -1,5 +1,5 @@
 /** Explains why a Job does not finish, or why a CronJob creates no jobs. Pure. */
-import { CRON_JOBS, JOBS } from "@sagong/api";
+import { CRON_JOBS, JOBS, type Stored } from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import type { OwnerReference } from "@sagong/api/gen/meta-v1";
 import { cronTimes, humanDuration } from "@sagong/api/meta";
@@ -9,7 +9,7 @@ import { explainFinalizers } from "../explain-deletion.js";
 import type { Facts } from "../facts.js";
 import { creationFailure, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
 
-export function explainJob(facts: Facts, job: Job): Answer {
+export function explainJob(facts: Facts, job: Stored<Job>): Answer {
   const about = nameOf("job", job);
   const held = explainFinalizers(facts, { about, object: job });
   if (held) return held;
@@ -89,7 +89,7 @@ const FIELDS: Readonly<Record<string, string>> = {
   PodFailurePolicy: "spec.podFailurePolicy",
 };
 
-export function explainCronJob(facts: Facts, cron: CronJob): Answer {
+export function explainCronJob(facts: Facts, cron: Stored<CronJob>): Answer {
   const about = nameOf("cronjob", cron);
   const held = explainFinalizers(facts, { about, object: cron });
   if (held) return held;

@@ -1,5 +1,5 @@
 /** Explains why a Deployment, ReplicaSet or StatefulSet has too few ready pods. Pure. */
-import { DEPLOYMENTS, type KubeObject, REPLICA_SETS } from "@sagong/api";
+import { DEPLOYMENTS, type KubeObject, REPLICA_SETS, type Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet, StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod, ReplicationController } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
@@ -12,7 +12,7 @@ import { ordinalOf } from "../pods/pod-template.js";
 import { rolloutChange } from "../pods/recent-change.js";
 import { creationFailure, ownedBy, podsOf, troubledPods } from "./owned-pods.js";
 
-export function explainDeployment(facts: Facts, deployment: Deployment): Answer {
+export function explainDeployment(facts: Facts, deployment: Stored<Deployment>): Answer {
   const about = nameOf("deployment", deployment);
   const { spec, status } = deployment;
   const held = explainFinalizers(facts, { about, object: deployment });
@@ -58,7 +58,7 @@ export function explainDeployment(facts: Facts, deployment: Deployment): Answer 
     isComplete || updatedReplicas === replicas
       ? `has ${state}`
       : `is rolling out: ${updatedReplicas} of ${wanted} changed, ${state}`;
-  const { namespace, name = "" } = deployment.metadata;
+  const { namespace, name } = deployment.metadata;
   const change = isComplete
     ? undefined
     : rolloutChange(facts, { about, resource: DEPLOYMENTS, key: { namespace, name } });
@@ -78,7 +78,7 @@ function names({ change, causes = [] }: Answer, wanted: Answer["change"]): boole
 
 export function explainReplicaSet(
   facts: Facts,
-  set: ReplicaSet | ReplicationController,
+  set: Stored<ReplicaSet> | Stored<ReplicationController>,
   kind = "replicaset",
 ): Answer {
   const about = nameOf(kind, set);
@@ -105,7 +105,7 @@ export function explainReplicaSet(
 /**
  * Explains a StatefulSet. Its pods start in order, so the first unready one delays all later ones.
  */
-export function explainStatefulSet(facts: Facts, set: StatefulSet): Answer {
+export function explainStatefulSet(facts: Facts, set: Stored<StatefulSet>): Answer {
   const about = nameOf("statefulset", set);
   const unseen =
     explainFinalizers(facts, { about, object: set }) ??
@@ -126,7 +126,7 @@ export function explainStatefulSet(facts: Facts, set: StatefulSet): Answer {
   const waiting = wanted - pods.length;
   const next =
     isOrdered && first && waiting > 0
-      ? `; ${waiting} more ${waiting === 1 ? "waits" : "wait"} for pod/${first.metadata.name ?? ""}`
+      ? `; ${waiting} more ${waiting === 1 ? "waits" : "wait"} for pod/${first.metadata.name}`
       : "";
   const refused = waiting > 0 && !first ? creationFailure(facts, set, about) : [];
   if (ready === wanted && set.spec?.updateStrategy?.type === "OnDelete") {
@@ -144,7 +144,7 @@ export function explainStatefulSet(facts: Facts, set: StatefulSet): Answer {
  * Pods that count as replicas. A deleted pod does not: its replacement exists already, or it is not
  * needed any more.
  */
-function replicasOf(facts: Facts, set: KubeObject): readonly Pod[] {
+function replicasOf(facts: Facts, set: KubeObject): readonly Stored<Pod>[] {
   return podsOf(facts, set).filter(({ metadata }) => metadata.deletionTimestamp === undefined);
 }
 
@@ -164,7 +164,7 @@ export function explainUnseen(
 /** Explains a workload whose pods are all ready. Crashing pods may be ready between two crashes. */
 function explainReady(
   facts: Facts,
-  of: { readonly about: string; readonly wanted: number; readonly pods: readonly Pod[] },
+  of: { readonly about: string; readonly wanted: number; readonly pods: readonly Stored<Pod>[] },
 ): Answer {
   const { about, wanted, pods } = of;
   const causes = wanted === 0 ? [] : troubledPods(facts, pods);

@@ -1,5 +1,5 @@
 /** Explains the problems of an owner's pods. Equal problems are merged. Pure. */
-import { type KubeObject, PODS, RESOURCE_QUOTAS } from "@sagong/api";
+import { type KubeObject, PODS, RESOURCE_QUOTAS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
@@ -21,18 +21,18 @@ export function ownedBy<T extends KubeObject>(all: readonly T[], { metadata }: K
   );
 }
 
-export function podsOf(facts: Facts, owner: KubeObject): readonly Pod[] {
+export function podsOf(facts: Facts, owner: KubeObject): readonly Stored<Pod>[] {
   return ownedBy(facts.list(PODS, owner.metadata.namespace) ?? [], owner);
 }
 
 /** Problems of the unready pods. If all pods are ready, their other problems. */
-export function troubledPods(facts: Facts, pods: readonly Pod[]): readonly Answer[] {
+export function troubledPods(facts: Facts, pods: readonly Stored<Pod>[]): readonly Answer[] {
   const unready = pods.filter((pod) => !isReady(pod));
   const looked = (unready.length > 0 ? unready : pods).slice(0, MAX_EXPLAINED);
   const answers = together(
     looked.map((pod) => explainPod(facts, pod)).filter(({ isWell }) => !isWell),
   );
-  const left = unready.slice(MAX_EXPLAINED).map(({ metadata }) => `pod/${metadata.name ?? ""}`);
+  const left = unready.slice(MAX_EXPLAINED).map(({ metadata }) => `pod/${metadata.name}`);
   const [first, ...others] = answers;
   if (!first || left.length === 0) return answers;
   if (others.length === 0) return [{ ...first, alike: [...(first.alike ?? []), ...left] }];

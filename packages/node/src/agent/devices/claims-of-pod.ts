@@ -1,5 +1,5 @@
 /** Finds the resource claims of a pod that is about to start, and checks that their devices are allocated. */
-import { ifFound, keyOf, PODS, RESOURCE_CLAIMS } from "@sagong/api";
+import { ifFound, keyOf, PODS, RESOURCE_CLAIMS, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { claimNameOf, claimsOfPod, isReservedFor } from "@sagong/api/types";
@@ -9,7 +9,7 @@ import { DeviceError } from "../pod/volumes/volume-context.js";
 export interface UsedClaim {
   /** Name of the claim in the pod's specification. */
   readonly entry: string;
-  readonly claim: ResourceClaim;
+  readonly claim: Stored<ResourceClaim>;
 }
 
 /** Returns the claims of the pod. Rejects with `DeviceError` while the pod has to wait for them. */
@@ -21,7 +21,7 @@ export async function claimsWithDevices(
   // A pod that was assigned to its node by hand may get its claims later.
   const latest = (await ifFound(client.get(PODS, keyOf(pod), { signal }))) ?? pod;
   const { namespace } = pod.metadata;
-  const known = new Map<string, ResourceClaim>();
+  const known = new Map<string, Stored<ResourceClaim>>();
   for (const entry of pod.spec.resourceClaims) {
     const found = claimNameOf(latest, entry);
     if (found.kind !== "named") continue;

@@ -5,7 +5,7 @@
  */
 import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
-import { allContainers } from "@sagong/api";
+import { allContainers, type Stored } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import {
   DevicePluginService,
@@ -102,7 +102,7 @@ export class DevicePlugins {
    * Allocates the devices for all containers of the pod. Existing allocations are kept. Rejects
    * with `DeviceError`.
    */
-  async allocate(pod: Pod): Promise<void> {
+  async allocate(pod: Stored<Pod>): Promise<void> {
     for (const container of allContainers(pod)) {
       for (const [resource, amount] of Object.entries(container.resources?.limits ?? {})) {
         if (this.#plugins.has(resource)) {
@@ -113,8 +113,8 @@ export class DevicePlugins {
   }
 
   /** Must be called before each start of a container. */
-  async beforeStart(pod: Pod, container: Container): Promise<void> {
-    const all = this.#dependencies.records.allocations.get(pod.metadata.uid ?? "") ?? [];
+  async beforeStart(pod: Stored<Pod>, container: Container): Promise<void> {
+    const all = this.#dependencies.records.allocations.get(pod.metadata.uid) ?? [];
     for (const { resource, ids: devicesIds } of all.filter(
       (one) => one.container === container.name,
     )) {
@@ -126,11 +126,11 @@ export class DevicePlugins {
   }
 
   async #allocate(
-    pod: Pod,
+    pod: Stored<Pod>,
     { container, resource, count }: { container: string; resource: string; count: number },
   ): Promise<void> {
     const { records } = this.#dependencies;
-    const uid = pod.metadata.uid ?? "";
+    const uid = pod.metadata.uid;
     const own = records.allocations.get(uid) ?? [];
     if (own.some((one) => one.container === container && one.resource === resource)) return;
     const plugin = this.#plugins.get(resource);

@@ -5,7 +5,7 @@
  * CD1: every driver that may have prepared a claim is told to unprepare it, whatever fails in
  * between.
  */
-import { ifFound, RESOURCE_SLICES } from "@sagong/api";
+import { ifFound, RESOURCE_SLICES, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Claim, DraPluginService } from "@sagong/api/gen/grpc/dra";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
@@ -87,10 +87,10 @@ export class DraDrivers {
   }
 
   /** Prepares the claims of a pod. Rejects with `DeviceError` if a driver fails or is not ready. */
-  async prepare(pod: Pod, claims: readonly UsedClaim[]): Promise<void> {
-    const uid = pod.metadata.uid ?? "";
+  async prepare(pod: Stored<Pod>, claims: readonly UsedClaim[]): Promise<void> {
+    const uid = pod.metadata.uid;
     for (const used of claims) {
-      await this.#mutex.run(used.claim.metadata.uid ?? "", () => this.#prepare(uid, used));
+      await this.#mutex.run(used.claim.metadata.uid, () => this.#prepare(uid, used));
     }
   }
 
@@ -106,7 +106,7 @@ export class DraDrivers {
 
   async #prepare(podUid: string, { claim, entry }: UsedClaim): Promise<void> {
     const { records } = this.#dependencies;
-    const { uid = "", namespace = "", name = "" } = claim.metadata;
+    const { uid, namespace = "", name } = claim.metadata;
     const known = records.claims.get(uid);
     const entries = known?.users[podUid] ?? [];
     const users = { ...known?.users, [podUid]: [...new Set([...entries, entry])] };
@@ -219,9 +219,7 @@ export class DraDrivers {
         const found = await ifFound(client.list(RESOURCE_SLICES, { fieldSelector, signal }));
         for (const slice of found?.items ?? []) {
           if (this.#drivers.has(slice.spec.driver) || !isMeant(slice)) continue;
-          await ifFound(
-            client.delete(RESOURCE_SLICES, { name: slice.metadata.name ?? "" }, { signal }),
-          );
+          await ifFound(client.delete(RESOURCE_SLICES, { name: slice.metadata.name }, { signal }));
         }
       });
     });

@@ -5,6 +5,7 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { PluginInfo } from "@sagong/api/gen/grpc/plugin-registration";
 import { type Clock, errorText, type Logger } from "@sagong/base";
@@ -104,7 +105,7 @@ export class NodeDevices {
    * Prepares all devices for the pod. Resolves at once if they are prepared. Rejects with
    * `DeviceError` while the pod has to wait.
    */
-  async prepare(pod: Pod): Promise<void> {
+  async prepare(pod: Stored<Pod>): Promise<void> {
     const { client } = this.#dependencies;
     if (pod.spec?.resourceClaims?.length && !this.#isPrepared(pod)) {
       const { signal } = this.#closing;
@@ -117,8 +118,11 @@ export class NodeDevices {
    * Returns the device variables for a container. Must be called before each start. Rejects with
    * `RuntimeError` if a device is in no specification.
    */
-  async variablesFor(pod: Pod, container: Container): Promise<Readonly<Record<string, string>>> {
-    const uid = pod.metadata.uid ?? "";
+  async variablesFor(
+    pod: Stored<Pod>,
+    container: Container,
+  ): Promise<Readonly<Record<string, string>>> {
+    const uid = pod.metadata.uid;
     const allocations = (this.#records.allocations.get(uid) ?? []).filter(
       (one) => one.container === container.name,
     );

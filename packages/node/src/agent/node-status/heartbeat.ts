@@ -4,7 +4,7 @@
  * registered only once per start: if somebody deletes it while the agent runs, it stays deleted
  * until the agent starts again.
  */
-import { isApiError, LEASES, NODES } from "@sagong/api";
+import { isApiError, LEASES, NODES, type Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
 import type { ContainerImage, Node } from "@sagong/api/gen/core-v1";
@@ -129,7 +129,7 @@ export class Heartbeat {
   }
 
   /** Registers the node on the first call. Later, posts its status if it has changed or a report is due. */
-  async #keepNode(): Promise<Node | undefined> {
+  async #keepNode(): Promise<Stored<Node> | undefined> {
     const { client, clock, readPressure, readNetworkObstacle, onCondition } = this.#dependencies;
     const node = await this.#getOrCreate();
     if (!node) return undefined;
@@ -186,7 +186,7 @@ export class Heartbeat {
   }
 
   /** Returns undefined if the Node was deleted after its registration. */
-  async #getOrCreate(): Promise<Node | undefined> {
+  async #getOrCreate(): Promise<Stored<Node> | undefined> {
     const { client, logger } = this.#dependencies;
     const { name } = this.#facts;
     const { signal } = this.#requests;
@@ -210,7 +210,7 @@ export class Heartbeat {
     return undefined;
   }
 
-  async #renewLease(node: Node): Promise<void> {
+  async #renewLease(node: Stored<Node>): Promise<void> {
     const { client, clock } = this.#dependencies;
     const { name } = this.#facts;
     const renewTime = microTimeText(clock.wallMs());
@@ -220,7 +220,7 @@ export class Heartbeat {
       metadata: {
         name,
         namespace: LEASE_NAMESPACE,
-        ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid ?? "" }],
+        ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid: node.metadata.uid }],
       },
       spec: { holderIdentity: name, leaseDurationSeconds: LEASE_DURATION_SECONDS, renewTime },
     };

@@ -2,7 +2,7 @@
  * Decides whether this node accepts a pod that was assigned to it, by the scheduler or by
  * `nodeName` (the kubelet's lifecycle/predicate.go). Uses the scheduler's own plugins. Pure.
  */
-import { tolerates } from "@sagong/api";
+import { type Stored, tolerates } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   type CandidateNode,
@@ -69,7 +69,7 @@ export function judgeResize(pod: Pod, room: NodeRoom): PendingResize | undefined
 
 function candidateOf({ node, pods }: NodeRoom): CandidateNode {
   const info = new NodeInfo();
-  info.node = node;
+  info.node = node as Stored<Node>; // The filters need neither its UID nor its version.
   for (const other of pods) info.add(podInfoOf(asGiven(other)));
   return info as CandidateNode; // The node was set above.
 }

@@ -1,4 +1,5 @@
 import type { ConfigMap, Container, EnvVarSource, Secret } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { containerEnvironment, type EnvironmentInput } from "./container-environment.js";
 
@@ -9,10 +10,10 @@ function environment(
   more: Partial<EnvironmentInput> = {},
 ): Record<string, string> {
   const variables = containerEnvironment({
-    pod: {
+    pod: asStored({
       metadata: { namespace: "ns", name: "p", labels: { b: "2", a: "1" }, annotations: { k: "v" } },
       spec: { nodeName: "n", containers: [] },
-    },
+    }),
     container: { name: "c", ...container },
     podIp: "127.64.0.1",
     hostIp: "127.0.0.1",

@@ -2,14 +2,14 @@
  * Computes a container's environment from its spec: first envFrom, then env in order. `$(NAME)` is
  * replaced by the value of an earlier variable. Config maps and secrets are passed as data. Pure.
  */
-import { allContainers } from "@sagong/api";
+import { allContainers, type Stored } from "@sagong/api";
 import type { ConfigMap, Container, EnvVarSource, Pod, Secret } from "@sagong/api/gen/core-v1";
 import { RuntimeError } from "../runtime/runtime.js";
 import { downwardField, type PodAddresses, resourceField } from "./downward-api.js";
 import { expandVariables } from "./expand-variables.js";
 
 export interface EnvironmentInput extends PodAddresses {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly container: Container;
   /** Allocatable resources of the node, which are the limits of a container that sets none. */
   readonly allocatable: Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 /** The downward API: fields of a pod, and resources of its containers, as text for variables and files. Pure. */
-import { allContainers } from "@sagong/api";
+import { allContainers, type Stored } from "@sagong/api";
 import type { Container, Pod, ResourceFieldSelector } from "@sagong/api/gen/core-v1";
 import { parseQuantity } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
@@ -13,7 +13,11 @@ export interface PodAddresses {
 }
 
 /** The field of a `fieldRef`; undefined if the path is not supported. */
-export function downwardField(pod: Pod, path: string, address: PodAddresses): string | undefined {
+export function downwardField(
+  pod: Stored<Pod>,
+  path: string,
+  address: PodAddresses,
+): string | undefined {
   const { metadata, spec } = pod;
   const subscript = /^metadata\.(labels|annotations)\['([^']+)'\]$/.exec(path);
   if (subscript) {
@@ -22,11 +26,11 @@ export function downwardField(pod: Pod, path: string, address: PodAddresses): st
   }
   switch (path) {
     case "metadata.name":
-      return metadata.name ?? "";
+      return metadata.name;
     case "metadata.namespace":
       return metadata.namespace ?? "";
     case "metadata.uid":
-      return metadata.uid ?? "";
+      return metadata.uid;
     case "metadata.labels":
       return mapText(metadata.labels);
     case "metadata.annotations":

@@ -1,4 +1,5 @@
 /** Settings of the node that apply to all of its pods. */
+import type { Stored } from "@sagong/api";
 import type {
   ConfigMap,
   Container,
@@ -49,15 +50,18 @@ export interface PodSources {
   /** Unpacks the files of an image into a folder. Rejects with `VolumeError`. */
   unpackImage(request: UnpackRequest): Promise<void>;
   /** Rejects with `DeviceError` while the pod's devices are not ready. */
-  requireDevices(pod: Pod): Promise<void>;
+  requireDevices(pod: Stored<Pod>): Promise<void>;
   /** Returns the environment variables that describe a container's devices. */
-  deviceVariables(pod: Pod, container: Container): Promise<Readonly<Record<string, string>>>;
+  deviceVariables(
+    pod: Stored<Pod>,
+    container: Container,
+  ): Promise<Readonly<Record<string, string>>>;
   /** Returns the runtime handler of a RuntimeClass. Rejects if the class does not exist. */
   runtimeHandler(className: string): Promise<string>;
   /** Decides whether the pod may run as processes of the machine. Never rejects. */
   judgeHostProcesses(pod: Pod): Promise<HostProcessVerdict>;
   /** Returns the services of all namespaces, after they were read for the first time. */
-  services(): Promise<readonly Service[]>;
+  services(): Promise<readonly Stored<Service>[]>;
 }
 
 export type HostProcessVerdict =

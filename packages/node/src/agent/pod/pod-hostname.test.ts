@@ -1,3 +1,4 @@
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { podHostname } from "./pod-hostname.js";
 
@@ -15,12 +16,15 @@ describe("podHostname()", () => {
       "h.s.ns.svc.cluster.local",
     ],
   ])("is %s", (_what, spec, expected) => {
-    const pod = { metadata: { name: "p", namespace: "ns" }, spec: { containers: [], ...spec } };
+    const pod = asStored({
+      metadata: { name: "p", namespace: "ns" },
+      spec: { containers: [], ...spec },
+    });
     expect(podHostname(pod, machine)).toBe(expected);
   });
 
   it("truncates a long name to a valid hostname", () => {
     const name = `${"x".repeat(62)}-y`;
-    expect(podHostname({ metadata: { name } }, machine)).toBe("x".repeat(62));
+    expect(podHostname(asStored({ metadata: { name } }), machine)).toBe("x".repeat(62));
   });
 });

@@ -1,4 +1,5 @@
 /** Names of a pod (the kubelet's GeneratePodHostNameAndDomain). */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { NodeContext } from "./node-context.js";
 
@@ -10,13 +11,13 @@ const MAX_LENGTH = 63;
  * pod's name, or from the machine if the pod shares its network.
  */
 export function podHostname(
-  pod: Pod,
+  pod: Stored<Pod>,
   { hostname: machine, names }: Pick<NodeContext, "hostname" | "names">,
 ): string {
   const { metadata, spec } = pod;
   if (spec?.hostnameOverride) return spec.hostnameOverride;
   if (spec?.hostNetwork) return machine;
-  const name = spec?.hostname || (metadata.name ?? "").slice(0, MAX_LENGTH).replace(/[-.]+$/, "");
+  const name = spec?.hostname || metadata.name.slice(0, MAX_LENGTH).replace(/[-.]+$/, "");
   const domain = spec?.setHostnameAsFQDN === true ? podDomain(pod, names.domain) : undefined;
   return domain === undefined ? name : `${name}.${domain}`;
 }

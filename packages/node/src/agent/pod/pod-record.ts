@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Stored } from "@sagong/api";
 import { readJson, writeJson } from "@sagong/api/codec";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { replaceFile } from "@sagong/base/real";
@@ -18,10 +19,10 @@ export function savePod(podDir: string, pod: Pod): void {
 }
 
 /** Returns undefined if there is no record. */
-export function readPod(podDir: string): Pod | undefined {
+export function readPod(podDir: string): Stored<Pod> | undefined {
   const path = join(podDir, FILE);
   // Always complete, because `savePod` replaces the file with a rename.
-  return existsSync(path) ? (readJson(readFileSync(path, "utf8")) as Pod) : undefined;
+  return existsSync(path) ? (readJson(readFileSync(path, "utf8")) as Stored<Pod>) : undefined;
 }
 
 /** Returns the recorded pod. Older agents kept no record; then only the names of the containers are known. */
@@ -29,13 +30,13 @@ export function restorePod(
   podDir: string,
   { id, config }: PodSandbox,
   containers: readonly ContainerState[],
-): Pod {
+): Stored<Pod> {
   const saved = readPod(podDir);
   if (saved) return saved;
   const names = new Set(containers.filter((one) => one.sandboxId === id).map(({ name }) => name));
   const { namespace, name, uid } = config;
   return {
-    metadata: { namespace, name, uid },
+    metadata: { namespace, name, uid, resourceVersion: "" },
     spec: { containers: [...names].map((container) => ({ name: container })) },
   };
 }

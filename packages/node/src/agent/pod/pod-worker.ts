@@ -7,7 +7,7 @@
  * rules.
  */
 import { rmSync } from "node:fs";
-import { allContainers } from "@sagong/api";
+import { allContainers, type Stored } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import { type Clock, errorText, type Logger } from "@sagong/base";
@@ -72,7 +72,7 @@ export interface PodWorkerDependencies {
   /** Returns the reason why the requested resources are not available now. Undefined if they are. */
   readonly judgeResize: (pod: Pod) => PendingResize | undefined;
   /** Called with the status after each pass, even if nothing has changed. */
-  readonly onStatus: (pod: Pod, status: PodStatus) => void;
+  readonly onStatus: (pod: Stored<Pod>, status: PodStatus) => void;
   /** Called once, when everything has ended and is cleaned up. The API object may then be deleted. */
   readonly onFinished: (pod: Pod) => void;
 }
@@ -110,7 +110,7 @@ export class PodWorker {
   #finished = false;
   #closed = false;
 
-  constructor(pod: Pod, options: PodWorkerOptions, dependencies: PodWorkerDependencies) {
+  constructor(pod: Stored<Pod>, options: PodWorkerOptions, dependencies: PodWorkerDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#createdAtMs = dependencies.clock.wallMs();
@@ -161,11 +161,11 @@ export class PodWorker {
   }
 
   /** The pod with its current resources, which may differ from the requested ones. */
-  get pod(): Pod {
+  get pod(): Stored<Pod> {
     return this.#pod;
   }
 
-  get #pod(): Pod {
+  get #pod(): Stored<Pod> {
     return this.#allocation.pod;
   }
 
@@ -183,7 +183,7 @@ export class PodWorker {
     return !isOver && !this.#eviction && !this.#isForgotten && !this.#finished;
   }
 
-  update(pod: Pod): void {
+  update(pod: Stored<Pod>): void {
     this.#allocation.wish(pod);
     this.kick();
   }
@@ -369,7 +369,7 @@ export class PodWorker {
     if (this.#volumes.hasSecrets && !isTerminating(this.#pod))
       this.#loop.runOnce("volumes", () => this.#volumes.removeSecrets());
     if (!devices?.holds(this.#pod)) return;
-    this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid ?? ""));
+    this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid));
   }
 
   #act(action: PodAction): void {
@@ -447,7 +447,7 @@ export class PodWorker {
   async #teardown(): Promise<void> {
     const { runtime, onFinished, devices } = this.#dependencies;
     this.#report(await this.#observe());
-    await devices?.release(this.#pod.metadata.uid ?? "");
+    await devices?.release(this.#pod.metadata.uid);
     if (this.#sandbox) await runtime.removePodSandbox(this.#sandbox.id);
     await removeMountedFolder(this.#options.podDir);
     rmSync(this.#options.logDir, { recursive: true, force: true });

@@ -1,17 +1,20 @@
+import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import { serviceVariables } from "./service-variables.js";
 
-const service = (namespace: string, name: string, clusterIP: string): Service => ({
-  metadata: { namespace, name },
-  spec: {
-    clusterIP,
-    ports: [
-      { port: 53, protocol: "UDP" },
-      { name: "more", port: 80 },
-    ],
-  },
-});
+const service = (namespace: string, name: string, clusterIP: string): Stored<Service> =>
+  asStored({
+    metadata: { namespace, name },
+    spec: {
+      clusterIP,
+      ports: [
+        { port: 53, protocol: "UDP" },
+        { name: "more", port: 80 },
+      ],
+    },
+  });
 const pod = (enableServiceLinks: boolean): Pod => ({
   metadata: { namespace: "ns" },
   spec: { enableServiceLinks, containers: [] },

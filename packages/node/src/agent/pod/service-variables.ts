@@ -1,9 +1,10 @@
 /** Environment variables that describe services to a container (the kubelet's envvars). Pure. */
+import type { Stored } from "@sagong/api";
 import type { Pod, Service, ServicePort } from "@sagong/api/gen/core-v1";
 import { urlHost } from "@sagong/base";
 
 export interface ServiceVariablesOptions {
-  readonly services: readonly Service[];
+  readonly services: readonly Stored<Service>[];
   /** Replaces the address of the service `kubernetes`, which may not be reachable on this node. */
   readonly apiServer: { readonly host: string; readonly port: number } | undefined;
 }
@@ -22,19 +23,19 @@ export function serviceVariables(
     one.metadata.namespace === "default" && one.metadata.name === "kubernetes";
   for (const service of services) {
     const isLinked = hasLinks && service.metadata.namespace === metadata.namespace;
-    if (isMaster(service) ? !apiServer : isLinked) Object.assign(variables, variablesOf(service));
+    if (isMaster(service) ? !apiServer : isLinked)
+      Object.assign(variables, variablesOf(service.metadata.name, service.spec));
   }
   if (!apiServer) return variables;
   const ports = [{ name: "https", port: apiServer.port }];
-  const master = { metadata: { name: "kubernetes" }, spec: { clusterIP: apiServer.host, ports } };
-  return { ...variables, ...variablesOf(master) };
+  return { ...variables, ...variablesOf("kubernetes", { clusterIP: apiServer.host, ports }) };
 }
 
-function variablesOf({ metadata, spec }: Service): Readonly<Record<string, string>> {
+function variablesOf(service: string, spec: Service["spec"]): Readonly<Record<string, string>> {
   const { clusterIP: host = "", ports = [] } = spec ?? {};
   const [first] = ports;
   if (host === "" || host === "None" || !first) return {};
-  const name = variableName(metadata.name ?? "");
+  const name = variableName(service);
   const named = ports.flatMap((port) =>
     port.name ? [[`${name}_SERVICE_PORT_${variableName(port.name)}`, String(port.port)]] : [],
   );

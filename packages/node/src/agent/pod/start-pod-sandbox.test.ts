@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ImageService } from "../runtime/image-service.js";
 import type {
@@ -21,10 +23,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
-const POD: Pod = {
+const POD: Stored<Pod> = asStored({
   metadata: { name: "p", namespace: "n", uid: "u" },
   spec: { hostUsers: false, containers: [{ name: "c", image: "i", command: ["sh"] }] },
-};
+});
 const NODE = {
   hostIp: "127.0.0.1",
   hostname: "machine",
@@ -47,7 +49,7 @@ async function start(
     verdict = { kind: "allowed" },
     ...more
   }: Partial<ContainerRuntime> & {
-    readonly pod?: Pod;
+    readonly pod?: Stored<Pod>;
     readonly handlerBefore?: string;
     readonly verdict?: HostProcessVerdict;
   } = {},
@@ -110,7 +112,7 @@ describe("startPodSandbox() when images are preferred", () => {
   const processes: RuntimeHandler = {
     features: { unpacksImages: false, scheme: "process", securityFields: [] },
   };
-  const pod: Pod = {
+  const pod: Stored<Pod> = {
     metadata: POD.metadata,
     spec: { containers: [{ name: "c", image: "node:1", command: ["/bin/sh"] }] },
   };

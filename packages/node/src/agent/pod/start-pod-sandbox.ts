@@ -1,5 +1,5 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
-import { qosClass } from "@sagong/api";
+import { qosClass, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import {
@@ -31,12 +31,12 @@ export interface SandboxPlace {
 }
 
 export async function startPodSandbox(
-  pod: Pod,
+  pod: Stored<Pod>,
   place: SandboxPlace,
   { runtime, event }: { readonly runtime: ContainerRuntime; readonly event: PodEventSink },
 ): Promise<void> {
   const { podDir, logDir, node, users } = place;
-  const { name = "", namespace = "", uid = "" } = pod.metadata;
+  const { name, namespace = "", uid } = pod.metadata;
   savePod(podDir, pod); // Saved before anything starts, so that a later agent can end it.
   const dns = podDns(pod, { cluster: node.names, machine: machineDns() });
   const { securityContext, hostPID, hostIPC, shareProcessNamespace } = pod.spec ?? {};

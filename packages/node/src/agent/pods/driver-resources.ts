@@ -1,4 +1,5 @@
 /** Everything that drivers provide for pods: mounted volumes and devices. */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import type { NodeDevices } from "../devices/node-devices.js";
@@ -37,10 +38,10 @@ export class DriverResources implements PodDevices {
    * Releases the resources of pods that ended and were removed while no agent ran. Retries until
    * `signal` is aborted, because drivers may start later than the agent.
    */
-  async releaseOthers(pods: () => readonly Pod[], signal: AbortSignal): Promise<void> {
+  async releaseOthers(pods: () => readonly Stored<Pod>[], signal: AbortSignal): Promise<void> {
     const { storage, devices, clock, logger } = this.#dependencies;
     for (;;) {
-      const uids = new Set(pods().map(({ metadata }) => metadata.uid ?? ""));
+      const uids = new Set(pods().map(({ metadata }) => metadata.uid));
       try {
         await Promise.all([storage.releaseOthers(uids), devices.releaseOthers(uids)]);
         return;

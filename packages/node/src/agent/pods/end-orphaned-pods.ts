@@ -4,6 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, delay, type Logger, type Random } from "@sagong/base";
 import { ownGraceMs } from "../pod/grace-period.js";
@@ -72,14 +73,14 @@ function isRunning({ phase }: ContainerState): boolean {
   return phase !== "exited";
 }
 
-function withGrace({ metadata, spec }: Pod, graceMsMax: number): Pod {
+function withGrace({ metadata, spec }: Stored<Pod>, graceMsMax: number): Stored<Pod> {
   const deletionGracePeriodSeconds = Math.min(ownGraceMs(spec), graceMsMax) / 1_000;
   return { metadata: { ...metadata, deletionGracePeriodSeconds }, spec };
 }
 
 /** Ends a pod like an eviction: containers stop in the usual order, and their files stay. */
 async function endPod(
-  pod: Pod,
+  pod: Stored<Pod>,
   { podDir, sandbox }: { readonly podDir: string; readonly sandbox: PodSandbox },
   dependencies: LeftPodsDependencies & { readonly runtime: ContainerRuntime },
 ): Promise<void> {

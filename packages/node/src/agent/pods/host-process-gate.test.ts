@@ -1,14 +1,16 @@
-import { ApiError } from "@sagong/api";
+import { ApiError, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
 import { HostProcessGate } from "./host-process-gate.js";
 import { RECHECK_MS, stopForbiddenProcesses } from "./stop-forbidden-processes.js";
 
-const pod = (uid: string): Pod => ({
-  metadata: { namespace: "shop", name: uid, uid },
-  spec: { containers: [{ name: "main", image: "host" }] },
-});
+const pod = (uid: string): Stored<Pod> =>
+  asStored({
+    metadata: { namespace: "shop", name: uid, uid },
+    spec: { containers: [{ name: "main", image: "host" }] },
+  });
 const FORBIDDEN = 'pods "sagong-host-process-check-x7k2p" is forbidden: ';
 const VIOLATION = `${FORBIDDEN}violates PodSecurity "restricted:latest": host namespaces (hostPID=true)`;
 
@@ -24,7 +26,7 @@ function open() {
       create: async (_, object) => {
         server.calls++;
         if (server.refusal !== undefined) throw new ApiError("Forbidden", server.refusal);
-        return object;
+        return asStored(object);
       },
     },
   });

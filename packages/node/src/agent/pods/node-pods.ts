@@ -7,7 +7,7 @@
  */
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { isApiError, keyOf, keyText, PODS } from "@sagong/api";
+import { isApiError, keyOf, keyText, PODS, type Stored } from "@sagong/api";
 import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -111,7 +111,7 @@ export class NodePods {
   }
 
   /** Returns the pods, ordered by the time when they were first seen. */
-  list(): readonly Pod[] {
+  list(): readonly Stored<Pod>[] {
     return [...this.#workers.values()].map(({ pod }) => pod);
   }
 
@@ -120,13 +120,13 @@ export class NodePods {
     const active = [...this.#workers.values()].filter(
       ({ isActive, serving }) => isActive && serving,
     );
-    return active.map(({ pod }) => ({ pod, podDir: this.#podDir(pod.metadata.uid ?? "") }));
+    return active.map(({ pod }) => ({ pod, podDir: this.#podDir(pod.metadata.uid) }));
   }
 
-  evict(pod: Pod, end: PodEnd): void {
+  evict(pod: Stored<Pod>, end: PodEnd): void {
     const { reason, message } = end;
     this.#tell(pod, { type: "Warning", reason, message });
-    this.#workers.get(pod.metadata.uid ?? "")?.evict(end);
+    this.#workers.get(pod.metadata.uid)?.evict(end);
   }
 
   /** Must be called before the first `take`. */
@@ -135,8 +135,7 @@ export class NodePods {
     this.#taken = new Set(sandboxes.map(({ config }) => config.uid));
   }
 
-  take(now: Pod | undefined, before: Pod | undefined): void {
-    const uid = (now ?? before)?.metadata.uid ?? "";
+  take(uid: string, now: Stored<Pod> | undefined): void {
     const worker = this.#workers.get(uid);
     if (!now) {
       if (!this.#admission.forget(uid)) worker?.forget();
@@ -180,7 +179,7 @@ export class NodePods {
       ...this.#dependencies,
       pods: () => this.#listHostProcesses(),
       judge: (pod: Pod) => hostProcesses.judge(pod),
-      evict: (pod: Pod, end: PodEnd) => this.evict(pod, end),
+      evict: (pod: Stored<Pod>, end: PodEnd) => this.evict(pod, end),
     };
     this.#tasks.run("host processes", () =>
       stopForbiddenProcesses(dependencies, this.#closing.signal),
@@ -198,7 +197,7 @@ export class NodePods {
   }
 
   /** Returns the pods that have running host processes. */
-  async #listHostProcesses(): Promise<readonly Pod[]> {
+  async #listHostProcesses(): Promise<readonly Stored<Pod>[]> {
     const { runtime, logger } = this.#dependencies;
     try {
       const running = (await runtime.listContainers()).filter(({ phase }) => phase === "running");
@@ -215,15 +214,15 @@ export class NodePods {
   }
 
   /** Decides whether to refuse a new pod. Pods that already run were accepted before and stay. */
-  #refusalOf(pod: Pod, node?: Node): Refusal | undefined {
+  #refusalOf(pod: Stored<Pod>, node?: Node): Refusal | undefined {
     const { phase } = pod.status ?? {};
     const isOver = phase === "Succeeded" || phase === "Failed" || isTerminating(pod);
-    if (isOver || this.#taken.has(pod.metadata.uid ?? "")) return undefined;
+    if (isOver || this.#taken.has(pod.metadata.uid)) return undefined;
     const room = this.#roomFor(pod);
     return this.#dependencies.refusal?.(pod) ?? admitPod(pod, node ? { ...room, node } : room);
   }
 
-  #decided(pod: Pod, refusal: Refusal | undefined): void {
+  #decided(pod: Stored<Pod>, refusal: Refusal | undefined): void {
     if (!refusal) return this.#add(pod).kick();
     this.#tell(pod, { type: "Warning", ...refusal });
     this.#add(pod, { ...refusal, message: `Pod was rejected: ${refusal.message}` }).kick();
@@ -249,9 +248,9 @@ export class NodePods {
     return { node: this.#dependencies.node(), pods, appliesSysctls: this.#appliesSysctls(pod) };
   }
 
-  #add(pod: Pod, refusal?: Refusal): PodWorker {
+  #add(pod: Stored<Pod>, refusal?: Refusal): PodWorker {
     const { logger, statuses, sources } = this.#dependencies;
-    const { name = "", namespace = "", uid = "" } = pod.metadata;
+    const { name, namespace = "", uid } = pod.metadata;
     const worker = new PodWorker(
       pod,
       {

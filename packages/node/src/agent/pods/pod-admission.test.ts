@@ -1,13 +1,16 @@
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { expect, it } from "vitest";
 import type { Refusal } from "../pod/admit-pod.js";
 import { PodAdmission } from "./pod-admission.js";
 
 const labelled = (zone: string): Node => ({ metadata: { name: "n", labels: { zone } } });
-const pod = (uid: string, zone: string): Pod => ({
-  metadata: { uid },
-  spec: { containers: [], nodeSelector: { zone } },
-});
+const pod = (uid: string, zone: string): Stored<Pod> =>
+  asStored({
+    metadata: { uid },
+    spec: { containers: [], nodeSelector: { zone } },
+  });
 const judge = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
   spec?.nodeSelector?.["zone"] === node.metadata.labels?.["zone"]
     ? undefined

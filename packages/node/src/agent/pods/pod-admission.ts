@@ -3,23 +3,24 @@
  * labels: pods and nodes come from separate watches, so a label may be newer than the known node
  * (the kubelet's lifecycle/predicate.go).
  */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { TaskGroup } from "@sagong/base";
 import type { Refusal } from "../pod/admit-pod.js";
 
 export interface PodAdmissionDependencies {
   /** Decides with the known node, or with `node` if it is given. */
-  readonly judge: (pod: Pod, node?: Node) => Refusal | undefined;
+  readonly judge: (pod: Stored<Pod>, node?: Node) => Refusal | undefined;
   readonly readNode: () => Promise<Node>;
   /** Called once for each pod, unless it is deleted before. */
-  readonly onDecision: (pod: Pod, refusal: Refusal | undefined) => void;
+  readonly onDecision: (pod: Stored<Pod>, refusal: Refusal | undefined) => void;
   readonly onError: (error: unknown) => void;
 }
 
 export class PodAdmission {
   readonly #dependencies: PodAdmissionDependencies;
   /** Pods without a decision, by uid. Their objects may change in the meantime. */
-  readonly #open = new Map<string, Pod>();
+  readonly #open = new Map<string, Stored<Pod>>();
   readonly #tasks: TaskGroup;
 
   constructor(dependencies: PodAdmissionDependencies) {
@@ -28,8 +29,8 @@ export class PodAdmission {
   }
 
   /** Takes a new pod, or a change of one without a decision. */
-  take(pod: Pod): void {
-    const { uid = "" } = pod.metadata;
+  take(pod: Stored<Pod>): void {
+    const { uid } = pod.metadata;
     const { judge, onDecision } = this.#dependencies;
     if (this.#open.has(uid)) {
       this.#open.set(uid, pod);

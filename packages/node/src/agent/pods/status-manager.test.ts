@@ -1,4 +1,4 @@
-import { ApiError, keyOf, PODS } from "@sagong/api";
+import { ApiError, keyOf, PODS, type Stored } from "@sagong/api";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { silentLogger, VirtualClock } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
@@ -9,7 +9,7 @@ import { StatusManager } from "./status-manager.js";
 let clock: VirtualClock;
 let cluster: MemoryCluster;
 let manager: StatusManager;
-let pod: Pod;
+let pod: Stored<Pod>;
 let writes: number;
 /** Errors for the next writes. */
 let refusals: ApiError[];
@@ -38,7 +38,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-const present = (): Promise<Pod> => cluster.client.get(PODS, keyOf(pod));
+const present = (): Promise<Stored<Pod>> => cluster.client.get(PODS, keyOf(pod));
 const ready = (status: string): PodStatus => ({
   phase: "Running",
   qosClass: "BestEffort",

@@ -5,7 +5,7 @@
  * read first, and only the difference is written.
  */
 import { setMaxListeners } from "node:events";
-import { isApiError, keyOf, PODS } from "@sagong/api";
+import { isApiError, keyOf, PODS, type Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Pod, PodStatus } from "@sagong/api/gen/core-v1";
 import { mergePatchBetween } from "@sagong/api/patch";
@@ -30,7 +30,7 @@ export interface StatusManagerDependencies {
 }
 
 interface Entry {
-  pod: Pod;
+  pod: Stored<Pod>;
   status: PodStatus;
   written: string | undefined;
   writing: boolean;
@@ -63,10 +63,10 @@ export class StatusManager {
     );
   }
 
-  set(pod: Pod, present: PodStatus): void {
+  set(pod: Stored<Pod>, present: PodStatus): void {
     const nowMs = this.#dependencies.clock.wallMs();
     const status = this.#isShuttingDown ? unreadyStatus(present, nowMs) : present;
-    const uid = pod.metadata.uid ?? "";
+    const uid = pod.metadata.uid;
     const entry = this.#entries.get(uid) ?? {
       pod,
       status,

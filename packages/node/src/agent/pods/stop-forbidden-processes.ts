@@ -2,6 +2,7 @@
  * Stops host processes that are no longer allowed. They may have started before their namespace got
  * its label, or under an agent with other flags or of an older version.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { HOST_PROCESS_FORBIDDEN } from "@sagong/api/types";
 import { type Clock, type Logger, sleep } from "@sagong/base";
@@ -12,9 +13,9 @@ export interface ForbiddenProcessesDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Returns the pods that have running host processes. */
-  readonly pods: () => Promise<readonly Pod[]>;
-  readonly judge: (pod: Pod) => Promise<HostProcessVerdict>;
-  readonly evict: (pod: Pod, end: PodEnd) => void;
+  readonly pods: () => Promise<readonly Stored<Pod>[]>;
+  readonly judge: (pod: Stored<Pod>) => Promise<HostProcessVerdict>;
+  readonly evict: (pod: Stored<Pod>, end: PodEnd) => void;
 }
 
 export const RECHECK_MS = 60_000;

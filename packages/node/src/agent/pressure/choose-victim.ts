@@ -2,6 +2,7 @@
  * Chooses the pod to evict when a node is short of a resource, and builds the message, with the
  * kubelet's order and texts (eviction/helpers.go). Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { canonicalQuantity, unitsOf } from "@sagong/api/meta";
 import { podRequests, priorityOf } from "@sagong/scheduler/framework";
@@ -9,7 +10,7 @@ import type { Signal, Signals } from "../stats/signals.js";
 import { leastOf, type Threshold } from "./thresholds.js";
 
 export interface PodUse {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   /** Usage of the scarce resource, keyed by container name. Other keys count for the pod only. */
   readonly used: ReadonlyMap<string, number>;
 }

@@ -4,7 +4,7 @@
  * limits. Scarce resources are reported in the Node's conditions, from which a controller creates
  * taints.
  */
-import { qosClass, tolerates } from "@sagong/api";
+import { qosClass, type Stored, tolerates } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, TaskGroup, type Timer } from "@sagong/base";
 import type { KubeletConfiguration } from "@sagong/client/agent";
@@ -47,7 +47,7 @@ export interface EvictionDependencies {
   readonly readSignals: () => Signals;
   /** Returns the running pods. */
   readonly pods: () => readonly PodPlace[];
-  readonly evict: (pod: Pod, end: PodEnd) => void;
+  readonly evict: (pod: Stored<Pod>, end: PodEnd) => void;
   /** Called with the message for an event of the Node. */
   readonly onStarved: (message: string) => void;
   readonly onEvicted: (signal: Signal | LocalLimit) => void;
@@ -158,7 +158,7 @@ export class EvictionManager {
     const disks = await podDisks(runtime, limited);
     let hasEvicted = false;
     for (const { pod } of limited) {
-      const disk = disks.get(pod.metadata.uid ?? "");
+      const disk = disks.get(pod.metadata.uid);
       const excess = disk && excessOf(pod, disk);
       if (!excess || this.#closed) continue;
       this.#evict(pod, { message: excess.message, graceSeconds: HARD_GRACE_SECONDS });
@@ -168,7 +168,7 @@ export class EvictionManager {
     return hasEvicted;
   }
 
-  #evict(pod: Pod, end: Omit<PodEnd, "reason">): void {
+  #evict(pod: Stored<Pod>, end: Omit<PodEnd, "reason">): void {
     const { evict, logger } = this.#dependencies;
     const { namespace, name } = pod.metadata;
     logger.warn("evicting a pod", { pod: `${namespace}/${name}`, message: end.message });
@@ -202,7 +202,7 @@ export class EvictionManager {
     const places = pods();
     const disks = await podDisks(runtime, places);
     return places.map(({ pod }) => {
-      const { volumes = [], roots = [], logs = [] } = disks.get(pod.metadata.uid ?? "") ?? {};
+      const { volumes = [], roots = [], logs = [] } = disks.get(pod.metadata.uid) ?? {};
       const used = new Map([["", 0]]);
       for (const [, found] of volumes) used.set("", (used.get("") ?? 0) + found[unit]);
       for (const [name, found] of [...roots, ...logs]) {

@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUse } from "./choose-victim.js";
@@ -107,7 +109,7 @@ describe("parseMinimumReclaim()", () => {
 describe("chooseVictim()", () => {
   const use = (name: string, used: number, asked = "0", priority = 0): PodUse => {
     const containers = [{ name: "main", resources: { requests: { memory: asked } } }];
-    const pod: Pod = { metadata: { name }, spec: { priority, containers } };
+    const pod: Stored<Pod> = asStored({ metadata: { name }, spec: { priority, containers } });
     return { pod, used: new Map([["main", used * MIB]]) };
   };
   const nameOf = (pods: readonly PodUse[]): string | undefined =>

@@ -1,5 +1,6 @@
 /** Disk usage of pods. Expensive, because all files in their folders are counted. */
 import { join } from "node:path";
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { volumeClaimName } from "@sagong/api/types";
 import { type FolderUsage, folderUsage } from "../runtime/folder-usage.js";
@@ -18,7 +19,7 @@ export interface PodDisk {
 
 /** A pod and the folder with its volumes. */
 export interface PodPlace {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly podDir: string;
 }
 
@@ -32,7 +33,7 @@ export async function podDisks(
   const containers = await runtime.listContainers();
   const found = new Map<string, PodDisk>();
   for (const { pod, podDir } of pods) {
-    const { uid = "" } = pod.metadata;
+    const { uid } = pod.metadata;
     const sandbox = sandboxes.find(({ config }) => config.uid === uid);
     const volumes = new Map<string, FolderUsage>();
     const used = new Map<string, ClaimUsage & { readonly claimName: string }>();

@@ -21,6 +21,7 @@ import {
   PERSISTENT_VOLUMES,
   type Resource,
   STORAGE_CLASSES,
+  type Stored,
 } from "@sagong/api";
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
@@ -83,7 +84,7 @@ export class LocalProvisioner {
     });
     this.#claims.start();
     this.#volumes.onChange((now) => {
-      if (now && this.#isToGo(now)) this.#released.add(now.metadata.name ?? "");
+      if (now && this.#isToGo(now)) this.#released.add(now.metadata.name);
     });
     this.#volumes.start();
   }
@@ -195,14 +196,14 @@ export class LocalProvisioner {
       );
   }
 
-  #isToGo(volume: PersistentVolume): boolean {
+  #isToGo(volume: Stored<PersistentVolume>): boolean {
     const { metadata, spec, status } = volume;
     return (
       status?.phase === "Released" &&
       spec?.persistentVolumeReclaimPolicy === "Delete" &&
       metadata.annotations?.[PROVISIONED_BY] === LOCAL_PROVISIONER &&
       spec.local?.path !== undefined &&
-      spec.local.path === volumeFolder(this.#dataDir, metadata.name ?? "") &&
+      spec.local.path === volumeFolder(this.#dataDir, metadata.name) &&
       nodeOfVolume(volume) === this.#nodeName
     );
   }
@@ -222,7 +223,10 @@ export class LocalProvisioner {
     }
   }
 
-  #find<T extends KubeObject>(resource: Resource<T>, key: ObjectKey): Promise<T | undefined> {
+  #find<T extends KubeObject>(
+    resource: Resource<T>,
+    key: ObjectKey,
+  ): Promise<Stored<T> | undefined> {
     return ifFound(this.#client.get(resource, key, { signal: this.#closing.signal }));
   }
 }

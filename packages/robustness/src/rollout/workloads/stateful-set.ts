@@ -177,7 +177,7 @@ class StatefulSetChecker implements WorkloadChecker {
   }
 
   #checkMachines(): void {
-    const names = this.#scene.running().map(({ metadata }) => metadata.name ?? "");
+    const names = this.#scene.running().map(({ metadata }) => metadata.name);
     const twice = names.find((name, i) => names.indexOf(name) !== i);
     if (twice === undefined) return;
     this.#scene.violationLog.violated("stateful-one-machine", `two machines run ${twice}`);

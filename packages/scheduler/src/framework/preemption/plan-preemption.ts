@@ -46,7 +46,7 @@ export function planPreemption(pod: PodInfo, question: PreemptionQuestion): Pree
   const chosen = findCandidate(pod, question);
   if (!chosen) return { kind: "not-helpful", refused: question.known.hopeless.copy() };
   const { node, victims } = chosen;
-  const nodeName = node.node.metadata.name ?? "";
+  const nodeName = node.node.metadata.name;
   return { kind: "evict", nodeName, victims: victims.pods, violations: victims.violations };
 }
 
@@ -118,7 +118,7 @@ function findCandidate(
   known.keepVictims(budgets.version);
   const holds = ({ shares }: Victims): boolean => budgets.holds(shares);
   const find = (node: CandidateNode): Victims | Refusal => {
-    const waiting = nominations.before(pod, node.node.metadata.name ?? "");
+    const waiting = nominations.before(pod, node.node.metadata.name);
     return findVictims(node, { pod, stages, waiting, budgets });
   };
   const search = { find, holds };

@@ -6,6 +6,7 @@
  * AD1 Either all claims get what they request, or none of them gets anything.
  * AD2 A device is allocated only once, except for requests with adminAccess.
  */
+import type { Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Node } from "@sagong/api/gen/core-v1";
 import type {
@@ -50,7 +51,7 @@ const MAX_DEVICES = 32;
 /** Allocates the devices. Throws `ClaimError` if the problem does not depend on the node. */
 export function allocateDevices(
   claims: readonly ResourceClaim[],
-  node: Node,
+  node: Stored<Node>,
   { poolsOf, classOf, taken, budget }: DeviceSupply,
 ): Allocation {
   const pools = poolsOf(node);

@@ -2,6 +2,7 @@
  * Builds the allocation for a claim's status: the devices, their configuration, and the nodes that
  * can access them. Pure.
  */
+import type { Stored } from "@sagong/api";
 import { writeJson } from "@sagong/api/codec";
 import type { Node, NodeSelector, NodeSelectorTerm } from "@sagong/api/gen/core-v1";
 import type {
@@ -22,7 +23,7 @@ export interface Chosen {
 export function allocationOf(
   { spec }: ResourceClaim,
   chosen: readonly Chosen[],
-  node: Node,
+  node: Stored<Node>,
 ): AllocationResult {
   const results = chosen.map(({ wish, device: { driver, pool, device } }) => ({
     request: wish.name,
@@ -55,10 +56,13 @@ export function allocationOf(
 }
 
 /** Selector for the nodes that can access all of the devices. Undefined if every node can. */
-function selectorOf(chosen: readonly Chosen[], { metadata }: Node): NodeSelector | undefined {
+function selectorOf(
+  chosen: readonly Chosen[],
+  { metadata }: Stored<Node>,
+): NodeSelector | undefined {
   const places = chosen.map(({ device }) => device.place);
   if (places.some(({ nodeName }) => nodeName)) {
-    const matchFields = [{ key: "metadata.name", operator: "In", values: [metadata.name ?? ""] }];
+    const matchFields = [{ key: "metadata.name", operator: "In", values: [metadata.name] }];
     return { nodeSelectorTerms: [{ matchFields }] };
   }
   const terms = places.flatMap(({ nodeSelector }) => nodeSelector?.nodeSelectorTerms ?? []);

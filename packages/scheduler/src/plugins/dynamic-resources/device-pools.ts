@@ -1,4 +1,5 @@
 /** Devices that a node can access, according to their drivers' ResourceSlices. Pure. */
+import type { Stored } from "@sagong/api";
 import type { Node, NodeSelector } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, Device, ResourceSlice } from "@sagong/api/gen/resource-v1";
 import { matchesTerm } from "@sagong/api/selectors";
@@ -38,7 +39,7 @@ function deviceKey(one: {
 }
 
 /** Returns the pools that a node can access. */
-export type PoolsOfNode = (node: Node) => readonly DevicePool[];
+export type PoolsOfNode = (node: Stored<Node>) => readonly DevicePool[];
 
 /**
  * Prepares the pools for lookups by node. Only the newest generation of each pool counts. The
@@ -67,7 +68,7 @@ export function sortPools(slices: readonly ResourceSlice[]): PoolsOfNode {
     }
   }
   return (node) => {
-    const names = new Set([...(near.get(node.metadata.name ?? "") ?? []), ...(near.get("") ?? [])]);
+    const names = new Set([...(near.get(node.metadata.name) ?? []), ...(near.get("") ?? [])]);
     return Array.from(names, (name) => poolOf(name, pools.get(name) ?? [], node)).filter(
       ({ devices }) => devices.length > 0,
     );

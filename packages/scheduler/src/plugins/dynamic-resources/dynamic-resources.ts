@@ -2,6 +2,7 @@
  * Schedules pods on nodes that have devices for their claims (kube-scheduler's DynamicResources).
  * Pure.
  */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import type { AllocationResult, ResourceClaim } from "@sagong/api/gen/resource-v1";
 import { matchesTerm } from "@sagong/api/selectors";
@@ -48,7 +49,7 @@ export const dynamicResources: FilterPlugin = {
 };
 
 export interface PlacedClaim {
-  readonly claim: ResourceClaim;
+  readonly claim: Stored<ResourceClaim>;
   /** New allocation. Undefined if the claim already has its devices. */
   readonly allocation: AllocationResult | undefined;
 }
@@ -59,7 +60,7 @@ export interface PlacedClaim {
  */
 export function placedClaims(
   pod: Pod,
-  node: Node,
+  node: Stored<Node>,
   devices: DeviceView,
 ): readonly PlacedClaim[] | undefined {
   const found = claimsOf(pod, devices);
@@ -91,7 +92,10 @@ export function usesClaims({ spec }: Pod): boolean {
   return (spec?.resourceClaims ?? []).length > 0;
 }
 
-function claimsOf(pod: Pod, devices: DeviceView): ReturnType<typeof claimsOfPod> {
+function claimsOf(
+  pod: Pod,
+  devices: DeviceView,
+): ReturnType<typeof claimsOfPod<Stored<ResourceClaim>>> {
   return claimsOfPod(pod, (name) => devices.claim(pod.metadata.namespace, name));
 }
 
@@ -124,7 +128,11 @@ function supplyOf(devices: DeviceView): DeviceSupply {
   };
 }
 
-function allocate(claims: readonly ResourceClaim[], node: Node, supply: DeviceSupply): Allocation {
+function allocate(
+  claims: readonly ResourceClaim[],
+  node: Stored<Node>,
+  supply: DeviceSupply,
+): Allocation {
   const open = claims.filter((claim) => !isAllocated(claim));
   if (open.length === 0) return { kind: "allocated", results: [] };
   try {

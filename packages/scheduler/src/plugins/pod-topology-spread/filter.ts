@@ -115,7 +115,7 @@ function countOn(nodes: readonly CandidateNode[], { pod, constraint, cluster }: 
   for (const { node } of nodes) {
     if (!constraint.includes(node)) continue;
     const domain = node.metadata.labels?.[constraint.topologyKey] ?? "";
-    domainOf.set(node.metadata.name ?? "", domain);
+    domainOf.set(node.metadata.name, domain);
     domains.set(domain, 0);
   }
   for (const one of countedClasses(pod, constraint, cluster)) {

@@ -56,7 +56,7 @@ function rawScore(weighed: readonly Weighed[], { node }: CandidateNode): number 
   for (const { constraint, counts, weight } of weighed) {
     const value = node.metadata.labels?.[constraint.topologyKey];
     if (value === undefined) continue;
-    const domain = constraint.topologyKey === HOSTNAME ? (node.metadata.name ?? "") : value;
+    const domain = constraint.topologyKey === HOSTNAME ? node.metadata.name : value;
     // A skew within maxSkew should matter little compared with other scores.
     score += counts.get(domain) * weight + constraint.maxSkew - 1;
   }

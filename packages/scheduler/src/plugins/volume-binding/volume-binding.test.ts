@@ -1,4 +1,5 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { LOCAL_PROVISIONER, NODES_WITHOUT_ROOM, SELECTED_NODE } from "@sagong/api/types";
 import { describe, expect, it } from "vitest";
 import { NO_STORAGE, type StorageView } from "../../framework/cluster-view.js";
@@ -33,7 +34,7 @@ function cluster(claim: PersistentVolumeClaim | undefined) {
   ]);
   const storage: StorageView = {
     ...NO_STORAGE,
-    claim: () => claim,
+    claim: () => claim && asStored(claim),
     volume: (name) => (name === "on-b" ? ON_B : undefined),
     volumes: () => [ON_B],
     storageClass: (name = "") => {
@@ -81,7 +82,7 @@ describe("volumeBinding", () => {
     ["where the driver may have capacity", claim("of-others", full("a,c")), ["b"]],
     ["anywhere when the selected node is gone", claim("standard", selected("gone")), ["a", "b"]],
   ])("filter() lets the pod run %s", (_, given, expected) => {
-    const filter = volumeBinding.filter(POD, cluster(given));
+    const filter = volumeBinding.filter(POD, cluster(asStored(given)));
     const fitting = NODES.filter((node) => !filter?.(node)).map(({ node }) => node.metadata.name);
     expect(fitting).toEqual(expected);
   });

@@ -2,6 +2,7 @@
  * Schedules pods on nodes where the volumes of their claims are accessible or can be created
  * (kube-scheduler's VolumeBinding).
  */
+import type { Stored } from "@sagong/api";
 import type { Node, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import {
   classNameOf,
@@ -35,8 +36,7 @@ export const volumeBinding: FilterPlugin = {
   sign: ({ namespace, pod }) => JSON.stringify([namespace, volumeClaimNames(pod)]),
   helps: ({ namespace, pod }, { claim }) =>
     !claim ||
-    (claim.metadata.namespace === namespace &&
-      volumeClaimNames(pod).includes(claim.metadata.name ?? "")),
+    (claim.metadata.namespace === namespace && volumeClaimNames(pod).includes(claim.metadata.name)),
   rejects: ({ pod }, { storage }) => {
     for (const volume of pod.spec?.volumes ?? []) {
       const name = volumeClaimName(pod, volume);
@@ -83,7 +83,7 @@ export function isMadeByNode(claim: PersistentVolumeClaim, storage: StorageView)
 }
 
 /** The pod's claims that exist. */
-export function claimsOf(pod: Pod, storage: StorageView): readonly PersistentVolumeClaim[] {
+export function claimsOf(pod: Pod, storage: StorageView): readonly Stored<PersistentVolumeClaim>[] {
   return volumeClaimNames(pod).flatMap((name) => storage.claim(pod.metadata.namespace, name) ?? []);
 }
 
@@ -102,14 +102,14 @@ function refusalOfBound(
 
 function refusalOfUnbound(
   claim: PersistentVolumeClaim,
-  { node, cluster }: { readonly node: Node; readonly cluster: ClusterView },
+  { node, cluster }: { readonly node: Stored<Node>; readonly cluster: ClusterView },
 ): Refusal | undefined {
   const { storage } = cluster;
   if (findVolume(claim, storage.volumes(), node)) return undefined;
   const storageClass = storage.storageClass(classNameOf(claim));
   if (!hasProvisioner(storageClass) || !isAllowedOn(storageClass, node)) return NOTHING_TO_BIND;
   const full = claim.metadata.annotations?.[NODES_WITHOUT_ROOM] ?? "";
-  if (full.split(",").includes(node.metadata.name ?? "")) return NO_ROOM;
+  if (full.split(",").includes(node.metadata.name)) return NO_ROOM;
   // The claim may already be assigned to the node of another pod. The assignment does not count if
   // that node is gone.
   const selected = claim.metadata.annotations?.[SELECTED_NODE];

@@ -1,4 +1,6 @@
+import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
+import { asStored } from "@sagong/api/testing";
 import { createLogger, VirtualClock } from "@sagong/base";
 import { elapse } from "@sagong/insight/fork";
 import { expect, it } from "vitest";
@@ -9,10 +11,10 @@ const MINUTE_MS = 60_000;
 
 it("PortWatch reports a lasting conflict again before its event expires", async () => {
   const clock = new VirtualClock();
-  const pod: Pod = {
+  const pod: Stored<Pod> = asStored({
     metadata: { namespace: "shop", name: "web", uid: "web" },
     spec: { containers: [{ name: "main", ports: [{ containerPort: 80 }] }] },
-  };
+  });
   const holder = { address: "0.0.0.0", pod: { uid: "hog", namespace: "shop", name: "hog" } };
   const findPortHolders = (places: readonly unknown[]) =>
     Promise.resolve(places.map(() => [holder]));

@@ -6,6 +6,7 @@
  * Ports are checked when a container starts, a few more times while servers come up, and then
  * periodically. One check covers all pods. The latest result is cached.
  */
+import type { Stored } from "@sagong/api";
 import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { ContainerRuntime, PortHolder } from "../../runtime/runtime.js";
@@ -20,7 +21,7 @@ import { type WatchedPort, watchedPorts } from "./watched-ports.js";
 
 /** A pod with at least one running container. */
 export interface ServingPod {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   readonly sandbox: { readonly id: string; readonly ip: string };
   /** Ids of the running containers. */
   readonly containers: readonly string[];
@@ -92,7 +93,7 @@ export class PortWatch {
       this.#delaysMs = AFTER_START_MS;
       await this.#lookAgain();
     }
-    const found = [...(this.#findings.get(pod.metadata.uid ?? "")?.values() ?? [])];
+    const found = [...(this.#findings.get(pod.metadata.uid)?.values() ?? [])];
     const conflicts = found.filter(({ kind }) => kind === "conflict");
     return new Set(conflicts.map(({ container }) => container));
   }
@@ -195,7 +196,7 @@ export class PortWatch {
     const holders = (await runtime.findPortHolders?.(places)) ?? [];
     const findings = new Map<string, Map<string, PortFinding>>();
     for (const [i, [{ pod, sandbox }, port]] of watched.entries()) {
-      const uid = pod.metadata.uid ?? "";
+      const uid = pod.metadata.uid;
       const finding = judgePort(port, holders[i] ?? [], { uid, ip: sandbox.ip });
       if (!finding) continue;
       const known = findings.get(uid) ?? new Map<string, PortFinding>();
@@ -216,7 +217,7 @@ export class PortWatch {
     const nowMs = clock.monotonicMs();
     const toldMs = new Map<string, number>();
     for (const { pod } of pods) {
-      const uid = pod.metadata.uid ?? "";
+      const uid = pod.metadata.uid;
       const now = this.#findings.get(uid);
       let hasChanged = (before.get(uid)?.size ?? 0) !== (now?.size ?? 0);
       for (const finding of now?.values() ?? []) {

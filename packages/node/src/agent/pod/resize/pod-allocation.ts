@@ -5,6 +5,7 @@
  *
  * Granted resources are saved in the pod's record for the next agent.
  */
+import type { Stored } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Container, Pod } from "@sagong/api/gen/core-v1";
 import type { PodEventSink } from "../pod-event.js";
@@ -25,20 +26,20 @@ export interface PodAllocationDependencies {
 
 export class PodAllocation {
   readonly #dependencies: PodAllocationDependencies;
-  #wished: Pod;
-  #given: Pod;
+  #wished: Stored<Pod>;
+  #given: Stored<Pod>;
   #pending: PendingResize | undefined;
   /** Whether a resize was granted but not yet applied to all containers. */
   #isUnderWay = false;
 
-  constructor(pod: Pod, dependencies: PodAllocationDependencies) {
+  constructor(pod: Stored<Pod>, dependencies: PodAllocationDependencies) {
     this.#dependencies = dependencies;
     this.#wished = pod;
     this.#given = withResources(pod, readPod(dependencies.podDir) ?? pod);
   }
 
   /** The pod from the API, but with the allocated resources. */
-  get pod(): Pod {
+  get pod(): Stored<Pod> {
     return this.#given;
   }
 
@@ -46,7 +47,7 @@ export class PodAllocation {
     return this.#pending;
   }
 
-  wish(pod: Pod): void {
+  wish(pod: Stored<Pod>): void {
     this.#wished = pod;
     this.#given = withResources(pod, this.#given);
   }
@@ -88,7 +89,7 @@ export class PodAllocation {
 }
 
 /** Returns `pod` with the resources of `given`. */
-function withResources(pod: Pod, given: Pod): Pod {
+function withResources(pod: Stored<Pod>, given: Stored<Pod>): Stored<Pod> {
   if (!pod.spec) return pod;
   const { containers, initContainers } = pod.spec;
   const of = (own: readonly Container[], others: readonly Container[] = []): readonly Container[] =>

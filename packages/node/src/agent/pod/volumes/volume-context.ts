@@ -1,4 +1,5 @@
 /** The input for preparing a pod's volumes, and the errors of this. */
+import type { Stored } from "@sagong/api";
 import type { ImageVolumeSource, Pod } from "@sagong/api/gen/core-v1";
 import type { CsiVolume } from "@sagong/api/types";
 import type { SecretCredentials } from "../images/image-pull-secrets.js";
@@ -6,7 +7,7 @@ import type { NodeContext, PodSources } from "../node-context.js";
 import type { GroupPolicy } from "./fs-group.js";
 
 export interface VolumeContext {
-  readonly pod: Pod;
+  readonly pod: Stored<Pod>;
   /** The pod's folder, which contains its volumes. */
   readonly podDir: string;
   readonly podIp: string;

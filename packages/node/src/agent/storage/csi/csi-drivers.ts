@@ -127,7 +127,7 @@ export class CsiDrivers {
   async #newNode(drivers: CSINodeDriver[]): Promise<CSINode> {
     const { client, nodeName: name, signal } = this.#dependencies;
     const { metadata } = await client.get(NODES, { name }, { signal });
-    const owner = { apiVersion: "v1", kind: "Node", name, uid: metadata.uid ?? "" };
+    const owner = { apiVersion: "v1", kind: "Node", name, uid: metadata.uid };
     return { metadata: { name, ownerReferences: [owner] }, spec: { drivers } };
   }
 }
