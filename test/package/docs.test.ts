@@ -13,8 +13,7 @@ it.each(["site.ts", "site.test.ts"])("docs/develop/operators.md shows examples/s
 });
 
 describe("examples under docs/", () => {
-  // The workspace package has the same entries as the published package.
-  const project = new ExampleProject(examples, "packages/orchestrator");
+  const project = new ExampleProject(examples);
 
   beforeAll(() => project.compile());
   afterAll(() => project.remove());

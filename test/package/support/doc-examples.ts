@@ -69,18 +69,18 @@ function examplesOf(page: string): readonly DocExample[] {
 export class ExampleProject {
   readonly #folder: string = mkdtempSync(join(tmpdir(), "sagong-examples-"));
 
-  /** `packageDir` is the package that `import "sagong"` resolves to. */
-  constructor(examples: readonly DocExample[], packageDir: string) {
-    for (const folder of ["src", "work", "tmp", "node_modules"])
+  constructor(examples: readonly DocExample[]) {
+    for (const folder of ["src", "work", "tmp", "node_modules", "node_modules/sagong"])
       mkdirSync(join(this.#folder, folder));
     const modules = {
-      sagong: packageDir,
+      "sagong/packages": "packages",
       "@types": "node_modules/@types",
       vitest: "node_modules/vitest",
     };
     for (const [name, target] of Object.entries(modules)) {
       symlinkSync(join(root, target), join(this.#folder, "node_modules", name));
     }
+    this.#write("node_modules/sagong/package.json", JSON.stringify(workspaceManifest()));
     this.#write("package.json", JSON.stringify({ type: "module" }));
     this.#write("tsconfig.json", JSON.stringify({ compilerOptions: COMPILER_OPTIONS }));
     // vitest loads an installed package as it is, but would transform each module of a linked one.
@@ -127,6 +127,18 @@ export class ExampleProject {
   #write(path: string, text: string): void {
     writeFileSync(join(this.#folder, path), text);
   }
+}
+
+/** A manifest with the entries of the published package, which lead to the workspace's build. */
+function workspaceManifest(): object {
+  const manifest: { exports: Record<string, { types: string }> } = JSON.parse(
+    readFileSync(join(root, "package.json"), "utf8"),
+  );
+  const entries = Object.entries(manifest.exports).map(([entry, { types }]) => [
+    entry,
+    types.replace(/^\.\/dist\/types\/(\w+)\/(.*)\.d\.ts$/, "./packages/$1/dist/$2.js"),
+  ]);
+  return { name: "sagong", type: "module", exports: Object.fromEntries(entries) };
 }
 
 const COMPILER_OPTIONS = {
