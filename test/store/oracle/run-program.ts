@@ -12,7 +12,7 @@ import {
 import { isDeepStrictEqual } from "node:util";
 import { RunningBackup } from "./backups.js";
 import { Difference, expectEqual } from "./difference.js";
-import { endsProgram, knownBugOf } from "./known-bugs.js";
+import { endsProgram, knownBugOf } from "./known-bugs/known-bugs.js";
 import type { Pair } from "./pair.js";
 import { type Extent, readState } from "./readable-state.js";
 import { compactOurs, rebuild, RESTARTS } from "./rebuild.js";

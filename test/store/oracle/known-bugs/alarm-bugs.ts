@@ -1,0 +1,74 @@
+/** Known bugs of etcd in requests while an alarm is on. */
+import { AlarmType, KvService, type TxnRequest } from "@sagong/kv/testing";
+import { differingParts } from "../step.js";
+import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
+
+export const ALARM_BUGS: readonly KnownBug[] = [
+  {
+    name: "etcd before 3.6 goes by the last of two alarms alone, and by neither when one has ended",
+    goneIn: 6,
+    endsProgram: true,
+    isMet: ({ ours, theirs, alarms }) => {
+      // Later differences may be a consequence of the first one.
+      const [first] = differingParts(ours, theirs);
+      const refusal = alarmThatRefused(first?.ours);
+      const otherRefusal = alarmThatRefused(first?.theirs);
+      return (
+        refusal !== undefined &&
+        alarms?.isOverlooked(refusal) === true &&
+        (otherRefusal === undefined || !alarms.isOverlooked(otherRefusal))
+      );
+    },
+  },
+  {
+    name: "etcd before 3.6 holds users to no rights while an alarm is on",
+    goneIn: 6,
+    endsProgram: true,
+    isMet: ({ step, ours, theirs, alarms }) =>
+      step?.kind === "call" &&
+      (ours === DENIED || ours === NO_USER) &&
+      theirs !== DENIED &&
+      theirs !== NO_USER &&
+      alarms?.isHeeded === true,
+  },
+  {
+    // Sagong refuses such a caller before the request enters the log.
+    name: "etcd reports its alarms to a writer without a login",
+    goneIn: Number.POSITIVE_INFINITY,
+    isMet: ({ ours, theirs }) => {
+      // The end of a stream that observes a leader is a known bug of its own.
+      const parts = differingParts(ours, theirs).filter(
+        (part) => !(part.path === "answer.refusal" && part.ours === NO_USER && !part.theirs),
+      );
+      // Locks and elections pass the text on with another code.
+      const isNoUser = (answer: unknown): boolean => String(answer).endsWith(NO_USER.slice(1));
+      return (
+        parts.length > 0 &&
+        parts.every((part) => isNoUser(part.ours) && alarmThatRefused(part.theirs) !== undefined)
+      );
+    },
+  },
+  {
+    name: "etcd that has no space left takes puts in a transaction within a transaction",
+    goneIn: Number.POSITIVE_INFINITY,
+    endsProgram: true,
+    isMet: ({ step, ours, theirs }) => {
+      if (step?.kind !== "call" || step.path !== KvService.methods.txn.path) return false;
+      const { success, failure } = step.request as TxnRequest;
+      return (
+        alarmThatRefused(ours) === AlarmType.NOSPACE &&
+        alarmThatRefused(theirs) === undefined &&
+        [...success, ...failure].every(({ request }) => request?.kind !== "requestPut")
+      );
+    },
+  },
+];
+
+/** The alarm that caused a refusal; undefined for other answers and refusals. */
+function alarmThatRefused(
+  answer: unknown,
+): typeof AlarmType.CORRUPT | typeof AlarmType.NOSPACE | undefined {
+  if (typeof answer !== "string") return undefined;
+  if (answer.endsWith("corrupt cluster")) return AlarmType.CORRUPT;
+  return answer.endsWith("database space exceeded") ? AlarmType.NOSPACE : undefined;
+}

@@ -1,0 +1,27 @@
+/** The form of a known bug, and the answers that several kinds of them look for. */
+import type { AlarmHistory } from "../alarm-history.js";
+import type { RequestStep } from "../step.js";
+
+export interface Answered {
+  /** The step that was answered; undefined for the events of watches and for whole states. */
+  readonly step: RequestStep | undefined;
+  readonly ours: unknown;
+  readonly theirs: unknown;
+  /** Added to the revisions of the step (see `PRESENT_REVISION`). Default: 0. */
+  readonly shift?: number;
+  /** Alarms that the program has raised so far. Default: none. */
+  readonly alarms?: AlarmHistory | undefined;
+}
+
+export interface KnownBug {
+  readonly name: string;
+  /** The first minor release of etcd 3 without the bug. */
+  readonly goneIn: number;
+  /** Whether the servers may have different states afterwards. Default: only the answers differ. */
+  readonly endsProgram?: true;
+  readonly isMet: (answered: Answered) => boolean;
+}
+
+export const DENIED = "7 etcdserver: permission denied";
+export const COMPACTED = "11 etcdserver: mvcc: required revision has been compacted";
+export const NO_USER = "3 etcdserver: user name is empty";

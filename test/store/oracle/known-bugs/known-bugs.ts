@@ -1,0 +1,25 @@
+/**
+ * Wrong answers of the original etcd that are known, by release. Each meeting is counted. If the
+ * servers may have different states afterwards, the program ends there. Each name describes etcd's
+ * behaviour, and `goneIn` the release that fixed it.
+ */
+import { ALARM_BUGS } from "./alarm-bugs.js";
+import { AUTH_BUGS } from "./auth-bugs.js";
+import { KEY_BUGS } from "./key-bugs.js";
+import { MAINTENANCE_BUGS } from "./maintenance-bugs.js";
+import { MEMBER_BUGS } from "./member-bugs.js";
+import { WATCH_BUGS } from "./watch-bugs.js";
+import type { Answered, KnownBug } from "./known-bug.js";
+
+/** The first bug that fits is counted. */
+const KNOWN_BUGS: readonly KnownBug[] = [...MAINTENANCE_BUGS, ...ALARM_BUGS, ...KEY_BUGS, ...MEMBER_BUGS, ...AUTH_BUGS, ...WATCH_BUGS];
+
+/** `minor` is the original's minor release, for example 4 for 3.4.23. */
+export function knownBugOf(minor: number, answered: Answered): string | undefined {
+  return KNOWN_BUGS.find((bug) => minor < bug.goneIn && bug.isMet(answered))?.name;
+}
+
+/** Whether a program must end after the known bug with this name. */
+export function endsProgram(name: string): boolean {
+  return KNOWN_BUGS.some((bug) => bug.name === name && bug.endsProgram);
+}
