@@ -33,6 +33,7 @@ const OBJECTS = [
 
 describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  const kubectl = cluster.mustKubectl;
   let console: OpenConsole;
   let browser: Browser;
   /** Browser that has opened the printed address. */
@@ -55,11 +56,6 @@ describe.skipIf(findTool("chromium") === undefined)("sagong console", () => {
     await console?.close();
     await cluster.stop();
   });
-
-  async function kubectl(args: readonly string[], input = ""): Promise<void> {
-    const { code, stderr } = await cluster.kubectl(args, { input });
-    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
-  }
 
   /** A new tab of the signed-in browser. */
   async function openPage(path: string): Promise<Page> {

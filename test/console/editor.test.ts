@@ -64,6 +64,7 @@ const WEB = {
 
 describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  const kubectl = cluster.mustKubectl;
   let console: OpenConsole;
   let browser: Browser;
   let page: Page;
@@ -88,11 +89,6 @@ describe.skipIf(findTool("chromium") === undefined)("the console's YAML editor",
     await console?.close();
     await cluster.stop();
   });
-
-  async function kubectl(args: readonly string[], input = ""): Promise<void> {
-    const { code, stderr } = await cluster.kubectl(args, { input });
-    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
-  }
 
   async function edit(path: string, yaml: string): Promise<void> {
     await page.goto(new URL(`/#/${path}`, console.address).href);

@@ -61,6 +61,7 @@ const STUBBORN = {
 
 describe.skipIf(findTool("chromium") === undefined)("pods in the console", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  const kubectl = cluster.mustKubectl;
   let console: OpenConsole;
   let browser: Browser;
   let page: Page;
@@ -80,12 +81,6 @@ describe.skipIf(findTool("chromium") === undefined)("pods in the console", () =>
     await console?.close();
     await cluster.stop();
   });
-
-  async function kubectl(args: readonly string[], input = ""): Promise<string> {
-    const { code, stderr, stdout } = await cluster.kubectl(args, { input });
-    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
-    return stdout;
-  }
 
   async function goTo(path: string): Promise<void> {
     await page.goto(new URL(`/#/${path}`, console.address).href);

@@ -40,6 +40,7 @@ const WEB = {
 
 describe.skipIf(findTool("chromium") === undefined)("history in the console", () => {
   const cluster = new LocalCluster(7_000, ["--single", "--members=1"]);
+  const kubectl = cluster.mustKubectl;
   let console: OpenConsole;
   let browser: Browser;
   let page: Page;
@@ -58,12 +59,6 @@ describe.skipIf(findTool("chromium") === undefined)("history in the console", ()
     await console?.close();
     await cluster.stop();
   });
-
-  async function kubectl(args: readonly string[], input = ""): Promise<string> {
-    const { code, stderr, stdout } = await cluster.kubectl(args, { input });
-    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
-    return stdout;
-  }
 
   async function visit(path: string): Promise<void> {
     await page.goto(new URL(`/#/${path}`, console.address).href);

@@ -1,26 +1,7 @@
 /** Random choices from a seed. */
-import { type Random, randomBelow, seededRandom } from "@sagong/base";
+import { Dice as BasicDice } from "@sagong/base/testing";
 
-export class Dice {
-  readonly #random: Random;
-
-  constructor(seed: number) {
-    this.#random = seededRandom(seed);
-  }
-
-  /** A number from 0 to `limit` - 1. */
-  below(limit: number): number {
-    return randomBelow(this.#random, limit);
-  }
-
-  oneIn(count: number): boolean {
-    return this.below(count) === 0;
-  }
-
-  pick<T>(items: readonly T[]): T {
-    return items[this.below(items.length)] as T; // Lists have at least one item.
-  }
-
+export class Dice extends BasicDice {
   /** Calls one of the functions. */
   choose<T>(...makers: readonly (() => T)[]): T {
     return this.pick(makers)();
@@ -38,7 +19,7 @@ export class Dice {
 
   bytes(length: number): Buffer {
     const bytes = Buffer.alloc(length);
-    for (let at = 0; at < length; at++) bytes[at] = this.#random.nextUint32();
+    for (let at = 0; at < length; at++) bytes[at] = this.random.nextUint32();
     return bytes;
   }
 

@@ -9,12 +9,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot } from "../support/repository-root.js";
 import { storeCluster, type StoreProcess } from "../support/store-process.js";
 import { findTool, run } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const kubectl = findTool("kubectl");
 const LIMIT_MS = 100_000;
 const SECRET = "/registry/secrets/default/word";

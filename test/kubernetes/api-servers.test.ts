@@ -7,7 +7,6 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { fileURLToPath } from "node:url";
 import type { KubeObject } from "@sagong/api";
 import { freePorts } from "@sagong/base/testing";
 import { type ClusterClient, connectCluster } from "@sagong/orchestrator/client";
@@ -15,8 +14,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
 import { type SecuredEtcd, startSecuredEtcd } from "./support/secured-etcd.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const LIMIT_MS = 60_000;
 const hasTools = (["etcd", "etcdctl", "openssl"] as const).every((name) => findTool(name));
 

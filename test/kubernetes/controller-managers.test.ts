@@ -4,13 +4,12 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const LEASE = ["-n", "kube-system", "get", "lease", "kube-controller-manager"] as const;
 const HOLDER = ["-o", "jsonpath={.spec.holderIdentity}"] as const;
 /** Longer than the duration of a lease that is not released. */

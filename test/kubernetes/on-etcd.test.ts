@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const hasTools = findTool("kubectl") !== undefined && findTool("etcd") !== undefined;
 const ETCD = "http://127.0.0.1:12379";

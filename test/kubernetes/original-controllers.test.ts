@@ -12,8 +12,8 @@ import { openPki, writeKubeconfig } from "@sagong/client/pki";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const WEB = fileURLToPath(new URL("../support/web.yaml", import.meta.url));
 const programs = ["kubectl", "kube-controller-manager", "kube-scheduler"] as const;
 const [kubectlPath = "", managerPath = "", schedulerPath = ""] = programs.map(findTool);

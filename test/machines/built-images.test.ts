@@ -8,11 +8,10 @@ import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { startCluster } from "@sagong/orchestrator/testing";
 import { expect, it, onTestFinished } from "vitest";
 import { hasMachines, Machine } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, run } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const DOCKERFILE = `FROM scratch
 COPY root /
 COPY greeting /srv/

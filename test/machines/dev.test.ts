@@ -13,11 +13,10 @@ import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { processes } from "../support/local-cluster.js";
 import { hasMachines } from "../support/machines.js";
-import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const LIMIT_MS = 240_000;
 const missing =
   missingForImages(process.env) ?? (findTool("buildah") === undefined ? "buildah" : undefined);

@@ -5,10 +5,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const dir = mkdtempSync(join(tmpdir(), "sagong-image-commands-"));
 const words = ["registry", "--listen", "127.0.0.1:0", "--data-dir", join(dir, "registry")];
 const registry = spawn(process.execPath, [SAGONG, ...words], {

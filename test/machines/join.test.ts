@@ -7,13 +7,12 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool, type Outcome } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
 const WAIT_MS = 60_000;
 const A = "10.30.0.1";

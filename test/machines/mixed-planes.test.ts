@@ -62,7 +62,8 @@ describe.skipIf(RELEASE === "" || findTool("kubectl") === undefined)(
         const { acknowledged, failures, repeated, longestGapMs } = await load.stop();
         const figures = `${acknowledged.length} writes acknowledged, ${repeated} after a retry, ${failures.length} failed`;
         console.log(`${figures}, ${Math.round(longestGapMs)} ms at most without one`);
-        expect(failures).toEqual([]);
+        // One text, because the report of a retry shortens a list to its length.
+        expect(failures.join("\n")).toBe("");
         const maps = await client.configMaps.list();
         await client.close();
         const found = new Set(maps.map(({ metadata }) => metadata.name));

@@ -5,15 +5,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
+import { SAGONG } from "../support/sagong-program.js";
 
 const LIMIT_MS = 120_000;
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
 const missing = missingForImages(process.env);
 const title = `an offline machine${missing === undefined ? "" : ` (skipped: ${missing})`}`;

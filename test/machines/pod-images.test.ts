@@ -10,10 +10,9 @@ import { join } from "node:path";
 import { missingForImages, writeShellRoot } from "@sagong/node/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
-import { repositoryRoot } from "../support/repository-root.js";
 import { findTool, run } from "../support/tools.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const LIMIT_MS = 120_000;
 const missing = missingForImages(process.env);
 const title = missing === undefined ? "pods from images" : `pods from images (skipped: ${missing})`;

@@ -19,8 +19,8 @@ import { hasMachines, type Lan, type Machine, openLan } from "../support/machine
 import { repositoryRoot } from "../support/repository-root.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const MANIFEST = join(repositoryRoot(), "test/machines/support/shop.yaml");
 const WAIT_MS = 120_000;
 const TEST_MS = 3 * WAIT_MS;

@@ -15,8 +15,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vites
 import { LocalCluster, processes } from "../support/local-cluster.js";
 import { repositoryRoot } from "../support/repository-root.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const INGRESS = join(repositoryRoot(), "test/network/support/busy-ingress.mjs");
 const HOST = "127.0.0.1";
 const WAIT_MS = 60_000;

@@ -1,12 +1,11 @@
 /** Pods with their own networks on a laptop, which is a network namespace with a strict firewall and a changing address. */
-import { fileURLToPath } from "node:url";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LocalCluster } from "../support/local-cluster.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const WAIT_MS = 90_000;
 const SERVER =
   'require("http").createServer((_, out) => out.end("hello")).listen(80); console.log("up")';

@@ -15,8 +15,8 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { hasMachines, type Lan, type Machine, openLan } from "../support/machines.js";
 import { findTool } from "../support/tools.js";
 import { until } from "../support/until.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = fileURLToPath(new URL("../../packages/cli/bin/sagong.mjs", import.meta.url));
 const CLIENT = fileURLToPath(new URL("support/traffic-client.mjs", import.meta.url));
 const kubectlPath = findTool("kubectl");
 /**

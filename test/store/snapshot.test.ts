@@ -18,11 +18,10 @@ import {
 import { type Channel, createChannel } from "@sagong/rpc";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
-import { repositoryRoot } from "../support/repository-root.js";
 import { storeCluster, StoreProcess } from "../support/store-process.js";
 import { findTool, type Outcome, run } from "../support/tools.js";
+import { SAGONG } from "../support/sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const OPTIONS = { timeoutMs: 10_000 } as const;
 const EVERYTHING = { key: new Uint8Array(1), rangeEnd: new Uint8Array(1) };
 const LAST_REVISION = 302;

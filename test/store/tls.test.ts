@@ -10,13 +10,12 @@ import { freePorts } from "@sagong/base/testing";
 import { testAuthority } from "@sagong/rpc/testing";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess } from "../support/etcd-process.js";
-import { repositoryRoot } from "../support/repository-root.js";
 import { type Flags, StoreProcess } from "../support/store-process.js";
 import { findTool } from "../support/tools.js";
+import { SAGONG } from "../support/sagong-program.js";
 
 const etcd = findTool("etcd") ?? "";
 const etcdctl = findTool("etcdctl") ?? "";
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 
 const dir = mkdtempSync(join(tmpdir(), "sagong-tls-"));
 const path = (name: string): string => join(dir, name);

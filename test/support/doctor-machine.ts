@@ -8,8 +8,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Machine } from "./machines.js";
-import { repositoryRoot } from "./repository-root.js";
 import type { Outcome } from "./tools.js";
+import { SAGONG } from "./sagong-program.js";
 
 export interface Finding {
   readonly check: string;
@@ -28,7 +28,6 @@ export const OWN_ADDRESS = "198.51.100.7";
 /** An address of the machine's network that nobody has. */
 export const SILENT_ADDRESS = "198.51.100.53";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 /** Answers every query with "no such name". */
 const NAME_SERVER = `const socket = require("dgram").createSocket("udp4");
   socket.on("message", (query, from) => {

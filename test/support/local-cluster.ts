@@ -9,9 +9,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node
 import { tmpdir } from "node:os";
 import { repositoryRoot } from "./repository-root.js";
 import { findTool, type Outcome, run, type RunOptions } from "./tools.js";
+import { SAGONG } from "./sagong-program.js";
 
 const CLI = `${repositoryRoot()}/packages/cli`;
-const SAGONG = `${CLI}/bin/sagong.mjs`;
 const START_LIMIT_MS = 110_000;
 /**
  * Highest port offset of a test. The ports of `freePorts()` begin above the highest port of such a
@@ -192,6 +192,13 @@ export class LocalCluster {
       env: { KUBECONFIG: this.kubeconfig, ...options.env },
     });
   }
+
+  /** Returns kubectl's output. Rejects if it fails. */
+  readonly mustKubectl = async (args: readonly string[], input = ""): Promise<string> => {
+    const { code, stdout, stderr } = await this.kubectl(args, { input });
+    if (code !== 0) throw new Error(`kubectl ${args.join(" ")}: ${stderr}`);
+    return stdout;
+  };
 
   etcdctl(args: readonly string[], options: RunOptions = {}): Promise<Outcome> {
     return run(findTool("etcdctl") ?? "etcdctl", args, {

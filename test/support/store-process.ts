@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { freePorts } from "@sagong/base/testing";
 import { repositoryRoot } from "./repository-root.js";
 import { until } from "./until.js";
+import { SAGONG } from "./sagong-program.js";
 
-const SAGONG = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
 const PROGRAM = join(repositoryRoot(), "packages/cli/dist/main.js");
 const READY_LIMIT_MS = 100_000;
 /** Number of characters that are kept from the end of the output. */

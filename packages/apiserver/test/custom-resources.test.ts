@@ -18,11 +18,6 @@ afterAll(async () => {
   await server.close();
 });
 
-/** Retries the check for up to 20 seconds, because a busy machine is slow. */
-function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 20_000 });
-}
-
 const send = (method: string, path: string, body?: unknown): Promise<Answer> =>
   server.send({ method, path, body });
 
@@ -99,7 +94,7 @@ function definition(plural: string, kind: string, more: Tree = {}, versions: unk
 
 /** Waits until the definition has a condition of this type, and returns it. */
 async function condition(plural: string, type: string): Promise<Tree> {
-  return eventually(async () => {
+  return vi.waitFor(async () => {
     const found = (await send("GET", `${DEFINITIONS}/${plural}.example.com`)).json();
     const all = at(found, "status.conditions") as readonly Tree[]; // Format of the status.
     const one = all.find((known) => known["type"] === type);
@@ -274,7 +269,7 @@ describe("a definition", () => {
     const v2 = await server.send({ path: "/openapi/v2", headers: { accept: machine } });
     expect(v2.text).toContain("com.example.v1.Thing");
     await send("DELETE", `${DEFINITIONS}/things.example.com`);
-    await eventually(async () => {
+    await vi.waitFor(async () => {
       expect((await send("GET", `${DEFINITIONS}/things.example.com`)).status).toBe(404);
       expect((await send("GET", path("things"))).status).toBe(404);
     });
@@ -293,7 +288,7 @@ describe("a definition", () => {
     });
     expect((await send("GET", path("seconds"))).status).toBe(404);
     await send("DELETE", `${DEFINITIONS}/firsts.example.com`);
-    await eventually(async () => {
+    await vi.waitFor(async () => {
       expect(await condition("seconds", "Established")).toMatchObject({ status: "True" });
     });
     expect((await send("GET", path("seconds"))).status).toBe(200);
@@ -324,7 +319,7 @@ describe("a definition", () => {
     await patch(`${DEFINITIONS}/multis.example.com`, {
       spec: { versions: [VERSION, { ...old, served: false }] },
     });
-    await eventually(async () => expect((await send("GET", beta)).status).toBe(404));
+    await vi.waitFor(async () => expect((await send("GET", beta)).status).toBe(404));
     expect((await send("GET", path("multis", "a"))).status).toBe(200);
   });
 });
@@ -336,7 +331,7 @@ it("an object moves to the new storage version on any write, even a no-op", asyn
   const versions = [{ ...VERSION, storage: false }, next];
   const changed = await patch(`${DEFINITIONS}/moves.example.com`, { spec: { versions } });
   expect(at(changed.json(), "status.storedVersions")).toEqual(["v1", "v2"]);
-  await eventually(async () => {
+  await vi.waitFor(async () => {
     const written = await send("PUT", path("moves", "a"), made.json());
     expect(written.status).toBe(200);
     const { items } = await server.cluster.storage.list("/example.com/moves/");
@@ -427,12 +422,12 @@ describe("a definition for a built-in resource", () => {
     const spec = { ...definitionOf.spec, group, scope: "Cluster" };
     const metadata = { name, annotations: approval };
     expect((await send("POST", DEFINITIONS, { ...definitionOf, metadata, spec })).status).toBe(201);
-    await eventually(async () => {
+    await vi.waitFor(async () => {
       const found = (await send("GET", `${DEFINITIONS}/${name}`)).text;
       expect(found).toContain('"type":"Established"');
     });
     await send("DELETE", `${DEFINITIONS}/${name}`);
-    await eventually(async () =>
+    await vi.waitFor(async () =>
       expect((await send("GET", `${DEFINITIONS}/${name}`)).status).toBe(404),
     );
     expect((await send("GET", `${gateways}/mine`)).json()).toMatchObject({ spec: made.spec });

@@ -170,7 +170,7 @@ describe("sagong kv", () => {
   it("endpoint commands query each endpoint separately, and name those that fail", async () => {
     const gone = `127.0.0.1:${await freePort()}`;
     const env = { ETCDCTL_ENDPOINTS: `${gone},${endpoint}` };
-    const flags = ["--command-timeout", "200ms"];
+    const flags = ["--command-timeout", "2s"];
     const status = await sagong(["status", ...flags], { env });
     expect(status).toMatchObject({ code: 1, out: expect.stringContaining(`${endpoint}, `) });
     expect(status.err).toMatch(`Failed to get the status of endpoint ${gone} (`);

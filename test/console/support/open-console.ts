@@ -3,10 +3,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { chromium, type Browser } from "playwright-core";
-import { repositoryRoot } from "../../support/repository-root.js";
 import { findTool } from "../../support/tools.js";
+import { SAGONG } from "../../support/sagong-program.js";
 
-const SAGONG = `${repositoryRoot()}/packages/cli/bin/sagong.mjs`;
 /** Without these flags, Chromium looks for updates at every start. */
 const QUIET = ["--disable-background-networking", "--disable-component-update", "--disable-sync"];
 

@@ -42,7 +42,7 @@ describe("openChannels()", () => {
     for (const message of ["\u0000a", "\u0002c", "\u0007x", "", "\u0000b"]) {
       client.send(Buffer.from(message));
     }
-    await eventually(() => expect(texts.map((text) => text())).toEqual(["ab", "", "c"]));
+    await vi.waitFor(() => expect(texts.map((text) => text())).toEqual(["ab", "", "c"]));
     channels[1]?.write("out");
     expect(String((await once(client, "message"))[0])).toBe("\u0001out");
   });
@@ -57,14 +57,14 @@ describe("openChannels()", () => {
     await stdin;
     expect(channels[1]?.readableEnded).toBe(false);
     client.close();
-    await eventually(() => expect(channels.every((one) => one.destroyed)).toBe(true));
+    await vi.waitFor(() => expect(channels.every((one) => one.destroyed)).toBe(true));
   });
 
   it("supports base64 with a digit as the channel prefix", async () => {
     const { client, channels } = await connected("base64");
     const text = textOf(channels[0]);
     client.send(`0${Buffer.from("höre").toString("base64")}`);
-    await eventually(() => expect(text()).toBe("höre"));
+    await vi.waitFor(() => expect(text()).toBe("höre"));
     channels[2]?.write("ja");
     expect(String((await once(client, "message"))[0])).toBe(
       `2${Buffer.from("ja").toString("base64")}`,
@@ -75,18 +75,13 @@ describe("openChannels()", () => {
     const { client, channels } = await connected("binary");
     const part = Buffer.alloc(64 * 1024);
     for (let i = 0; i < 400; i++) client.send(part);
-    await eventually(() => expect(channels[0]?.readableLength).toBeGreaterThan(200_000));
+    await vi.waitFor(() => expect(channels[0]?.readableLength).toBeGreaterThan(200_000));
     await new Promise((resolve) => setImmediate(resolve));
     expect(channels[0]?.readableLength).toBeLessThan(2_000_000);
     let bytes = 0;
     channels[0]?.on("data", (chunk: Buffer) => {
       bytes += chunk.length;
     });
-    await eventually(() => expect(bytes).toBe(400 * (part.length - 1)));
+    await vi.waitFor(() => expect(bytes).toBe(400 * (part.length - 1)));
   });
 });
-
-/** Waits for long enough, so that the test also passes on a busy machine. */
-function eventually(check: () => void): Promise<void> {
-  return vi.waitFor(check, { timeout: 20_000, interval: 10 });
-}

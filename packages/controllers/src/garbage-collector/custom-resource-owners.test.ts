@@ -52,15 +52,10 @@ afterAll(async () => {
   await cluster.close();
 });
 
-/** Retries the check for up to 20 seconds, because a busy machine is slow. */
-function eventually<T>(check: () => Promise<T>): Promise<T> {
-  return vi.waitFor(check, { timeout: 20_000 });
-}
-
 async function define(plural: string, kind: string): Promise<Resource> {
   const { client } = cluster;
   await client.create(CUSTOM_RESOURCE_DEFINITIONS, openDefinition(plural, kind));
-  await eventually(async () => {
+  await vi.waitFor(async () => {
     const key = { name: `${plural}.example.com` };
     const definition = await client.get(CUSTOM_RESOURCE_DEFINITIONS, key);
     expect(isConditionTrue(definition, "Established")).toBe(true);
@@ -69,7 +64,7 @@ async function define(plural: string, kind: string): Promise<Resource> {
 }
 
 function goes(resource: Resource, key: ObjectKey): Promise<void> {
-  return eventually(async () => {
+  return vi.waitFor(async () => {
     const error: unknown = await cluster.client.get(resource, key).catch((one: unknown) => one);
     expect(isApiError(error, "NotFound")).toBe(true);
   });
@@ -114,7 +109,7 @@ it("a custom resource is deleted with its owner or namespace, and quotas count i
     metadata: { namespace, name: "few" },
     spec: { hard: { "count/parts.example.com": "1" } },
   });
-  await eventually(async () => {
+  await vi.waitFor(async () => {
     const { status } = await client.get(RESOURCE_QUOTAS, { namespace, name: "few" });
     expect(status?.used).toEqual({ "count/parts.example.com": "0" });
   });

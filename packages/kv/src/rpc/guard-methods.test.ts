@@ -3,17 +3,8 @@ import { describe, expect, it } from "vitest";
 import { Authorization } from "../auth/authorization.js";
 import { Authenticator } from "../authentication/authenticator.js";
 import { StoreError } from "../errors/store-error.js";
-import { ElectionService } from "../gen/election.js";
-import { LockService } from "../gen/lock.js";
-import {
-  AuthService,
-  ClusterService,
-  KvService,
-  LeaseService,
-  MaintenanceService,
-  RangeRequest,
-  WatchService,
-} from "../gen/rpc.js";
+import { KvService, MaintenanceService, RangeRequest } from "../gen/rpc.js";
+import { SERVICES } from "../testing/routes.js";
 import { StateFixture } from "../testing/state-fixture.js";
 import { guardMethods, type MethodGuard } from "./guard-methods.js";
 
@@ -32,16 +23,6 @@ const HEALTHY: MethodGuard = {
   isClosedTo: () => false,
 };
 const call: ServerCall = { signal: new AbortController().signal, metadata: {}, peer: "test" };
-const SERVICES: readonly ServiceDescriptor[] = [
-  KvService,
-  WatchService,
-  LeaseService,
-  ClusterService,
-  MaintenanceService,
-  AuthService,
-  LockService,
-  ElectionService,
-];
 
 /** Returns "ok", or the code of the refusal. */
 function answer(

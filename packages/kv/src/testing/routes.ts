@@ -15,7 +15,7 @@ import { METHODS } from "../rpc/methods.js";
 
 export { HTTP_ROUTES } from "../http/http-handler.js";
 
-const SERVICES: readonly ServiceDescriptor[] = [
+export const SERVICES: readonly ServiceDescriptor[] = [
   KvService,
   WatchService,
   LeaseService,

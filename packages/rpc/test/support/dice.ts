@@ -1,27 +1,7 @@
 /** Choices by seed, and the seeds that a test runs. */
-import { type Random, randomBelow, seededRandom } from "@sagong/base";
+import { Dice as BasicDice } from "@sagong/base/testing";
 
-export class Dice {
-  readonly #random: Random;
-
-  constructor(seed: number) {
-    this.#random = seededRandom(seed);
-  }
-
-  /** 0 to `limit` - 1. */
-  below(limit: number): number {
-    return randomBelow(this.#random, limit);
-  }
-
-  /** True once in `n` times. */
-  oneIn(n: number): boolean {
-    return this.below(n) === 0;
-  }
-
-  pick<T>(list: readonly T[]): T {
-    return list[this.below(list.length)] as T; // In range; lists have at least one item.
-  }
-
+export class Dice extends BasicDice {
   bytes(length: number): Uint8Array {
     return Uint8Array.from({ length }, () => this.below(256));
   }

@@ -1,6 +1,12 @@
 /** Known bugs of etcd in users and permissions. */
 import { compareBytes } from "@sagong/base";
-import { AuthService, ClusterService, ElectionService, KvService, MaintenanceService } from "@sagong/kv/testing";
+import {
+  AuthService,
+  ClusterService,
+  ElectionService,
+  KvService,
+  MaintenanceService,
+} from "@sagong/kv/testing";
 import { differingParts, isComposed, valueText } from "../step.js";
 import { type KnownBug, DENIED, NO_USER } from "./known-bug.js";
 

@@ -12,7 +12,14 @@ import { WATCH_BUGS } from "./watch-bugs.js";
 import type { Answered, KnownBug } from "./known-bug.js";
 
 /** The first bug that fits is counted. */
-const KNOWN_BUGS: readonly KnownBug[] = [...MAINTENANCE_BUGS, ...ALARM_BUGS, ...KEY_BUGS, ...MEMBER_BUGS, ...AUTH_BUGS, ...WATCH_BUGS];
+const KNOWN_BUGS: readonly KnownBug[] = [
+  ...MAINTENANCE_BUGS,
+  ...ALARM_BUGS,
+  ...KEY_BUGS,
+  ...MEMBER_BUGS,
+  ...AUTH_BUGS,
+  ...WATCH_BUGS,
+];
 
 /** `minor` is the original's minor release, for example 4 for 3.4.23. */
 export function knownBugOf(minor: number, answered: Answered): string | undefined {

@@ -1,4 +1,5 @@
 // Shared helpers for tests of files and networks.
+export { Dice } from "./dice.js";
 export { hasDirectDisk } from "./direct-disk.js";
 export { freePort, freePorts } from "./free-ports.js";
 export { markdownTable, type TableRow } from "./markdown-table.js";

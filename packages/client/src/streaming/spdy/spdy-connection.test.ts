@@ -85,9 +85,9 @@ describe("SpdyConnection", () => {
     const bad = client.open(new Map([["bad", ""]])).resume();
     await once(bad, "close");
     const good = client.open(new Map([["good", ""]])).resume();
-    await eventually(() => expect(streams).toHaveLength(1));
+    await vi.waitFor(() => expect(streams).toHaveLength(1));
     good.destroy();
-    await eventually(() => expect(streams[0]?.destroyed).toBe(true));
+    await vi.waitFor(() => expect(streams[0]?.destroyed).toBe(true));
   });
 
   it("a paused reader still gets the end of its stream after the connection has closed", async () => {
@@ -112,15 +112,10 @@ describe("SpdyConnection", () => {
       onStream: (stream) => streams.push(stream.resume()),
     });
     const mine = client.open(new Map()).resume();
-    await eventually(() => expect(streams).toHaveLength(1));
+    await vi.waitFor(() => expect(streams).toHaveLength(1));
     sockets[0].write("GET / HTTP/1.1\r\n\r\n".repeat(20_000));
     sockets[0].write(Buffer.from("8002000100000000", "hex"));
     sockets[0].end();
-    await eventually(() => expect([mine.destroyed, streams[0]?.destroyed]).toEqual([true, true]));
+    await vi.waitFor(() => expect([mine.destroyed, streams[0]?.destroyed]).toEqual([true, true]));
   });
 });
-
-/** Waits for long enough, so that the test also passes on a busy machine. */
-function eventually(check: () => void): Promise<void> {
-  return vi.waitFor(check, { timeout: 20_000, interval: 10 });
-}

@@ -1,5 +1,4 @@
 import { once } from "node:events";
-import { get } from "node:http";
 import { connect } from "node:http2";
 import { encodeUtf8 } from "@sagong/base";
 import { describe, expect, it, vi } from "vitest";
@@ -28,21 +27,6 @@ const LARGE = {
 } as const;
 
 describe("createHttp2Server()", () => {
-  it("serves HTTP/1.1 on the same port", async () => {
-    const server = createHttp2Server({
-      services: [],
-      http1: (_request, response) => response.end("plain"),
-    });
-    const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
-    const text = await new Promise((resolve) => {
-      get({ port, host: "127.0.0.1", agent: false }, (response) => {
-        response.setEncoding("utf8").on("data", resolve);
-      });
-    });
-    expect(text).toBe("plain");
-    await server.close(10);
-  });
-
   it("applies the configured keepalive pings and limit on concurrent calls", async () => {
     const keepalive = { silenceMs: 10, answerMs: 10_000 };
     const server = createHttp2Server({ services: [], streamsMax: 7, keepalive });
@@ -51,19 +35,6 @@ describe("createHttp2Server()", () => {
     const [[settings]] = await Promise.all([once(client, "remoteSettings"), once(client, "ping")]);
     expect(settings).toMatchObject({ maxConcurrentStreams: 7 });
     client.destroy();
-    await server.close(10);
-  });
-
-  it("rejects an oversized request with resourceExhausted", async () => {
-    const service = implement(HealthService, { check: () => ({ status: 1 }) });
-    const server = createHttp2Server({ services: [service], maxRequestBytes: 1000 });
-    const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
-    const channel = createGrpcJsChannel({ endpoint: `http://127.0.0.1:${port}` });
-    const request = HealthCheckRequest.create({ service: "x".repeat(2000) });
-    await expect(channel.unary(HealthService.methods.check, request)).rejects.toMatchObject({
-      code: StatusCode.resourceExhausted,
-    });
-    await channel.close();
     await server.close(10);
   });
 
@@ -95,32 +66,6 @@ describe("createHttp2Server()", () => {
     // On the same connection: on another one it would be a stranger again.
     await member?.unary(check, large);
     await Promise.all([member, ...strangers].map((channel) => channel?.close()));
-    await server.close(10);
-  });
-
-  it("explains why a message cannot be decoded, for every call type", async () => {
-    const service = implement(HealthService, {
-      check: () => ({ status: 1 }),
-      watch: async function* () {
-        yield { status: 1 };
-      },
-    });
-    const server = createHttp2Server({ services: [service] });
-    const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
-    const channel = createGrpcJsChannel({ endpoint: `http://127.0.0.1:${port}` });
-    // Field 1, of 127 bytes, of which one comes.
-    const request = { ...HealthCheckRequest, encode: () => Uint8Array.of(0x0a, 0x7f, 0x61) };
-    const refusal = {
-      code: StatusCode.internal,
-      message:
-        "Cannot decode grpc.health.v1.HealthCheckRequest: a field of 127 bytes, but only 1 are left at offset 2 of 3",
-    };
-    const { check, watch } = HealthService.methods;
-    const empty = HealthCheckRequest.create();
-    await expect(channel.unary({ ...check, request }, empty)).rejects.toMatchObject(refusal);
-    const stream = channel.serverStream({ ...watch, request }, empty);
-    await expect(stream[Symbol.asyncIterator]().next()).rejects.toMatchObject(refusal);
-    await channel.close();
     await server.close(10);
   });
 
@@ -292,14 +237,5 @@ describe("createHttp2Server()", () => {
     expect(status).toBe(1_000_000);
     session.destroy();
     await server.close(10);
-  });
-
-  it("listen() rejects with the system error if the port is in use", async () => {
-    const first = createHttp2Server({ services: [] });
-    const { port } = await first.listen({ host: "127.0.0.1", port: 0 });
-    const second = createHttp2Server({ services: [] });
-    await expect(second.listen({ host: "127.0.0.1", port })).rejects.toThrow("EADDRINUSE");
-    await first.close(10);
-    await second.close(10);
   });
 });

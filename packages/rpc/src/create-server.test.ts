@@ -1,14 +1,16 @@
 import { get } from "node:http";
 import { describe, expect, it } from "vitest";
-import { HealthCheckRequest, HealthService } from "../gen/health.js";
-import { implement } from "../handler.js";
-import { StatusCode } from "../status.js";
-import { createGrpcJsChannel } from "./channel.js";
-import { createGrpcJsServer } from "./server.js";
+import { createServer } from "./create-server.js";
+import { HealthCheckRequest, HealthService } from "./gen/health.js";
+import { implement } from "./handler.js";
+import { StatusCode } from "./status.js";
+import { createGrpcJsChannel } from "./grpc-js/channel.js";
+import { TRANSPORTS } from "./transport.js";
 
-describe("createGrpcJsServer()", () => {
+describe.each(TRANSPORTS)("createServer() over %s", (transport) => {
   it("serves HTTP/1.1 on the same port", async () => {
-    const server = createGrpcJsServer({
+    const server = createServer({
+      transport,
       services: [],
       http1: (_request, response) => response.end("plain"),
     });
@@ -24,7 +26,7 @@ describe("createGrpcJsServer()", () => {
 
   it("rejects an oversized request with resourceExhausted", async () => {
     const service = implement(HealthService, { check: () => ({ status: 1 }) });
-    const server = createGrpcJsServer({ services: [service], maxRequestBytes: 1000 });
+    const server = createServer({ transport, services: [service], maxRequestBytes: 1000 });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
     const channel = createGrpcJsChannel({ endpoint: `http://127.0.0.1:${port}` });
     const request = HealthCheckRequest.create({ service: "x".repeat(2000) });
@@ -42,7 +44,7 @@ describe("createGrpcJsServer()", () => {
         yield { status: 1 };
       },
     });
-    const server = createGrpcJsServer({ services: [service] });
+    const server = createServer({ transport, services: [service] });
     const { port } = await server.listen({ host: "127.0.0.1", port: 0 });
     const channel = createGrpcJsChannel({ endpoint: `http://127.0.0.1:${port}` });
     // Field 1, of 127 bytes, of which one comes.
@@ -62,9 +64,9 @@ describe("createGrpcJsServer()", () => {
   });
 
   it("listen() rejects with the system error if the port is in use", async () => {
-    const first = createGrpcJsServer({ services: [] });
+    const first = createServer({ transport, services: [] });
     const { port } = await first.listen({ host: "127.0.0.1", port: 0 });
-    const second = createGrpcJsServer({ services: [] });
+    const second = createServer({ transport, services: [] });
     await expect(second.listen({ host: "127.0.0.1", port })).rejects.toThrow("EADDRINUSE");
     await first.close(10);
     await second.close(10);

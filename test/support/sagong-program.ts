@@ -1,0 +1,5 @@
+import { join } from "node:path";
+import { repositoryRoot } from "./repository-root.js";
+
+/** Path of the clone's program `sagong`. */
+export const SAGONG: string = join(repositoryRoot(), "packages/cli/bin/sagong.mjs");
