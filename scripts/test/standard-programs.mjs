@@ -10,7 +10,7 @@ import { delimiter, join, resolve } from "node:path";
 const PROGRAMS = `
   sh awk basename cat chmod cksum cmp cp cut date dd df diff dirname du echo env expr false find
   grep gzip head hostname id kill ln ls mkdir mkfifo mktemp mv od printenv printf ps pwd readlink rm
-  rmdir sed seq sha256sum shasum sleep sort stat stty tail tar tee test touch tr true tty uname wc
+  rmdir sed seq sha256sum shasum sleep sort stat stty sync tail tar tee test touch tr true tty uname wc
   xargs yes git`
   .trim()
   .split(/\s+/);

@@ -18,8 +18,11 @@ import { NetworkNamespace } from "@sagong/base/testing";
 import { Nftables } from "../../nftables/nftables.js";
 import type { Protocol } from "../plan/traffic-rules.js";
 
-const PROGRAM = fileURLToPath(new URL("pod-program.mjs", import.meta.url));
-const SCTP_SOURCE = fileURLToPath(new URL("sctp-program.c", import.meta.url));
+/** This folder in `src`, also when the compiled module runs. */
+const SOURCE_FOLDER = new URL("../../../src/network-policy/testing/", import.meta.url);
+
+const PROGRAM = fileURLToPath(new URL("pod-program.mjs", SOURCE_FOLDER));
+const SCTP_SOURCE = fileURLToPath(new URL("sctp-program.c", SOURCE_FOLDER));
 const PORTS = ["80", "81", "82", "8080"];
 const PORT_FIRST = 20_000;
 

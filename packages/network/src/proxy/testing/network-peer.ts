@@ -5,6 +5,9 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import type { NetworkNamespace } from "@sagong/base/testing";
 
+/** This folder in `src`, also when the compiled module runs. */
+const SOURCE_FOLDER = new URL("../../../src/proxy/testing/", import.meta.url);
+
 export interface Target {
   readonly protocol: "TCP" | "UDP";
   readonly address: string;
@@ -40,7 +43,7 @@ interface Reply {
   readonly error?: string;
 }
 
-const PROGRAM = fileURLToPath(new URL("peer-program.mjs", import.meta.url));
+const PROGRAM = fileURLToPath(new URL("peer-program.mjs", SOURCE_FOLDER));
 
 export class NetworkPeer {
   readonly #process: ChildProcess;

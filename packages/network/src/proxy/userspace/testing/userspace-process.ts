@@ -4,10 +4,13 @@ import type { NetworkNamespace } from "@sagong/base/testing";
 import { proxyProcess } from "../../testing/proxy-process.js";
 import type { RemoteProxy } from "../../testing/remote-proxy.js";
 
+/** This folder in `src`, also when the compiled module runs. */
+const SOURCE_FOLDER = new URL("../../../../src/proxy/userspace/testing/", import.meta.url);
+
 /** `localhost`: only serves node ports at localhost, beside the kernel's proxy. */
 type Scope = "all places" | "localhost";
 
 export function userspaceProcess(scope: Scope): (network: NetworkNamespace) => RemoteProxy {
-  const entry = fileURLToPath(new URL("userspace-program.ts", import.meta.url));
+  const entry = fileURLToPath(new URL("userspace-program.ts", SOURCE_FOLDER));
   return proxyProcess("userspace", entry, scope);
 }

@@ -4,6 +4,9 @@ import { fileURLToPath } from "node:url";
 import { realClock } from "@sagong/base/real";
 import { emitProgram } from "@sagong/network/testing";
 
+/** This folder in `src`, also when the compiled module runs. */
+const SOURCE_FOLDER = new URL("../../../../src/agent/runtime/testing/", import.meta.url);
+
 export interface DoomedOptions {
   readonly rootDir: string;
   readonly podCidr: string;
@@ -22,7 +25,7 @@ export interface Doom {
 
 /** Writes the agent's program to `folder` and returns its path. */
 export function emitAgent(folder: string): Promise<string> {
-  return emitProgram(fileURLToPath(new URL("doomed-agent.ts", import.meta.url)), folder);
+  return emitProgram(fileURLToPath(new URL("doomed-agent.ts", SOURCE_FOLDER)), folder);
 }
 
 /** Runs the agent, and kills it when it has reached `step`. */
