@@ -14,7 +14,13 @@ describe.each(["test/rfc9113", "test/rfc7541"])("%s/README.md", (folder) => {
   /** The file that a reference names. */
   const fileOf = (name: string): URL => {
     if (name === "auditor") return new URL("test/support/auditor.ts", PACKAGE);
-    const paths = [`${folder}/${name}.test.ts`, `test/${name}.test.ts`, `${name}.test.ts`, name];
+    const paths = [
+      `${folder}/${name}.test.ts`,
+      `test/${name}.test.ts`,
+      `test/${name}.long.test.ts`,
+      `${name}.test.ts`,
+      name,
+    ];
     const found = paths.map((path) => new URL(path, PACKAGE)).find((url) => existsSync(url));
     if (found === undefined) throw new Error(`No file is ${name}`);
     return found;
