@@ -96,12 +96,12 @@ export class ApiBalancer {
       (url) =>
         before.find((one) => one.url === url) ?? { url, sockets: new Set<Socket>(), failures: 0 },
     );
-    for (const backend of before) if (!this.#backends.includes(backend)) cut(backend);
+    for (const backend of before) if (!this.#backends.includes(backend)) closeConnections(backend);
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    for (const backend of this.#backends) cut(backend);
+    for (const backend of this.#backends) closeConnections(backend);
     if (this.#server.listening) {
       this.#server.close();
       await once(this.#server, "close");
@@ -154,15 +154,15 @@ export class ApiBalancer {
     const { clock } = this.#dependencies;
     const { signal } = this.#closing;
     while (!signal.aborted) {
-      await Promise.all(this.#backends.map((backend) => this.#look(backend)));
+      await Promise.all(this.#backends.map((backend) => this.#checkServer(backend)));
       // Connections are only closed if another server works. Otherwise a slow server is better than
       // none.
-      if (!this.#backends.every(isDown)) this.#backends.filter(isDown).forEach(cut);
+      if (!this.#backends.every(isDown)) this.#backends.filter(isDown).forEach(closeConnections);
       await sleep(clock, CHECK_MS, signal);
     }
   }
 
-  async #look(backend: Backend): Promise<void> {
+  async #checkServer(backend: Backend): Promise<void> {
     const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;
     const wasDown = isDown(backend);
@@ -185,6 +185,6 @@ function isDown({ failures }: Backend): boolean {
   return failures >= FAILURES_MAX;
 }
 
-function cut({ sockets }: Backend): void {
+function closeConnections({ sockets }: Backend): void {
   for (const socket of sockets) socket.destroy();
 }

@@ -6,7 +6,7 @@ import { deadline } from "@sagong/client/objects";
 
 const ANSWER_MS = 2_000;
 
-export interface HealthQuestion {
+export interface HealthCheckOptions {
   readonly ca: string;
   /** Name that the server's certificate must contain. */
   readonly servername: string;
@@ -17,7 +17,7 @@ export interface HealthQuestion {
 /** Whether the API server at `url` reports that it and its store are ready. Never rejects. */
 export async function isServerReady(
   url: string,
-  { clock, signal, ...tls }: HealthQuestion,
+  { clock, signal, ...tls }: HealthCheckOptions,
 ): Promise<boolean> {
   const limit = deadline(clock, { ms: ANSWER_MS, signal });
   const asked = request(`${url}/readyz`, { ...tls, agent: false, signal: limit.signal });

@@ -19,7 +19,7 @@ import type { ListeningServer } from "@sagong/client/controller";
 import { DNSSEC_OK } from "dns-packet";
 import { serveAnswers } from "../proxy/health/http-responses.js";
 import type { Query } from "./query.js";
-import type { AnswerCache } from "./upstream/answer-cache.js";
+import type { AnswerCache, CacheCounts } from "./upstream/answer-cache.js";
 
 export interface AnsweredQuery {
   readonly query: Query;
@@ -42,6 +42,7 @@ const TYPES: ReadonlySet<string> = new Set(
   ),
 );
 const CODES = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
+const ANSWER_TYPES = ["success", "denial"] as const;
 const REQUESTS = {
   name: "coredns_dns_requests_total",
   help: "Queries by protocol, address family and type.",
@@ -50,29 +51,6 @@ const RESPONSES = {
   name: "coredns_dns_responses_total",
   help: "Responses by response code.",
 };
-
-type CacheFigure = MetricOptions & { readonly kind: "counter" | "gauge" };
-/** Values by the type of answers, or one value for all. */
-type CacheValues = readonly (readonly [type: "" | "success" | "denial", value: number])[];
-
-const CACHE = {
-  misses: {
-    name: "coredns_cache_misses_total",
-    help: "Queries without a cached answer.",
-    kind: "counter",
-  },
-  requests: {
-    name: "coredns_cache_requests_total",
-    help: "Queries of the cache.",
-    kind: "counter",
-  },
-  hits: {
-    name: "coredns_cache_hits_total",
-    help: "Queries with a cached answer.",
-    kind: "counter",
-  },
-  entries: { name: "coredns_cache_entries", help: "Answers in the cache.", kind: "gauge" },
-} as const;
 
 export interface DnsMetricsOptions {
   readonly clock: Clock;
@@ -161,24 +139,23 @@ export class DnsMetrics {
 
   /** Reports the cache of upstream answers. */
   #follow(cache: Pick<AnswerCache, "counts">): void {
-    const read = ({ kind, ...options }: CacheFigure, values: () => CacheValues): void =>
-      this.#registry.readEach({ ...options, kind }, () =>
-        values().map(([type, value]) => [{ ...CACHE_LABELS, ...(type ? { type } : {}) }, value]),
-      );
-    read(CACHE.misses, () => [["", cache.counts().misses]]);
-    read(CACHE.requests, () => {
-      const { misses, success, denial } = cache.counts();
-      return [["", misses + success.hits + denial.hits]];
-    });
-    for (const figure of ["hits", "entries"] as const) {
-      read(CACHE[figure], () => {
-        const { success, denial } = cache.counts();
-        return [
-          ["success", success[figure]],
-          ["denial", denial[figure]],
-        ];
+    const total = (name: string, help: string, read: (counts: CacheCounts) => number): void =>
+      this.#registry.readEach({ name, help, kind: "counter" }, () => [
+        [CACHE_LABELS, read(cache.counts())],
+      ]);
+    const byType = (name: string, help: string, key: "hits" | "entries"): void =>
+      this.#registry.readEach({ name, help, kind: key === "hits" ? "counter" : "gauge" }, () => {
+        const counts = cache.counts();
+        return ANSWER_TYPES.map((type) => [{ ...CACHE_LABELS, type }, counts[type][key]]);
       });
-    }
+    total("coredns_cache_misses_total", "Queries without a cached answer.", ({ misses }) => misses);
+    total(
+      "coredns_cache_requests_total",
+      "Queries of the cache.",
+      ({ misses, success, denial }) => misses + success.hits + denial.hits,
+    );
+    byType("coredns_cache_hits_total", "Queries with a cached answer.", "hits");
+    byType("coredns_cache_entries", "Answers in the cache.", "entries");
   }
 
   /** The labels are only created for the first query of each kind. */

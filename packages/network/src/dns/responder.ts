@@ -76,7 +76,7 @@ export class Responder {
           ? this.#forward(query, question)
           : this.#follow(query, { ...question, name }, answers);
       }
-      const found = this.#inTurn(records ?? []).filter(({ type }) => isAsked(question, type));
+      const found = this.#rotate(records ?? []).filter(({ type }) => isAsked(question, type));
       // The response uses the same spelling as the query. Some clients check this as a protection
       // against forged responses.
       const owner = aliases === 0 ? { name: question.name } : {};
@@ -109,7 +109,7 @@ export class Responder {
   }
 
   /** Rotates the records randomly, because many clients use the first address. */
-  #inTurn(records: readonly ZoneRecord[]): readonly ZoneRecord[] {
+  #rotate(records: readonly ZoneRecord[]): readonly ZoneRecord[] {
     const first = randomBelow(this.#parts.random, records.length);
     return [...records.slice(first), ...records.slice(0, first)];
   }

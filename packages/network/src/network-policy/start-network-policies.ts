@@ -73,16 +73,16 @@ export async function startNetworkPolicies(
    * then.
    */
   const mutex = new Mutex();
-  let tellSynced = (): void => undefined;
+  let resolveSynced = (): void => undefined;
   const synced = new Promise<void>((resolve) => {
-    tellSynced = resolve;
+    resolveSynced = resolve;
   });
 
   const write = async (): Promise<void> => {
     const transaction = written.transaction(plan.takeChange());
     try {
       if (transaction !== "") await nftables.change(transaction);
-      tellSynced();
+      resolveSynced();
     } catch (error) {
       written.reset();
       plan.forget();
@@ -91,7 +91,7 @@ export async function startNetworkPolicies(
     }
   };
   const queue = new WorkQueue(
-    () => informed.then(() => mutex.run(write)),
+    () => informersSynced.then(() => mutex.run(write)),
     context.queue("networkpolicy"),
     1,
   );
@@ -115,14 +115,14 @@ export async function startNetworkPolicies(
     admitted.delete(key);
     plan.setPod(key, pod);
   });
-  const informed = context.synced(closing.signal);
-  informed.catch(() => undefined); // Rejects on `close`, when nobody may be waiting.
+  const informersSynced = context.synced(closing.signal);
+  informersSynced.catch(() => undefined); // Rejects on `close`, when nobody may be waiting.
   queue.add(TABLE);
 
   return {
     synced,
     admit: async (pod, addresses) => {
-      await informed;
+      await informersSynced;
       const key = keyText(keyOf(pod));
       const placed = withAddresses(
         pod,

@@ -13,13 +13,13 @@ import { raisePriority, withToolPath } from "@sagong/base/real";
 
 const ANSWER_MS_MAX = 60_000;
 /** Maximum number of characters for one process. nft stores every line in its history. */
-const WORN_LENGTH = 16 * 1024 * 1024;
+const WRITTEN_LENGTH_MAX = 16 * 1024 * 1024;
 const FAULT = /^(?:\S+: )?Error: /;
 
 interface Question {
   readonly word: string;
   /** Called with the result. Undefined if the process has ended. */
-  readonly answer: (isTaken: boolean | undefined) => void;
+  readonly answer: (isAccepted: boolean | undefined) => void;
 }
 
 export class NftSession {
@@ -49,12 +49,12 @@ export class NftSession {
       this.#child.once("error", end).once("close", end);
     });
     this.#child.stdin.on("error", () => undefined); // The process has ended, and the event `close` follows.
-    createInterface({ input: this.#child.stderr }).on("line", (line) => this.#hear(line));
+    createInterface({ input: this.#child.stderr }).on("line", (line) => this.#readLine(line));
   }
 
   /** Whether the process must be replaced. */
-  get isWorn(): boolean {
-    return this.#hasEnded || this.#writtenLength > WORN_LENGTH;
+  get isExpired(): boolean {
+    return this.#hasEnded || this.#writtenLength > WRITTEN_LENGTH_MAX;
   }
 
   /**
@@ -86,7 +86,7 @@ export class NftSession {
     await this.#ended;
   }
 
-  #hear(line: string): void {
+  #readLine(line: string): void {
     if (FAULT.test(line)) this.#faults++;
     // The unknown word itself causes one error.
     else if (line === this.#question?.word) this.#question.answer(this.#faults === 1);

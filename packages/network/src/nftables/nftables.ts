@@ -47,7 +47,7 @@ export class Nftables {
   readonly #mutex = new Mutex();
   #session: NftSession | undefined;
   /** False if nft was built without support for `-i`. */
-  #canStay = true;
+  #supportsSession = true;
 
   constructor({ command = ["nft"] }: NftablesOptions = {}) {
     this.#command = command;
@@ -69,11 +69,11 @@ export class Nftables {
   change(transaction: string): Promise<void> {
     return this.#mutex.run(async () => {
       const session = transaction.length > SMALL_LENGTH_MAX ? undefined : await this.#openSession();
-      const isTaken = session ? await session.take(transaction) : false;
-      if (isTaken === undefined)
+      const isAccepted = session ? await session.take(transaction) : false;
+      if (isAccepted === undefined)
         throw new NftablesError("refused", "Cannot change nftables: nft ended before it answered");
       // A separate process reports which line contains the error.
-      if (!isTaken) await this.#run(transaction);
+      if (!isAccepted) await this.#run(transaction);
     });
   }
 
@@ -88,11 +88,11 @@ export class Nftables {
   }
 
   async #openSession(): Promise<NftSession | undefined> {
-    if (this.#session?.isWorn) await this.#closeSession();
-    if (this.#session || !this.#canStay) return this.#session;
+    if (this.#session?.isExpired) await this.#closeSession();
+    if (this.#session || !this.#supportsSession) return this.#session;
     const session = new NftSession(this.#command);
-    this.#canStay = (await session.take("")) !== undefined;
-    if (this.#canStay) this.#session = session;
+    this.#supportsSession = (await session.take("")) !== undefined;
+    if (this.#supportsSession) this.#session = session;
     return this.#session;
   }
 

@@ -58,7 +58,7 @@ export class ProxyLoop {
   readonly #events: EventRecorder;
   readonly #uses: UseReports;
   readonly #tasks: TaskGroup;
-  readonly #book = new ServiceChangeTracker();
+  readonly #changes = new ServiceChangeTracker();
   /** Reported problems by rule key, so that each is reported only once in a while. */
   readonly #refused = new Map<string, string>();
   #waiting = new Set<string>();
@@ -101,7 +101,7 @@ export class ProxyLoop {
   start(): void {
     this.#tasks.run("start", async () => {
       await this.#context.synced(this.#closing.signal).catch(() => {}); // Closed before the informers have synced.
-      if (!this.#closing.signal.aborted) await this.#carryOut();
+      if (!this.#closing.signal.aborted) await this.#sync();
       this.#scheduleRestore();
       this.#scheduleReminder();
     });
@@ -160,11 +160,11 @@ export class ProxyLoop {
     if (this.#closing.signal.aborted) return;
     this.#isBusy = true;
     this.#timer = this.#context.clock.schedule(delayMs, () =>
-      this.#tasks.run("change", () => this.#carryOut()),
+      this.#tasks.run("change", () => this.#sync()),
     );
   }
 
-  async #carryOut(): Promise<void> {
+  async #sync(): Promise<void> {
     const { clock, logger } = this.#context;
     const { nodes, proxy, health, metrics } = this.#parts;
     const [services, triggersMs] = [this.#waiting, this.#triggersMs];
@@ -172,7 +172,7 @@ export class ProxyLoop {
     const sinceMs = clock.monotonicMs();
     try {
       await this.#plan(services);
-      const change = this.#book.take();
+      const change = this.#changes.take();
       const refused = await proxy.apply({ ...change, node: nodes.network() });
       for (const key of [...change.removed, ...change.set.keys()]) {
         if (!refused.has(key)) this.#refused.delete(key);
@@ -180,7 +180,7 @@ export class ProxyLoop {
       for (const [key, message] of refused) {
         if (this.#refused.get(key) === message) continue;
         this.#refused.set(key, message);
-        this.#tellRefused(key, message);
+        this.#reportRefused(key, message);
       }
       metrics.synced(sinceMs, triggersMs);
       this.#backoff.reset();
@@ -200,7 +200,7 @@ export class ProxyLoop {
     for (const key of services) {
       const service = this.#services.get(key);
       const plan = service && planService(service, this.#slicesOf.get(key), node);
-      this.#book.write(key, plan?.rules ?? []);
+      this.#changes.write(key, plan?.rules ?? []);
       await this.#parts.setHealthCheck(key, plan?.healthCheck);
     }
   }
@@ -209,12 +209,12 @@ export class ProxyLoop {
   #scheduleReminder(): void {
     if (this.#closing.signal.aborted) return;
     this.#reminder = this.#context.clock.schedule(REMINDER_MS, () => {
-      for (const [key, message] of this.#refused) this.#tellRefused(key, message);
+      for (const [key, message] of this.#refused) this.#reportRefused(key, message);
       this.#scheduleReminder();
     });
   }
 
-  #tellRefused(key: string, message: string): void {
+  #reportRefused(key: string, message: string): void {
     this.warn(key.slice(0, key.indexOf(":")), "FailedToProxy", message);
   }
 

@@ -3,9 +3,9 @@
  * which reads services and EndpointSlices, and the proxies. A rule says what must happen to a
  * connection, but not how.
  */
+import type { IpFamily } from "@sagong/api/meta";
 
 export type Protocol = "TCP" | "UDP" | "SCTP";
-export type IpFamily = "IPv4" | "IPv6";
 
 export interface ServiceRule {
   readonly service: { readonly namespace: string; readonly name: string };
@@ -65,6 +65,10 @@ export interface Endpoint {
   readonly port: number;
   /** Whether the endpoint is on this node. */
   readonly isLocal: boolean;
+}
+
+export function endpointKey({ address, port }: Endpoint): string {
+  return `${address} ${port}`;
 }
 
 /** Unique key of a rule. Does not change while the service port exists. */

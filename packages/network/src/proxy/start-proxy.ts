@@ -25,9 +25,9 @@ import { ProxyMetrics } from "./proxy-metrics.js";
 import { hostsOfNodePorts } from "./userspace/node-port-hosts.js";
 import type { UserspaceProxyOptions } from "./userspace/userspace-proxy.js";
 
-type WayOptions = NftablesProxyOptions & UserspaceProxyOptions;
+type ModeOptions = NftablesProxyOptions & UserspaceProxyOptions;
 
-export const PROXY_DEFAULTS: Omit<WayOptions, "entrance"> & { readonly mode: ProxyMode } = {
+export const PROXY_DEFAULTS: Omit<ModeOptions, "entrance"> & { readonly mode: ProxyMode } = {
   mode: "auto",
   tableName: "sagong-proxy",
   nodePortAddresses: "all",
@@ -37,7 +37,7 @@ export const PROXY_DEFAULTS: Omit<WayOptions, "entrance"> & { readonly mode: Pro
   cleanupOnExit: false,
 };
 
-export interface ProxyOptions extends Partial<WayOptions> {
+export interface ProxyOptions extends Partial<ModeOptions> {
   readonly nodeName: string;
   /** Other nodes on the same machine. Their pods also count as local. */
   readonly otherNodes?: readonly string[] | undefined;

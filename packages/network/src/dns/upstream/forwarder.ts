@@ -91,10 +91,9 @@ export function withId(message: Buffer, id: number): Buffer {
 function faultOf(answer: Buffer, query: Buffer): string | undefined {
   const { type, flags = 0, questions: [said] = [] } = decode(answer);
   const [asked] = decode(query).questions ?? [];
-  if (type !== "response" || said?.type !== asked?.type)
-    return "the response does not match the query";
-  if (said?.name.toLowerCase() !== asked?.name.toLowerCase())
-    return "the response does not match the query";
+  const isSame =
+    said?.type === asked?.type && said?.name.toLowerCase() === asked?.name.toLowerCase();
+  if (type !== "response" || !isSame) return "the response does not match the query";
   const rcode = flags & 15;
   return rcode === RCODE.noError || rcode === RCODE.nameError
     ? undefined

@@ -7,15 +7,16 @@
  * I2 Within a transaction nothing is used before it exists, or deleted while it is still used.
  */
 import { ipFamilyOf } from "@sagong/api/meta";
+import { groupBy } from "@sagong/base";
 import type { PodPolicies } from "../plan/pod-policies.js";
 import type { TrafficChange } from "../plan/traffic-plan.js";
 import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-rules.js";
 import { ruleTexts } from "./rule-text.js";
 import {
   emptyTable,
-  heldChain,
-  heldMap,
-  type LookedSet,
+  isolationChain,
+  isolationMap,
+  type LookupSet,
   namedPortPurpose,
   policyChain,
   selectionPurpose,
@@ -27,10 +28,10 @@ interface Element {
   readonly set: string;
   readonly key: string;
   /** For elements of a map: the policies in the chain to which the element leads. */
-  readonly held?: Held;
+  readonly isolation?: Isolation;
 }
 
-interface Held {
+interface Isolation {
   /** Unique ID. Cheaper to calculate than the chain's name. */
   readonly id: string;
   readonly direction: Direction;
@@ -39,14 +40,14 @@ interface Held {
 
 export class PolicyTable {
   readonly #table: string;
-  #isThere = false;
+  #exists = false;
   readonly #policies = new Map<string, PolicyRules>();
   /** Sets by purpose. */
-  #sets: ReadonlyMap<string, LookedSet> = new Map();
+  #sets: ReadonlyMap<string, LookupSet> = new Map();
   /** Elements by address, and then by their unique key. */
   readonly #elements = new Map<string, ReadonlyMap<string, Element>>();
-  /** Number of elements that lead to a chain, by `Held.id`. */
-  readonly #held = new Map<string, number>();
+  /** Number of elements that lead to a chain, by `Isolation.id`. */
+  readonly #chainUsers = new Map<string, number>();
 
   constructor(table: string) {
     this.#table = table;
@@ -54,17 +55,17 @@ export class PolicyTable {
 
   /** Starts again with an empty table. The next transaction must contain everything. */
   reset(): void {
-    this.#isThere = false;
+    this.#exists = false;
     this.#policies.clear();
     this.#sets = new Map();
     this.#elements.clear();
-    this.#held.clear();
+    this.#chainUsers.clear();
   }
 
   /** The transaction for a change. Empty if nothing has to be done. */
   transaction({ policies, standings }: TrafficChange): string {
-    const lines = this.#isThere ? [] : [...emptyTable(this.#table)];
-    this.#isThere = true;
+    const lines = this.#exists ? [] : [...emptyTable(this.#table)];
+    this.#exists = true;
     const setsBefore = this.#sets;
     const chains = this.#changePolicies(policies);
     for (const [purpose, { name, type }] of this.#sets)
@@ -118,7 +119,7 @@ export class PolicyTable {
       const before = this.#elements.get(address) ?? new Map<string, Element>();
       const now = new Map(
         (standing ? this.#elementsOf(address, standing) : []).map((each) => [
-          `${each.set} ${each.key} ${each.held?.id}`,
+          `${each.set} ${each.key} ${each.isolation?.id}`,
           each,
         ]),
       );
@@ -127,10 +128,10 @@ export class PolicyTable {
       if (now.size > 0) this.#elements.set(address, now);
       else this.#elements.delete(address);
     }
-    const [fresh, idle] = this.#countHeld(added, removed);
+    const [fresh, idle] = this.#countChainUsers(added, removed);
     return [
       ...fresh.flatMap(({ direction, policies }) =>
-        this.#chain(heldChain(direction, policies), [
+        this.#chain(isolationChain(direction, policies), [
           ...policies.map((policy) => `jump ${policyChain(direction, policy)}`),
           "counter drop",
         ]),
@@ -138,7 +139,7 @@ export class PolicyTable {
       ...this.#elementLines("delete element", removed, ({ key }) => key),
       ...this.#elementLines("add element", added, elementText),
       ...idle.map(({ direction, policies }) =>
-        this.#line("delete chain", heldChain(direction, policies)),
+        this.#line("delete chain", isolationChain(direction, policies)),
       ),
     ];
   }
@@ -147,24 +148,24 @@ export class PolicyTable {
    * Counts references to chains. Returns the chains with their first reference, and the chains that
    * lost their last one.
    */
-  #countHeld(
+  #countChainUsers(
     added: readonly Element[],
     removed: readonly Element[],
-  ): readonly [readonly Held[], readonly Held[]] {
-    const [fresh, idle]: [Held[], Held[]] = [[], []];
-    for (const { held } of added) {
-      if (!held) continue;
-      const count = this.#held.get(held.id) ?? 0;
-      if (count === 0) fresh.push(held);
-      this.#held.set(held.id, count + 1);
+  ): readonly [readonly Isolation[], readonly Isolation[]] {
+    const [fresh, idle]: [Isolation[], Isolation[]] = [[], []];
+    for (const { isolation } of added) {
+      if (!isolation) continue;
+      const count = this.#chainUsers.get(isolation.id) ?? 0;
+      if (count === 0) fresh.push(isolation);
+      this.#chainUsers.set(isolation.id, count + 1);
     }
-    for (const { held } of removed) {
-      if (!held) continue;
-      const count = (this.#held.get(held.id) ?? 0) - 1;
-      this.#held.set(held.id, count);
+    for (const { isolation } of removed) {
+      if (!isolation) continue;
+      const count = (this.#chainUsers.get(isolation.id) ?? 0) - 1;
+      this.#chainUsers.set(isolation.id, count);
       if (count > 0) continue;
-      this.#held.delete(held.id);
-      idle.push(held);
+      this.#chainUsers.delete(isolation.id);
+      idle.push(isolation);
     }
     return [fresh, idle];
   }
@@ -174,36 +175,38 @@ export class PolicyTable {
     elements: readonly Element[],
     textOf: (element: Element) => string,
   ): readonly string[] {
-    const bySet = new Map<string, string[]>();
-    for (const element of elements) {
-      const texts = bySet.get(element.set) ?? [];
-      if (texts.length === 0) bySet.set(element.set, texts);
-      texts.push(textOf(element));
-    }
-    return [...bySet].map(([set, texts]) => this.#line(command, `${set} { ${texts.join(", ")} }`));
+    return [...groupBy(elements, ({ set }) => set)].map(([set, own]) =>
+      this.#line(command, `${set} { ${own.map(textOf).join(", ")} }`),
+    );
   }
 
   #elementsOf(address: string, standing: PodPolicies): readonly Element[] {
     const family = ipFamilyOf(address);
     if (family === undefined) return [];
-    const held = DIRECTIONS.flatMap((direction): Element[] => {
+    const isolation = DIRECTIONS.flatMap((direction): Element[] => {
       const policies = standing[direction];
       if (!policies) return [];
       const id = `${direction} ${policies.join(" ")}`;
-      return [{ set: heldMap(direction, family), key: address, held: { id, direction, policies } }];
+      return [
+        {
+          set: isolationMap(direction, family),
+          key: address,
+          isolation: { id, direction, policies },
+        },
+      ];
     });
-    const look = (purpose: string, key: string): Element[] => {
+    const lookup = (purpose: string, key: string): Element[] => {
       const set = this.#sets.get(purpose);
       return set ? [{ set: set.name, key }] : [];
     };
-    const looked = [
-      ...standing.selections.flatMap((key) => look(selectionPurpose(key, family), address)),
+    const lookups = [
+      ...standing.selections.flatMap((key) => lookup(selectionPurpose(key, family), address)),
       ...standing.namedPorts.flatMap(({ name, protocol, port }) =>
-        look(namedPortPurpose(name, family), `${address} . ${protocol.toLowerCase()} . ${port}`),
+        lookup(namedPortPurpose(name, family), `${address} . ${protocol.toLowerCase()} . ${port}`),
       ),
     ];
     const self = { set: selfSet(family), key: `${address} . ${address}` };
-    return [...held, ...(held.length > 0 ? [self] : []), ...looked];
+    return [...isolation, ...(isolation.length > 0 ? [self] : []), ...lookups];
   }
 }
 
@@ -211,6 +214,8 @@ function texts(rules: PolicyRules[Direction] & {}, direction: Direction): readon
   return [...new Set(rules.flatMap((rule) => ruleTexts(rule, direction)))];
 }
 
-function elementText({ key, held }: Element): string {
-  return held ? `${key} : goto ${heldChain(held.direction, held.policies)}` : key;
+function elementText({ key, isolation }: Element): string {
+  return isolation
+    ? `${key} : goto ${isolationChain(isolation.direction, isolation.policies)}`
+    : key;
 }

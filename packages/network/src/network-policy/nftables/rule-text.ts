@@ -47,11 +47,11 @@ export function ruleTexts({ peers, ports }: TrafficRule, direction: Direction): 
   const ends: readonly Match[] = peers?.flatMap((peer) => peerMatches(peer, side)) ?? [
     { text: "" },
   ];
-  const doors: readonly Match[] = ports ? portMatches(ports) : [{ text: "" }];
+  const portConditions: readonly Match[] = ports ? portMatches(ports) : [{ text: "" }];
   return ends.flatMap((end) =>
-    doors
+    portConditions
       .filter(({ family }) => !family || !end.family || family === end.family)
-      .map((door) => [end.text, door.text, "accept"].filter((text) => text !== "").join(" ")),
+      .map((port) => [end.text, port.text, "accept"].filter((text) => text !== "").join(" ")),
   );
 }
 

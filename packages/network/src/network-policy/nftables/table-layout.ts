@@ -14,7 +14,7 @@ import { type Direction, DIRECTIONS, type PolicyRules } from "../plan/traffic-ru
 import { FAMILIES, FAMILY_WORDS, namedPortSet, selectionSet } from "./rule-text.js";
 
 /** Name of the map from addresses to the chain with all policies that apply to the address. */
-export function heldMap(direction: Direction, family: IpFamily): string {
+export function isolationMap(direction: Direction, family: IpFamily): string {
   return `held-${direction}${FAMILY_WORDS[family].digit}`;
 }
 
@@ -31,7 +31,7 @@ export function policyChain(direction: Direction, policy: string): string {
 /**
  * Name of the chain that checks several policies, and drops connections that none of them allows.
  */
-export function heldChain(direction: Direction, policies: readonly string[]): string {
+export function isolationChain(direction: Direction, policies: readonly string[]): string {
   return nftName(`held-${direction}`, policies.join("+"));
 }
 
@@ -47,7 +47,7 @@ export function emptyTable(table: string): readonly string[] {
         `add set inet ${table} ${selfSet(family)} { type ${type} . ${type}; }`,
         ...DIRECTIONS.map(
           (direction) =>
-            `add map inet ${table} ${heldMap(direction, family)} { type ${type} : verdict; }`,
+            `add map inet ${table} ${isolationMap(direction, family)} { type ${type} : verdict; }`,
         ),
       ];
     }),
@@ -80,7 +80,7 @@ function directionRules(direction: Direction): readonly string[] {
       const { header } = FAMILY_WORDS[family];
       return [
         `${header} saddr . ${header} daddr @${selfSet(family)} accept`,
-        `${header} ${side} vmap @${heldMap(direction, family)}`,
+        `${header} ${side} vmap @${isolationMap(direction, family)}`,
       ];
     }),
   ];
@@ -90,7 +90,7 @@ function directionRules(direction: Direction): readonly string[] {
  * A set that rules read. Elements find it by its purpose, because the name is expensive to
  * calculate.
  */
-export interface LookedSet {
+export interface LookupSet {
   readonly purpose: string;
   readonly name: string;
   readonly type: string;
@@ -104,7 +104,7 @@ export function namedPortPurpose(port: string, family: IpFamily): string {
   return `${family} of port ${port}`;
 }
 
-export function setsOf({ ingress = [], egress = [] }: PolicyRules): readonly LookedSet[] {
+export function setsOf({ ingress = [], egress = [] }: PolicyRules): readonly LookupSet[] {
   return [...ingress, ...egress].flatMap(({ peers = [], ports = [] }) =>
     FAMILIES.flatMap((family) => {
       const { type } = FAMILY_WORDS[family];

@@ -114,9 +114,9 @@ export class TrafficPlan {
   }
 
   #standing(pod: PodFacts): PodPolicies {
-    const isHeld = this.#node === undefined || pod.node === this.#node;
+    const isEnforcedHere = this.#node === undefined || pod.node === this.#node;
     return podPolicies(pod, {
-      policies: isHeld ? [...this.#policies.values()] : [],
+      policies: isEnforcedHere ? [...this.#policies.values()] : [],
       peers: this.#peers,
     });
   }
@@ -146,10 +146,9 @@ export class TrafficPlan {
 }
 
 function youngest(claims: readonly PodFacts[]): PodFacts | undefined {
-  const [first, ...others] = claims;
-  return others.reduce<PodFacts | undefined>(
+  return claims.reduce<PodFacts | undefined>(
     (best, pod) => (best === undefined || pod.createdAt >= best.createdAt ? pod : best),
-    first,
+    undefined,
   );
 }
 

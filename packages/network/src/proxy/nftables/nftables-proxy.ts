@@ -9,13 +9,14 @@
  * N3 Work that must start a process runs beside small changes. On a busy machine a new process takes a
  *    second, and until then a removed endpoint would still get connections.
  */
+import type { IpFamily } from "@sagong/api/meta";
 import { errorText, type Logger, TaskGroup, Mutex } from "@sagong/base";
 import { Nftables, NftablesError } from "../../nftables/nftables.js";
 import { DIALECTS } from "./ruleset/dialect.js";
 import { type TableOptions, tableText } from "./ruleset/table.js";
 import { TableState } from "./ruleset/table-state.js";
 import type { NodeNetwork, RuleChange, ServiceProxy } from "../service-proxy.js";
-import type { IpFamily, ServiceRule } from "../service-rule.js";
+import type { ServiceRule } from "../service-rule.js";
 import { loopbackFaults } from "./loopback-faults.js";
 import { keepSessionAffinity } from "./keep-session-affinity.js";
 import { UdpFlows } from "./udp-flows.js";
@@ -41,14 +42,14 @@ export class NftablesProxy implements ServiceProxy {
   readonly #logger: Logger;
   readonly #nftables: Nftables;
   readonly #flows: UdpFlows;
-  readonly #beside: TaskGroup;
+  readonly #background: TaskGroup;
   readonly #rules = new Map<string, ServiceRule>();
   /** Old and new versions of rules whose changes the kernel has not accepted yet. */
   readonly #changed: ServiceRule[] = [];
   /** State of the kernel's tables. Undefined if it is unknown and the tables must be rebuilt. */
   #tables: ReadonlyMap<IpFamily, TableState> | undefined;
   #node: NodeNetwork = { addresses: [], podRanges: [] };
-  #hasBegun = false;
+  #hasApplied = false;
   readonly #mutex = new Mutex();
 
   private constructor(
@@ -63,7 +64,7 @@ export class NftablesProxy implements ServiceProxy {
     this.#nftables = new Nftables({ command: [...entrance, "nft"] });
     const command = [...entrance, "conntrack"];
     this.#flows = new UdpFlows({ command, families, rules: () => this.#rules.values() }, logger);
-    this.#beside = new TaskGroup((error) =>
+    this.#background = new TaskGroup((error) =>
       logger.warn("cannot keep an nft process ready", { error: errorText(error) }),
     );
   }
@@ -100,18 +101,18 @@ export class NftablesProxy implements ServiceProxy {
    */
   restore(): Promise<void> {
     return this.#mutex.run(async () => {
-      if (!this.#hasBegun) return;
-      if (this.#tables && (await this.#areThere())) return this.#sweep(this.#tables);
+      if (!this.#hasApplied) return;
+      if (this.#tables && (await this.#tablesExist())) return this.#sweep(this.#tables);
       this.#logger.warn("the nftables table was deleted: creating it again", {
         table: this.#options.tableName,
       });
-      await this.#makeAnew();
+      await this.#rebuild();
     });
   }
 
   close(): Promise<void> {
     return this.#mutex.run(async () => {
-      await Promise.all([this.#flows.settled(), this.#beside.settled()]);
+      await Promise.all([this.#flows.settled(), this.#background.settled()]);
       await this.#nftables.close();
       if (this.#options.cleanupOnExit) await removeTables(this.#nftables, this.#options.tableName);
     });
@@ -121,7 +122,7 @@ export class NftablesProxy implements ServiceProxy {
    * Whether the tables exist. Tested by a change without an effect, because listing the tables
    * would need an additional process.
    */
-  async #areThere(): Promise<boolean> {
+  async #tablesExist(): Promise<boolean> {
     const chains = this.#families.map((family) => `add chain ${this.#tableOf(family)} refuse\n`);
     try {
       await this.#nftables.change(chains.join(""));
@@ -139,10 +140,10 @@ export class NftablesProxy implements ServiceProxy {
     for (const [key, rule] of set) this.#rules.set(key, rule);
     this.#changed.push(...gone, ...before, ...set.values());
     this.#node = node;
-    this.#hasBegun = true;
+    this.#hasApplied = true;
     const refused = this.#tables
       ? await this.#changeTables(this.#tables, { set, removed, node })
-      : await this.#makeAnew();
+      : await this.#rebuild();
     this.#flows.follow(this.#changed.splice(0));
     return new Map([...(await loopbackFaults(set, this.#options.entrance)), ...refused]);
   }
@@ -162,12 +163,12 @@ export class NftablesProxy implements ServiceProxy {
       this.#logger.warn("the nftables table differs from what is expected: creating it again", {
         error: errorText(error),
       });
-      return this.#makeAnew();
+      return this.#rebuild();
     }
   }
 
   /** Rebuilds everything in one transaction. This also replaces the tables of a previous proxy. */
-  async #makeAnew(): Promise<ReadonlyMap<string, string>> {
+  async #rebuild(): Promise<ReadonlyMap<string, string>> {
     this.#tables = undefined;
     const { tableName: name } = this.#options;
     const tables = new Map(
@@ -178,7 +179,7 @@ export class NftablesProxy implements ServiceProxy {
     const { script, refused } = this.#scriptOf(tables, change);
     await this.#nftables.run([...empty, script, await this.#keepSessionAffinity(tables)].join(""));
     this.#tables = tables;
-    this.#beside.run("prepare", () => this.#nftables.prepare());
+    this.#background.run("prepare", () => this.#nftables.prepare());
     return refused;
   }
 

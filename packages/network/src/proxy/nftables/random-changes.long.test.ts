@@ -1,7 +1,8 @@
+import type { IpFamily } from "@sagong/api/meta";
 import { createLogger, randomBelow, seededRandom } from "@sagong/base";
 import { canMakeNetworks, NetworkNamespace } from "@sagong/base/testing";
 import { describe, expect, it } from "vitest";
-import { type Endpoint, type IpFamily, ruleKey, type ServiceRule } from "../service-rule.js";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import { exampleRule } from "../testing/rule-examples.js";
 import { NftablesProxy } from "./nftables-proxy.js";
 

@@ -4,9 +4,10 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import type { IpFamily } from "@sagong/api/meta";
 import { errorText, hasCode, type Logger, TaskGroup } from "@sagong/base";
 import { withToolPath } from "@sagong/base/real";
-import type { IpFamily, ServiceRule } from "../service-rule.js";
+import type { ServiceRule } from "../service-rule.js";
 
 const execute = promisify(execFile);
 /**

@@ -34,10 +34,7 @@ export class WithOnDemandServices implements ServiceProxy {
     this.name = kernel.name;
     this.#kernel = kernel;
     this.#dependencies = dependencies;
-    const { logger } = dependencies;
-    this.#connections = new Connections(() =>
-      logger.warn("connection refused: too many connections"),
-    );
+    this.#connections = new Connections(dependencies.logger);
   }
 
   async apply({ set, removed, node }: RuleChange): Promise<ReadonlyMap<string, string>> {
@@ -108,8 +105,7 @@ export class WithOnDemandServices implements ServiceProxy {
     const open = isNear(client, this.#node) ? rule.endpoints : rule.external.endpoints;
     const { namespace, name } = rule.service;
     return {
-      endpoints: choice.orderFor(client, open, rule.affinitySeconds),
-      note: (endpoint) => choice.note(client, endpoint, rule.affinitySeconds),
+      ...choice.choose(client, open, rule),
       enter: (socket) => this.#dependencies.traffic?.enter(`${namespace}/${name}`, socket),
     };
   }

@@ -40,7 +40,7 @@ export class UseReports {
   constructor(context: ControllerContext, parts: UseReportsParts) {
     this.#context = context;
     this.#parts = parts;
-    this.#tasks = new TaskGroup((error) => this.#tellUnwritten(error));
+    this.#tasks = new TaskGroup((error) => this.#warnNotReported(error));
     parts.traffic.onUse((isWaiting) => {
       this.#schedule(isWaiting ? 0 : this.#lastMs + USE_REPORT_MS - context.clock.monotonicMs());
     });
@@ -73,7 +73,7 @@ export class UseReports {
       await Promise.all(used.map((service) => this.#write(service)));
       if (traffic.hasConnections) this.#schedule(USE_REPORT_MS);
     } catch (error) {
-      this.#tellUnwritten(error);
+      this.#warnNotReported(error);
       this.#schedule(RETRY_MS);
     }
   }
@@ -111,7 +111,7 @@ export class UseReports {
     this.#written.set(uid, event);
   }
 
-  #tellUnwritten(error: unknown): void {
+  #warnNotReported(error: unknown): void {
     this.#context.logger.warn("the use of a service was not reported: retrying", {
       error: errorText(error),
     });

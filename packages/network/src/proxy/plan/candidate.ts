@@ -1,7 +1,7 @@
 /** All endpoints of a service port from its EndpointSlices, before a selection is made. */
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
-import { ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
-import type { Endpoint, IpFamily, Protocol } from "../service-rule.js";
+import { type IpFamily, ipFamilyOf, ipText, parseIp } from "@sagong/api/meta";
+import type { Endpoint, Protocol } from "../service-rule.js";
 
 export interface Candidate extends Endpoint {
   readonly isReady: boolean;

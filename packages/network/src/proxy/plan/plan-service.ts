@@ -6,9 +6,16 @@
 import type { Service, ServicePort } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { hasHealthCheck, type ServiceSpec } from "@sagong/api/kinds";
-import { ipText, parseIp, parseRange, rangeHolds, rangeText } from "@sagong/api/meta";
+import {
+  type IpFamily,
+  ipText,
+  parseIp,
+  parseRange,
+  rangeHolds,
+  rangeText,
+} from "@sagong/api/meta";
 import { ON_DEMAND } from "@sagong/api/types";
-import type { IpFamily, Protocol, ServiceRule } from "../service-rule.js";
+import type { Protocol, ServiceRule } from "../service-rule.js";
 import { candidatesOf, canonicalIp } from "./candidate.js";
 import { endpointsByPolicy, type Place } from "./traffic-policy.js";
 

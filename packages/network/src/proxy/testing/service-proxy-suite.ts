@@ -3,10 +3,11 @@
  * contains what an implementation cannot do. For example, a userspace proxy hides the client's
  * address.
  */
+import type { IpFamily } from "@sagong/api/meta";
 import { canMakeNetworks, type NetworkNamespace } from "@sagong/base/testing";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import type { ServiceProxy } from "../service-proxy.js";
-import { type Endpoint, type IpFamily, ruleKey, type ServiceRule } from "../service-rule.js";
+import { type Endpoint, ruleKey, type ServiceRule } from "../service-rule.js";
 import type { Answer, NetworkPeer, Target } from "./network-peer.js";
 import { changeTo, exampleRule, removalOf } from "./rule-examples.js";
 import { OUTSIDE, type Pod, type PodKind, ServiceNetwork } from "./service-network.js";

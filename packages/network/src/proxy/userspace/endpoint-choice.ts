@@ -1,43 +1,49 @@
 /**
  * Order in which a connection tries the endpoints of a service port. The order is random. With
- * `sessionAffinity: ClientIP` the client's last endpoint comes first.
+ * `sessionAffinity: ClientIP` the client's last endpoint comes first. The nftables proxy has rules for
+ * this (../nftables/ruleset/session-affinity.ts).
  */
 import { type Clock, type Random, randomBelow } from "@sagong/base";
-import type { Endpoint } from "../service-rule.js";
-import { SessionAffinity } from "./session-affinity.js";
+import { type Endpoint, endpointKey, type ServiceRule } from "../service-rule.js";
+import type { Chosen } from "./front.js";
+
+/** Maximum number of remembered clients per service port. The oldest ones are dropped first. */
+const MAX_CLIENTS = 10_000;
 
 export class EndpointChoice {
+  readonly #clock: Clock;
   readonly #random: Random;
-  readonly #clients: SessionAffinity;
+  /** The last connection, by client address. The latest one is last in the map. */
+  readonly #last = new Map<string, { readonly key: string; readonly atMs: number }>();
 
   constructor({ clock, random }: { readonly clock: Clock; readonly random: Random }) {
+    this.#clock = clock;
     this.#random = random;
-    this.#clients = new SessionAffinity(clock);
   }
 
-  orderFor(
-    client: string,
-    endpoints: readonly Endpoint[],
-    affinitySeconds: number | undefined,
-  ): readonly Endpoint[] {
+  choose(client: string, endpoints: readonly Endpoint[], { affinitySeconds }: ServiceRule): Chosen {
     const order = [...endpoints];
     for (let i = order.length - 1; i > 0; i--) {
       const j = randomBelow(this.#random, i + 1);
       const [a, b] = [order[i], order[j]];
       if (a && b) [order[i], order[j]] = [b, a];
     }
-    return affinitySeconds === undefined
-      ? order
-      : this.#clients.order(client, order, affinitySeconds);
+    if (affinitySeconds === undefined) return { endpoints: order, note: () => this.#last.clear() };
+    const note = (endpoint: Endpoint): void => this.#remember(client, endpoint);
+    const last = this.#last.get(client);
+    if (last && this.#clock.monotonicMs() - last.atMs <= affinitySeconds * 1_000) {
+      const rank = (endpoint: Endpoint): number => Number(endpointKey(endpoint) !== last.key);
+      return { endpoints: order.toSorted((a, b) => rank(a) - rank(b)), note };
+    }
+    // A client may open its first connections at the same time. They must go to the same endpoint.
+    if (order[0]) note(order[0]);
+    return { endpoints: order, note };
   }
 
-  /** Remembers the endpoint to which the client is connected. */
-  note(client: string, endpoint: Endpoint, affinitySeconds: number | undefined): void {
-    if (affinitySeconds === undefined) this.#clients.forget();
-    else this.#clients.remember(client, endpoint);
+  #remember(client: string, endpoint: Endpoint): void {
+    this.#last.delete(client);
+    this.#last.set(client, { key: endpointKey(endpoint), atMs: this.#clock.monotonicMs() });
+    const [first] = this.#last.keys();
+    if (this.#last.size > MAX_CLIENTS && first !== undefined) this.#last.delete(first);
   }
-}
-
-export function endpointKey({ address, port }: Endpoint): string {
-  return `${address} ${port}`;
 }

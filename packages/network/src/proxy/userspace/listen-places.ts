@@ -2,9 +2,16 @@
  * Addresses and ports on which this machine listens for a rule, and the endpoints for each client.
  * Pure, except for the parsing of addresses.
  */
-import { ipFamilyOf, isLoopback, parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
+import {
+  type IpFamily,
+  ipFamilyOf,
+  isLoopback,
+  parseIp,
+  parseRange,
+  rangeHolds,
+} from "@sagong/api/meta";
 import type { NodeNetwork } from "../service-proxy.js";
-import type { Endpoint, IpFamily, ServiceRule } from "../service-rule.js";
+import type { Endpoint, ServiceRule } from "../service-rule.js";
 
 export interface ListenPlace {
   readonly protocol: "TCP" | "UDP";

@@ -1,7 +1,7 @@
 /** Addresses of this machine on which node ports listen (kube-proxy's --nodeport-addresses). */
 import { networkInterfaces } from "node:os";
-import { parseIp, parseRange, rangeHolds } from "@sagong/api/meta";
 import type { NodeNetwork } from "../service-proxy.js";
+import { isWithin } from "./listen-places.js";
 
 /** All addresses of the machine, the node's own ones, or those within the given ranges. */
 export type NodePortAddresses = "all" | "primary" | readonly string[];
@@ -17,10 +17,5 @@ export function hostsOfNodePorts(
     ...own.filter(({ scopeid = 0 }) => scopeid === 0).map(({ address }) => address),
     ...addresses,
   ]);
-  if (at === "all") return [...all];
-  const ranges = at.flatMap((text) => parseRange(text) ?? []);
-  return [...all].filter((address) => {
-    const ip = parseIp(address);
-    return ip !== undefined && ranges.some((range) => rangeHolds(range, ip));
-  });
+  return [...all].filter((address) => at === "all" || isWithin(address, at));
 }

@@ -19,7 +19,7 @@ const EVERYWHERE: readonly string[] = ["0.0.0.0", "::"];
 export type PodClaim = "none" | "starting" | "everywhere";
 
 /** The machine's sockets and pods at one moment. Sockets are read on demand. */
-export class SocketLook {
+export class SocketSnapshot {
   readonly #tables = new Map<ListenPlace["protocol"], Promise<readonly WaitingSocket[]>>();
   #connections: Promise<ReadonlySet<string>> | undefined;
   /** Loopback addresses of the pods that serve a port, by protocol and port. */

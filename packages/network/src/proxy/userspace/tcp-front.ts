@@ -35,7 +35,7 @@ export async function openTcpFront(
   const { connections } = dependencies;
   const server: Server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (client) => {
     if (!connections.add(client)) return;
-    void lead(client, dependencies);
+    void forward(client, dependencies);
   });
   server.listen({ host: address, port, ipv6Only: family === "IPv6", exclusive: true });
   await once(server, "listening");
@@ -52,7 +52,7 @@ export async function openTcpFront(
   };
 }
 
-async function lead(client: Socket, dependencies: FrontDependencies): Promise<void> {
+async function forward(client: Socket, dependencies: FrontDependencies): Promise<void> {
   const failed = (): void => void client.destroy();
   client.on("error", failed);
   const { remoteAddress = "" } = client;

@@ -4,10 +4,9 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
-import { ipFamilyOf } from "@sagong/api/meta";
+import { type IpFamily, ipFamilyOf } from "@sagong/api/meta";
 import type { Timer } from "@sagong/base";
-import type { Endpoint, IpFamily } from "../service-rule.js";
-import { endpointKey } from "./endpoint-choice.js";
+import { type Endpoint, endpointKey } from "../service-rule.js";
 import type { Chosen, Front, FrontDependencies } from "./front.js";
 import type { ListenPlace } from "./listen-places.js";
 

@@ -27,7 +27,7 @@ import { listenFault } from "./listen-fault.js";
 import { endpointsFor, type ListenPlace, placeKey, placesOf } from "./listen-places.js";
 import { LocalAddresses } from "./local-addresses.js";
 import { hostsOfNodePorts, type NodePortAddresses } from "./node-port-hosts.js";
-import { type PodClaim, SocketLook } from "./pod-port-conflicts.js";
+import { type PodClaim, SocketSnapshot } from "./pod-port-conflicts.js";
 import { openTcpFront } from "./tcp-front.js";
 import { openUdpFront } from "./udp-front.js";
 
@@ -38,13 +38,13 @@ const RETRY: BackoffPolicy = { firstMs: 100, maxMs: 5_000 };
 /** Time in which a port stays free for the first pod of an on-demand service that needs it. */
 const FREE_MS = 60_000;
 
-interface Held {
+interface ServedRule {
   readonly rule: ServiceRule;
   readonly places: readonly ListenPlace[];
   readonly choice: EndpointChoice;
 }
 
-interface Stand {
+interface Listener {
   readonly place: ListenPlace;
   /** Key of the rule that owns this place. Undefined while the place changes its owner. */
   owner: string | undefined;
@@ -89,9 +89,9 @@ export class UserspaceProxy implements ServiceProxy {
   readonly #connections: Connections;
   readonly #addresses: LocalAddresses;
   /** Rules by their key. */
-  readonly #held = new Map<string, Held>();
+  readonly #rules = new Map<string, ServedRule>();
   /** Places by their key. */
-  readonly #stands = new Map<string, Stand>();
+  readonly #listeners = new Map<string, Listener>();
   /** Reported problems by rule key. */
   #reportedFaults: ReadonlyMap<string, string> = new Map();
   #node: NodeNetwork = { addresses: [], podRanges: [] };
@@ -106,9 +106,7 @@ export class UserspaceProxy implements ServiceProxy {
     const { logger } = dependencies;
     const { ownRanges: ranges, tableName: interfaceName } = options;
     this.#addresses = new LocalAddresses({ ranges, interfaceName }, logger);
-    this.#connections = new Connections(() =>
-      logger.warn("connection refused: too many connections"),
-    );
+    this.#connections = new Connections(logger);
   }
 
   apply(change: RuleChange): Promise<ReadonlyMap<string, string>> {
@@ -120,9 +118,9 @@ export class UserspaceProxy implements ServiceProxy {
     this.#retry?.cancel();
     this.#connections.close();
     await this.#mutex.run(async () => {
-      const fronts = [...this.#stands.values()].flatMap(({ front }) => front ?? []);
+      const fronts = [...this.#listeners.values()].flatMap(({ front }) => front ?? []);
       await Promise.all(fronts.map((front) => front.close()));
-      this.#stands.clear();
+      this.#listeners.clear();
       await this.#addresses.close();
     });
   }
@@ -130,24 +128,24 @@ export class UserspaceProxy implements ServiceProxy {
   async #apply({ set, removed, node }: RuleChange): Promise<ReadonlyMap<string, string>> {
     const isMoved = node.addresses.join() !== this.#node.addresses.join();
     this.#node = node;
-    for (const key of removed) this.#held.delete(key);
+    for (const key of removed) this.#rules.delete(key);
     const hosts = hostsOfNodePorts(this.#options.nodePortAddresses, node);
-    const hold = (key: string, rule: ServiceRule): void => {
-      const choice = this.#held.get(key)?.choice ?? new EndpointChoice(this.#dependencies);
+    const setRule = (key: string, rule: ServiceRule): void => {
+      const choice = this.#rules.get(key)?.choice ?? new EndpointChoice(this.#dependencies);
       const places = placesOf(rule, hosts).filter(this.#options.isOwn ?? (() => true));
-      this.#held.set(key, { rule, choice, places });
+      this.#rules.set(key, { rule, choice, places });
     };
-    for (const [key, rule] of set) hold(key, rule);
-    if (isMoved) for (const [key, { rule }] of this.#held) hold(key, rule);
-    await this.#addresses.follow([...this.#held.values()].map(({ rule }) => rule));
+    for (const [key, rule] of set) setRule(key, rule);
+    if (isMoved) for (const [key, { rule }] of this.#rules) setRule(key, rule);
+    await this.#addresses.follow([...this.#rules.values()].map(({ rule }) => rule));
     this.#claimAll();
     this.#backoff.reset();
-    const touched = [...(isMoved ? this.#held.keys() : set.keys())];
+    const touched = [...(isMoved ? this.#rules.keys() : set.keys())];
     for (const key of touched)
-      for (const place of this.#held.get(key)?.places ?? [])
-        this.#stands.get(placeKey(place))?.front?.changed();
+      for (const place of this.#rules.get(key)?.places ?? [])
+        this.#listeners.get(placeKey(place))?.front?.changed();
     await this.#leavePorts(touched);
-    await this.#settle();
+    await this.#reconcile();
     const [faults, reported] = [this.#faults(), this.#reportedFaults];
     this.#reportedFaults = faults;
     return new Map(
@@ -157,14 +155,14 @@ export class UserspaceProxy implements ServiceProxy {
 
   /** Assigns each place to a rule that needs it. The current owner keeps its place. */
   #claimAll(): void {
-    for (const [name, stand] of this.#stands) {
-      const owner = this.#held.get(stand.owner ?? "");
-      if (!owner?.places.some((place) => placeKey(place) === name)) stand.owner = undefined;
+    for (const [name, listener] of this.#listeners) {
+      const owner = this.#rules.get(listener.owner ?? "");
+      if (!owner?.places.some((place) => placeKey(place) === name)) listener.owner = undefined;
     }
-    for (const [key, { places }] of this.#held) {
+    for (const [key, { places }] of this.#rules) {
       for (const place of places) {
         const name = placeKey(place);
-        const stand = this.#stands.get(name) ?? {
+        const listener = this.#listeners.get(name) ?? {
           place,
           owner: key,
           front: undefined,
@@ -173,8 +171,8 @@ export class UserspaceProxy implements ServiceProxy {
           freeUntilMs: 0,
           fault: undefined,
         };
-        stand.owner ??= key;
-        this.#stands.set(name, stand);
+        listener.owner ??= key;
+        this.#listeners.set(name, listener);
       }
     }
   }
@@ -184,112 +182,115 @@ export class UserspaceProxy implements ServiceProxy {
    * at its own address only.
    */
   async #leavePorts(keys: Iterable<string>): Promise<void> {
-    const look = this.#look();
+    const sockets = this.#snapshot();
     for (const key of keys) {
-      const held = this.#held.get(key);
-      for (const place of held?.places ?? []) {
-        const stand = this.#stands.get(placeKey(place));
-        if (!held || stand?.owner !== key || !stand.front) continue;
-        await this.#updateClaim(stand, held.rule, look);
-        if (isLeftToPod(stand, held.rule)) await closeFront(stand);
+      const served = this.#rules.get(key);
+      for (const place of served?.places ?? []) {
+        const listener = this.#listeners.get(placeKey(place));
+        if (!served || listener?.owner !== key || !listener.front) continue;
+        await this.#updateClaim(listener, served.rule, sockets);
+        if (isLeftToPod(listener, served.rule)) await closeFront(listener);
       }
     }
   }
 
-  async #updateClaim(stand: Stand, rule: ServiceRule, look: SocketLook): Promise<void> {
-    const before = stand.claim;
-    stand.claim = await look.claim(stand.place, rule);
-    if (rule.endpoints.length === 0) stand.needsPort ||= before === "starting";
-    else if (stand.claim !== "starting") stand.needsPort = stand.claim === "everywhere";
-    if (rule.endpoints.length > 0) stand.freeUntilMs = 0;
+  async #updateClaim(
+    listener: Listener,
+    rule: ServiceRule,
+    sockets: SocketSnapshot,
+  ): Promise<void> {
+    const before = listener.claim;
+    listener.claim = await sockets.claim(listener.place, rule);
+    if (rule.endpoints.length === 0) listener.needsPort ||= before === "starting";
+    else if (listener.claim !== "starting") listener.needsPort = listener.claim === "everywhere";
+    if (rule.endpoints.length > 0) listener.freeUntilMs = 0;
   }
 
-  #look(): SocketLook {
-    return new SocketLook([...this.#held.values()].map(({ rule }) => rule));
+  #snapshot(): SocketSnapshot {
+    return new SocketSnapshot([...this.#rules.values()].map(({ rule }) => rule));
   }
 
   /** Closes the places that no rule needs, and opens the missing ones. */
-  async #settle(): Promise<void> {
+  async #reconcile(): Promise<void> {
     this.#retry?.cancel();
     const closed: Promise<void>[] = [];
-    for (const [name, { owner, front }] of this.#stands) {
+    for (const [name, { owner, front }] of this.#listeners) {
       if (owner !== undefined) continue;
-      this.#stands.delete(name);
+      this.#listeners.delete(name);
       if (front) closed.push(front.close());
     }
     await Promise.all(closed);
-    const missing = [...this.#stands.values()].filter(({ front }) => front === undefined);
-    const look = this.#look();
-    await Promise.all(missing.map((stand) => this.#open(stand, look)));
+    const missing = [...this.#listeners.values()].filter(({ front }) => front === undefined);
+    const sockets = this.#snapshot();
+    await Promise.all(missing.map((listener) => this.#open(listener, sockets)));
     if (this.#isClosed || missing.every(({ front }) => front !== undefined)) return;
     this.#retry = this.#dependencies.clock.schedule(this.#backoff.nextMs(), () => {
       void this.#mutex.run(async () => {
         this.#claimAll();
-        await this.#settle();
+        await this.#reconcile();
       });
     });
   }
 
-  async #open(stand: Stand, look: SocketLook): Promise<void> {
+  async #open(listener: Listener, sockets: SocketSnapshot): Promise<void> {
     if (this.#isClosed) return;
-    const { place, owner = "" } = stand;
-    const rule = this.#held.get(owner)?.rule;
-    stand.fault = undefined;
+    const { place, owner = "" } = listener;
+    const rule = this.#rules.get(owner)?.rule;
+    listener.fault = undefined;
     if (!rule) return;
-    await this.#updateClaim(stand, rule, look);
+    await this.#updateClaim(listener, rule, sockets);
     const { clock, traffic } = this.#dependencies;
     // Nobody else sees connections that go past the proxy.
-    if (rule.isOnDemand && stand.claim === "everywhere" && (await look.isUsed(place)))
+    if (rule.isOnDemand && listener.claim === "everywhere" && (await sockets.isUsed(place)))
       traffic?.note(serviceText(owner));
-    if (isLeftToPod(stand, rule) || clock.monotonicMs() < stand.freeUntilMs) return;
+    if (isLeftToPod(listener, rule) || clock.monotonicMs() < listener.freeUntilMs) return;
     const open = place.protocol === "UDP" ? openUdpFront : openTcpFront;
     try {
-      stand.front = await open(place, {
-        served: (client) => this.#served(stand, client),
+      listener.front = await open(place, {
+        served: (client) => this.#served(listener, client),
         connections: this.#connections,
         clock,
       });
     } catch (error) {
       // The last pod of an on-demand service may still be ending.
-      if (!stand.needsPort) stand.fault = listenFault(place, error);
+      if (!listener.needsPort) listener.fault = listenFault(place, error);
     }
   }
 
   /** Frees the port for the first pod. Connections that wait already stay open. */
-  #freePort(stand: Stand): void {
+  #freePort(listener: Listener): void {
     const { clock } = this.#dependencies;
-    if (clock.monotonicMs() < stand.freeUntilMs) return;
-    stand.freeUntilMs = clock.monotonicMs() + FREE_MS;
-    void this.#mutex.run(() => closeFront(stand));
+    if (clock.monotonicMs() < listener.freeUntilMs) return;
+    listener.freeUntilMs = clock.monotonicMs() + FREE_MS;
+    void this.#mutex.run(() => closeFront(listener));
   }
 
-  #served(stand: Stand, client: string): Chosen {
-    const { owner = "", place } = stand;
-    const held = this.#held.get(owner);
-    if (!held) return { endpoints: [], note: () => {} };
-    const { rule, choice } = held;
+  #served(listener: Listener, client: string): Chosen {
+    const { owner = "", place } = listener;
+    const served = this.#rules.get(owner);
+    if (!served) return { endpoints: [], note: () => {} };
+    const { rule, choice } = served;
     const open = endpointsFor(rule, place, { client, node: this.#node });
     const { traffic } = this.#dependencies;
-    if (rule.isOnDemand && !rule.hasEndpoints && stand.needsPort) this.#freePort(stand);
+    if (rule.isOnDemand && !rule.hasEndpoints && listener.needsPort) this.#freePort(listener);
     return {
       ...(rule.isOnDemand && traffic
         ? { enter: (socket) => traffic.enter(serviceText(owner), socket) }
         : {}),
-      endpoints: choice.orderFor(client, open, rule.affinitySeconds),
-      note: (endpoint) => choice.note(client, endpoint, rule.affinitySeconds),
+      ...choice.choose(client, open, rule),
     };
   }
 
   #faults(): ReadonlyMap<string, string> {
     const faults = new Map<string, string>();
-    for (const [key, { rule, places }] of this.#held) {
+    for (const [key, { rule, places }] of this.#rules) {
       if (rule.protocol === "SCTP") faults.set(key, "Cannot forward SCTP without nftables");
       for (const place of places) {
-        const stand = this.#stands.get(placeKey(place));
+        const listener = this.#listeners.get(placeKey(place));
         const fault =
-          stand?.owner === key
-            ? stand.fault
-            : `Cannot listen on ${place.address}:${place.port}/${place.protocol}: the service ${serviceText(stand?.owner)} already does`;
+          listener?.owner === key
+            ? listener.fault
+            : `Cannot listen on ${place.address}:${place.port}/${place.protocol}: the service ${serviceText(listener?.owner)} already does`;
         if (fault !== undefined) faults.set(key, fault);
       }
     }
@@ -298,14 +299,14 @@ export class UserspaceProxy implements ServiceProxy {
 }
 
 /** Whether a pod listens at this place itself, or may do so soon. */
-function isLeftToPod({ claim, needsPort }: Stand, { isOnDemand }: ServiceRule): boolean {
+function isLeftToPod({ claim, needsPort }: Listener, { isOnDemand }: ServiceRule): boolean {
   // An on-demand service must not refuse clients while its first pod starts, if that is avoidable.
   return claim === "everywhere" || (claim === "starting" && (needsPort || !isOnDemand));
 }
 
-async function closeFront(stand: Stand): Promise<void> {
-  const { front } = stand;
-  stand.front = undefined;
+async function closeFront(listener: Listener): Promise<void> {
+  const { front } = listener;
+  listener.front = undefined;
   await front?.close();
 }
 

@@ -1,6 +1,6 @@
 /** Keywords of an address family in nftables, and functions that format values for rules. */
-import { isLoopback } from "@sagong/api/meta";
-import type { Endpoint, IpFamily, Protocol } from "../../service-rule.js";
+import { type IpFamily, isLoopback } from "@sagong/api/meta";
+import type { Endpoint, Protocol } from "../../service-rule.js";
 
 export interface Dialect {
   /** Family of the tables, and name of the header that contains the addresses. */

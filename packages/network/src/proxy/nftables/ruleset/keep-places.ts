@@ -3,7 +3,7 @@
  * endpoints keep their index. New endpoints get the free indexes, and the last endpoints fill the
  * remaining gaps.
  */
-import type { Endpoint, ServiceRule } from "../../service-rule.js";
+import { type Endpoint, endpointKey, type ServiceRule } from "../../service-rule.js";
 
 export function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): ServiceRule {
   if (!before) return rule;
@@ -20,9 +20,9 @@ export function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): 
 }
 
 function placed(now: readonly Endpoint[], before: readonly Endpoint[]): readonly Endpoint[] {
-  const waiting = new Map(now.map((endpoint) => [keyOf(endpoint), endpoint]));
+  const waiting = new Map(now.map((endpoint) => [endpointKey(endpoint), endpoint]));
   const places = before.slice(0, now.length).map((endpoint) => {
-    const key = keyOf(endpoint);
+    const key = endpointKey(endpoint);
     const same = waiting.get(key);
     waiting.delete(key);
     return same;
@@ -31,8 +31,4 @@ function placed(now: readonly Endpoint[], before: readonly Endpoint[]): readonly
   return Array.from({ length: now.length }, (_, i) => places[i] ?? others.shift()).filter(
     (endpoint) => endpoint !== undefined,
   );
-}
-
-function keyOf({ address, port }: Endpoint): string {
-  return `${address} ${port}`;
 }

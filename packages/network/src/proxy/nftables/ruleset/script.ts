@@ -1,7 +1,15 @@
 /**
  * Builds the nftables script for one change of a table. Puts the commands into the required order.
  */
-import type { Chain } from "./chain.js";
+import { addToGroup } from "@sagong/base";
+
+/** An nftables chain for fronts. Fronts that need the same chain share it. */
+export interface Chain {
+  readonly name: string;
+  readonly rules: readonly string[];
+  /** Sets that the chain's rules update. */
+  readonly sets: readonly { readonly name: string; readonly type: string }[];
+}
 
 export class Script {
   readonly #table: string;
@@ -31,11 +39,11 @@ export class Script {
 
   /** `value` is empty for sets. */
   addElement(set: string, key: string, value: string): void {
-    listOf(this.#added, set).push(value === "" ? key : `${key} : ${value}`);
+    addToGroup(this.#added, set, value === "" ? key : `${key} : ${value}`);
   }
 
   removeElement(set: string, key: string): void {
-    listOf(this.#removed, set).push(key);
+    addToGroup(this.#removed, set, key);
   }
 
   /** The script. Empty if nothing changes. */
@@ -50,12 +58,4 @@ export class Script {
     for (const name of this.#emptied) parts.push(`flush chain ${this.#table} ${name}\n`);
     return parts.join("");
   }
-}
-
-function listOf(lists: Map<string, string[]>, name: string): string[] {
-  const known = lists.get(name);
-  if (known) return known;
-  const made: string[] = [];
-  lists.set(name, made);
-  return made;
 }

@@ -13,7 +13,6 @@
  */
 import { isLoopback } from "@sagong/api/meta";
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
-import type { Chain } from "./chain.js";
 import {
   addressWord,
   areLoopback,
@@ -23,6 +22,7 @@ import {
   portWord,
   protocolWord,
 } from "./dialect.js";
+import type { Chain } from "./script.js";
 import { type Role, stickyChains } from "./session-affinity.js";
 import { NEAR_INDEX } from "./table.js";
 import { widestRanges } from "./widest-ranges.js";
@@ -50,7 +50,7 @@ export interface FrontOptions {
   readonly masqueradeAll: boolean;
 }
 
-interface At {
+interface FrontAddress {
   readonly dialect: Dialect;
   readonly protocol: string;
   /** Address of the front. Undefined for a node port. */
@@ -62,28 +62,28 @@ export function frontsOf(rule: ServiceRule, options: FrontOptions): readonly Fro
   const { clusterIp, externalIps, loadBalancerIps, nodePort, port } = rule;
   const dialect = DIALECTS[rule.family];
   const protocol = protocolWord(rule.protocol);
-  const at = (address: string): At => ({
+  const at = (address: string): FrontAddress => ({
     dialect,
     protocol,
     address: addressWord(address),
     port: portWord(port),
   });
-  const fronts = [frontOf(rule, at(clusterIp), innerWay(rule, options))];
-  const way = outerWay(rule);
+  const fronts = [frontOf(rule, at(clusterIp), clusterIpRouting(rule, options))];
+  const routing = externalRouting(rule);
   // An address can be both a load balancer's address and an external IP.
   for (const address of new Set([...externalIps, ...loadBalancerIps])) {
     const isGuarded = rule.sourceRanges.length > 0 && loadBalancerIps.includes(address);
-    fronts.push(frontOf(rule, at(address), way, isGuarded ? rule.sourceRanges : []));
+    fronts.push(frontOf(rule, at(address), routing, isGuarded ? rule.sourceRanges : []));
   }
   if (nodePort !== undefined) {
     const port = portWord(nodePort);
-    fronts.push(frontOf(rule, { dialect, protocol, address: undefined, port }, way));
+    fronts.push(frontOf(rule, { dialect, protocol, address: undefined, port }, routing));
   }
   return fronts;
 }
 
 /** Treatment of the connections to a front. */
-interface Way {
+interface Routing {
   readonly role: Role;
   readonly endpoints: readonly Endpoint[];
   /** Endpoints for connections that begin on this node. Default: the same as `endpoints`. */
@@ -92,22 +92,27 @@ interface Way {
   readonly clusterRanges?: readonly string[];
 }
 
-function innerWay({ endpoints, family }: ServiceRule, options: FrontOptions): Way {
-  const way = { role: "inner", endpoints } as const;
-  if (areLoopback(endpoints)) return way;
-  if (options.masqueradeAll) return { ...way, first: "masquerade" };
+function clusterIpRouting({ endpoints, family }: ServiceRule, options: FrontOptions): Routing {
+  const routing = { role: "inner", endpoints } as const;
+  if (areLoopback(endpoints)) return routing;
+  if (options.masqueradeAll) return { ...routing, first: "masquerade" };
   const clusterRanges = widestRanges(options.clusterRanges, family);
-  if (clusterRanges.length === 0) return way;
-  return { ...way, first: "masquerade strangers", clusterRanges };
+  if (clusterRanges.length === 0) return routing;
+  return { ...routing, first: "masquerade strangers", clusterRanges };
 }
 
-function outerWay({ external: { endpoints, near, keepsSource } }: ServiceRule): Way {
+function externalRouting({ external: { endpoints, near, keepsSource } }: ServiceRule): Routing {
   if (areLoopback(near)) return { role: "near", endpoints: near, first: "own only" };
-  const way = { role: "outer", endpoints } as const;
-  return keepsSource ? { ...way, near } : { ...way, first: "masquerade" };
+  const routing = { role: "outer", endpoints } as const;
+  return keepsSource ? { ...routing, near } : { ...routing, first: "masquerade" };
 }
 
-function frontOf(rule: ServiceRule, at: At, way: Way, sourceRanges: readonly string[] = []): Front {
+function frontOf(
+  rule: ServiceRule,
+  at: FrontAddress,
+  routing: Routing,
+  sourceRanges: readonly string[] = [],
+): Front {
   const { address, protocol, port, dialect } = at;
   const isNodePort = address === undefined;
   const key = isNodePort ? `${protocol} . ${port}` : `${address} . ${protocol} . ${port}`;
@@ -117,16 +122,16 @@ function frontOf(rule: ServiceRule, at: At, way: Way, sourceRanges: readonly str
     if (endpoints.length === 0) return undefined;
     const made =
       rule.affinitySeconds === undefined
-        ? [pickChain(at, endpoints.length, role === "near" && way.near !== undefined)]
+        ? [pickChain(at, endpoints.length, role === "near" && routing.near !== undefined)]
         : stickyChains(rule, role, endpoints);
     chains.push(...made);
     return made.at(-1)?.name;
   };
-  const target = pick(way.endpoints, way.role);
-  const near = way.near && pick(way.near, "near");
-  const before = way.near
+  const target = pick(routing.endpoints, routing.role);
+  const near = routing.near && pick(routing.near, "near");
+  const before = routing.near
     ? localChain(dialect, { target, near })
-    : firstChain(dialect, way, target);
+    : firstChain(dialect, routing, target);
   if (before) chains.push(before);
   const goto = before?.name ?? target;
   if (goto !== undefined) {
@@ -135,13 +140,14 @@ function frontOf(rule: ServiceRule, at: At, way: Way, sourceRanges: readonly str
   if (rule.affinitySeconds === undefined) {
     const own = new Map<string, string>();
     const place = isNodePort ? port : `${address} . ${port}`;
-    for (const [i, one] of way.endpoints.entries()) own.set(`${place} . ${i}`, endpointWords(one));
-    for (const [i, one] of (way.near ?? []).entries()) {
+    for (const [i, one] of routing.endpoints.entries())
+      own.set(`${place} . ${i}`, endpointWords(one));
+    for (const [i, one] of (routing.near ?? []).entries()) {
       own.set(`${place} . ${NEAR_INDEX + i}`, endpointWords(one));
     }
     elements.set(endpointMap(at), own);
   }
-  if (way.endpoints.length === 0) {
+  if (routing.endpoints.length === 0) {
     const verdict = rule.hasEndpoints ? "drop" : "goto refuse";
     elements.set(isNodePort ? "refused_node_ports" : "refused", new Map([[key, verdict]]));
   }
@@ -152,10 +158,10 @@ function frontOf(rule: ServiceRule, at: At, way: Way, sourceRanges: readonly str
     elements.set(`${protocol}_allowed`, new Map(allowed));
   }
   const id = `${isNodePort ? "node port" : "address"} ${key}`;
-  return { id, elements, chains, hairpins: hairpinsOf(way) };
+  return { id, elements, chains, hairpins: hairpinsOf(routing) };
 }
 
-function pickChain(at: At, count: number, isNear: boolean): Chain {
+function pickChain(at: FrontAddress, count: number, isNear: boolean): Chain {
   const { protocol, address } = at;
   const { ip } = at.dialect;
   const name = `${address === undefined ? "port_" : ""}${isNear ? "near" : "pick"}_${count}`;
@@ -169,7 +175,7 @@ function pickChain(at: At, count: number, isNear: boolean): Chain {
   };
 }
 
-function endpointMap({ protocol, address }: At): string {
+function endpointMap({ protocol, address }: FrontAddress): string {
   return `${protocol}_${address === undefined ? "port_endpoints" : "endpoints"}`;
 }
 
@@ -198,7 +204,7 @@ function localChain(
 
 function firstChain(
   { ip }: Dialect,
-  { first, clusterRanges = [] }: Way,
+  { first, clusterRanges = [] }: Routing,
   target: string | undefined,
 ): Chain | undefined {
   if (first === undefined || target === undefined) return undefined;
@@ -221,7 +227,7 @@ function firstChain(
  * would bypass the proxy. Endpoints on other nodes are included, because one proxy serves all nodes
  * of a machine. Connections of pods on other machines never pass here.
  */
-function hairpinsOf({ endpoints, near = [] }: Way): readonly string[] {
+function hairpinsOf({ endpoints, near = [] }: Routing): readonly string[] {
   const addresses = new Set([...endpoints, ...near].map(({ address }) => address));
   return [...addresses]
     .filter((address) => !isLoopback(address))

@@ -4,8 +4,8 @@
  * and all addresses of the rule share them.
  */
 import type { Endpoint, ServiceRule } from "../../service-rule.js";
-import type { Chain } from "./chain.js";
 import { addressWord, DIALECTS, portWord, protocolWord } from "./dialect.js";
+import type { Chain } from "./script.js";
 
 /** Kind of connection: to a cluster IP, from outside, or from this node. */
 export type Role = "inner" | "outer" | "near";

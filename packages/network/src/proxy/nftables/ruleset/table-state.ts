@@ -7,13 +7,13 @@
  *    is gone.
  * T3 The state changes when the script is built. If the script fails, start with a new state.
  */
-import type { IpFamily, ServiceRule } from "../../service-rule.js";
+import type { IpFamily } from "@sagong/api/meta";
+import type { ServiceRule } from "../../service-rule.js";
 import type { NodeNetwork } from "../../service-proxy.js";
-import type { Chain } from "./chain.js";
 import { addressWord, DIALECTS } from "./dialect.js";
 import { type Front, type FrontOptions, frontsOf } from "./service-fronts.js";
 import { keepPlaces } from "./keep-places.js";
-import { Script } from "./script.js";
+import { type Chain, Script } from "./script.js";
 import { widestRanges } from "./widest-ranges.js";
 
 export interface TableStateOptions extends FrontOptions {
@@ -26,21 +26,17 @@ export interface TableChange {
   readonly removed: readonly string[];
 }
 
-interface Shared<T> {
-  users: number;
-  now: T;
-}
-
 export class TableState {
   readonly #options: TableStateOptions;
   readonly #table: string;
   readonly #rules = new Map<string, ServiceRule>();
   /** Keys of the rules that claim a front, by front ID. The owner comes first. */
   readonly #claims = new Map<string, readonly string[]>();
-  readonly #chains = new Map<string, Shared<Chain>>();
-  readonly #hairpins = new Map<string, Shared<string>>();
-  readonly #leftChains = new Set<string>();
-  readonly #leftSets = new Set<string>();
+  readonly #chains = new Map<string, { users: number; now: Chain }>();
+  /** Number of fronts that need each hairpin entry. */
+  readonly #hairpins = new Map<string, number>();
+  readonly #unusedChains = new Set<string>();
+  readonly #unusedSets = new Set<string>();
   #node = "";
 
   constructor(options: TableStateOptions) {
@@ -70,7 +66,7 @@ export class TableState {
     }
     const was = new Map([...touched].map((id) => [id, this.#ownedFront(id, before)]));
     for (const [key, fronts] of fresh) {
-      for (const { id } of before(key)) this.#leave(id, key, fronts);
+      for (const { id } of before(key)) this.#release(id, key, fronts);
       for (const { id } of fronts) this.#claim(id, key);
       const rule = next.get(key);
       if (rule) this.#rules.set(key, rule);
@@ -123,15 +119,15 @@ export class TableState {
    * is nothing to delete.
    */
   sweep(): { readonly script: string; readonly done: () => void } {
-    const [chains, sets] = [[...this.#leftChains], [...this.#leftSets]];
+    const [chains, sets] = [[...this.#unusedChains], [...this.#unusedSets]];
     return {
       script: [
         ...chains.map((name) => `delete chain ${this.#table} ${name}\n`),
         ...sets.map((name) => `delete set ${this.#table} ${name}\n`),
       ].join(""),
       done: () => {
-        for (const name of chains) this.#leftChains.delete(name);
-        for (const name of sets) this.#leftSets.delete(name);
+        for (const name of chains) this.#unusedChains.delete(name);
+        for (const name of sets) this.#unusedSets.delete(name);
       },
     };
   }
@@ -162,7 +158,7 @@ export class TableState {
     if (!claims.includes(key)) this.#claims.set(id, [...claims, key]);
   }
 
-  #leave(id: string, key: string, fronts: readonly Front[]): void {
+  #release(id: string, key: string, fronts: readonly Front[]): void {
     if (fronts.some((front) => front.id === id)) return;
     const others = (this.#claims.get(id) ?? []).filter((other) => other !== key);
     if (others.length > 0) this.#claims.set(id, others);
@@ -173,18 +169,14 @@ export class TableState {
     for (const chain of is?.chains ?? []) this.#useChain(script, chain);
     for (const chain of was?.chains ?? []) this.#dropChain(script, chain.name);
     for (const pair of is?.hairpins ?? []) {
-      const known = this.#hairpins.get(pair);
-      if (known) known.users++;
-      else {
-        this.#hairpins.set(pair, { users: 1, now: pair });
-        script.addElement("hairpins", pair, "");
-      }
+      const users = this.#hairpins.get(pair) ?? 0;
+      this.#hairpins.set(pair, users + 1);
+      if (users === 0) script.addElement("hairpins", pair, "");
     }
     for (const pair of was?.hairpins ?? []) {
-      const known = this.#hairpins.get(pair);
-      if (!known || --known.users > 0) continue;
-      this.#hairpins.delete(pair);
-      script.removeElement("hairpins", pair);
+      const users = this.#hairpins.get(pair) ?? 0;
+      if (users > 1) this.#hairpins.set(pair, users - 1);
+      else if (this.#hairpins.delete(pair)) script.removeElement("hairpins", pair);
     }
     for (const [set, elements] of was?.elements ?? []) {
       const now = is?.elements.get(set);
@@ -206,11 +198,11 @@ export class TableState {
     else {
       known.users++;
       if (known.now.rules.join("\n") === chain.rules.join("\n")) return;
-      for (const { name } of known.now.sets) this.#leftSets.add(name);
+      for (const { name } of known.now.sets) this.#unusedSets.add(name);
       known.now = chain;
     }
-    this.#leftChains.delete(chain.name);
-    for (const { name } of chain.sets) this.#leftSets.delete(name);
+    this.#unusedChains.delete(chain.name);
+    for (const { name } of chain.sets) this.#unusedSets.delete(name);
     script.writeChain(chain);
   }
 
@@ -219,7 +211,7 @@ export class TableState {
     if (!known || --known.users > 0) return;
     this.#chains.delete(name);
     script.emptyChain(name);
-    this.#leftChains.add(name);
-    for (const set of known.now.sets) this.#leftSets.add(set.name);
+    this.#unusedChains.add(name);
+    for (const set of known.now.sets) this.#unusedSets.add(set.name);
   }
 }

@@ -8,7 +8,7 @@
  * endpoints each, a change takes the kernel 4 ms instead of 150, and loading everything 2 s instead of
  * 20.
  */
-import type { IpFamily } from "../../service-rule.js";
+import type { IpFamily } from "@sagong/api/meta";
 import { DIALECTS } from "./dialect.js";
 import { widestRanges } from "./widest-ranges.js";
 

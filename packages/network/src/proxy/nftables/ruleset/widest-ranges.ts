@@ -1,8 +1,7 @@
 /**
  * Removes ranges that are contained in others, because nftables sets refuse overlapping entries.
  */
-import { parseRange, rangeHolds, rangeText } from "@sagong/api/meta";
-import type { IpFamily } from "../../service-rule.js";
+import { type IpFamily, parseRange, rangeHolds, rangeText } from "@sagong/api/meta";
 
 /** The ranges of one address family in their canonical form. Throws if a text is not a range. */
 export function widestRanges(texts: readonly string[], family: IpFamily): readonly string[] {
