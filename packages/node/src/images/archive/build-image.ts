@@ -63,10 +63,10 @@ export async function buildImage(
     const manifest = {
       schemaVersion: 2,
       mediaType: OCI_MANIFEST,
-      config: await storeJson(store, OCI_CONFIG, document),
+      config: await store.blobs.putJson(OCI_CONFIG, document),
       layers: [...(base?.manifest.layers ?? []), layer],
     };
-    const target = { ...(await storeJson(store, OCI_MANIFEST, manifest)), platform };
+    const target = { ...(await store.blobs.putJson(OCI_MANIFEST, manifest)), platform };
     const image = { name: referenceText({ ...place, tag }), target };
     await store.name([image.name], target);
     return image;
@@ -93,25 +93,8 @@ async function storeLayer(
   const packed = createGzip();
   // The reader of `packed` receives the error.
   pipeline(Readable.from(hashed, { objectMode: false }), packed, () => undefined);
-  const incoming = await store.blobs.receive();
-  try {
-    for await (const chunk of packed) await incoming.append(chunk as Uint8Array);
-    const { size } = incoming;
-    const digest = await incoming.commit(store.blobs.path);
-    return { layer: { mediaType: `${OCI_LAYER}+gzip`, digest, size }, diffId: digestText(hash) };
-  } catch (error) {
-    await incoming.discard();
-    throw error;
-  }
-}
-
-async function storeJson(
-  store: ImageStore,
-  mediaType: string,
-  document: object,
-): Promise<Descriptor> {
-  const bytes = Buffer.from(JSON.stringify(document));
-  return { mediaType, digest: await store.blobs.put(bytes), size: bytes.length };
+  const blob = await store.blobs.putStream(packed);
+  return { layer: { mediaType: `${OCI_LAYER}+gzip`, ...blob }, diffId: digestText(hash) };
 }
 
 /**

@@ -56,7 +56,7 @@ export async function loadArchive(
     const named = name === undefined ? images : renamed(images, name);
     if (named.length === 0)
       throw new ImageError("invalid", "The archive has no name for the image: set one with --name");
-    for (const image of named) await checkWhole(store, image.target, image.name);
+    for (const image of named) await requireComplete(store, image.target, image.name);
     for (const image of named) await store.name([image.name], image.target);
     return named;
   } finally {
@@ -110,14 +110,7 @@ async function storeFile(
   const digest = `${algorithm}:${hex}`;
   const expected = isDigest(digest) ? { digest, size: entry.size } : undefined;
   if (expected && (await store.blobs.touch(digest))) return digest;
-  const incoming = await store.blobs.receive();
-  try {
-    for await (const part of content) await incoming.append(part);
-    return await incoming.commit(store.blobs.path, expected);
-  } catch (error) {
-    await incoming.discard();
-    throw error;
-  }
+  return (await store.blobs.putStream(content, expected)).digest;
 }
 
 async function imagesIn(
@@ -133,8 +126,8 @@ async function imagesIn(
     const named = images
       .filter(({ name }) => /[/:]/.test(name))
       .map(({ name, target }) => ({ name: fullName(name), target }));
-    if (named.length > 0 || !docker)
-      return named.length > 0 ? named : images.map((image) => ({ ...image, name: "" }));
+    if (named.length > 0) return named;
+    if (!docker) return images.map((image) => ({ ...image, name: "" }));
   }
   if (!docker) {
     throw new ImageError(
@@ -180,10 +173,12 @@ async function manifestOf(
     layers.push({ mediaType: isPacked ? `${OCI_LAYER}+gzip` : OCI_LAYER, digest, size });
   }
   const config = { mediaType: OCI_CONFIG, ...part(Config) };
-  const bytes = Buffer.from(
-    JSON.stringify({ schemaVersion: 2, mediaType: OCI_MANIFEST, config, layers }),
-  );
-  return { mediaType: OCI_MANIFEST, digest: await store.blobs.put(bytes), size: bytes.length };
+  return store.blobs.putJson(OCI_MANIFEST, {
+    schemaVersion: 2,
+    mediaType: OCI_MANIFEST,
+    config,
+    layers,
+  });
 }
 
 async function isGzip(path: string): Promise<boolean> {
@@ -214,7 +209,7 @@ function renamed(images: readonly NamedImage[], name: string): readonly NamedIma
  * Throws if parts of the image are missing, because a name must lead to a complete image. For an
  * index, one complete platform is enough.
  */
-async function checkWhole(store: ImageStore, target: Descriptor, name: string): Promise<void> {
+async function requireComplete(store: ImageStore, target: Descriptor, name: string): Promise<void> {
   if (name === "")
     throw new ImageError("invalid", "The archive has no name for the image: set one with --name");
   const document = parseManifest(await store.blobs.read(target.digest), name);
@@ -228,7 +223,7 @@ async function checkWhole(store: ImageStore, target: Descriptor, name: string): 
   let whole = 0;
   for (const one of document.manifests) {
     if (!(await store.blobs.find(one.digest))) continue;
-    await checkWhole(store, one, name);
+    await requireComplete(store, one, name);
     whole++;
   }
   if (whole === 0)

@@ -70,6 +70,11 @@ export function referenceText({ registry, repository, tag, digest }: ImageRefere
   return `${registry}/${repository}${tag ? `:${tag}` : ""}${digest ? `@${digest}` : ""}`;
 }
 
+/** The name to look up in a store: with the digest if there is one, otherwise with the tag. */
+export function storedName({ tag, digest, ...place }: ImageReference): string {
+  return referenceText(digest ? { ...place, digest } : { ...place, tag });
+}
+
 /** The short name that people type: nginx:1.27. */
 export function familiarName(name: string): string {
   return name.replace(/^docker\.io\/(?:library\/)?/, "");

@@ -107,6 +107,11 @@ export function parseManifest(bytes: Uint8Array, name: string): ImageManifest | 
   };
 }
 
+/** The manifests of an index, or the configuration and layers of a manifest. */
+export function referencesOf(document: ImageManifest | ImageIndex): readonly Descriptor[] {
+  return document.kind === "index" ? document.manifests : [document.config, ...document.layers];
+}
+
 export function parseConfig(bytes: Uint8Array, name: string): ImageConfig {
   const document = parseObject(bytes, `the configuration of ${name}`);
   const { rootfs } = document as { rootfs?: { diff_ids?: unknown } };

@@ -5,7 +5,7 @@
 import type { Clock } from "@sagong/base";
 import { DOCKER_HUB, type ImageReference, parseImageReference } from "../format/image-reference.js";
 import { ImageError, NoConnectionError, RegistryRefusalError } from "../image-error.js";
-import { type DockerConfig, findCredentials } from "../registry-client/credentials.js";
+import type { DockerConfig } from "../registry-client/credentials.js";
 import { HttpClient } from "../registry-client/http-client.js";
 import { RegistryClient } from "../registry-client/registry-client.js";
 import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
@@ -46,7 +46,7 @@ export class RegistryLookup {
     if (known && startMs < known.untilMs) throw known.error;
     this.#unreachable.delete(registry);
     try {
-      await ask(name, options, this.#clock);
+      await askEndpoints(name, options, this.#clock);
     } catch (error) {
       const nowMs = this.#clock.monotonicMs();
       if (error instanceof NoConnectionError && nowMs - startMs > SLOW_MS) {
@@ -65,9 +65,9 @@ export class RegistryLookup {
 }
 
 /** Asks the mirrors first, then the registry. Its error is the one that the caller gets. */
-async function ask(
+async function askEndpoints(
   name: string,
-  { settings = {}, credentials = [], signal }: LookupOptions,
+  { settings = {}, credentials: configs = [], signal }: LookupOptions,
   clock: Clock,
 ): Promise<void> {
   const reference = parseImageReference(name);
@@ -76,9 +76,7 @@ async function ask(
   const http = new HttpClient({ connectLimit: { clock, msMax: CONNECT_MS_MAX } });
   try {
     for (const [at, endpoint] of endpoints.entries()) {
-      const registry = endpoint.mirrorOf === undefined ? reference.registry : endpoint.host;
-      const known = await findCredentials(credentials, { repository, registry });
-      const client = new RegistryClient(endpoint, { http, credentials: known, signal });
+      const client = await RegistryClient.forImage(endpoint, reference, { http, configs, signal });
       try {
         return await client.requireManifest(repository, digest ?? tag ?? "");
       } catch (error) {

@@ -38,12 +38,12 @@ export async function retry<T>(
     try {
       return await action();
     } catch (error) {
-      const isPassing =
+      const isTemporary =
         error instanceof ImageError &&
         error.reason === "unreachable" &&
         !(error instanceof NoConnectionError);
       failures = progress() > before ? 1 : failures + 1;
-      if (!isPassing || failures === TRIES || tries === TRIES_MAX || signal?.aborted) throw error;
+      if (!isTemporary || failures === TRIES || tries === TRIES_MAX || signal?.aborted) throw error;
       const waitMs = waitAfter(failures, error, random);
       onRetry(error, waitMs);
       await delay(clock, waitMs, signal);

@@ -6,7 +6,7 @@ import { parseImageReference } from "../format/image-reference.js";
 import { type Descriptor, parseManifest } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
 import { retry, type RetryOptions } from "../pull/retry.js";
-import { type DockerConfig, findCredentials } from "../registry-client/credentials.js";
+import type { DockerConfig } from "../registry-client/credentials.js";
 import { HttpClient } from "../registry-client/http-client.js";
 import { RegistryClient } from "../registry-client/registry-client.js";
 import { endpointsOf, type RegistrySettings } from "../registry-client/registry-settings.js";
@@ -33,9 +33,8 @@ export async function pushImage(
   if (!endpoint) throw new ImageError("invalid", `No registry is known for ${name}`);
   const http = new HttpClient();
   try {
-    const known = await findCredentials(credentials, reference);
-    const actions = "pull,push";
-    const client = new RegistryClient(endpoint, { http, credentials: known, signal, actions });
+    const access = { http, configs: credentials, signal, actions: "pull,push" } as const;
+    const client = await RegistryClient.forImage(endpoint, reference, access);
     const push = { store, client, repository: reference.repository, options };
     await pushDocument(push, target, reference.tag ?? target.digest);
   } finally {

@@ -2,10 +2,11 @@
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import type { Digest } from "../format/digest.js";
+import type { ImageReference } from "../format/image-reference.js";
 import { type Descriptor, MANIFEST_BYTES_MAX, MANIFEST_TYPES } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
 import { authorizationFor, parseChallenge } from "./authorization.js";
-import type { Credentials } from "./credentials.js";
+import { type Credentials, type DockerConfig, findCredentials } from "./credentials.js";
 import { type HttpClient, type HttpRequest, readAnswer } from "./http-client.js";
 import { refusalReason } from "./refusal-reason.js";
 import type { RegistryEndpoint } from "./registry-settings.js";
@@ -46,6 +47,21 @@ export class RegistryClient {
     this.#options = options;
   }
 
+  /** Creates a client with the first credentials in `configs` that match the image at this endpoint. */
+  static async forImage(
+    endpoint: RegistryEndpoint,
+    image: ImageReference,
+    {
+      configs,
+      ...options
+    }: Omit<RegistryClientOptions, "credentials"> & { readonly configs: readonly DockerConfig[] },
+  ): Promise<RegistryClient> {
+    // A mirror gets only its own credentials, never those of the registry that it mirrors.
+    const registry = endpoint.mirrorOf === undefined ? image.registry : endpoint.host;
+    const credentials = await findCredentials(configs, { ...image, registry });
+    return new RegistryClient(endpoint, { ...options, credentials });
+  }
+
   get host(): string {
     return this.#endpoint.host;
   }
@@ -53,16 +69,14 @@ export class RegistryClient {
   /** Fetches a manifest by tag or digest. The bytes are unchanged, so that their digest can be checked. */
   async manifest(repository: string, reference: string): Promise<Buffer> {
     const what = `${repository}${reference.includes(":") ? "@" : ":"}${reference}`;
-    const answer = await this.#get(repository, `manifests/${reference}`, {
-      accept: MANIFEST_TYPES.join(", "),
-    });
+    const answer = await this.#requestManifest(repository, reference, "GET");
     if (answer.statusCode !== 200) throw await this.#refusal(answer, what);
     return readAnswer(answer, MANIFEST_BYTES_MAX, this.host);
   }
 
   /** Checks that a pull would find the manifest. Registries do not count this as a pull. */
   async requireManifest(repository: string, reference: string): Promise<void> {
-    const answer = await this.#headManifest(repository, reference);
+    const answer = await this.#requestManifest(repository, reference, "HEAD");
     if (answer.statusCode !== 200) throw await this.#refusal(answer, `${repository}:${reference}`);
     answer.resume();
   }
@@ -72,7 +86,7 @@ export class RegistryClient {
    * registry does not tell it: `manifest()` then gets the content or the reason.
    */
   async manifestDigest(repository: string, reference: string): Promise<string | undefined> {
-    const answer = await this.#headManifest(repository, reference);
+    const answer = await this.#requestManifest(repository, reference, "HEAD");
     answer.resume();
     return answer.statusCode === 200
       ? answer.headers["docker-content-digest"]?.toString()
@@ -102,7 +116,7 @@ export class RegistryClient {
 
   async blob(repository: string, digest: Digest, offset: number): Promise<FoundBlob> {
     const range: Record<string, string> = offset > 0 ? { range: `bytes=${offset}-` } : {};
-    const answer = await this.#get(repository, `blobs/${digest}`, range);
+    const answer = await this.#request(repository, `blobs/${digest}`, { headers: range });
     const isPart = answer.statusCode === 206;
     if (answer.statusCode !== 200 && !isPart) throw await this.#refusal(answer, digest);
     const [, start = "0"] = /^bytes (\d+)-/.exec(answer.headers["content-range"] ?? "") ?? [];
@@ -117,9 +131,7 @@ export class RegistryClient {
   }
 
   async hasBlob(repository: string, digest: Digest): Promise<boolean> {
-    const answer = await this.#ask(repository, await this.#urlOf(repository, `blobs/${digest}`), {
-      method: "HEAD",
-    });
+    const answer = await this.#request(repository, `blobs/${digest}`, { method: "HEAD" });
     if (answer.statusCode === 404) return false;
     if (answer.statusCode !== 200) throw await this.#refusal(answer, digest);
     answer.resume();
@@ -133,7 +145,7 @@ export class RegistryClient {
     read: () => Readable,
   ): Promise<void> {
     const uploads = await this.#urlOf(repository, "blobs/uploads/");
-    const begun = await this.#ask(repository, uploads, { method: "POST" });
+    const begun = await this.#request(repository, uploads, { method: "POST" });
     const { location } = begun.headers;
     if (begun.statusCode !== 202 || location === undefined)
       throw await this.#refusal(begun, digest);
@@ -144,8 +156,8 @@ export class RegistryClient {
     const upload = { method: "PUT", headers, body: read } as const;
     const done =
       url.origin === uploads.origin
-        ? await this.#ask(repository, url, upload)
-        : await this.#askOther(url, upload);
+        ? await this.#request(repository, url, upload)
+        : await this.#requestElsewhere(url, upload);
     if (done.statusCode !== 201) throw await this.#refusal(done, digest);
     done.resume();
   }
@@ -156,25 +168,19 @@ export class RegistryClient {
     bytes: Uint8Array,
     mediaType: string,
   ): Promise<void> {
-    const url = await this.#urlOf(repository, `manifests/${reference}`);
-    const headers = { "content-type": mediaType };
-    const answer = await this.#ask(repository, url, { method: "PUT", headers, body: bytes });
+    const request = { method: "PUT", headers: { "content-type": mediaType }, body: bytes } as const;
+    const answer = await this.#request(repository, `manifests/${reference}`, request);
     if (answer.statusCode !== 201) throw await this.#refusal(answer, `${repository}:${reference}`);
     answer.resume();
   }
 
-  async #headManifest(repository: string, reference: string): Promise<IncomingMessage> {
-    const url = await this.#urlOf(repository, `manifests/${reference}`);
-    const headers = { accept: MANIFEST_TYPES.join(", ") };
-    return this.#ask(repository, url, { method: "HEAD", headers });
-  }
-
-  async #get(
+  #requestManifest(
     repository: string,
-    path: string,
-    headers: Readonly<Record<string, string>>,
+    reference: string,
+    method: "GET" | "HEAD",
   ): Promise<IncomingMessage> {
-    return this.#ask(repository, await this.#urlOf(repository, path), { headers });
+    const headers = { accept: MANIFEST_TYPES.join(", ") };
+    return this.#request(repository, `manifests/${reference}`, { method, headers });
   }
 
   async #urlOf(repository: string, path: string): Promise<URL> {
@@ -188,14 +194,16 @@ export class RegistryClient {
     return url;
   }
 
-  async #ask(
+  /** Sends a request, and authenticates if needed. `target` is a URL or a path below the repository. */
+  async #request(
     repository: string,
-    url: URL,
+    target: URL | string,
     { headers = {}, ...request }: Pick<HttpRequest, "method" | "headers" | "body">,
   ): Promise<IncomingMessage> {
+    const url = typeof target === "string" ? await this.#urlOf(repository, target) : target;
     const { http, credentials, signal, actions = "pull" } = this.#options;
     const { isInsecure } = this.#endpoint;
-    const ask = (): Promise<IncomingMessage> => {
+    const send = (): Promise<IncomingMessage> => {
       const authorization = this.#authorization.get(repository);
       return http.request({
         ...request,
@@ -205,7 +213,7 @@ export class RegistryClient {
         headers: { ...headers, ...(authorization ? { authorization } : {}) },
       });
     };
-    const answer = await ask();
+    const answer = await send();
     const challenge =
       answer.statusCode === 401 && parseChallenge(answer.headers["www-authenticate"] ?? "");
     if (!challenge) return answer;
@@ -219,11 +227,11 @@ export class RegistryClient {
     if (authorization === undefined) return answer;
     answer.resume();
     this.#authorization.set(repository, authorization);
-    return ask();
+    return send();
   }
 
   /** Sends a request to another server that the registry names, without credentials. */
-  #askOther(
+  #requestElsewhere(
     url: URL,
     request: Pick<HttpRequest, "method" | "headers" | "body">,
   ): Promise<IncomingMessage> {
@@ -273,10 +281,10 @@ export class RegistryClient {
         `${this.host} refuses access to ${what} ${who ? `for user ${who}` : "without credentials"}, or does not have it${reason}`,
       );
     }
-    const isPassing = statusCode >= 500 || statusCode === 429 || statusCode === 408;
+    const isTemporary = statusCode >= 500 || statusCode === 429 || statusCode === 408;
     const afterSeconds = Number(headers["retry-after"] ?? Number.NaN);
     return new ImageError(
-      isPassing ? "unreachable" : "refused",
+      isTemporary ? "unreachable" : "refused",
       `${this.host} responded with status ${statusCode} for ${what}${reason}`,
       Number.isFinite(afterSeconds) ? afterSeconds * 1000 : undefined,
     );

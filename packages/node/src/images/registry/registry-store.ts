@@ -2,9 +2,9 @@
  * Manifests and tags of a registry, kept in an image store. Each manifest has the name
  * `repository@digest`, and `repository:tag` for each tag. Blobs are shared by all repositories.
  */
-import { checkDigest, type Digest, digestOf } from "../format/digest.js";
+import { type Digest, digestOf, isDigest } from "../format/digest.js";
 import { isTag } from "../format/image-reference.js";
-import { type Descriptor, parseManifest } from "../format/manifest.js";
+import { type Descriptor, parseManifest, referencesOf } from "../format/manifest.js";
 import type { ImageStore } from "../store/image-store.js";
 import { refusingAs, RegistryError } from "./registry-error.js";
 
@@ -30,9 +30,9 @@ export class RegistryStore {
     bytes: Uint8Array,
     mediaType: string | undefined,
   ): Promise<Digest> {
-    const isDigest = reference.includes(":");
-    const digest = digestOf(bytes, isDigest ? reference : undefined);
-    if (isDigest && digest !== reference) {
+    const isByDigest = reference.includes(":");
+    const digest = digestOf(bytes, isByDigest ? reference : undefined);
+    if (isByDigest && digest !== reference) {
       throw new RegistryError(
         400,
         "DIGEST_INVALID",
@@ -42,9 +42,7 @@ export class RegistryStore {
     const document = await refusingAs("MANIFEST_INVALID", () =>
       parseManifest(bytes, "the manifest"),
     );
-    const parts =
-      document.kind === "index" ? document.manifests : [document.config, ...document.layers];
-    for (const part of parts) {
+    for (const part of referencesOf(document)) {
       const blob = await this.#store.blobs.find(part.digest);
       if (blob?.size !== part.size) {
         throw new RegistryError(
@@ -59,7 +57,7 @@ export class RegistryStore {
     const target = { mediaType: mediaType ?? document.mediaType, digest, size: bytes.length };
     const byDigest = `${repository}@${digest}`;
     await this.#store.name(
-      isDigest ? [byDigest] : [byDigest, nameOf(repository, reference)],
+      isByDigest ? [byDigest] : [byDigest, nameOf(repository, reference)],
       target,
     );
     return digest;
@@ -96,15 +94,9 @@ export class RegistryStore {
 
 function nameOf(repository: string, reference: string): string {
   if (isTag(reference)) return `${repository}:${reference}`;
-  try {
-    return `${repository}@${checkDigest(reference, "The reference")}`;
-  } catch {
-    throw new RegistryError(
-      400,
-      "MANIFEST_INVALID",
-      `${JSON.stringify(reference)} is neither a tag nor a digest`,
-    );
-  }
+  if (isDigest(reference)) return `${repository}@${reference}`;
+  const message = `${JSON.stringify(reference)} is neither a tag nor a digest`;
+  throw new RegistryError(400, "MANIFEST_INVALID", message);
 }
 
 /** The part before the first `:` or `@`, which a repository cannot contain. */

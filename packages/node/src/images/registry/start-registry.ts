@@ -29,7 +29,7 @@ export interface RunningRegistry {
 }
 
 /** A parsed request: everything after `/v2/`. */
-interface Ask {
+interface RegistryRequest {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly query: URLSearchParams;
@@ -119,10 +119,10 @@ class Registry {
         `${JSON.stringify(repository)} is no repository's name`,
       );
     }
-    const ask = { request, response, query, repository, reference };
-    if (kind === "manifests") return this.#manifest(ask);
-    if (kind === "blobs") return this.#blob(ask);
-    if (kind === "blobs/uploads") return this.#upload(ask);
+    const parsed = { request, response, query, repository, reference };
+    if (kind === "manifests") return this.#manifest(parsed);
+    if (kind === "blobs") return this.#blob(parsed);
+    if (kind === "blobs/uploads") return this.#upload(parsed);
     const { page, next } = pageOf(await this.#images.tags(repository), query);
     if (next) response.setHeader("link", `</v2/${repository}/tags/list?${next}>; rel="next"`);
     return sendJson(response, 200, { name: repository, tags: page });
@@ -132,7 +132,7 @@ class Registry {
     return this.#uploads.close();
   }
 
-  async #manifest({ request, response, repository, reference }: Ask): Promise<void> {
+  async #manifest({ request, response, repository, reference }: RegistryRequest): Promise<void> {
     switch (request.method) {
       case "GET":
       case "HEAD": {
@@ -154,13 +154,7 @@ class Registry {
           bytes,
           request.headers["content-type"],
         );
-        response
-          .writeHead(201, {
-            location: `/v2/${repository}/manifests/${digest}`,
-            "docker-content-digest": digest,
-          })
-          .end();
-        return;
+        return sendCreated(response, `/v2/${repository}/manifests`, digest);
       }
       case "DELETE":
         await this.#images.removeManifest(repository, reference);
@@ -171,7 +165,7 @@ class Registry {
     }
   }
 
-  async #blob({ request, response, reference: digest }: Ask): Promise<void> {
+  async #blob({ request, response, reference: digest }: RegistryRequest): Promise<void> {
     if (request.method !== "GET" && request.method !== "HEAD") throw notAllowed(request);
     const found = isDigest(digest) ? await this.#store.blobs.find(digest) : undefined;
     if (!found) throw new RegistryError(404, "BLOB_UNKNOWN", `There is no ${digest}`);
@@ -196,19 +190,18 @@ class Registry {
     else await pipeline(this.#store.blobs.stream(digest, { start, end }), response);
   }
 
-  async #upload({ request, response, query, repository, reference: id }: Ask): Promise<void> {
+  async #upload({
+    request,
+    response,
+    query,
+    repository,
+    reference: id,
+  }: RegistryRequest): Promise<void> {
     const digest = query.get("digest") ?? "";
     if (digest !== "" && !isDigest(digest)) {
       throw new RegistryError(400, "DIGEST_INVALID", `${JSON.stringify(digest)} is no digest`);
     }
-    const stored = (what: string): void => {
-      response
-        .writeHead(201, {
-          location: `/v2/${repository}/blobs/${what}`,
-          "docker-content-digest": what,
-        })
-        .end();
-    };
+    const stored = (blob: string): void => sendCreated(response, `/v2/${repository}/blobs`, blob);
     const accepted = (status: number, upload: string, size: number): void => {
       const location = `/v2/${repository}/blobs/uploads/${upload}`;
       response
@@ -276,6 +269,11 @@ function pageOf(
       ? undefined
       : new URLSearchParams({ n: String(page.length), last: page.at(-1) ?? "" }).toString(),
   };
+}
+
+function sendCreated(response: ServerResponse, folder: string, digest: string): void {
+  const headers = { location: `${folder}/${digest}`, "docker-content-digest": digest };
+  response.writeHead(201, headers).end();
 }
 
 function sendJson(response: ServerResponse, status: number, body: object): void {

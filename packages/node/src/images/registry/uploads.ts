@@ -63,14 +63,14 @@ export class Uploads {
           `The piece begins at byte ${start}, expected ${blob.size}`,
         );
       }
-      let untilLook = 0;
+      let bytesUntilCheck = 0;
       for await (const chunk of request as AsyncIterable<Buffer>) {
-        if (untilLook <= 0) {
+        if (bytesUntilCheck <= 0) {
           await this.#checkRoom();
-          untilLook = ROOM_STEP_BYTES;
+          bytesUntilCheck = ROOM_STEP_BYTES;
         }
         await blob.append(chunk);
-        untilLook -= chunk.length;
+        bytesUntilCheck -= chunk.length;
         upload.usedMs = this.#clock.monotonicMs();
       }
       return blob.size;

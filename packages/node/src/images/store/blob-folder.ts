@@ -8,10 +8,11 @@ import { mkdir, readdir, readFile, rename, rm, stat, utimes } from "node:fs/prom
 import { join } from "node:path";
 import { type Clock, hasCode } from "@sagong/base";
 import { identifyProcess, makeFolders } from "@sagong/base/real";
+import { ifExists } from "../../if-exists.js";
 import { type Digest, digestOf } from "../format/digest.js";
-import { MANIFEST_BYTES_MAX } from "../format/manifest.js";
+import { type Descriptor, MANIFEST_BYTES_MAX } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
-import { IncomingBlob, isBeingWritten } from "./incoming-blob.js";
+import { type Expected, IncomingBlob, isBeingWritten } from "./incoming-blob.js";
 
 export interface StoredBlob {
   readonly digest: Digest;
@@ -47,25 +48,14 @@ export class BlobFolder {
   readonly path = (digest: Digest): string => join(this.#dir, "blobs", digest.replace(":", "/"));
 
   async find(digest: Digest): Promise<StoredBlob | undefined> {
-    try {
-      const { size, mtimeMs } = await stat(this.path(digest));
-      return { digest, size, usedMs: mtimeMs };
-    } catch (error) {
-      if (hasCode(error, "ENOENT")) return undefined;
-      throw error;
-    }
+    const stats = await ifExists(stat(this.path(digest)));
+    return stats && { digest, size: stats.size, usedMs: stats.mtimeMs };
   }
 
   /** Marks a blob as used now. Returns false if it does not exist. */
   async touch(digest: Digest): Promise<boolean> {
     const now = new Date(this.#clock.wallMs());
-    try {
-      await utimes(this.path(digest), now, now);
-      return true;
-    } catch (error) {
-      if (hasCode(error, "ENOENT")) return false;
-      throw error;
-    }
+    return (await ifExists(utimes(this.path(digest), now, now).then(() => true))) ?? false;
   }
 
   /** Reads a manifest or configuration. The digest is checked at each read. */
@@ -94,10 +84,22 @@ export class BlobFolder {
   }
 
   async put(bytes: Uint8Array): Promise<Digest> {
+    return (await this.putStream([bytes])).digest;
+  }
+
+  async putJson(mediaType: string, document: object): Promise<Descriptor> {
+    return { mediaType, ...(await this.putStream([Buffer.from(JSON.stringify(document))])) };
+  }
+
+  /** Stores nothing if the content differs from `expected`, or if reading it fails. */
+  async putStream(
+    chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+    expected?: Expected,
+  ): Promise<Pick<Descriptor, "digest" | "size">> {
     const incoming = await this.receive();
     try {
-      await incoming.append(bytes);
-      return await incoming.commit(this.path);
+      for await (const chunk of chunks) await incoming.append(chunk);
+      return { digest: await incoming.commit(this.path, expected), size: incoming.size };
     } catch (error) {
       await incoming.discard();
       throw error;

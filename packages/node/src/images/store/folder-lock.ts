@@ -14,6 +14,7 @@ import { link, readdir, readFile, rename, rm, writeFile } from "node:fs/promises
 import { join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
+import { ifExists } from "../../if-exists.js";
 
 const NAME = /^lock-(\d+)$/;
 const FREE = "{}";
@@ -88,12 +89,7 @@ async function isLinked(from: string, to: string): Promise<boolean> {
 
 /** Returns undefined if the lock was released or removed. The caller then reads the folder again. */
 async function holderOf(path: string): Promise<ProcessIdentity | undefined> {
-  try {
-    // Written by this module.
-    const { pid, startTime } = JSON.parse(await readFile(path, "utf8")) as Partial<ProcessIdentity>;
-    return pid === undefined || startTime === undefined ? undefined : { pid, startTime };
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+  const text = (await ifExists(readFile(path, "utf8"))) ?? FREE;
+  const { pid, startTime } = JSON.parse(text) as Partial<ProcessIdentity>; // Written by this module.
+  return pid === undefined || startTime === undefined ? undefined : { pid, startTime };
 }

@@ -18,6 +18,7 @@ import {
   type ImageManifest,
   parseConfig,
   parseManifest,
+  referencesOf,
 } from "../format/manifest.js";
 import { choosePlatform, type Platform } from "../format/platform.js";
 import { ImageError } from "../image-error.js";
@@ -194,9 +195,7 @@ export class ImageStore {
     if (depth === DOCUMENT_DEPTH_MAX || !(await this.blobs.find(target.digest))) return found;
     const document = await this.#readManifest(target.digest);
     if (!document) return found;
-    const below =
-      document.kind === "index" ? document.manifests : [document.config, ...document.layers];
-    for (const one of below) {
+    for (const one of referencesOf(document)) {
       if (document.kind === "manifest") found.add(one.digest);
       else for (const digest of await this.contentOf(one, depth + 1)) found.add(digest);
     }

@@ -2,10 +2,10 @@
  * `index.json` of an OCI image layout: maps names to images. Each change writes a new file. The
  * writer must hold the folder's lock.
  */
-import { open, readFile, rename } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { hasCode } from "@sagong/base";
-import { syncFolder } from "@sagong/base/real";
+import { replaceFileDurably } from "@sagong/base/real";
+import { ifExists } from "../../if-exists.js";
 import { type Descriptor, OCI_INDEX, parseManifest } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
 
@@ -20,14 +20,8 @@ const NAMES = ["org.opencontainers.image.ref.name", "io.containerd.image.name"] 
 
 export async function readIndex(dir: string): Promise<readonly NamedImage[]> {
   const path = join(dir, "index.json");
-  let bytes: Uint8Array;
-  try {
-    bytes = await readFile(path);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return [];
-    throw error;
-  }
-  return namedImages(bytes, path);
+  const bytes = await ifExists(readFile(path));
+  return bytes ? namedImages(bytes, path) : [];
 }
 
 /** Returns the images in an index. Entries without a name can only be found by their digest. */
@@ -55,14 +49,6 @@ export function indexDocument(images: readonly NamedImage[]): object {
 }
 
 export async function writeIndex(dir: string, images: readonly NamedImage[]): Promise<void> {
-  const path = join(dir, "index.json");
-  const file = await open(`${path}.new`, "w", 0o600);
-  try {
-    await file.writeFile(JSON.stringify(indexDocument(images)));
-    await file.datasync();
-  } finally {
-    await file.close();
-  }
-  await rename(`${path}.new`, path);
-  await syncFolder(dir);
+  const text = JSON.stringify(indexDocument(images));
+  await replaceFileDurably(join(dir, "index.json"), (file) => file.writeFile(text));
 }

@@ -4,8 +4,8 @@
  */
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { hasCode } from "@sagong/base";
 import { identifyProcess } from "@sagong/base/real";
+import { ifExists } from "../../if-exists.js";
 import { type Digest, digestText, hashFor } from "../format/digest.js";
 import type { Descriptor } from "../format/manifest.js";
 import { ImageError } from "../image-error.js";
@@ -89,11 +89,7 @@ async function intoFolder(
   unpack: (path: string, budget: UnpackBudget) => Promise<LeftOut>,
 ): Promise<LeftOut> {
   const target = resolve(folder);
-  const there = await readdir(target).catch((error: unknown) => {
-    if (hasCode(error, "ENOENT")) return [];
-    throw error;
-  });
-  if (there.length > 0) {
+  if ((await ifExists(readdir(target)))?.length) {
     throw new ImageError("invalid", `Cannot unpack into ${target}: it is not empty`);
   }
   await removeAbandoned(target);
