@@ -221,6 +221,6 @@ class Agent implements NodeAgent {
     this.#tasks.run("devices", () =>
       this.#driverResources.releaseOthers(() => this.#known, signal),
     );
-    storage.start();
+    storage.local.start();
   }
 }

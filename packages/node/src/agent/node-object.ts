@@ -3,7 +3,7 @@ import type { Node, NodeCondition } from "@sagong/api/gen/core-v1";
 import { timeText } from "@sagong/api/meta";
 import { isExtended } from "@sagong/api/types";
 import { KUBERNETES_VERSION } from "@sagong/base";
-import type { NodePressure } from "./pressure/node-pressure.js";
+import { type NodePressure, PRESSURE_CONDITIONS } from "./pressure/node-pressure.js";
 
 export interface NodeFacts {
   readonly name: string;
@@ -141,51 +141,21 @@ export function nodeStatus(facts: NodeFacts, input: NodeStatusInput): NonNullabl
   };
 }
 
-type Finding = Pick<NodeCondition, "reason" | "message">;
-
-/** The kubelet's texts for each condition and status (nodestatus/setters.go). */
-const CONDITIONS: readonly (readonly [
-  type: string,
-  pressure: keyof NodePressure,
-  words: { readonly True: Finding; readonly False: Finding },
-])[] = [
-  [
-    "MemoryPressure",
-    "memory",
-    {
-      True: {
-        reason: "KubeletHasInsufficientMemory",
-        message: "kubelet has insufficient memory available",
-      },
-      False: {
-        reason: "KubeletHasSufficientMemory",
-        message: "kubelet has sufficient memory available",
-      },
-    },
-  ],
-  [
-    "DiskPressure",
-    "disk",
-    {
-      True: { reason: "KubeletHasDiskPressure", message: "kubelet has disk pressure" },
-      False: { reason: "KubeletHasNoDiskPressure", message: "kubelet has no disk pressure" },
-    },
-  ],
-  [
-    "PIDPressure",
-    "pid",
-    {
-      True: {
-        reason: "KubeletHasInsufficientPID",
-        message: "kubelet has insufficient PID available",
-      },
-      False: {
-        reason: "KubeletHasSufficientPID",
-        message: "kubelet has sufficient PID available",
-      },
-    },
-  ],
-];
+/** The kubelet's reason and message for each condition and status (nodestatus/setters.go). */
+const PRESSURE_TEXTS = {
+  memory: {
+    True: ["KubeletHasInsufficientMemory", "kubelet has insufficient memory available"],
+    False: ["KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
+  },
+  disk: {
+    True: ["KubeletHasDiskPressure", "kubelet has disk pressure"],
+    False: ["KubeletHasNoDiskPressure", "kubelet has no disk pressure"],
+  },
+  pid: {
+    True: ["KubeletHasInsufficientPID", "kubelet has insufficient PID available"],
+    False: ["KubeletHasSufficientPID", "kubelet has sufficient PID available"],
+  },
+} as const;
 
 const READY = {
   status: "True",
@@ -207,9 +177,10 @@ function readiness({ networkObstacle, isShuttingDown }: NodeStatusInput): typeof
 
 function nodeConditions(input: NodeStatusInput): NodeCondition[] {
   const { pressure, before, nowMs } = input;
-  const findings = CONDITIONS.map(([type, name, words]) => {
+  const findings = PRESSURE_CONDITIONS.map(([name, type]) => {
     const status = pressure[name] ? "True" : "False";
-    return { type, status, ...words[status] };
+    const [reason, message] = PRESSURE_TEXTS[name][status];
+    return { type, status, reason, message };
   });
   const own = [...findings, { type: "Ready", ...readiness(input) }];
   const now = timeText(nowMs);

@@ -44,7 +44,7 @@ interface Plugin {
   readonly channel: Channel;
   readonly needsPreStart: boolean;
   devices: readonly Device[];
-  isThere: boolean;
+  isConnected: boolean;
 }
 
 const VERSION = "v1beta1";
@@ -91,8 +91,8 @@ export class DevicePlugins {
   }
 
   get resources(): Readonly<Record<string, PluggedResource>> {
-    const all = [...this.#plugins].map(([name, { devices, isThere }]) => {
-      const healthy = isThere ? devices.filter(isHealthy).length : 0;
+    const all = [...this.#plugins].map(([name, { devices, isConnected }]) => {
+      const healthy = isConnected ? devices.filter(isHealthy).length : 0;
       return [name, { capacity: String(devices.length), allocatable: String(healthy) }];
     });
     return Object.fromEntries(all);
@@ -139,7 +139,7 @@ export class DevicePlugins {
         .flat()
         .flatMap((one) => (one.resource === resource ? one.ids : [])),
     );
-    const free = plugin?.isThere
+    const free = plugin?.isConnected
       ? plugin.devices.filter((one) => isHealthy(one) && !taken.has(one.id))
       : [];
     if (!plugin || free.length < count) {
@@ -189,7 +189,7 @@ export class DevicePlugins {
     void this.#plugins.get(resourceName)?.channel.close();
     const channel = pluginChannel(join(this.#folder, endpoint));
     const needsPreStart = options?.preStartRequired ?? false;
-    const plugin: Plugin = { channel, needsPreStart, devices: [], isThere: true };
+    const plugin: Plugin = { channel, needsPreStart, devices: [], isConnected: true };
     this.#plugins.set(resourceName, plugin);
     this.#tasks.run("watch devices", () => this.#watch(resourceName, plugin));
   }
@@ -208,7 +208,7 @@ export class DevicePlugins {
       if (!(error instanceof RpcError)) throw error;
       logger.debug("device plug-in disconnected", { resource, error: error.message });
     }
-    plugin.isThere = false;
+    plugin.isConnected = false;
     onChange();
   }
 }

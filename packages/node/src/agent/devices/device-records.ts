@@ -2,8 +2,7 @@
  * File with the devices that are allocated to pods of this node. After a restart, the next agent
  * can release unused devices, and does not allocate a device twice.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { readRecordFile, writeRecordFile } from "../record-file.js";
 
 export interface PreparedDevice {
   /** Requests of the claim that the device belongs to. Empty: all requests. */
@@ -50,8 +49,7 @@ export class DeviceRecords {
   constructor(path: string) {
     this.#path = path;
     const empty: Content = { claims: {}, allocations: {}, drivers: [] };
-    // Always complete, because `save` replaces the file with a rename.
-    const content = existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Content) : empty;
+    const content = readRecordFile<Content>(path) ?? empty;
     this.claims = new Map(Object.entries(content.claims));
     this.allocations = new Map(Object.entries(content.allocations));
     this.drivers = new Set(content.drivers);
@@ -63,6 +61,6 @@ export class DeviceRecords {
       allocations: Object.fromEntries(this.allocations),
       drivers: [...this.drivers],
     };
-    replaceFile(this.#path, JSON.stringify(content), 0o600);
+    writeRecordFile(this.#path, content);
   }
 }

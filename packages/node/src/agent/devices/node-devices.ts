@@ -30,14 +30,14 @@ export interface NodeDevicesDependencies {
   readonly logger: Logger;
   readonly onChange: () => void;
   /** Handlers for other types of plug-ins, keyed by type. */
-  readonly others?: Readonly<Record<string, PluginTaker>>;
+  readonly others?: Readonly<Record<string, PluginHandler>>;
 }
 
 /**
  * Handler for plug-ins of one type. `add` throws or rejects to refuse a plug-in, which receives the
  * error.
  */
-export interface PluginTaker {
+export interface PluginHandler {
   add(plugin: PluginInfo): void | Promise<void>;
   remove(name: string): void;
 }
@@ -66,16 +66,16 @@ export class NodeDevices {
       records,
     });
     const others = Object.entries(dependencies.others ?? {});
-    const takers = new Map<string, PluginTaker>([["DRAPlugin", drivers], ...others]);
+    const handlers = new Map<string, PluginHandler>([["DRAPlugin", drivers], ...others]);
     this.#folder = new PluginWatcher(join(dataDir, "plugins_registry"), {
       ...dependencies,
-      onCome: (plugin) => {
-        const taker = takers.get(plugin.type);
-        if (taker) return taker.add(plugin);
-        const types = [...takers.keys()].join(" or ");
+      onRegister: (plugin) => {
+        const handler = handlers.get(plugin.type);
+        if (handler) return handler.add(plugin);
+        const types = [...handlers.keys()].join(" or ");
         throw new Error(`plug-ins of type ${plugin.type} are not served, expected ${types}`);
       },
-      onGone: ({ name, type }) => takers.get(type)?.remove(name),
+      onDeregister: ({ name, type }) => handlers.get(type)?.remove(name),
     });
   }
 

@@ -5,16 +5,17 @@
 import { type FSWatcher, mkdirSync, readdirSync, statSync, watch } from "node:fs";
 import { join } from "node:path";
 import { type PluginInfo, RegistrationService } from "@sagong/api/gen/grpc/plugin-registration";
-import { type Clock, errorText, hasCode, type Logger, type Timer } from "@sagong/base";
+import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { Channel } from "@sagong/rpc";
+import { ifExistsSync } from "../../if-exists.js";
 import { pluginChannel } from "../runtime/plugin-channel.js";
 
 export interface PluginWatcherDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Throws or rejects to refuse a plug-in, which receives the error. */
-  readonly onCome: (plugin: PluginInfo) => void | Promise<void>;
-  readonly onGone: (plugin: PluginInfo) => void;
+  readonly onRegister: (plugin: PluginInfo) => void | Promise<void>;
+  readonly onDeregister: (plugin: PluginInfo) => void;
 }
 
 interface Seen {
@@ -23,7 +24,7 @@ interface Seen {
   readonly channel: Channel;
   /** Undefined until the plug-in has responded. */
   plugin: PluginInfo | undefined;
-  isTaken: boolean;
+  isRegistered: boolean;
 }
 
 /** Interval at which registered plug-ins are checked. */
@@ -39,7 +40,7 @@ export class PluginWatcher {
   readonly #seen = new Map<string, Seen>();
   #watcher: FSWatcher | undefined;
   #timer: Timer | undefined;
-  #look: Promise<void> | undefined;
+  #scanning: Promise<void> | undefined;
   #isDue = false;
   #closed = false;
 
@@ -64,20 +65,20 @@ export class PluginWatcher {
     this.#watcher?.close();
     this.#timer?.cancel();
     await Promise.all([...this.#seen.values()].map(({ channel }) => channel.close()));
-    await this.#look;
+    await this.#scanning;
   }
 
   #wake(): void {
     this.#isDue = true;
-    this.#look ??= this.#lookWhileDue();
+    this.#scanning ??= this.#scanWhileDue();
   }
 
-  async #lookWhileDue(): Promise<void> {
+  async #scanWhileDue(): Promise<void> {
     while (this.#isDue && !this.#closed) {
       this.#isDue = false;
-      await this.#lookOnce();
+      await this.#scanOnce();
     }
-    this.#look = undefined;
+    this.#scanning = undefined;
     this.#timer?.cancel();
     if (this.#closed || this.#seen.size === 0) return;
     const isWaiting = [...this.#seen.values()].some(({ plugin }) => !plugin);
@@ -85,7 +86,7 @@ export class PluginWatcher {
     this.#timer = clock.schedule(isWaiting ? RETRY_MS : CHECK_MS, () => this.#wake());
   }
 
-  async #lookOnce(): Promise<void> {
+  async #scanOnce(): Promise<void> {
     const sockets = socketsIn(this.#path);
     for (const [path, seen] of this.#seen) {
       if (sockets.get(path) !== seen.file) this.#forget(path, seen);
@@ -97,7 +98,7 @@ export class PluginWatcher {
           file,
           channel: pluginChannel(path),
           plugin: undefined,
-          isTaken: false,
+          isRegistered: false,
         };
         this.#seen.set(path, seen);
         await this.#ask(path, seen);
@@ -114,11 +115,11 @@ export class PluginWatcher {
       if (seen.plugin || this.#closed) return;
       seen.plugin = info;
       const error = await this.#take(info);
-      seen.isTaken = error === "";
+      seen.isRegistered = error === "";
       const fields = { name: info.name, type: info.type };
-      if (seen.isTaken) logger.info("plug-in registered", fields);
+      if (seen.isRegistered) logger.info("plug-in registered", fields);
       else logger.warn("plug-in refused", { ...fields, error });
-      const status = { pluginRegistered: seen.isTaken, error };
+      const status = { pluginRegistered: seen.isRegistered, error };
       await seen.channel.unary(notifyRegistrationStatus, status, options);
     } catch (error) {
       if (this.#closed) return;
@@ -130,19 +131,19 @@ export class PluginWatcher {
 
   async #take(plugin: PluginInfo): Promise<string> {
     try {
-      await this.#dependencies.onCome(plugin);
+      await this.#dependencies.onRegister(plugin);
       return "";
     } catch (error) {
       return errorText(error);
     }
   }
 
-  #forget(path: string, { channel, plugin, isTaken }: Seen): void {
+  #forget(path: string, { channel, plugin, isRegistered }: Seen): void {
     this.#seen.delete(path);
     void channel.close();
-    if (!plugin || !isTaken) return;
+    if (!plugin || !isRegistered) return;
     this.#dependencies.logger.info("plug-in was removed", { name: plugin.name, type: plugin.type });
-    this.#dependencies.onGone(plugin);
+    this.#dependencies.onDeregister(plugin);
   }
 }
 
@@ -152,19 +153,10 @@ export class PluginWatcher {
  */
 function socketsIn(folder: string): ReadonlyMap<string, string> {
   const sockets = new Map<string, string>();
-  for (const name of namesIn(folder)) {
+  for (const name of ifExistsSync(() => readdirSync(folder)) ?? []) {
     const path = join(folder, name);
     const file = statSync(path, { throwIfNoEntry: false });
     if (file?.isSocket()) sockets.set(path, `${file.ino} ${file.ctimeMs}`);
   }
   return sockets;
-}
-
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return [];
-    throw error;
-  }
 }

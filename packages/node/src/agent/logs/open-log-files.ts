@@ -3,7 +3,7 @@
  * Rotation renames the files, so a reader keeps its file open to be sure of it.
  */
 import { type FileHandle, open, stat } from "node:fs/promises";
-import { hasCode } from "@sagong/base";
+import { ifExists } from "../../if-exists.js";
 
 export interface LogFile {
   readonly handle: FileHandle;
@@ -29,8 +29,8 @@ export async function openLogFiles(path: string): Promise<LogFile[]> {
       if (file) files.push(file);
     }
     // After a rotation in between, a file may be missing or listed twice.
-    const isWhole = files.at(-1)?.inode === (await inodeOf(path));
-    if (isWhole || tries === TRIES) return files;
+    const isConsistent = files.at(-1)?.inode === (await inodeOf(path));
+    if (isConsistent || tries === TRIES) return files;
     for (const { handle } of files) await handle.close();
   }
 }
@@ -52,18 +52,18 @@ export async function openNewest(path: string): Promise<LogFile | undefined> {
 /** Opens the file that follows `file`. Returns undefined if `file` is the current one. */
 export async function openNext(path: string, { inode }: LogFile): Promise<LogFile | undefined> {
   for (let tries = 0; tries < TRIES; tries++) {
-    const place = await placeOf(path, inode);
+    const place = await indexOfInode(path, inode);
     if (place === 0) return undefined;
     const next = await (place === undefined ? openOldest(path) : openFile(path + NAMES[place - 1]));
     // After another rotation in between, the name may belong to a later file.
-    if (next && next.inode !== inode && (await placeOf(path, inode)) === place) return next;
+    if (next && next.inode !== inode && (await indexOfInode(path, inode)) === place) return next;
     await next?.handle.close();
   }
   return undefined; // The caller tries again soon.
 }
 
 /** Returns the file's index in `NAMES`, or undefined if the file was removed because of its age. */
-async function placeOf(path: string, inode: number): Promise<number | undefined> {
+async function indexOfInode(path: string, inode: number): Promise<number | undefined> {
   for (const [place, name] of NAMES.entries()) {
     if ((await inodeOf(path + name)) === inode) return place;
   }
@@ -71,21 +71,12 @@ async function placeOf(path: string, inode: number): Promise<number | undefined>
 }
 
 async function openFile(path: string): Promise<LogFile | undefined> {
-  const handle = await existing(open(path));
+  const handle = await ifExists(open(path));
   if (!handle) return undefined;
   const { ino, mtimeMs } = await handle.stat();
   return { handle, inode: ino, modifiedAtMs: mtimeMs };
 }
 
 async function inodeOf(path: string): Promise<number | undefined> {
-  return (await existing(stat(path)))?.ino;
-}
-
-async function existing<T>(found: Promise<T>): Promise<T | undefined> {
-  try {
-    return await found;
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+  return (await ifExists(stat(path)))?.ino;
 }

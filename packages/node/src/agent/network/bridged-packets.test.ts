@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { afterEach, expect, it } from "vitest";
-import { loadBridgeFilterWithoutRoot, showBridgedPackets } from "./bridged-packets.js";
+import { loadBridgeFilterWithoutRoot, enableBridgeFilter } from "./bridged-packets.js";
 
 const folder = mkdtempSync(`${tmpdir()}/bridged-packets-`);
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
@@ -10,13 +10,13 @@ it("bridged IPv4 and IPv6 packets between pods pass through nftables", async () 
   const paths = ["iptables", "ip6tables"].map((name) => `${folder}/bridge-nf-call-${name}`);
   mkdirSync(folder, { recursive: true });
   for (const path of paths) writeFileSync(path, "0\n");
-  await showBridgedPackets(folder);
+  await enableBridgeFilter(folder);
   expect(paths.map((path) => readFileSync(path, "utf8"))).toEqual(["1", "1"]);
 });
 
 it("a missing bridge netfilter setting is reported", async () => {
   mkdirSync(folder, { recursive: true });
-  await expect(showBridgedPackets(folder)).rejects.toThrow(`${folder}/bridge-nf-call-iptables`);
+  await expect(enableBridgeFilter(folder)).rejects.toThrow(`${folder}/bridge-nf-call-iptables`);
 });
 
 const refuse = (program: string): Promise<never> =>
@@ -24,7 +24,7 @@ const refuse = (program: string): Promise<never> =>
 
 it("a user who cannot run modprobe loads the module through a rule that needs it", async () => {
   const path = `${folder}/bridge-nf-call-iptables`;
-  await showBridgedPackets(folder, async (program, args) => {
+  await enableBridgeFilter(folder, async (program, args) => {
     if (!args.includes("physdev")) return refuse(program);
     mkdirSync(folder);
     for (const one of [path, path.replace("iptables", "ip6tables")]) writeFileSync(one, "0\n");
@@ -33,7 +33,7 @@ it("a user who cannot run modprobe loads the module through a rule that needs it
 });
 
 it("a module that cannot be loaded is reported, with the command for root", async () => {
-  await expect(showBridgedPackets(folder, refuse)).rejects.toThrow(
+  await expect(enableBridgeFilter(folder, refuse)).rejects.toThrow(
     /modprobe: Operation not permitted.*To fix it: sudo modprobe br_netfilter$/,
   );
 });

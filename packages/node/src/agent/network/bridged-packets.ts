@@ -17,7 +17,7 @@ type Run = (program: string, args: readonly string[]) => Promise<unknown>;
 const TRIAL = "--net iptables --append FORWARD --match physdev --physdev-is-bridged".split(" ");
 
 /** Turns the setting on. Rejects with the machine's error if this is not possible. */
-export async function showBridgedPackets(
+export async function enableBridgeFilter(
   folder: string = SETTINGS,
   run: Run = runTool,
 ): Promise<void> {

@@ -3,9 +3,8 @@
  * file, so that the next agent can remove unused ones without touching routes of others.
  */
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
+import { readRecordFile, writeRecordFile } from "../record-file.js";
 import type { PodRoute, Reach } from "./plan-routes.js";
 
 /**
@@ -54,30 +53,20 @@ export class MachineRoutes {
 
   /** Replaces all routes. `own` is this node's address, from which tunnels start. */
   async set(wanted: readonly PodRoute[], own: string): Promise<void> {
-    const before = this.#read();
+    const before = readRecordFile<readonly PodRoute[]>(this.#recordPath) ?? [];
     const key = ({ cidr, node, isTunnelled }: PodRoute): string => `${cidr} ${node} ${isTunnelled}`;
     const keys = new Set(wanted.map(key));
     const stale = before.filter((route) => !keys.has(key(route)));
     if (wanted.length + stale.length === 0) return;
     // Recorded before they are set, so that the next agent knows every route even if this one dies
     // in between.
-    this.#write([...stale, ...wanted]);
+    writeRecordFile(this.#recordPath, [...stale, ...wanted]);
     const stays = new Set(wanted.map(({ cidr }) => cidr));
     await change(stale.flatMap((route) => removal(route, stays)));
     if (wanted.some(({ isTunnelled }) => isTunnelled)) await makeTunnel(own);
     else if (stale.some(({ isTunnelled }) => isTunnelled)) await dropTunnel();
     await change(wanted.flatMap(addition), { mustPass: true });
-    this.#write(wanted);
-  }
-
-  #read(): readonly PodRoute[] {
-    if (!existsSync(this.#recordPath)) return [];
-    // Always complete, because `#write` replaces the file with a rename.
-    return JSON.parse(readFileSync(this.#recordPath, "utf8")) as readonly PodRoute[];
-  }
-
-  #write(routes: readonly PodRoute[]): void {
-    replaceFile(this.#recordPath, JSON.stringify(routes), 0o600);
+    writeRecordFile(this.#recordPath, wanted);
   }
 }
 

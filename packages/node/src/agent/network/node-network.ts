@@ -13,7 +13,7 @@ import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
 import { runTool } from "@sagong/network/nftables";
 import type { ContainerRuntime } from "../runtime/runtime.js";
-import { showBridgedPackets } from "./bridged-packets.js";
+import { enableBridgeFilter } from "./bridged-packets.js";
 import { findFirewallBlocks } from "./find-firewall-blocks.js";
 import { openFirewall } from "./machine-firewall.js";
 import { findReach, MachineRoutes } from "./machine-routes.js";
@@ -50,7 +50,7 @@ export interface NodeNetworkDependencies {
   readonly onBlocked: (sentence: string) => void;
 }
 
-const LOOK_MS = 30_000;
+const RESYNC_MS = 30_000;
 const KEY = "network";
 
 export class NodeNetwork {
@@ -67,7 +67,7 @@ export class NodeNetwork {
   #setReady: () => void = () => {};
   #ranges = "";
   /** Reason why policies do not apply between pods of this node. */
-  #blindness: string | undefined;
+  #unenforcedReason: string | undefined;
   /** Sentences about firewalls that were reported already. */
   #blocks: readonly string[] = [];
 
@@ -123,14 +123,14 @@ export class NodeNetwork {
       this.#setReady();
     }
     if (!hasRoutes) return;
-    await this.#showPackets();
+    await this.#enableBridgeFilter();
     const others = nodes.filter((node) => node !== self);
     const plan = planRoutes(nodeName, nodes, await findReach(others.flatMap(addressesOf)));
     await this.#routes.set(plan.routes, address);
     const rules = masqueradeRules({ table: this.#table, own, inside: plan.inside });
     await runTool("nft", ["-f", "-"], rules);
     await this.#openFirewall(plan.routes.length > 0 ? "cluster" : "node");
-    this.#queue.addAfter(KEY, LOOK_MS);
+    this.#queue.addAfter(KEY, RESYNC_MS);
   }
 
   async #openFirewall(traffic: PodTraffic): Promise<void> {
@@ -142,11 +142,11 @@ export class NodeNetwork {
     this.#blocks = blocks;
   }
 
-  async #showPackets(): Promise<void> {
-    const why = await showBridgedPackets().then(() => undefined, errorText);
-    if (why !== undefined && why !== this.#blindness)
+  async #enableBridgeFilter(): Promise<void> {
+    const why = await enableBridgeFilter().then(() => undefined, errorText);
+    if (why !== undefined && why !== this.#unenforcedReason)
       this.#dependencies.onUnenforced(`between pods of this node: ${why}`);
-    this.#blindness = why;
+    this.#unenforcedReason = why;
   }
 }
 

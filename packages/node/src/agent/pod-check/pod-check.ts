@@ -28,9 +28,9 @@ export interface PodCheckDependencies extends Omit<ProbeDependencies, "signal"> 
   readonly onChange: () => void;
 }
 
-/** Patience of the first check. The service proxy and DNS may still be starting. */
-const FIRST_PATIENCE_MS = 10_000;
-const PATIENCE_MS = 3_000;
+/** Timeout of each step in the first check. The service proxy and DNS may still be starting. */
+const FIRST_STEP_TIMEOUT_MS = 10_000;
+const STEP_TIMEOUT_MS = 3_000;
 /** Time after which a check counts as failed, because the runtime hangs. */
 const LIMIT_MS = 60_000;
 /** Delay before a failed check runs again. It doubles up to the maximum. */
@@ -129,7 +129,7 @@ export class PodCheck {
     const hasServices = servers.length > 0;
     return {
       folder: this.#folder,
-      patienceMs: this.#last ? PATIENCE_MS : FIRST_PATIENCE_MS,
+      patienceMs: this.#last ? STEP_TIMEOUT_MS : FIRST_STEP_TIMEOUT_MS,
       hasPeer: network !== undefined,
       name: hasServices ? { text: `kubernetes.default.svc.${clusterDomain}`, servers } : undefined,
       service: hasServices && host && port ? { host, port } : undefined,

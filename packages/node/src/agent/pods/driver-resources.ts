@@ -25,12 +25,12 @@ export class DriverResources implements PodDevices {
 
   holds(pod: Pod): boolean {
     const { storage, devices } = this.#dependencies;
-    return devices.holds(pod) || storage.holds(pod);
+    return devices.holds(pod) || storage.csi.holds(pod);
   }
 
   async release(podUid: string): Promise<void> {
     const { storage, devices } = this.#dependencies;
-    await storage.release(podUid);
+    await storage.csi.release(podUid);
     await devices.release(podUid);
   }
 
@@ -43,7 +43,7 @@ export class DriverResources implements PodDevices {
     for (;;) {
       const uids = new Set(pods().map(({ metadata }) => metadata.uid));
       try {
-        await Promise.all([storage.releaseOthers(uids), devices.releaseOthers(uids)]);
+        await Promise.all([storage.csi.releaseOthers(uids), devices.releaseOthers(uids)]);
         return;
       } catch (error) {
         if (signal.aborted) return;

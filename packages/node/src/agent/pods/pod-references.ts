@@ -42,9 +42,9 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
         clock,
         signal,
       }),
-    volumeOfClaim: (name) => storage.ofClaim({ namespace, name }),
+    volumeOfClaim: (name) => storage.local.ofClaim({ namespace, name }),
     mountCsi: (request) => storage.mountCsi(request),
-    unpackImage: (request) => storage.unpackImage(request),
+    unpackImage: (request) => storage.images.unpack(request),
     requireDevices: (pod) => devices.prepare(pod),
     deviceVariables: (pod, container) => devices.variablesFor(pod, container),
     machineCredentials: async (image) => {

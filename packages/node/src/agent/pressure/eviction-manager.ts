@@ -21,7 +21,7 @@ import {
   RESOURCE_OF,
 } from "./choose-victim.js";
 import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
-import { NO_PRESSURE, type NodePressure } from "./node-pressure.js";
+import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.js";
 import { AT_START, judgePressure } from "./pressure-state.js";
 import { defaultThresholds, type Portion, type Threshold, thresholdTexts } from "./thresholds.js";
 
@@ -57,11 +57,6 @@ const PERIOD_MS = 10_000;
 /** Grace period for pods that are evicted because of a hard threshold. */
 const HARD_GRACE_SECONDS = 1;
 const REASON = "Evicted";
-const CONDITIONS: readonly (readonly [keyof NodePressure, string])[] = [
-  ["memory", "MemoryPressure"],
-  ["disk", "DiskPressure"],
-  ["pid", "PIDPressure"],
-];
 
 export class EvictionManager {
   readonly #options: EvictionOptions;
@@ -106,7 +101,7 @@ export class EvictionManager {
 
   start(): void {
     if (this.#closed) return;
-    this.#tasks.run("look", () => this.#look());
+    this.#tasks.run("look", () => this.#check());
     this.#timer = this.#dependencies.clock.schedule(PERIOD_MS, () => this.start());
   }
 
@@ -121,16 +116,17 @@ export class EvictionManager {
    * pod is accepted.
    */
   refusalOf(pod: Pod): Refusal | undefined {
-    const names = CONDITIONS.filter(([name]) => this.#pressure[name]).map(([, type]) => type);
+    const names = PRESSURE_CONDITIONS.filter(([name]) => this.#pressure[name]).map(
+      ([, type]) => type,
+    );
     if (names.length === 0 || isCritical(pod)) return undefined;
     const taint = { key: "node.kubernetes.io/memory-pressure", effect: "NoSchedule" };
-    const isMemoryAlone = names.length === 1 && this.#pressure.memory;
-    if (isMemoryAlone && (qosClass(pod) !== "BestEffort" || tolerates(pod, taint)))
-      return undefined;
+    const isOnlyMemory = names.length === 1 && this.#pressure.memory;
+    if (isOnlyMemory && (qosClass(pod) !== "BestEffort" || tolerates(pod, taint))) return undefined;
     return { reason: REASON, message: `The node had condition: [${names.join(" ")}]. ` };
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { clock, readSignals, onStarved, onEvicted } = this.#dependencies;
     const { transitionMs, podGraceSecondsMax, reclaim } = this.#options;
     const signals = readSignals();
@@ -142,7 +138,7 @@ export class EvictionManager {
     // The resources that these pods release may be enough.
     if ((await this.#evictExcessive()) || !starved) return;
     onStarved(`Attempting to reclaim ${RESOURCE_OF[starved.signal]}`);
-    const victim = chooseVictim(starved.signal, await this.#uses(starved.signal));
+    const victim = chooseVictim(starved.signal, await this.#podUsage(starved.signal));
     if (!victim || this.#closed) return;
     const message = evictionMessage(victim, { threshold: starved, signals });
     const graceSeconds = starved.graceMs === 0 ? HARD_GRACE_SECONDS : podGraceSecondsMax;
@@ -175,13 +171,13 @@ export class EvictionManager {
     evict(pod, { reason: REASON, ...end });
   }
 
-  async #uses(signal: Signal): Promise<PodUse[]> {
+  async #podUsage(signal: Signal): Promise<PodUse[]> {
     const { pods } = this.#dependencies;
     if (signal === "pid.available") return pods().map(({ pod }) => ({ pod, used: new Map() }));
-    return signal === "memory.available" ? this.#memoryUses() : this.#diskUses(signal);
+    return signal === "memory.available" ? this.#memoryUsage() : this.#diskUsage(signal);
   }
 
-  async #memoryUses(): Promise<PodUse[]> {
+  async #memoryUsage(): Promise<PodUse[]> {
     const { runtime, pods } = this.#dependencies;
     const sandboxes = await runtime.listPodSandboxes();
     const containers = await runtime.listContainers();
@@ -196,7 +192,7 @@ export class EvictionManager {
     });
   }
 
-  async #diskUses(signal: "nodefs.available" | "nodefs.inodesFree"): Promise<PodUse[]> {
+  async #diskUsage(signal: "nodefs.available" | "nodefs.inodesFree"): Promise<PodUse[]> {
     const { runtime, pods } = this.#dependencies;
     const unit = signal === "nodefs.available" ? "bytes" : "inodes";
     const places = pods();

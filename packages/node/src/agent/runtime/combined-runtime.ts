@@ -5,6 +5,7 @@
  */
 import type { Duplex } from "node:stream";
 import {
+  type ContainerChange,
   type ContainerConfig,
   type ContainerRuntime,
   type ContainerState,
@@ -58,7 +59,7 @@ class ChosenRuntime implements ContainerRuntime {
   readonly #all: readonly ContainerRuntime[];
   readonly #byHandler = new Map<string, ContainerRuntime>();
   /** Id of a sandbox or container → its runtime. */
-  readonly #homes = new Map<string, ContainerRuntime>();
+  readonly #owners = new Map<string, ContainerRuntime>();
   readonly findPortHolders?: NonNullable<ContainerRuntime["findPortHolders"]>;
 
   constructor(
@@ -106,12 +107,12 @@ class ChosenRuntime implements ContainerRuntime {
     const id = await runtime.runPodSandbox(
       isOwn ? config : { ...config, runtimeHandler: undefined },
     );
-    this.#homes.set(id, runtime);
+    this.#owners.set(id, runtime);
     return id;
   }
 
   async updatePodSandbox(sandboxId: string, limits: ResourceLimits): Promise<void> {
-    await (await this.#home(sandboxId)).updatePodSandbox(sandboxId, limits);
+    await (await this.#ownerOf(sandboxId)).updatePodSandbox(sandboxId, limits);
   }
 
   async stopPodSandbox(sandboxId: string): Promise<void> {
@@ -124,7 +125,7 @@ class ChosenRuntime implements ContainerRuntime {
     const containers = await runtime.listContainers();
     await runtime.removePodSandbox(sandboxId);
     const own = containers.filter((one) => one.sandboxId === sandboxId);
-    for (const { id } of [...own, { id: sandboxId }]) this.#homes.delete(id);
+    for (const { id } of [...own, { id: sandboxId }]) this.#owners.delete(id);
   }
 
   async listPodSandboxes(): Promise<readonly PodSandbox[]> {
@@ -138,14 +139,14 @@ class ChosenRuntime implements ContainerRuntime {
   }
 
   async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
-    const runtime = await this.#home(sandboxId);
+    const runtime = await this.#ownerOf(sandboxId);
     const id = await runtime.createContainer(sandboxId, config);
-    this.#homes.set(id, runtime);
+    this.#owners.set(id, runtime);
     return id;
   }
 
   async startContainer(containerId: string): Promise<void> {
-    await (await this.#home(containerId)).startContainer(containerId);
+    await (await this.#ownerOf(containerId)).startContainer(containerId);
   }
 
   async stopContainer(containerId: string, graceMs: number): Promise<void> {
@@ -154,14 +155,11 @@ class ChosenRuntime implements ContainerRuntime {
 
   async removeContainer(containerId: string): Promise<void> {
     await (await this.#find(containerId))?.removeContainer(containerId);
-    this.#homes.delete(containerId);
+    this.#owners.delete(containerId);
   }
 
-  async updateContainer(
-    containerId: string,
-    change: Pick<ContainerConfig, "limits" | "annotations">,
-  ): Promise<void> {
-    await (await this.#home(containerId)).updateContainer(containerId, change);
+  async updateContainer(containerId: string, change: ContainerChange): Promise<void> {
+    await (await this.#ownerOf(containerId)).updateContainer(containerId, change);
   }
 
   async listContainers(): Promise<readonly ContainerState[]> {
@@ -177,23 +175,23 @@ class ChosenRuntime implements ContainerRuntime {
     command: readonly string[],
     timeoutMs: number,
   ): Promise<ExecResult> {
-    return (await this.#home(containerId)).execSync(containerId, command, timeoutMs);
+    return (await this.#ownerOf(containerId)).execSync(containerId, command, timeoutMs);
   }
 
   async exec(containerId: string, request: ExecRequest): Promise<RemoteProcess> {
-    return (await this.#home(containerId)).exec(containerId, request);
+    return (await this.#ownerOf(containerId)).exec(containerId, request);
   }
 
   async attach(containerId: string): Promise<ContainerStreams> {
-    return (await this.#home(containerId)).attach(containerId);
+    return (await this.#ownerOf(containerId)).attach(containerId);
   }
 
   async portForward(sandboxId: string, port: number): Promise<Duplex> {
-    return (await this.#home(sandboxId)).portForward(sandboxId, port);
+    return (await this.#ownerOf(sandboxId)).portForward(sandboxId, port);
   }
 
   async findListeners(sandboxId: string): Promise<readonly Listener[]> {
-    return (await (await this.#home(sandboxId)).findListeners?.(sandboxId)) ?? [];
+    return (await (await this.#ownerOf(sandboxId)).findListeners?.(sandboxId)) ?? [];
   }
 
   networkObstacle(): string | undefined {
@@ -230,7 +228,7 @@ class ChosenRuntime implements ContainerRuntime {
     const sandboxes = await this.listPodSandboxes();
     for (const runtime of this.#all) {
       const own = [...places.entries()].filter(
-        ([, { sandboxId }]) => this.#homes.get(sandboxId) === runtime,
+        ([, { sandboxId }]) => this.#owners.get(sandboxId) === runtime,
       );
       const holders = own.length > 0 && (await runtime.findPortHolders?.(own.map(([, at]) => at)));
       for (const [i, [at, { sandboxId, address = "0.0.0.0" }]] of own.entries()) {
@@ -247,7 +245,7 @@ class ChosenRuntime implements ContainerRuntime {
     const lists = await Promise.all(
       this.#all.map(async (runtime) => {
         const items = await list(runtime);
-        for (const { id } of items) this.#homes.set(id, runtime);
+        for (const { id } of items) this.#owners.set(id, runtime);
         return items;
       }),
     );
@@ -256,11 +254,11 @@ class ChosenRuntime implements ContainerRuntime {
 
   /** Returns the runtime that has a sandbox or container. Also finds those that a previous agent left. */
   async #find(id: string): Promise<ContainerRuntime | undefined> {
-    if (!this.#homes.has(id)) await Promise.all([this.listPodSandboxes(), this.listContainers()]);
-    return this.#homes.get(id);
+    if (!this.#owners.has(id)) await Promise.all([this.listPodSandboxes(), this.listContainers()]);
+    return this.#owners.get(id);
   }
 
-  async #home(id: string): Promise<ContainerRuntime> {
+  async #ownerOf(id: string): Promise<ContainerRuntime> {
     const runtime = await this.#find(id);
     if (runtime) return runtime;
     throw new RuntimeError("NotFound", `No pod sandbox or container "${id}"`);

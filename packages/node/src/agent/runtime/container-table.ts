@@ -1,11 +1,10 @@
 /** The containers that a runtime runs itself: by id and by pod, with the listeners for their changes. */
 import type { Random } from "@sagong/base";
-import { ContainerCommands } from "./commands/container-commands.js";
-import { type ContainerState, RuntimeError } from "./runtime.js";
+import { type ContainerState, type RemoteProcess, RuntimeError } from "./runtime.js";
 
 export class ContainerTable<C extends { readonly state: ContainerState }> {
-  /** Commands that run in the containers for connected clients. */
-  readonly commands: ContainerCommands = new ContainerCommands();
+  /** Commands that run for connected clients, with the id of their container. */
+  readonly #commands = new Map<RemoteProcess, string>();
   readonly #containers = new Map<string, C>();
   readonly #listeners = new Set<(sandboxId: string) => void>();
 
@@ -40,6 +39,16 @@ export class ContainerTable<C extends { readonly state: ContainerState }> {
     this.#containers.delete(id);
   }
 
+  /** Registers a command, which ends with its container. */
+  addCommand(containerId: string, command: RemoteProcess): void {
+    this.#commands.set(command, containerId);
+    void command.exited.then(() => this.#commands.delete(command));
+  }
+
+  closeCommands(): void {
+    for (const command of this.#commands.keys()) command.close();
+  }
+
   onChange(listener: (sandboxId: string) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -47,7 +56,8 @@ export class ContainerTable<C extends { readonly state: ContainerState }> {
 
   /** Ends the commands of containers that no longer run, and calls the listeners. */
   changed(sandboxId: string): void {
-    this.commands.closeOf((id) => this.find(id)?.state.phase !== "running");
+    for (const [command, id] of this.#commands)
+      if (this.find(id)?.state.phase !== "running") command.close();
     for (const listener of this.#listeners) listener(sandboxId);
   }
 }

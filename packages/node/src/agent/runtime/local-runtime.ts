@@ -11,11 +11,12 @@ import type { Duplex } from "node:stream";
 import type { Clock, Logger, Random, Timer } from "@sagong/base";
 import { type PodCgroups, readGroup } from "./cgroups/pod-cgroups.js";
 import { ContainerTable, newRuntimeId } from "./container-table.js";
+import type { LocalContainer } from "./local-container.js";
 import type { PodNetwork } from "./network/pod-network.js";
-import { forwardToPod } from "./process/connect-to-pod.js";
+import { connectToPod } from "./process/connect-to-pod.js";
 import { portFinders, type SandboxProcesses } from "./process/ports/port-holders.js";
 import {
-  type ContainerConfig,
+  type ContainerChange,
   type ContainerRuntime,
   type ContainerState,
   type ContainerStreams,
@@ -25,16 +26,6 @@ import {
   RuntimeError,
 } from "./runtime.js";
 import { PodSandboxes } from "./sandboxes/pod-sandboxes.js";
-
-export interface LocalContainer {
-  readonly state: ContainerState;
-  /** The process from which all others of the container descend. Undefined if none is running. */
-  readonly firstPid: number | undefined;
-  attach(): ContainerStreams;
-  stop(graceMs: number): Promise<void>;
-  remove(): Promise<void> | void;
-  update(change: Pick<ContainerConfig, "limits" | "annotations">): void;
-}
 
 export interface LocalRuntimeOptions {
   /** Absolute path. */
@@ -55,7 +46,7 @@ export interface LocalRuntimeDependencies {
 export abstract class LocalRuntime<C extends LocalContainer> {
   readonly findPortHolders?: NonNullable<ContainerRuntime["findPortHolders"]>;
   readonly findListeners?: NonNullable<ContainerRuntime["findListeners"]>;
-  protected readonly containers: ContainerTable<C>;
+  protected readonly containers: ContainerTable<C> = new ContainerTable<C>();
   protected readonly sandboxes: PodSandboxes;
   protected readonly closing: AbortController = new AbortController();
   /** Control groups, or the reason why there are none. Undefined until they are opened. */
@@ -64,22 +55,14 @@ export abstract class LocalRuntime<C extends LocalContainer> {
   readonly #clock: Clock;
   #nextRelist: Timer | undefined;
 
-  constructor(
-    options: LocalRuntimeOptions,
-    { clock, random }: LocalRuntimeDependencies,
-    containers: ContainerTable<C> = new ContainerTable<C>(),
-  ) {
+  constructor(options: LocalRuntimeOptions, { clock, random }: LocalRuntimeDependencies) {
     const { rootDir, network, processDir } = options;
     this.#options = options;
     this.#clock = clock;
-    this.containers = containers;
-    const readGroups = (): PodCgroups | undefined => this.podGroups;
     this.sandboxes = new PodSandboxes(join(rootDir, "sandboxes"), {
       clock,
       network,
-      get groups() {
-        return readGroups();
-      },
+      groups: () => this.podGroups,
       newId: () => newRuntimeId(random),
     });
     const sandbox = (id: string): SandboxProcesses | undefined => this.#processesOf(id);
@@ -142,10 +125,7 @@ export abstract class LocalRuntime<C extends LocalContainer> {
     this.containers.delete(containerId);
   }
 
-  async updateContainer(
-    containerId: string,
-    change: Pick<ContainerConfig, "limits" | "annotations">,
-  ): Promise<void> {
+  async updateContainer(containerId: string, change: ContainerChange): Promise<void> {
     this.containers.get(containerId).update(change);
   }
 
@@ -159,7 +139,11 @@ export abstract class LocalRuntime<C extends LocalContainer> {
 
   async portForward(sandboxId: string, port: number): Promise<Duplex> {
     const { findPortHolders } = this;
-    return forwardToPod(this.sandboxes, { sandboxId, port, findPortHolders });
+    const sandbox = this.sandboxes.get(sandboxId);
+    if (!sandbox) throw new RuntimeError("NotFound", `No pod sandbox "${sandboxId}"`);
+    return (
+      this.sandboxes.connect(sandbox, port) ?? connectToPod({ sandbox, port, findPortHolders })
+    );
   }
 
   onChange(listener: (sandboxId: string) => void): () => void {

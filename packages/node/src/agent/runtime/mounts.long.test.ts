@@ -2,14 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  isMounted,
-  mayMount,
-  mount,
-  parseMountPoints,
-  removeMountedFolder,
-  unmountBelow,
-} from "./mounts.js";
+import { parseMountTable } from "./mount-table.js";
+import { isMounted, mayMount, mount, removeMountedFolder, unmountBelow } from "./mounts.js";
 import { nfsObstacle, nfsRequest } from "../pod/volumes/nfs.js";
 
 let dir: string;
@@ -22,9 +16,9 @@ afterAll(async () => {
 });
 
 describe("mounts", () => {
-  it("parseMountPoints() parses spaces in paths", () => {
+  it("parseMountTable() parses spaces in paths", () => {
     const line = String.raw`36 35 98:0 / /mnt/my\040disk rw,noatime - ext3 /dev/root rw`;
-    expect(parseMountPoints(`${line}\n`)).toEqual(["/mnt/my disk"]);
+    expect(parseMountTable(`${line}\n`)).toMatchObject([{ folder: "/mnt/my disk" }]);
   });
 
   it.skipIf(!mayMount()).each(["by its path", "by a link"])(

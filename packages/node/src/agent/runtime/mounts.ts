@@ -5,6 +5,8 @@
 import { existsSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { runTool } from "@sagong/network/nftables";
+import { parseMountTable } from "./mount-table.js";
+import { ownCapabilities } from "./proc-files.js";
 
 const MOUNT_INFO = "/proc/self/mountinfo";
 /** Bit 21 of a process' effective capabilities (capabilities(7)). Needed for mounts and host names. */
@@ -19,9 +21,7 @@ export interface MountRequest {
 }
 
 export function mayMount(): boolean {
-  if (process.platform !== "linux") return false;
-  const [, mask = "0"] = /^CapEff:\s*(\w+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-  return (BigInt(`0x${mask}`) & CAP_SYS_ADMIN) !== 0n;
+  return process.platform === "linux" && (ownCapabilities("CapEff") & CAP_SYS_ADMIN) !== 0n;
 }
 
 /** Rejects with the error of mount(8). */
@@ -61,16 +61,5 @@ function placeOf(path: string): string {
  */
 function mountPoints(): readonly string[] {
   if (!existsSync(MOUNT_INFO)) return [];
-  return parseMountPoints(readFileSync(MOUNT_INFO, "utf8"));
-}
-
-/** Parses the fifth field of each line (proc(5)). Spaces and backslashes are written as octal numbers. */
-export function parseMountPoints(text: string): readonly string[] {
-  return text.split("\n").flatMap((line) => {
-    const path = line.split(" ")[4];
-    if (path === undefined) return [];
-    return path.replaceAll(/\\(\d{3})/g, (_, octal: string) =>
-      String.fromCodePoint(Number.parseInt(octal, 8)),
-    );
-  });
+  return parseMountTable(readFileSync(MOUNT_INFO, "utf8")).map(({ folder }) => folder);
 }

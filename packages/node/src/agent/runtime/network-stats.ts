@@ -1,6 +1,6 @@
-/** Network counters of the machine, per interface (proc(5), /proc/net/dev). */
-import { readFileSync } from "node:fs";
+/** Network counters of the machine and of pods, per interface (proc(5), /proc/net/dev). */
 import type { InterfaceStats } from "@sagong/client/agent";
+import { hasOwnNetwork, readProc } from "./proc-files.js";
 
 /** Counters of an interface, including those that are not in `/stats/summary`. */
 export interface InterfaceCounters extends InterfaceStats {
@@ -11,7 +11,7 @@ export interface InterfaceCounters extends InterfaceStats {
 }
 
 /** Returns all interfaces except loopback. Empty on systems without /proc. */
-export function networkStats(text: string = readInterfaces()): readonly InterfaceCounters[] {
+export function networkStats(text: string = readProc("net/dev")): readonly InterfaceCounters[] {
   return text.split("\n").flatMap((line) => {
     const [, name = "", rest = ""] = /^ *([^ :]+): *(.*)$/.exec(line) ?? [];
     if (name === "" || name === "lo") return [];
@@ -25,10 +25,8 @@ export function networkStats(text: string = readInterfaces()): readonly Interfac
 
 const RECEIVE_COLUMNS = 8;
 
-function readInterfaces(): string {
-  try {
-    return readFileSync("/proc/net/dev", "latin1");
-  } catch {
-    return "";
-  }
+/** Counters of a pod, read through one of its processes. Undefined if it shares the machine's network. */
+export function podInterfaces(pid: number | undefined): readonly InterfaceCounters[] | undefined {
+  const text = pid !== undefined && hasOwnNetwork(pid) ? readProc(`${pid}/net/dev`) : "";
+  return text === "" ? undefined : networkStats(text);
 }

@@ -53,10 +53,7 @@ export interface ContainerRuntime extends RuntimeHandler {
    * Changes the limits of a running container and adds annotations. Rejects if the container
    * already uses more memory than the new limit.
    */
-  updateContainer(
-    containerId: string,
-    change: Pick<ContainerConfig, "limits" | "annotations">,
-  ): Promise<void>;
+  updateContainer(containerId: string, change: ContainerChange): Promise<void>;
   /** Changes the common limits of all containers of a pod. */
   updatePodSandbox(sandboxId: string, limits: ResourceLimits): Promise<void>;
   listContainers(): Promise<readonly ContainerState[]>;
@@ -373,6 +370,9 @@ export interface ContainerConfig {
   /** Replaces the image's stop signal, for example `SIGQUIT`. Default: the image's, or SIGTERM. */
   readonly stopSignal?: string | undefined;
 }
+
+/** The part of a container's configuration that can change while it runs. */
+export type ContainerChange = Pick<ContainerConfig, "limits" | "annotations">;
 
 /** Reason and exit code of a container whose program could not be started, as in containerd. */
 export const START_ERROR = "StartError";

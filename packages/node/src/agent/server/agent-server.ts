@@ -15,13 +15,15 @@ import { POD_CHECK_PATH } from "@sagong/api/types";
 import { type Clock, errorText, HealthMetrics, type Logger, PROMETHEUS_TEXT } from "@sagong/base";
 import type { KubeletConfiguration, StatsSummary } from "@sagong/client/agent";
 import { type FlagTexts, ZPages } from "@sagong/client/controller";
+import type { PodRequest } from "../find-pod.js";
 import { parseLogQuery } from "../logs/log-query.js";
 import { readLog } from "../logs/log-reader.js";
 import type { PodCheck } from "../pod-check/pod-check.js";
 import { resourceMetrics } from "../stats/agent-metrics.js";
-import type { findPodListeners } from "../stats/pod-listeners.js";
+import type { FoundListeners } from "../stats/pod-listeners.js";
 import type { DriverRelay } from "../storage/csi/driver-relay.js";
 import type { AgentAccess } from "./agent-access.js";
+import type { ContainerLog, LogRequest } from "./container-logs.js";
 import type { StreamServer } from "./streams/stream-server.js";
 import { refuse } from "./streams/upgrade.js";
 
@@ -31,12 +33,6 @@ export interface AgentServerOptions {
   readonly tls: { readonly ca: string; readonly cert: string; readonly key: string };
   /** The flags that /flagz shows. Default: none. */
   readonly flags?: FlagTexts | undefined;
-}
-
-/** Log file of a container: of the current attempt or the previous one. */
-export interface ContainerLog {
-  readonly path: string;
-  isRunning(): Promise<boolean>;
 }
 
 export interface AgentServerDependencies {
@@ -50,21 +46,14 @@ export interface AgentServerDependencies {
   readonly podCheck?: Pick<PodCheck, "result">;
   readonly stats: () => Promise<StatsSummary>;
   readonly configuration: () => KubeletConfiguration;
-  readonly findListeners: (
-    request: Parameters<typeof findPodListeners>[0],
-  ) => ReturnType<typeof findPodListeners>;
+  readonly findListeners: (request: PodRequest) => Promise<FoundListeners>;
   /** Returns the agent's metrics in Prometheus' format. */
   readonly metrics: () => Promise<string>;
   /** Returns the resource usage of containers, with cAdvisor's metric names. */
   readonly cadvisorMetrics: () => Promise<string>;
   readonly probeMetrics: () => string;
   /** Resolves with an error message if there is no log. */
-  readonly findLog: (request: {
-    readonly namespace: string;
-    readonly pod: string;
-    readonly container: string;
-    readonly previous: boolean;
-  }) => Promise<ContainerLog | { readonly error: string }>;
+  readonly findLog: (request: LogRequest) => Promise<ContainerLog | { readonly error: string }>;
 }
 
 /** All routes except streams, with the paths below them. Each needs a row in docs/operate/access.md. */
@@ -183,54 +172,45 @@ export class AgentServer {
       if ("error" in found) return answer(response, found.code, found.error);
       return answerJson(response, found);
     }
-    if (verb === "metrics") {
-      const { metrics, stats, cadvisorMetrics, probeMetrics } = this.#dependencies;
-      if (namespace === undefined) return answer(response, 200, await metrics(), PROMETHEUS_TEXT);
-      if (namespace === "resource") {
-        return answer(response, 200, resourceMetrics(await stats()), PROMETHEUS_TEXT);
-      }
-      if (namespace === "cadvisor")
-        return answer(response, 200, await cadvisorMetrics(), PROMETHEUS_TEXT);
-      if (namespace === "probes") return answer(response, 200, probeMetrics(), PROMETHEUS_TEXT);
-      if (namespace === "slis")
-        return answer(response, 200, this.#health.renderPing(), PROMETHEUS_TEXT);
-    }
+    const metrics = verb === "metrics" ? await this.#renderMetrics(namespace) : undefined;
+    if (metrics !== undefined) return answer(response, 200, metrics, PROMETHEUS_TEXT);
     if (verb === "pods") {
-      const list = {
-        kind: "PodList",
-        apiVersion: "v1",
-        metadata: {},
-        items: this.#dependencies.pods(),
-      };
-      return answerJson(response, list);
+      const items = this.#dependencies.pods();
+      return answerJson(response, { kind: "PodList", apiVersion: "v1", metadata: {}, items });
     }
     if (request.method !== "GET" || verb !== "containerLogs" || !namespace || !pod || !container) {
       return answer(response, 404, NOT_FOUND);
     }
-    const nowMs = this.#dependencies.clock.wallMs();
-    const query = parseLogQuery(url.searchParams, { pod, nowMs });
-    const log = await this.#dependencies.findLog({
-      namespace,
-      pod,
-      container,
-      previous: query.previous,
-    });
+    await this.#sendLog(response, { namespace, pod, container }, url.searchParams);
+  }
+
+  /** `name` is the part of the path after /metrics. Returns undefined if it is unknown. */
+  async #renderMetrics(name: string | undefined): Promise<string | undefined> {
+    const { metrics, stats, cadvisorMetrics, probeMetrics } = this.#dependencies;
+    if (name === undefined) return metrics();
+    if (name === "resource") return resourceMetrics(await stats());
+    if (name === "cadvisor") return cadvisorMetrics();
+    if (name === "probes") return probeMetrics();
+    return name === "slis" ? this.#health.renderPing() : undefined;
+  }
+
+  async #sendLog(
+    response: ServerResponse,
+    target: Omit<LogRequest, "previous">,
+    parameters: URLSearchParams,
+  ): Promise<void> {
+    const { clock, findLog } = this.#dependencies;
+    const query = parseLogQuery(parameters, { pod: target.pod, nowMs: clock.wallMs() });
+    const log = await findLog({ ...target, previous: query.previous });
     if ("error" in log) return answer(response, 400, log.error);
     const abort = new AbortController();
     response.once("close", () => abort.abort(new Error("client gone")));
     response.writeHead(200, { "content-type": "text/plain; charset=utf-8" });
     response.flushHeaders();
-    const source = {
-      ...log,
-      isRunning: () => log.isRunning(),
-      clock: this.#dependencies.clock,
-      signal: abort.signal,
-    };
-    for await (const text of readLog(source, query)) {
+    for await (const text of readLog({ ...log, clock, signal: abort.signal }, query)) {
       if (abort.signal.aborted) return;
-      if (!response.write(text)) {
+      if (!response.write(text))
         await Promise.race([once(response, "drain"), once(response, "close")]);
-      }
     }
     response.end();
   }

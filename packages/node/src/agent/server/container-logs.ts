@@ -1,32 +1,25 @@
 /** Finds the log file of a container on this node, of the current or the previous attempt. */
 import type { ContainerStatus, Pod } from "@sagong/api/gen/core-v1";
-import type { ContainerLog } from "./agent-server.js";
+import { findPod, type PodLookup, type PodRequest } from "../find-pod.js";
 import { isAttempt, isTerminating } from "../pod/pod-observation.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
 
-export interface LogRequest {
-  readonly namespace: string;
-  readonly pod: string;
+export interface LogRequest extends PodRequest {
   readonly container: string;
   readonly previous: boolean;
 }
 
-export interface LogPlace {
-  readonly runtime: ContainerRuntime;
-  /** Returns the pods that are on this node now, the newest last. */
-  readonly pods: () => readonly Pod[];
+export interface ContainerLog {
+  readonly path: string;
+  readonly isRunning: () => Promise<boolean>;
 }
 
 export async function findContainerLog(
-  { namespace, pod: name, container, previous }: LogRequest,
-  { runtime, pods }: LogPlace,
+  request: LogRequest,
+  { runtime, pods }: PodLookup,
 ): Promise<ContainerLog | { readonly error: string }> {
-  const pod = pods().findLast(
-    ({ metadata }) => metadata.name === name && metadata.namespace === namespace,
-  );
+  const { pod: name, container, previous } = request;
+  const { pod, sandbox } = (await findPod(request, { runtime, pods })) ?? {};
   if (!pod) return { error: `pod "${name}" does not exist` };
-  const { uid } = pod.metadata;
-  const sandbox = (await runtime.listPodSandboxes()).find(({ config }) => config.uid === uid);
   const attempts = (await runtime.listContainers())
     .filter((one) => one.sandboxId === sandbox?.id && one.name === container && isAttempt(one))
     .toSorted((a, b) => b.attempt - a.attempt);

@@ -126,7 +126,7 @@ function restartMetrics({ containers, sandboxes }: Omit<ObservedPods, "pods">): 
   return registry.render();
 }
 
-const CLAIM_FIGURES: readonly (readonly [name: string, help: string, key: keyof ClaimUsage])[] = [
+const CLAIM_METRICS: readonly (readonly [name: string, help: string, key: keyof ClaimUsage])[] = [
   ["available_bytes", "Number of available bytes in the volume", "availableBytes"],
   ["capacity_bytes", "Capacity in bytes of the volume", "capacityBytes"],
   ["used_bytes", "Number of used bytes in the volume", "usedBytes"],
@@ -141,7 +141,7 @@ function claimMetrics(pods: StatsSummary["pods"]): string {
   for (const { pvcRef, ...used } of pods.flatMap(({ volume = [] }) => volume)) {
     if (!pvcRef) continue;
     const labels = { namespace: pvcRef.namespace, persistentvolumeclaim: pvcRef.name };
-    for (const [name, help, key] of CLAIM_FIGURES)
+    for (const [name, help, key] of CLAIM_METRICS)
       registry.gauge({ name: `kubelet_volume_stats_${name}`, help }, labels).set(used[key] ?? 0);
   }
   return registry.render();
@@ -150,7 +150,7 @@ function claimMetrics(pods: StatsSummary["pods"]): string {
 /** Returns the text of /metrics/resource. */
 export function resourceMetrics({ node, pods }: StatsSummary): string {
   const registry = new MetricsRegistry();
-  const tell = (
+  const report = (
     what: "node" | "pod" | "container",
     labels: Readonly<Record<string, string>>,
     { cpu, memory }: Pick<PodStats, "cpu" | "memory">,
@@ -168,13 +168,13 @@ export function resourceMetrics({ node, pods }: StatsSummary): string {
       registry.gauge({ name: memoryName, help: memoryHelp }, labels).set(memory.workingSetBytes);
     }
   };
-  tell("node", {}, node);
+  report("node", {}, node);
   for (const { podRef, containers, ...pod } of pods) {
     const { name, namespace } = podRef;
-    tell("pod", { namespace, pod: name }, pod);
+    report("pod", { namespace, pod: name }, pod);
     for (const { name: container, startTime, ...used } of containers) {
       const labels = { container, namespace, pod: name };
-      tell("container", labels, used);
+      report("container", labels, used);
       const help = "Start time of the container since unix epoch in seconds";
       registry
         .gauge({ name: "container_start_time_seconds", help }, labels)

@@ -14,14 +14,14 @@ export interface CadvisorInput extends Omit<StatsInput, "interfaces"> {
   readonly capacity: { readonly cores: number; readonly memoryBytes: number };
 }
 
-type Figure<T> = readonly [
+type Metric<T> = readonly [
   name: string,
   kind: "counter" | "gauge",
   help: string,
   read: (from: T) => number | undefined,
 ];
 
-const USAGE: readonly Figure<Usage>[] = [
+const USAGE: readonly Metric<Usage>[] = [
   ["cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed in seconds.", cpuSeconds],
   [
     "cpu_cfs_periods_total",
@@ -68,27 +68,24 @@ const USAGE: readonly Figure<Usage>[] = [
   ],
 ];
 
-const NETWORK: readonly Figure<InterfaceCounters>[] = (
-  [
-    ["receive_bytes", "bytes received", ({ rxBytes }) => rxBytes],
-    ["receive_errors", "errors encountered while receiving", ({ rxErrors }) => rxErrors],
-    ["receive_packets", "packets received", ({ rxPackets }) => rxPackets],
-    ["receive_packets_dropped", "packets dropped while receiving", ({ rxDropped }) => rxDropped],
-    ["transmit_bytes", "bytes transmitted", ({ txBytes }) => txBytes],
-    ["transmit_errors", "errors encountered while transmitting", ({ txErrors }) => txErrors],
-    ["transmit_packets", "packets transmitted", ({ txPackets }) => txPackets],
-    [
-      "transmit_packets_dropped",
-      "packets dropped while transmitting",
-      ({ txDropped }) => txDropped,
-    ],
-  ] satisfies readonly (readonly [string, string, Figure<InterfaceCounters>[3]])[]
-).map(([name, what, read]) => [
-  `network_${name}_total`,
-  "counter",
-  `Cumulative count of ${what}`,
-  read,
-]);
+const NETWORK: readonly Metric<InterfaceCounters>[] = [
+  networkCounter("receive_bytes", "bytes received", "rxBytes"),
+  networkCounter("receive_errors", "errors encountered while receiving", "rxErrors"),
+  networkCounter("receive_packets", "packets received", "rxPackets"),
+  networkCounter("receive_packets_dropped", "packets dropped while receiving", "rxDropped"),
+  networkCounter("transmit_bytes", "bytes transmitted", "txBytes"),
+  networkCounter("transmit_errors", "errors encountered while transmitting", "txErrors"),
+  networkCounter("transmit_packets", "packets transmitted", "txPackets"),
+  networkCounter("transmit_packets_dropped", "packets dropped while transmitting", "txDropped"),
+];
+
+function networkCounter(
+  name: string,
+  what: string,
+  key: Exclude<keyof InterfaceCounters, "name">,
+): Metric<InterfaceCounters> {
+  return [`network_${name}_total`, "counter", `Cumulative count of ${what}`, (one) => one[key]];
+}
 
 const FS_USAGE = {
   name: "container_fs_usage_bytes",
@@ -102,8 +99,8 @@ const FS_LIMIT = {
 export function cadvisorMetrics(input: CadvisorInput): string {
   const registry = new MetricsRegistry();
   const { capacity, machine, signals, interfaces, pods, containers, podUids, usage, disks } = input;
-  const tell = <T>(figures: readonly Figure<T>[], from: T, labels: Labels): void => {
-    for (const [name, kind, help, read] of figures) {
+  const report = <T>(metrics: readonly Metric<T>[], from: T, labels: Labels): void => {
+    for (const [name, kind, help, read] of metrics) {
       const value = read(from);
       if (value === undefined) continue;
       const options = { name: `container_${name}`, help };
@@ -112,13 +109,13 @@ export function cadvisorMetrics(input: CadvisorInput): string {
       else registry.gauge(options, own).set(value);
     }
   };
-  const machineFigure = (name: string, help: string, value: number): void =>
+  const machineGauge = (name: string, help: string, value: number): void =>
     registry.gauge({ name: `machine_${name}`, help }).set(value);
-  machineFigure("cpu_cores", "Number of logical CPU cores.", capacity.cores);
-  machineFigure("memory_bytes", "Amount of memory installed on the machine.", capacity.memoryBytes);
+  machineGauge("cpu_cores", "Number of logical CPU cores.", capacity.cores);
+  machineGauge("memory_bytes", "Amount of memory installed on the machine.", capacity.memoryBytes);
   const root = { container: "", id: "/", image: "", name: "", namespace: "", pod: "" };
-  if (machine) tell(USAGE, machine, root);
-  for (const one of interfaces) tell(NETWORK, one, { ...root, interface: one.name });
+  if (machine) report(USAGE, machine, root);
+  for (const one of interfaces) report(NETWORK, one, { ...root, interface: one.name });
   const disk = signals["nodefs.available"];
   if (disk) {
     registry.gauge(FS_LIMIT, root).set(disk.capacity);
@@ -140,12 +137,12 @@ export function cadvisorMetrics(input: CadvisorInput): string {
         namespace,
         pod,
       };
-      if (used) tell(USAGE, used, labels);
+      if (used) report(USAGE, used, labels);
       const files = disks.get(uid)?.roots.get(container.name);
       if (files) registry.gauge(FS_USAGE, labels).set(files.bytes);
     }
     for (const one of interfacesOf(uid, input) ?? [])
-      tell(NETWORK, one, { ...root, id, namespace, pod, interface: one.name });
+      report(NETWORK, one, { ...root, id, namespace, pod, interface: one.name });
   }
   return registry.render();
 }

@@ -1,6 +1,6 @@
 /** Resource usage of the whole machine. Nodes that share a machine report the same values. */
 import { cpus, freemem, totalmem, uptime } from "node:os";
-import { readFileSync } from "node:fs";
+import { readProcBytes } from "../runtime/proc-files.js";
 import type { ContainerUsage } from "../runtime/runtime.js";
 
 /** Id of the machine among the ids of containers. */
@@ -19,19 +19,7 @@ export function machineUsage(nowMs: number): ContainerUsage {
     id: MACHINE,
     startedAtMs: nowMs - uptime() * 1_000,
     cpuSeconds: workedMs / 1_000,
-    memoryBytes: totalmem() - availableBytes(),
+    // Unlike os.freemem(), MemAvailable includes caches that the kernel can free.
+    memoryBytes: totalmem() - (readProcBytes("meminfo", "MemAvailable") ?? freemem()),
   };
-}
-
-/**
- * Returns the available memory, including caches that the kernel can free. os.freemem() does not
- * include them.
- */
-function availableBytes(): number {
-  try {
-    const found = /^MemAvailable: +(\d+) kB$/m.exec(readFileSync("/proc/meminfo", "latin1"))?.[1];
-    return found === undefined ? freemem() : Number(found) * 1_024;
-  } catch {
-    return freemem(); // The system is not Linux.
-  }
 }

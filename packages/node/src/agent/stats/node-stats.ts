@@ -1,14 +1,13 @@
 /** Resource usage of this node's pods, for clients of its agent. */
 import type { Pod } from "@sagong/api/gen/core-v1";
-import type { Clock, Logger } from "@sagong/base";
+import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { StatsSummary } from "@sagong/client/agent";
 import { networkStats } from "../runtime/network-stats.js";
 import type { ContainerRuntime } from "../runtime/runtime.js";
 import { type CadvisorInput, cadvisorMetrics } from "./cadvisor-metrics.js";
 import type { DriverUsage } from "./claim-usage.js";
-import { DiskStats } from "./disk-stats.js";
 import { MACHINE, machineCapacity, machineUsage } from "./machine-usage.js";
-import type { PodPlace } from "./pod-disks.js";
+import { type PodDisk, podDisks, type PodPlace } from "./pod-disks.js";
 import type { Signals } from "./signals.js";
 import { statsSummary } from "./stats-summary.js";
 import { UsageSampler } from "./usage-sampler.js";
@@ -26,15 +25,18 @@ export interface NodeStatsDependencies {
   readonly driverUsage?: DriverUsage;
 }
 
+/** Minimum time between two measurements of disk usage: the kubelet's --volume-stats-agg-period. */
+const DISK_PERIOD_MS = 60_000;
+
 export class NodeStats {
   readonly #dependencies: NodeStatsDependencies;
   readonly #sampler: UsageSampler;
-  readonly #disks: DiskStats;
+  #disks: ReadonlyMap<string, PodDisk> = new Map();
+  #disksAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: NodeStatsDependencies) {
     const { clock, runtime } = dependencies;
     this.#dependencies = dependencies;
-    this.#disks = new DiskStats(dependencies);
     this.#sampler = new UsageSampler({
       ...dependencies,
       read: async () => [
@@ -71,10 +73,24 @@ export class NodeStats {
       machine: usage.get(MACHINE),
       pods: pods(),
       containers: await runtime.listContainers(),
-      disks: this.#disks.latest(),
+      disks: this.#latestDisks(),
       signals: readSignals(),
       interfaces: networkStats(),
       podUids: new Map(sandboxes.map(({ id, config }) => [id, config.uid])),
     };
+  }
+
+  /** Returns the last measurement. If it is old, a new one starts in the background. */
+  #latestDisks(): ReadonlyMap<string, PodDisk> {
+    const { clock, logger, runtime, places, driverUsage } = this.#dependencies;
+    if (clock.monotonicMs() - this.#disksAtMs >= DISK_PERIOD_MS) {
+      this.#disksAtMs = clock.monotonicMs();
+      podDisks(runtime, places(), { driverUsage }).then(
+        (disks) => (this.#disks = disks),
+        (error: unknown) =>
+          logger.warn("the pods' folders could not be looked through", { error: errorText(error) }),
+      );
+    }
+    return this.#disks;
   }
 }

@@ -25,7 +25,7 @@ const PERIOD_MS = 15_000;
  */
 const WINDOW_LEAST_MS = 5_000;
 
-interface Look {
+interface Sample {
   readonly atMs: number;
   readonly usage: ReadonlyMap<string, ContainerUsage>;
 }
@@ -33,7 +33,7 @@ interface Look {
 export class UsageSampler {
   readonly #dependencies: UsageSamplerDependencies;
   /** Samples, the latest last. */
-  #looks: readonly Look[] = [];
+  #samples: readonly Sample[] = [];
   #timer: Timer | undefined;
 
   constructor(dependencies: UsageSamplerDependencies) {
@@ -42,9 +42,9 @@ export class UsageSampler {
 
   start(): void {
     const { clock, logger } = this.#dependencies;
-    this.#look()
-      .then((look) => {
-        this.#looks = [...this.#looks.slice(-1), look];
+    this.#takeSample()
+      .then((sample) => {
+        this.#samples = [...this.#samples.slice(-1), sample];
       })
       .catch((error: unknown) =>
         logger.warn("the use of the machine could not be read", { error: errorText(error) }),
@@ -58,8 +58,8 @@ export class UsageSampler {
 
   /** Returns the usage, keyed by container id. */
   async read(): Promise<ReadonlyMap<string, Usage>> {
-    const { atMs, usage } = await this.#look();
-    const before = this.#looks.findLast((look) => atMs - look.atMs >= WINDOW_LEAST_MS);
+    const { atMs, usage } = await this.#takeSample();
+    const before = this.#samples.findLast((sample) => atMs - sample.atMs >= WINDOW_LEAST_MS);
     return new Map(
       [...usage].map(([id, { id: _id, ...now }]) => {
         const old = before?.usage.get(id);
@@ -73,7 +73,7 @@ export class UsageSampler {
     );
   }
 
-  async #look(): Promise<Look> {
+  async #takeSample(): Promise<Sample> {
     const { clock, read } = this.#dependencies;
     const usage = new Map((await read()).map((one) => [one.id, one]));
     return { atMs: clock.wallMs(), usage };

@@ -6,7 +6,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { defaultPullPolicy } from "@sagong/api/types";
 import type { Clock, Random } from "@sagong/base";
-import { parseImageReference, referenceText } from "../../images/format/image-reference.js";
+import { parseImageReference, storedName } from "../../images/format/image-reference.js";
 import { hostPlatform } from "../../images/format/platform.js";
 import { ImageError } from "../../images/image-error.js";
 import type { RegistrySettings } from "../../images/registry-client/registry-settings.js";
@@ -47,7 +47,7 @@ export class ImageVolumes implements CollectedImages {
     const { signal } = this.#dependencies;
     try {
       const store = await this.#open();
-      const { target, name } = await this.#bring(store, request);
+      const { target, name } = await this.#ensure(store, request);
       const image = await store.openImage(target, hostPlatform(), name);
       const hold = await store.hold();
       try {
@@ -98,12 +98,10 @@ export class ImageVolumes implements CollectedImages {
     return (this.#opened ??= ImageStore.open(this.#dir, this.#dependencies.clock));
   }
 
-  async #bring(store: ImageStore, request: UnpackRequest): Promise<NamedImage> {
+  async #ensure(store: ImageStore, request: UnpackRequest): Promise<NamedImage> {
     const { reference = "", pullPolicy } = request.source;
-    const parsed = parseImageReference(reference);
-    const { tag, digest, ...place } = parsed;
+    const name = storedName(parseImageReference(reference));
     const policy = pullPolicy ?? defaultPullPolicy(reference);
-    const name = referenceText(digest ? { ...place, digest } : { ...place, tag });
     const present = policy === "Always" ? undefined : await store.find(name);
     if (present && (await this.#isAllowed(store, present, request))) return present;
     if (policy === "Never")
@@ -133,8 +131,8 @@ export class ImageVolumes implements CollectedImages {
     const credentials = await readCredentials();
     const { pulled } = await imageAccess.note(this, reference, async () => {
       const options = { credentials, signal, settings };
-      const brought = await pullWithCredentials(store, reference, options, this.#dependencies);
-      const { pulled: image, acceptedAt } = brought;
+      const result = await pullWithCredentials(store, reference, options, this.#dependencies);
+      const { pulled: image, acceptedAt } = result;
       const accepted = acceptedAt === undefined ? undefined : credentials[acceptedAt];
       return { pulled: image, imageId: image.target.digest, accepted };
     });

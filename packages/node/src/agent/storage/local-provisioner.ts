@@ -84,7 +84,7 @@ export class LocalProvisioner {
     });
     this.#claims.start();
     this.#volumes.onChange((now) => {
-      if (now && this.#isToGo(now)) this.#released.add(now.metadata.name);
+      if (now && this.#shouldDelete(now)) this.#released.add(now.metadata.name);
     });
     this.#volumes.start();
   }
@@ -103,7 +103,7 @@ export class LocalProvisioner {
     for (let tries = 1; tries <= MAX_TRIES; tries++) {
       const claim = await this.#find(PERSISTENT_VOLUME_CLAIMS, key);
       if (!claim) throw new VolumeError(`persistentvolumeclaim "${key.name}" not found`);
-      const name = claim.spec?.volumeName || (await this.#make(claim));
+      const name = claim.spec?.volumeName || (await this.#provisionAndBind(claim));
       if (name === undefined) continue;
       const volume = await this.#find(PERSISTENT_VOLUMES, { name });
       if (!volume) throw new VolumeError(`persistentvolume "${name}" not found`);
@@ -140,7 +140,7 @@ export class LocalProvisioner {
    * Creates a volume, binds the claim to it and returns its name. Returns undefined if the claim has
    * changed since it was read, for example by the controller.
    */
-  async #make(claim: PersistentVolumeClaim): Promise<string | undefined> {
+  async #provisionAndBind(claim: PersistentVolumeClaim): Promise<string | undefined> {
     const storageClass = await this.#find(STORAGE_CLASSES, { name: classNameOf(claim) ?? "" });
     const name = await this.#create(claim, storageClass);
     const patch = bindingPatch(claim, name);
@@ -162,7 +162,7 @@ export class LocalProvisioner {
     claim: PersistentVolumeClaim,
     storageClass: StorageClass | undefined,
   ): Promise<string> {
-    this.#checkMakeable(claim, storageClass);
+    this.#requireProvisionable(claim, storageClass);
     const { signal } = this.#closing;
     const name = `pvc-${claim.metadata.uid}`;
     const path = volumeFolder(this.#dataDir, name);
@@ -181,7 +181,10 @@ export class LocalProvisioner {
     return name;
   }
 
-  #checkMakeable({ metadata, spec }: PersistentVolumeClaim, storageClass?: StorageClass): void {
+  #requireProvisionable(
+    { metadata, spec }: PersistentVolumeClaim,
+    storageClass?: StorageClass,
+  ): void {
     const about = `persistentvolumeclaim "${metadata.name}"`;
     const selected = metadata.annotations?.[SELECTED_NODE] ?? this.#nodeName;
     if (storageClass?.provisioner !== LOCAL_PROVISIONER || selected !== this.#nodeName)
@@ -196,7 +199,7 @@ export class LocalProvisioner {
       );
   }
 
-  #isToGo(volume: Stored<PersistentVolume>): boolean {
+  #shouldDelete(volume: Stored<PersistentVolume>): boolean {
     const { metadata, spec, status } = volume;
     return (
       status?.phase === "Released" &&
@@ -210,7 +213,7 @@ export class LocalProvisioner {
 
   async #remove(name: string): Promise<void> {
     const volume = await this.#find(PERSISTENT_VOLUMES, { name });
-    if (!volume || !this.#isToGo(volume)) return;
+    if (!volume || !this.#shouldDelete(volume)) return;
     const path = volumeFolder(this.#dataDir, name);
     if (path === undefined) return;
     rmSync(path, { recursive: true, force: true });
@@ -231,7 +234,7 @@ export class LocalProvisioner {
   }
 }
 
-interface Making {
+interface NewVolume {
   readonly name: string;
   readonly path: string;
   readonly nodeName: string;
@@ -239,7 +242,7 @@ interface Making {
   readonly storageClass: StorageClass | undefined;
 }
 
-function localVolume({ name, path, nodeName, claim, storageClass }: Making): PersistentVolume {
+function localVolume({ name, path, nodeName, claim, storageClass }: NewVolume): PersistentVolume {
   const { metadata, spec } = claim;
   const onNode = { key: "metadata.name", operator: "In", values: [nodeName] };
   return {

@@ -6,7 +6,11 @@
 import { scrypt } from "node:crypto";
 import { promisify } from "node:util";
 import type { Clock } from "@sagong/base";
-import { parseImageReference, referenceText } from "../../../images/format/image-reference.js";
+import {
+  parseImageReference,
+  referenceText,
+  storedName,
+} from "../../../images/format/image-reference.js";
 import { ImageError } from "../../../images/image-error.js";
 import type {
   ImageService,
@@ -132,9 +136,9 @@ export class ImageAccess {
  */
 function placeOf(reference: string): { readonly name: string; readonly repository: string } {
   try {
-    const { tag, digest, ...place } = parseImageReference(reference);
-    const name = referenceText(digest ? { ...place, digest } : { ...place, tag });
-    return { name, repository: referenceText(place) };
+    const parsed = parseImageReference(reference);
+    const { registry, repository } = parsed;
+    return { name: storedName(parsed), repository: referenceText({ registry, repository }) };
   } catch (error) {
     if (!(error instanceof ImageError)) throw error;
     const message = `Failed to apply default image tag "${reference}": ${error.message}`;

@@ -20,6 +20,7 @@ import {
 import { basename, dirname, join } from "node:path";
 import { hasCode } from "@sagong/base";
 import { identifyProcess, isSameProcess, type ProcessIdentity } from "@sagong/base/real";
+import { ifExistsSync } from "../../../if-exists.js";
 import { emptyRecord, type PullRecord } from "./pull-record.js";
 
 interface PullUnderWay {
@@ -97,13 +98,8 @@ export class PullRecords {
 const UNFINISHED = ".tmp";
 
 function filesIn(folder: string): readonly string[] {
-  try {
-    const names = readdirSync(folder).filter((name) => !name.endsWith(UNFINISHED));
-    return names.map((name) => join(folder, name));
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return [];
-    throw error;
-  }
+  const names = ifExistsSync(() => readdirSync(folder)) ?? [];
+  return names.filter((name) => !name.endsWith(UNFINISHED)).map((name) => join(folder, name));
 }
 
 /** Returns undefined if the file does not exist, and `damaged` if it is not valid JSON. */

@@ -145,7 +145,7 @@ export class ControlGroup {
     const { cpuFile, memoryUsed, inactiveFiles, residentMemory, cachedFiles } = this.#version;
     const used = this.#read(memoryUsed);
     if (used === "") return undefined;
-    const memory = figuresIn(this.#read(this.#version.memoryStatistics));
+    const memory = parseCounters(this.#read(this.#version.memoryStatistics));
     return {
       cpuSeconds: this.#version.cpuSeconds(this.#read(cpuFile)),
       memoryBytes: Math.max(0, Number(used) - (memory.get(inactiveFiles) ?? 0)),
@@ -163,7 +163,7 @@ export class ControlGroup {
   /** Returns undefined if no limit has been enforced yet. */
   #throttling(): CpuThrottling | undefined {
     const { name, perSecond } = this.#version.throttledTime;
-    const cpu = figuresIn(this.#read("cpu.stat"));
+    const cpu = parseCounters(this.#read("cpu.stat"));
     const periods = cpu.get("nr_periods") ?? 0;
     if (periods === 0) return undefined;
     return {
@@ -258,7 +258,7 @@ function readOptional(path: string): string {
 }
 
 /** Parses lines of the form `name value`. */
-function figuresIn(text: string): ReadonlyMap<string, number> {
+function parseCounters(text: string): ReadonlyMap<string, number> {
   const lines = text.split("\n").map((line) => line.split(" "));
   return new Map(lines.map(([name = "", value]) => [name, Number(value)]));
 }

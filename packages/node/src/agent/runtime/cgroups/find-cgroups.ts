@@ -5,13 +5,14 @@
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { errorText, hasCode } from "@sagong/base";
+import { type MountEntry, parseMountTable } from "../mount-table.js";
 import { CONTROLLERS, ControlGroup } from "./control-group.js";
 
 /**
  * Subgroup for a container's processes that prevent the creation of groups, as in Docker in Docker
  * (moby's hack/dind).
  */
-const OTHERS = "init";
+const INIT_GROUP = "init";
 
 export interface CgroupFacts {
   /** Content of /proc/self/mountinfo. */
@@ -31,11 +32,13 @@ export function readCgroupFacts(): CgroupFacts | undefined {
 
 export function makeTopGroup(facts: CgroupFacts | undefined, name: string): FoundCgroups {
   if (!facts) return { error: "this system has no control groups" };
-  const mounts = parseMounts(facts.mounts);
-  const unified = mounts.find(({ type, folder }) => type === "cgroup2" && isWhole(folder));
+  const mounts = parseMountTable(facts.mounts);
+  const unified = mounts.find(({ type, folder }) => type === "cgroup2" && hasCpuAndMemory(folder));
   if (unified) return makeInUnified(unified, { facts, name });
   const folders = CONTROLLERS.flatMap((controller) => {
-    const mount = mounts.find(({ type, words }) => type === "cgroup" && words.includes(controller));
+    const mount = mounts.find(
+      (one) => one.type === "cgroup" && one.superOptions.includes(controller),
+    );
     return mount ? ownFolder(mount, ownPath(facts, controller)) : [];
   });
   if (folders.length < CONTROLLERS.length) {
@@ -62,12 +65,12 @@ export function groupsObstacle(): string | undefined {
  */
 export function ownFolders(facts: CgroupFacts | undefined): readonly string[] {
   if (!facts) return [];
-  return parseMounts(facts.mounts).flatMap((mount) => {
+  return parseMountTable(facts.mounts).flatMap((mount) => {
     if (mount.type === "cgroup2") return ownFolder(mount, ownPath(facts, ""));
     if (mount.type !== "cgroup") return [];
     const names = facts.own.split("\n").map((line) => line.split(":")[1] ?? "");
     const name = names.find(
-      (one) => one !== "" && one.split(",").every((word) => mount.words.includes(word)),
+      (one) => one !== "" && one.split(",").every((word) => mount.superOptions.includes(word)),
     );
     return name === undefined ? [] : ownFolder(mount, ownPath(facts, name.split(",")[0] ?? ""));
   });
@@ -83,37 +86,8 @@ export function hasUnifiedGroups(): boolean {
 
 /** Returns the topmost folder of every hierarchy. */
 export function listCgroupMounts({ mounts }: Pick<CgroupFacts, "mounts">): readonly string[] {
-  return parseMounts(mounts).flatMap(({ type, folder }) =>
+  return parseMountTable(mounts).flatMap(({ type, folder }) =>
     type === "cgroup" || type === "cgroup2" ? folder : [],
-  );
-}
-
-interface Mount {
-  /** The part of the file system that is mounted. */
-  readonly root: string;
-  readonly folder: string;
-  readonly type: string;
-  /** Options of the file system. In version 1 they include the controllers. */
-  readonly words: readonly string[];
-}
-
-/**
- * Parses lines of the form `36 35 98:0 /root /folder options… - type source words`. Spaces in paths
- * are written as \040.
- */
-function parseMounts(text: string): Mount[] {
-  return text.split("\n").flatMap((line) => {
-    const [before = "", after] = line.split(" - ");
-    if (after === undefined) return [];
-    const [, , , root = "", folder = ""] = before.split(" ").map(unescaped);
-    const [type = "", , words = ""] = after.split(" ");
-    return [{ root, folder, type, words: words.split(",") }];
-  });
-}
-
-function unescaped(text: string): string {
-  return text.replaceAll(/\\(\d{3})/g, (_all, code: string) =>
-    String.fromCharCode(Number.parseInt(code, 8)),
   );
 }
 
@@ -121,7 +95,7 @@ function unescaped(text: string): string {
  * Whether the hierarchy has both controllers. Next to version 1, there may be a hierarchy of
  * version 2 without them.
  */
-function isWhole(folder: string): boolean {
+function hasCpuAndMemory(folder: string): boolean {
   const path = join(folder, "cgroup.controllers");
   const controllers = existsSync(path) ? readFileSync(path, "utf8").trim().split(" ") : [];
   return controllers.includes("cpu") && controllers.includes("memory");
@@ -137,7 +111,7 @@ function ownPath({ own }: CgroupFacts, controller: string): string {
  * Returns the folder of the agent's own group. In a container only a part of the tree may be
  * visible, or the paths of another one.
  */
-function ownFolder({ root, folder }: Mount, path: string): string {
+function ownFolder({ root, folder }: MountEntry, path: string): string {
   const below = relative(root, path);
   const found = below.startsWith("..") ? folder : join(folder, below);
   return existsSync(found) ? found : folder;
@@ -148,7 +122,7 @@ function ownFolder({ root, folder }: Mount, path: string): string {
  * limits, except for the topmost one. The nearest parent group that allows it is used.
  */
 function makeInUnified(
-  mount: Mount,
+  mount: MountEntry,
   { facts, name }: { readonly facts: CgroupFacts; readonly name: string },
 ): FoundCgroups {
   let folder = ownFolder(mount, ownPath(facts, ""));
@@ -168,7 +142,7 @@ function tryToMake(
   try {
     // Node's recursive mkdir would report a read-only hierarchy as a missing folder.
     for (const folder of place.folders) accessSync(folder, constants.W_OK);
-    if (isTopmost) place.moveProcesses(OTHERS);
+    if (isTopmost) place.moveProcesses(INIT_GROUP);
     place.makeParent();
     const group = place.child(name);
     group.makeParent();

@@ -8,10 +8,11 @@ import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import type { Clock } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
+import { childrenOf } from "../proc-files.js";
 import { type ProcessUser, type RemoteProcess, RuntimeError } from "../runtime.js";
 import type { ControlGroup } from "../cgroups/control-group.js";
 import { admitLateReaders, openPipes, type PipeName } from "./named-pipes.js";
-import { childOf, onTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
+import { onTerminal, resizeTerminal, terminalEnvironment } from "./terminal.js";
 
 export interface ExecOptions {
   readonly cwd: string;
@@ -79,7 +80,7 @@ export async function startExec(
     exited,
     close: () => {
       for (const { stream } of pipes) stream.destroy();
-      const leaders = [tty ? childOf(pid) : undefined, pid].flatMap((one) => one ?? []);
+      const leaders = [...(tty ? childrenOf(pid).slice(0, 1) : []), pid];
       const signal = (name: NodeJS.Signals): void => {
         for (const leader of leaders) signalProcess(-leader, name);
       };

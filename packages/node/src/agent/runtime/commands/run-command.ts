@@ -16,7 +16,7 @@ export interface CommandOptions {
   /** Kills the command and rejects with the signal's reason. */
   readonly signal: AbortSignal;
   /** Control group of the container. */
-  readonly group: ControlGroup | undefined;
+  readonly group?: ControlGroup | undefined;
 }
 
 /** Runs a command in its own process group until it ends or times out. */

@@ -4,8 +4,9 @@
  * outside, on the device.
  */
 import { execFile } from "node:child_process";
-import { existsSync, readFileSync, readlinkSync } from "node:fs";
-import { type Clock, delay } from "@sagong/base";
+import { existsSync } from "node:fs";
+import { type Clock, delay, shellQuoted } from "@sagong/base";
+import { childrenOf, readProcLink } from "../proc-files.js";
 import type { TerminalSize } from "../runtime.js";
 
 const SCRIPT = "/usr/bin/script";
@@ -24,8 +25,8 @@ export const NO_TERMINAL: string = `there is no terminal: this node has no ${SCR
 export function onTerminal(command: readonly string[], shell: string | undefined): string[] {
   // `script` uses $SHELL to run the command, and this could be any program. The command gets the
   // original value back.
-  const restore = shell === undefined ? "unset SHELL" : `SHELL=${quoted(shell)}; export SHELL`;
-  const text = `${restore}; exec ${command.map(quoted).join(" ")}`;
+  const restore = shell === undefined ? "unset SHELL" : `SHELL=${shellQuoted(shell)}; export SHELL`;
+  const text = `${restore}; exec ${command.map((word) => shellQuoted(word)).join(" ")}`;
   return [SCRIPT, "--quiet", "--flush", "--return", "--command", text, "/dev/null"];
 }
 
@@ -43,8 +44,9 @@ export function terminalEnvironment(
 export async function resizeTerminal(pid: number, size: TerminalSize, clock: Clock): Promise<void> {
   const untilMs = clock.monotonicMs() + START_LIMIT_MS;
   while (existsSync(`/proc/${pid}`) && clock.monotonicMs() < untilMs) {
-    const device = terminalOf(childOf(pid));
-    if (device !== undefined) return setTerminalSize(device, size);
+    const [child] = childrenOf(pid);
+    const device = child === undefined ? undefined : readProcLink(`${child}/fd/0`);
+    if (device?.startsWith("/dev/pts/")) return setTerminalSize(device, size);
     await delay(clock, POLL_MS);
   }
 }
@@ -55,28 +57,4 @@ export function setTerminalSize(device: string, { columns, rows }: TerminalSize)
   return new Promise((done) => {
     execFile("stty", ["-F", device, ...size], () => done());
   });
-}
-
-/** Returns the process on the terminal. Undefined before it has started and after it has ended. */
-export function childOf(pid: number): number | undefined {
-  try {
-    const [child] = readFileSync(`/proc/${pid}/task/${pid}/children`, "latin1").split(" ");
-    return child ? Number(child) : undefined;
-  } catch {
-    return undefined; // The process has ended.
-  }
-}
-
-function terminalOf(pid: number | undefined): string | undefined {
-  if (pid === undefined) return undefined;
-  try {
-    const device = readlinkSync(`/proc/${pid}/fd/0`);
-    return device.startsWith("/dev/pts/") ? device : undefined;
-  } catch {
-    return undefined; // The process has ended.
-  }
-}
-
-function quoted(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
 }

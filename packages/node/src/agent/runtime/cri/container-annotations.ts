@@ -2,9 +2,9 @@
  * Annotations that were added to containers after their creation. A runtime only stores the
  * original ones. Each container has its own file.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
 
 type Annotations = Readonly<Record<string, string>>;
 
@@ -17,8 +17,7 @@ export class ContainerAnnotations {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     for (const id of readdirSync(folder)) {
       if (id.endsWith(".tmp")) rmSync(join(folder, id));
-      // Always complete, because `add` replaces the file with a rename.
-      else this.#all.set(id, JSON.parse(readFileSync(join(folder, id), "utf8")) as Annotations);
+      else this.#all.set(id, readRecordFile(join(folder, id)) ?? {});
     }
   }
 
@@ -28,8 +27,7 @@ export class ContainerAnnotations {
 
   add(id: string, more: Annotations): void {
     const all = { ...this.#all.get(id), ...more };
-    const path = join(this.#folder, id);
-    replaceFile(path, JSON.stringify(all), 0o600);
+    writeRecordFile(join(this.#folder, id), all);
     this.#all.set(id, all);
   }
 

@@ -55,7 +55,7 @@ export class ContainerStates {
       return known;
     const { containerStatus } = RuntimeService.methods;
     const request = { containerId: container.id };
-    const answer = await this.#connection.callIfThere(containerStatus, request);
+    const answer = await this.#connection.callIfExists(containerStatus, request);
     return answer?.status && knownContainer(container, answer.status);
   }
 }

@@ -43,7 +43,7 @@ export class CriConnection {
   }
 
   /** Like `call`, but resolves with undefined if the object does not exist. */
-  async callIfThere<Request, Response>(
+  async callIfExists<Request, Response>(
     method: MethodDescriptor<Request, Response, "unary">,
     request: Partial<Request>,
     options?: CallOptions,

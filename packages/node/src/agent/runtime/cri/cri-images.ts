@@ -48,7 +48,7 @@ export class CriImageService implements ImageService {
   }
 
   async removeImage(id: string): Promise<void> {
-    await this.#connection.callIfThere(CriImages.methods.removeImage, specOf(id));
+    await this.#connection.callIfExists(CriImages.methods.removeImage, specOf(id));
   }
 
   async usage(): Promise<ImageUsage> {
@@ -67,14 +67,8 @@ export class CriImageService implements ImageService {
   ): Promise<RuntimeImage> {
     const options = { reason: "ErrImagePull", timeoutMs: PULL_MS };
     const { username = "", password = "", identityToken = "" } = credentials ?? {};
-    const auth = credentials && {
-      username,
-      password,
-      identityToken,
-      auth: "",
-      serverAddress: "",
-      registryToken: "",
-    };
+    const unused = { auth: "", serverAddress: "", registryToken: "" };
+    const auth = credentials && { username, password, identityToken, ...unused };
     const { pullImage } = CriImages.methods;
     const request = { ...specOf(reference), auth };
     const { imageRef } = await this.#connection
@@ -107,15 +101,8 @@ function pullFailure(reference: string, error: unknown): unknown {
   return error;
 }
 
-function runtimeImage({
-  id,
-  repoTags,
-  repoDigests,
-  size,
-  uid,
-  username,
-  pinned,
-}: Image): RuntimeImage {
+function runtimeImage(image: Image): RuntimeImage {
+  const { id, repoTags, repoDigests, size, uid, username, pinned } = image;
   const user = uid ? { uid: uid.value } : username === "" ? undefined : { name: username };
   return {
     id,

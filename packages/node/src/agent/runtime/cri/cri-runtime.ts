@@ -15,8 +15,9 @@ import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { StatusCode } from "@sagong/rpc";
 import { type CgroupFacts, readCgroupFacts } from "../cgroups/find-cgroups.js";
 import type { ImageService } from "../image-service.js";
-import type { NetworkList } from "../network/cni-config.js";
+import { type NetworkList, writeCniConfig } from "../network/cni-config.js";
 import {
+  type ContainerChange,
   type ContainerConfig,
   type ContainerRuntime,
   type ContainerState,
@@ -40,12 +41,11 @@ import { chooseUser } from "./choose-user.js";
 import { CriConnection, isStatus } from "./cri-connection.js";
 import { CriImageService } from "./cri-images.js";
 import { CriSandboxes } from "./cri-sandboxes.js";
+import { rotateLogs } from "./log-rotation.js";
 import { ofAgent } from "./pod-labels.js";
 import { CgroupParents } from "./cgroup-parents.js";
 import { obstacleOf, readRuntimeStatus, type RuntimeStatus } from "./runtime-status.js";
-import { LogRotation } from "./log-rotation.js";
 import { RuntimeWatch } from "./runtime-watch.js";
-import { writeCniConfig } from "./write-cni-config.js";
 import { openCommand, openPort, type StreamDialler } from "./streaming-client.js";
 
 export interface CriRuntimeOptions {
@@ -138,13 +138,9 @@ export async function openCriRuntime(
 }
 
 /** Returns undefined if the runtime does not report its driver. */
-async function cgroupDriver(
-  connection: CriConnection,
-): Promise<Parameters<typeof readRuntimeStatus>[1]> {
+async function cgroupDriver(connection: CriConnection): Promise<number | undefined> {
   try {
-    const { linux } = await connection.call(methods.runtimeConfig, {});
-    // The value is one of the two drivers.
-    return linux?.cgroupDriver as Parameters<typeof readRuntimeStatus>[1];
+    return (await connection.call(methods.runtimeConfig, {})).linux?.cgroupDriver;
   } catch (error) {
     if (isStatus(error, StatusCode.unimplemented)) return undefined;
     throw error;
@@ -167,9 +163,8 @@ class CriRuntime implements ContainerRuntime {
   readonly #parents: CgroupParents;
   readonly #sandboxes: CriSandboxes;
   readonly #containers: ContainerStates;
-  readonly #notes: ContainerAnnotations;
+  readonly #annotations: ContainerAnnotations;
   readonly #watch: RuntimeWatch;
-  readonly #rotation: LogRotation;
   readonly #listeners = new Set<(sandboxId: string) => void>();
   readonly #closing = new AbortController();
   /** Containers in their last reported phase, keyed by id. */
@@ -185,7 +180,7 @@ class CriRuntime implements ContainerRuntime {
     this.#connection = connection;
     this.#obstacle = status.obstacle;
     this.#containers = new ContainerStates(connection, rootDir);
-    this.#notes = new ContainerAnnotations(join(rootDir, "notes"));
+    this.#annotations = new ContainerAnnotations(join(rootDir, "notes"));
     this.#parents = new CgroupParents({
       rootDir,
       driver: status.cgroupDriver,
@@ -203,14 +198,13 @@ class CriRuntime implements ContainerRuntime {
     this.handlers = new Map(status.handlers.map((name) => [name, this]));
     this.#watch = new RuntimeWatch({
       ...opened,
-      look: () => this.#look(),
+      relist: () => this.#relist(),
       onReachable: (failure) => {
         if (failure !== undefined) this.#obstacle = failure;
       },
     });
     this.#watch.start();
-    this.#rotation = new LogRotation({ ...opened, containers: this.#containers });
-    this.#rotation.start();
+    void rotateLogs({ ...opened, containers: this.#containers }, this.#closing.signal);
   }
 
   version(): Promise<{ readonly name: string; readonly version: string }> {
@@ -271,11 +265,8 @@ class CriRuntime implements ContainerRuntime {
       config: criContainerConfig({ ...config, user }, place),
       sandboxConfig: sandbox.given,
     };
-    const reason = "CreateContainerError";
-    const { containerId } = await this.#connection.call(methods.createContainer, request, {
-      reason,
-    });
-    return containerId;
+    const options = { reason: "CreateContainerError" };
+    return (await this.#connection.call(methods.createContainer, request, options)).containerId;
   }
 
   async startContainer(containerId: string): Promise<void> {
@@ -286,29 +277,29 @@ class CriRuntime implements ContainerRuntime {
   async stopContainer(containerId: string, graceMs: number): Promise<void> {
     const timeout = Math.ceil(graceMs / 1000);
     const options = { timeoutMs: timeout * 1000 + STOP_MS };
-    await this.#connection.callIfThere(methods.stopContainer, { containerId, timeout }, options);
+    await this.#connection.callIfExists(methods.stopContainer, { containerId, timeout }, options);
   }
 
   async removeContainer(containerId: string): Promise<void> {
-    await this.#connection.callIfThere(methods.removeContainer, { containerId });
+    await this.#connection.callIfExists(methods.removeContainer, { containerId });
   }
 
   async updateContainer(
     containerId: string,
-    { limits, annotations }: Pick<ContainerConfig, "limits" | "annotations">,
+    { limits, annotations }: ContainerChange,
   ): Promise<void> {
     if (limits) {
       await this.#checkMemory(containerId, limits);
       const linux = criResources(limits);
       await this.#connection.call(methods.updateContainerResources, { containerId, linux });
     }
-    this.#notes.add(containerId, annotations);
+    this.#annotations.add(containerId, annotations);
   }
 
   async listContainers(): Promise<readonly ContainerState[]> {
     const all = await this.#containers.list();
     return all.map(({ state }) => {
-      const more = this.#notes.of(state.id);
+      const more = this.#annotations.of(state.id);
       return more ? { ...state, annotations: { ...state.annotations, ...more } } : state;
     });
   }
@@ -380,7 +371,6 @@ class CriRuntime implements ContainerRuntime {
 
   async close(): Promise<void> {
     this.#closing.abort(new RuntimeError("Closed", "The runtime is closed"));
-    this.#rotation.close();
     await Promise.all([this.#watch.close(), this.#connection.close()]);
     this.#parents.close();
   }
@@ -400,7 +390,7 @@ class CriRuntime implements ContainerRuntime {
   }
 
   /** Notifies listeners of each pod whose containers or their phases have changed. */
-  async #look(): Promise<void> {
+  async #relist(): Promise<void> {
     this.#obstacle = obstacleOf(await this.#connection.call(methods.status, {}));
     const now = new Map((await this.#containers.list()).map((one) => [one.state.id, one]));
     const before = this.#reported;
@@ -414,7 +404,7 @@ class CriRuntime implements ContainerRuntime {
       }
     }
     this.#reported = now;
-    this.#notes.keepOnly(new Set(now.keys()));
+    this.#annotations.keepOnly(new Set(now.keys()));
     for (const id of changed) for (const listener of this.#listeners) listener(id);
   }
 }
@@ -439,9 +429,9 @@ function usageOf(
  * first, with Go's text and any status.
  */
 function isOutOfTime(error: unknown): boolean {
-  const isTold =
+  const isReported =
     error instanceof RuntimeError && error.message.includes("context deadline exceeded");
-  return isTold || isStatus(error, StatusCode.deadlineExceeded);
+  return isReported || isStatus(error, StatusCode.deadlineExceeded);
 }
 
 function textOf(bytes: Uint8Array): string {

@@ -65,7 +65,7 @@ export class CriSandboxes {
     parents.add(config);
     parents.weigh([...all.filter((one) => one !== newest).map(sandboxConfigOf), config]);
     const attempt = (newest?.metadata?.attempt ?? -1) + 1;
-    const given = this.#given(config, attempt);
+    const given = this.#criConfig(config, attempt);
     const { runPodSandbox } = RuntimeService.methods;
     const { podSandboxId: id } = await this.#connection.call(
       runPodSandbox,
@@ -100,7 +100,7 @@ export class CriSandboxes {
     if (!newest) throw new RuntimeError("NotFound", `No pod sandbox "${uid}"`);
     const config = sandboxConfigOf(newest);
     const { id, metadata } = newest;
-    return { id, config, given: this.#given(config, metadata?.attempt ?? 0) };
+    return { id, config, given: this.#criConfig(config, metadata?.attempt ?? 0) };
   }
 
   async stop(uid: string): Promise<void> {
@@ -114,7 +114,7 @@ export class CriSandboxes {
     if (newest) this.#options.parents.remove(sandboxConfigOf(newest));
   }
 
-  #given(config: PodSandboxConfig, attempt: number): CriSandboxConfig {
+  #criConfig(config: PodSandboxConfig, attempt: number): CriSandboxConfig {
     const { agent, parents } = this.#options;
     return criSandboxConfig(config, { agent, attempt, cgroupParent: parents.pathOf(config) });
   }
@@ -149,7 +149,7 @@ export class CriSandboxes {
     const known = this.#addresses.get(podSandboxId);
     if (known) return known;
     const { podSandboxStatus } = RuntimeService.methods;
-    const answer = await this.#connection.callIfThere(podSandboxStatus, { podSandboxId });
+    const answer = await this.#connection.callIfExists(podSandboxStatus, { podSandboxId });
     const { ip = "", additionalIps = [] } = answer?.status?.network ?? {};
     const ips = [ip, ...additionalIps.map((one) => one.ip)].filter((one) => one !== "");
     this.#addresses.set(podSandboxId, ips);
@@ -158,12 +158,12 @@ export class CriSandboxes {
 
   async #stop(podSandboxId: string): Promise<void> {
     const { stopPodSandbox } = RuntimeService.methods;
-    await this.#connection.callIfThere(stopPodSandbox, { podSandboxId });
+    await this.#connection.callIfExists(stopPodSandbox, { podSandboxId });
   }
 
   async #remove(podSandboxId: string): Promise<void> {
     await this.#stop(podSandboxId); // Runtimes refuse to remove a sandbox that is ready.
     const { removePodSandbox } = RuntimeService.methods;
-    await this.#connection.callIfThere(removePodSandbox, { podSandboxId });
+    await this.#connection.callIfExists(removePodSandbox, { podSandboxId });
   }
 }

@@ -28,7 +28,7 @@ interface ContainerdConfig {
 
 export function readRuntimeStatus(
   answer: StatusResponse,
-  driver: CgroupDriver | undefined,
+  driver: number | undefined,
 ): RuntimeStatus {
   const { containerd, cni } = configOf(answer);
   const runtimes = containerd?.runtimes ?? {};
@@ -48,8 +48,6 @@ export function readRuntimeStatus(
 
 /** Default folder of containerd and CRI-O. CRI-O does not report its folder. */
 const NETWORK_DIR = "/etc/cni/net.d";
-
-type CgroupDriver = (typeof CgroupDriver)[keyof typeof CgroupDriver];
 
 /** Returns the first condition that is not met, of those that the kubelet requires. */
 export function obstacleOf({ status }: StatusResponse): string | undefined {

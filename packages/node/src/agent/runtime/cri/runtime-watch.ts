@@ -12,15 +12,15 @@ export interface RuntimeWatchDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Compares the current state with the previous one. May reject; it is then called again soon. */
-  readonly look: () => Promise<void>;
+  readonly relist: () => Promise<void>;
   /** Called with the error when the runtime stops responding, and with undefined when it responds again. */
   readonly onReachable: (failure: string | undefined) => void;
 }
 
 /** Polling interval without events, as in the kubelet. */
-const LOOK_MS = 1_000;
+const RELIST_MS = 1_000;
 /** Polling interval with events, which may be lost. */
-const LOOK_WITH_EVENTS_MS = 30_000;
+const RELIST_WITH_EVENTS_MS = 30_000;
 
 export class RuntimeWatch {
   readonly #dependencies: RuntimeWatchDependencies;
@@ -28,7 +28,7 @@ export class RuntimeWatch {
   readonly #tasks: TaskGroup;
   #hasEvents = false;
   #isDue = false;
-  #isLooking = false;
+  #isRelisting = false;
   #failure: string | undefined;
 
   constructor(dependencies: RuntimeWatchDependencies) {
@@ -41,7 +41,7 @@ export class RuntimeWatch {
   }
 
   start(): void {
-    this.#tasks.run("look", () => this.#lookAgainAndAgain());
+    this.#tasks.run("look", () => this.#poll());
     this.#tasks.run("events", () => this.#followEvents());
   }
 
@@ -50,30 +50,30 @@ export class RuntimeWatch {
     await this.#tasks.settled();
   }
 
-  async #lookAgainAndAgain(): Promise<void> {
+  async #poll(): Promise<void> {
     while (!this.#closing.signal.aborted) {
-      await this.#look();
-      await this.#wait(this.#hasEvents ? LOOK_WITH_EVENTS_MS : LOOK_MS);
+      await this.#relist();
+      await this.#wait(this.#hasEvents ? RELIST_WITH_EVENTS_MS : RELIST_MS);
     }
   }
 
   /** Runs one check at a time. Changes during a check cause one more. */
-  async #look(): Promise<void> {
+  async #relist(): Promise<void> {
     this.#isDue = true;
-    if (this.#isLooking) return;
-    this.#isLooking = true;
+    if (this.#isRelisting) return;
+    this.#isRelisting = true;
     while (this.#isDue && !this.#closing.signal.aborted) {
       this.#isDue = false;
-      await this.#lookOnce();
+      await this.#relistOnce();
     }
-    this.#isLooking = false;
+    this.#isRelisting = false;
   }
 
-  async #lookOnce(): Promise<void> {
-    const { look, logger, onReachable } = this.#dependencies;
+  async #relistOnce(): Promise<void> {
+    const { relist, logger, onReachable } = this.#dependencies;
     const before = this.#failure;
     try {
-      await look();
+      await relist();
       this.#failure = undefined;
     } catch (error) {
       if (this.#closing.signal.aborted) return;
@@ -95,14 +95,14 @@ export class RuntimeWatch {
       try {
         for await (const _event of connection.stream(getContainerEvents, {}, signal)) {
           this.#hasEvents = true;
-          this.#tasks.run("look", () => this.#look());
+          this.#tasks.run("look", () => this.#relist());
         }
       } catch (error) {
         if (isStatus(error, StatusCode.unimplemented)) return;
         if (!isStatus(error, StatusCode.unavailable) && !signal.aborted) throw error;
       }
       this.#hasEvents = false;
-      await this.#wait(LOOK_MS);
+      await this.#wait(RELIST_MS);
     }
   }
 

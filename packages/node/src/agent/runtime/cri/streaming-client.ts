@@ -6,6 +6,7 @@
 import { request } from "node:http";
 import { request as requestTls } from "node:https";
 import type { Duplex, Writable } from "node:stream";
+import { text as readText } from "node:stream/consumers";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
 import {
@@ -37,12 +38,8 @@ const REFUSAL_CHARACTERS = 1_000;
  * Opens the streams of a command or of a container's main process. `exited` rejects with
  * `RuntimeError` if no process could be started: the runtime reports this as the end.
  */
-export async function openCommand({
-  url,
-  stdin,
-  tty,
-  dial,
-}: StreamedCommand): Promise<RemoteProcess> {
+export async function openCommand(command: StreamedCommand): Promise<RemoteProcess> {
+  const { url, stdin, tty, dial } = command;
   const carrier = await upgrade(url, { headers: COMMAND_HEADERS, dial });
   const connection = new SpdyConnection(carrier, { role: "client" });
   const streams = requestCommandStreams(connection, { stdin, stdout: true, stderr: !tty, tty });
@@ -50,7 +47,7 @@ export async function openCommand({
   if (!result || !output) throw new Error("there is no stream for the output"); // Both were requested.
   const [input, sizes] = [streams.get("stdin"), streams.get("resize")];
   // The first message may also be the last one.
-  const exited = textOf(result).then(exitCodeOf);
+  const exited = readText(result).then(exitCodeOf);
   exited.catch(() => {}); // The caller that awaits `exited` gets the error.
   carrier.once("close", () => input?.destroy());
   return {
@@ -104,22 +101,12 @@ async function upgrade(text: string, { headers, dial }: Upgrade): Promise<Duplex
       `Cannot connect to the container runtime's streams at ${url.origin}: ${why}`,
       { cause },
     );
-  let answered: Awaited<ReturnType<typeof answerOf>>;
-  try {
-    answered = await answerOf(asked, new AbortController().signal);
-  } catch (error) {
-    throw failed(errorText(error), error);
-  }
-  const { answer, connection } = answered;
+  const { answer, connection } = await answerOf(asked, new AbortController().signal).catch(
+    (error: unknown) => Promise.reject(failed(errorText(error), error)),
+  );
   if (connection) return connection;
-  const body = (await textOf(answer)).slice(0, REFUSAL_CHARACTERS).trim();
+  const body = (await readText(answer)).slice(0, REFUSAL_CHARACTERS).trim();
   throw failed(`HTTP ${answer.statusCode}: ${body}`);
-}
-
-async function textOf(stream: AsyncIterable<unknown>): Promise<string> {
-  let text = "";
-  for await (const part of stream) text += String(part);
-  return text;
 }
 
 function sendSize(to: Writable, { columns, rows }: TerminalSize): void {

@@ -2,9 +2,10 @@
  * Selects the plug-ins for the pods' network: the first file of a folder, like the kubelet's
  * runtimes (CNI specification 1.0, section 1), or the agent's own list.
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText, isRecord } from "@sagong/base";
+import { replaceFile } from "@sagong/base/real";
 
 export interface PluginConfig {
   /** Name of the plug-in's program. */
@@ -32,7 +33,7 @@ const VERSIONS: readonly string[] = ["0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"
 const EXTENSIONS: readonly string[] = [".conf", ".conflist", ".json"];
 
 /** File with our configuration for other runtimes in their network folder. The agent itself ignores it. */
-export const TOLD_LIST = "10-sagong-node.conflist";
+const CRI_LIST_FILE = "10-sagong-node.conflist";
 
 /**
  * Returns undefined if the folder has no configuration. Throws an error that describes a problem
@@ -41,7 +42,7 @@ export const TOLD_LIST = "10-sagong-node.conflist";
 export function readNetworkList(folder: string): NetworkList | undefined {
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const [name] = names
-    .filter((one) => EXTENSIONS.includes(extname(one)) && one !== TOLD_LIST)
+    .filter((one) => EXTENSIONS.includes(extname(one)) && one !== CRI_LIST_FILE)
     .toSorted();
   if (name === undefined) return undefined;
   const path = join(folder, name);
@@ -53,6 +54,14 @@ export function readNetworkList(folder: string): NetworkList | undefined {
       cause: error,
     });
   }
+}
+
+/** Writes a configuration to the folder of a CRI runtime. Returns false if the folder already has one. */
+export function writeCniConfig(folder: string, list: NetworkList): boolean {
+  if (readNetworkList(folder)) return false;
+  mkdirSync(folder, { recursive: true });
+  replaceFile(join(folder, CRI_LIST_FILE), JSON.stringify(list, undefined, 2));
+  return true;
 }
 
 /** Validates a configuration. A file with a single plug-in is converted into a list. */

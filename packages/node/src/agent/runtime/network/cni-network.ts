@@ -9,12 +9,12 @@
  * since.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { replaceFile } from "@sagong/base/real";
 import { runTool } from "@sagong/network/nftables";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import { RuntimeError } from "../runtime.js";
 import {
   canCheck,
@@ -79,16 +79,16 @@ const CLOSING_AT_ONCE = 8;
  * list of addresses.
  */
 export function nodeNetworkList(dataDir: string, podCidrs: readonly string[]): NetworkList {
-  const bridge = bridgeOf(markOf(dataDir));
+  const bridge = bridgeOf(agentIdOf(dataDir));
   return ownNetworkList({ bridge, addressDir: join(dataDir, "addresses"), podCidrs });
 }
 
-function markOf(dataDir: string): string {
+function agentIdOf(dataDir: string): string {
   return createHash("sha256").update(dataDir).digest("hex").slice(0, 8);
 }
 
-function bridgeOf(mark: string): string {
-  return `${BRIDGE_PREFIX}${mark}`;
+function bridgeOf(agentId: string): string {
+  return `${BRIDGE_PREFIX}${agentId}`;
 }
 
 export class CniNetwork implements PodNetwork {
@@ -96,13 +96,13 @@ export class CniNetwork implements PodNetwork {
   readonly #options: CniNetworkOptions;
   readonly #dependencies: CniNetworkDependencies;
   /** Identifies the agent on this machine. Stays the same after a restart. */
-  readonly #mark: string;
+  readonly #agentId: string;
   readonly #attached = new Set<string>();
 
   constructor(options: CniNetworkOptions, dependencies: CniNetworkDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#mark = markOf(options.dataDir);
+    this.#agentId = agentIdOf(options.dataDir);
   }
 
   get obstacle(): string | undefined {
@@ -121,7 +121,7 @@ export class CniNetwork implements PodNetwork {
 
   useRanges(podCidrs: readonly string[]): void {
     const { dataDir } = this.#options;
-    writeWhole(join(dataDir, OWN_LIST), nodeNetworkList(dataDir, podCidrs));
+    writeRecordFile(join(dataDir, OWN_LIST), nodeNetworkList(dataDir, podCidrs));
   }
 
   async attach(pod: PodPlace): Promise<readonly string[]> {
@@ -132,12 +132,12 @@ export class CniNetwork implements PodNetwork {
     // machine.
     await this.detach(pod);
     const attachment = { namespace: join(this.#namespaceDir, `${this.#prefix}${pod.id}`), list };
-    writeWhole(join(pod.folder, RECORD), attachment);
+    writeRecordFile(join(pod.folder, RECORD), attachment);
     this.#attached.add(pod.id);
     try {
       await makeNamespace(attachment.namespace, pod.userNamespace);
       const result = await this.#add(pod, attachment);
-      writeWhole(join(pod.folder, RECORD), { ...attachment, result });
+      writeRecordFile(join(pod.folder, RECORD), { ...attachment, result });
       const ips = (result?.ips ?? []).map(({ address }) => address.replace(/\/.*$/, ""));
       if (ips.length > 0) return ips;
       throw new Error(`network "${list.name}" gave the pod no address`);
@@ -179,11 +179,10 @@ export class CniNetwork implements PodNetwork {
   async #detach(pod: PodPlace, onError: (error: unknown) => void): Promise<void> {
     const attachment = readAttachment(pod);
     if (attachment) {
-      const { list, namespace, result } = attachment;
-      const isThere = isNamespace(namespace);
-      const call = { command: "DEL", namespace: isThere ? namespace : "" } as const;
+      const { list, namespace } = attachment;
+      const call = { command: "DEL", namespace: isNamespace(namespace) ? namespace : "" } as const;
       for (const plugin of pluginsFor(pod, list).toReversed()) {
-        await this.#call({ ...attachment, result }, plugin, { ...call, pod }).catch(onError);
+        await this.#call(attachment, plugin, { ...call, pod }).catch(onError);
       }
       await removeNamespace(namespace);
       rmSync(join(pod.folder, RECORD), { force: true });
@@ -237,7 +236,7 @@ export class CniNetwork implements PodNetwork {
   }
 
   get #bridge(): string {
-    return bridgeOf(this.#mark);
+    return bridgeOf(this.#agentId);
   }
 
   get #namespaceDir(): string {
@@ -245,7 +244,7 @@ export class CniNetwork implements PodNetwork {
   }
 
   get #prefix(): string {
-    return `sagong-${this.#mark}-`;
+    return `sagong-${this.#agentId}-`;
   }
 
   #list(): NetworkList | undefined {
@@ -301,11 +300,5 @@ function pluginsFor({ config }: PodPlace, { plugins }: NetworkList): readonly Pl
 }
 
 function readAttachment({ folder }: PodPlace): Attachment | undefined {
-  const path = join(folder, RECORD);
-  // Always complete, because `writeWhole` replaces the file with a rename.
-  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as Attachment) : undefined;
-}
-
-function writeWhole(path: string, value: object): void {
-  replaceFile(path, JSON.stringify(value), 0o600);
+  return readRecordFile(join(folder, RECORD));
 }

@@ -8,8 +8,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Duplex } from "node:stream";
 import { hasCode } from "@sagong/base";
-import { dialError } from "../dial-error.js";
-import { RuntimeError } from "../runtime.js";
+import { connectError } from "../dial-error.js";
 
 export interface PodPort {
   /** Addresses of the pod. */
@@ -38,7 +37,7 @@ export async function connectInNamespace({ ips, port, within }: PodPort): Promis
       await once(socket, "connect");
       return socket;
     } catch (error) {
-      if (!hasCode(error, "ECONNREFUSED")) throw failure(error, `${host}:${port}`);
+      if (!hasCode(error, "ECONNREFUSED")) throw connectError(error, `${host}:${port}`);
     }
   }
   const [program = "", ...args] = within([process.execPath, "-e", RELAY, "--", String(port)]);
@@ -51,10 +50,5 @@ export async function connectInNamespace({ ips, port, within }: PodPort): Promis
   child.kill();
   const error =
     answer instanceof Error ? answer : Object.assign(new Error(answer), { code: answer });
-  throw failure(error, `localhost:${port}`);
-}
-
-function failure(error: unknown, place: string): RuntimeError {
-  const cause = error instanceof Error ? error : new Error(String(error));
-  return new RuntimeError("ConnectError", dialError(cause, place), { cause });
+  throw connectError(error, `localhost:${port}`);
 }

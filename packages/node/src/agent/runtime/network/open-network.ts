@@ -13,7 +13,7 @@ export type PodNetworkOptions = Pick<CniNetworkOptions, "confDir" | "binDirs">;
 export interface PodNetworkPlace {
   /** Folder of the runtime. If there are several, that of the first one. */
   readonly rootDir: string;
-  /** A /16 range that no other agent on this machine uses. See pod-addresses.ts. */
+  /** A /16 range that no other agent on this machine uses. See loopback-addresses.ts. */
   readonly podCidr?: string | undefined;
   /**
    * If set, pods have their own networks. Default: pods share the machine's network and get

@@ -8,6 +8,7 @@ import { type Clock, delay } from "@sagong/base";
 import { type LogFile, openNewest, openNext } from "../../logs/open-log-files.js";
 import { parseCriLine } from "../../logs/log-query.js";
 import { type Position, recordsFrom } from "../../logs/log-records.js";
+import { drained } from "../commands/drained.js";
 import type { ContainerStreams, TerminalSize } from "../runtime.js";
 
 export interface AttachPlace {
@@ -88,11 +89,4 @@ async function follow(
   } finally {
     for (const one of [file, next]) await one?.handle.close();
   }
-}
-
-function drained(stream: PassThrough): Promise<void> {
-  return new Promise((resolve) => {
-    stream.once("drain", resolve);
-    stream.once("close", resolve);
-  });
 }

@@ -5,12 +5,13 @@
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { text as readText } from "node:stream/consumers";
 import { type Clock, delay } from "@sagong/base";
 import { signalProcess } from "@sagong/base/real";
 import { startExec } from "../commands/exec-process.js";
 import { runCommand } from "../commands/run-command.js";
 import { setTerminalSize } from "../commands/terminal.js";
-import { findDescendants } from "../process/container-processes.js";
+import { findDescendants } from "../proc-files.js";
 import {
   type ExecRequest,
   type ExecResult,
@@ -39,14 +40,7 @@ export async function execSyncInOci(
 ): Promise<ExecResult> {
   const { place, pidFile, words } = prepare({ id, folder, runc }, command);
   try {
-    const options = {
-      cwd: place,
-      env: TOOL_ENVIRONMENT,
-      timeoutMs,
-      clock,
-      signal,
-      group: undefined,
-    };
+    const options = { cwd: place, env: TOOL_ENVIRONMENT, timeoutMs, clock, signal };
     const result = await runCommand(words, options);
     if (result.timedOut) end(pidFile);
     return result;
@@ -78,7 +72,7 @@ export async function execInOci(
   });
   while (!existsSync(pidFile) && code === undefined) await delay(clock, POLL_MS);
   if (!existsSync(pidFile)) {
-    const said = await textOf(tty ? child.stdout : (child.stderr ?? child.stdout));
+    const said = await readText(tty ? child.stdout : (child.stderr ?? child.stdout));
     rmSync(place, { recursive: true, force: true });
     throw new RuntimeError("ExecError", plainText(said));
   }
@@ -124,10 +118,4 @@ function prepare(
 function end(pidFile: string): void {
   const pid = existsSync(pidFile) ? Number(readFileSync(pidFile, "utf8")) : 0;
   if (pid > 0) for (const one of findDescendants(pid).toReversed()) signalProcess(one, "SIGKILL");
-}
-
-async function textOf(stream: NodeJS.ReadableStream): Promise<string> {
-  let text = "";
-  for await (const part of stream) text += String(part);
-  return text;
 }

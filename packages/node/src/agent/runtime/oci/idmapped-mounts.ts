@@ -63,13 +63,8 @@ function ofMachinesNetwork(mount: MountSpec): MountSpec {
 }
 
 /** Returns the words before a command that runs with the mapped mounts. */
-export function mappedMountsEntrance({
-  userNamespace,
-  rootId,
-  folder,
-  layers,
-  sources,
-}: IdmappedMounts): readonly string[] {
+export function mappedMountsEntrance(mounts: IdmappedMounts): readonly string[] {
+  const { userNamespace, rootId, folder, layers, sources } = mounts;
   const numbers = [rootId, layers.length].map(String);
   const words = [userNamespace, USERS_MOUNTS, ...numbers, folder, ...layers, ...sources, "--"];
   const view = ["/usr/bin/unshare", "--mount", "--propagation", "slave", "--"];

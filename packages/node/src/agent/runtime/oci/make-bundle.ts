@@ -4,6 +4,7 @@ import { constants } from "node:os";
 import { join } from "node:path";
 import { hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { readGroup } from "../cgroups/pod-cgroups.js";
+import { ownCapabilities } from "../proc-files.js";
 import { type ContainerConfig, type PodSandbox, RuntimeError } from "../runtime.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { readAppArmor } from "./app-armor.js";
@@ -46,7 +47,6 @@ export function makeBundle(config: ContainerConfig, place: BundlePlace): Bundle 
       `container has runAsNonRoot and image will run as root (pod: "${sandbox.config.name}_${sandbox.config.namespace}(${sandbox.config.uid})", container: ${config.name})`,
     );
   }
-  const status = readFileSync("/proc/self/status", "utf8");
   const { seccomp } = config.security ?? {};
   const spec = containerSpec(config, {
     image: image.config,
@@ -67,13 +67,12 @@ export function makeBundle(config: ContainerConfig, place: BundlePlace): Bundle 
     localSeccomp: seccomp?.type === "Localhost" ? readProfile(seccomp.name) : undefined,
     machine: {
       processor: process.arch,
-      capabilities: BigInt(`0x${/^CapBnd:\s*(\w+)$/m.exec(status)?.[1] ?? "0"}`),
+      capabilities: ownCapabilities("CapBnd"),
       oomScoreAdjust: Number(readFileSync("/proc/self/oom_score_adj", "utf8")),
       appArmor: readAppArmor(),
       hasUnifiedGroups: hasUnifiedGroups(),
     },
     resolvConfPath: resolvConfOf(podFolder),
-    sharedMemoryPath: undefined,
   });
   const record = {
     id,

@@ -1,6 +1,5 @@
 /**
- * A container that was created from an image. Its folder contains the complete state. This object
- * is the agent's view of it and can be created again from the folder.
+ * A container that was created from an image. Its folder contains:
  *
  *   container.json   the record
  *   layers/N         links to the image's layers, 0 is the topmost
@@ -15,6 +14,13 @@ import { dirname, join } from "node:path";
 import { type Clock, delay, errorText, hasCode, type Logger } from "@sagong/base";
 import { isSameProcess, type ProcessIdentity, signalProcess } from "@sagong/base/real";
 import { readGroup } from "../cgroups/pod-cgroups.js";
+import {
+  type ContainerEnd,
+  exitedWith,
+  LocalContainer,
+  START_INTERRUPTED,
+  STOPPED_BEFORE_START,
+} from "../local-container.js";
 import { rotateLog } from "../records/rotate-log.js";
 import {
   type ContainerRecord,
@@ -24,7 +30,6 @@ import {
   stateOf,
 } from "../records/container-record.js";
 import {
-  type ContainerConfig,
   type ContainerState,
   type ContainerStreams,
   RuntimeError,
@@ -76,20 +81,14 @@ const POLL_MS = 20;
 /** The monitor could not see the end of the container's first process. */
 const UNKNOWN_EXIT = "unknown";
 
-export class OciContainer {
-  readonly folder: string;
+export class OciContainer extends LocalContainer<OciRecord> {
   readonly #dependencies: OciContainerDependencies;
   readonly #monitor: ContainerMonitor;
-  #record: OciRecord;
   /** Only needed to start the container, so it is not stored. */
   #entrance: readonly string[] = [];
-  #starting: Promise<void> | undefined;
-  #settling: Promise<void> | undefined;
-  #detached = false;
 
   private constructor(folder: string, record: OciRecord, dependencies: OciContainerDependencies) {
-    this.folder = folder;
-    this.#record = record;
+    super(folder, record);
     this.#dependencies = dependencies;
     this.#monitor = hasConmon(folder) ? dependencies.conmon : dependencies.monitor;
   }
@@ -120,42 +119,37 @@ export class OciContainer {
     const record = readRecord<OciRecord>(folder);
     if (!record) return undefined;
     const container = new OciContainer(folder, record, dependencies);
-    await container.#takeUp();
+    await container.#resume();
     return container;
   }
 
   get state(): ContainerState {
-    const { imageRef } = this.#record;
-    return { ...stateOf(this.#record), imageRef, writableFolder: join(this.folder, "upper") };
-  }
-
-  get config(): ContainerConfig {
-    return this.#record.config;
+    const { imageRef } = this.record;
+    return { ...stateOf(this.record), imageRef, writableFolder: join(this.folder, "upper") };
   }
 
   get layers(): readonly string[] {
-    return this.#record.layers;
+    return this.record.layers;
   }
 
-  /** Id of the first process. Undefined if the container is not running. */
   get firstPid(): number | undefined {
-    return phaseOf(this.#record) === "running" ? this.#record.child?.pid : undefined;
+    return this.phase === "running" ? this.record.child?.pid : undefined;
   }
 
   async start(): Promise<void> {
-    this.#starting = this.#start();
-    await this.#starting;
+    this.starting = this.#start();
+    await this.starting;
   }
 
   async #start(): Promise<void> {
     const { clock, onChange } = this.#dependencies;
-    const { id, config, logPath, sandboxId } = this.#record;
+    const { id, config, logPath, sandboxId } = this.record;
     mkdirSync(dirname(logPath), { recursive: true });
     const { stdin, tty = false } = config;
     try {
       const place = { id, folder: this.folder, logPath, stdin, tty, entrance: this.#entrance };
       const processes = await this.#monitor.start(place);
-      this.#save({ ...processes, startedAtMs: clock.wallMs() });
+      this.save({ ...processes, startedAtMs: clock.wallMs() });
     } catch (error) {
       const message = errorText(error);
       await this.#finish({ exitCode: START_ERROR_CODE, reason: START_ERROR, message });
@@ -166,17 +160,9 @@ export class OciContainer {
     onChange(sandboxId);
   }
 
-  update({ limits, annotations }: Pick<ContainerConfig, "limits" | "annotations">): void {
-    const { config } = this.#record;
-    readGroup(this.folder)?.limit(limits ?? {});
-    const merged = { ...config.annotations, ...annotations };
-    this.#save({ config: { ...config, ...(limits ? { limits } : {}), annotations: merged } });
-  }
-
-  /** Throws `RuntimeError` if the container is not running. */
   attach(): ContainerStreams {
-    const { config, logPath } = this.#record;
-    const isRunning = (): boolean => phaseOf(this.#record) === "running";
+    const { config, logPath } = this.record;
+    const isRunning = (): boolean => this.phase === "running";
     if (!isRunning()) {
       throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
     }
@@ -193,22 +179,19 @@ export class OciContainer {
 
   /** Sends the image's stop signal to the first process, and SIGKILL after `graceMs`. */
   async stop(graceMs: number): Promise<void> {
-    // The caller of `start` gets the error. In both cases the start is over.
-    await this.#starting?.catch(() => {});
-    if (phaseOf(this.#record) === "created") {
-      return this.#finish({ exitCode: 137, reason: "Error", message: "stopped before it started" });
-    }
+    await this.awaitStart();
+    if (this.phase === "created") return this.#finish(STOPPED_BEFORE_START);
     const { clock } = this.#dependencies;
-    const { child, stopSignal } = this.#record;
+    const { child, stopSignal } = this.record;
     const killAtMs = clock.monotonicMs() + graceMs;
     if (graceMs > 0 && child && isSameProcess(child)) this.#signal(child.pid, stopSignal);
-    while (phaseOf(this.#record) !== "exited") {
-      if (this.#detached) throw new RuntimeError("Closed", "The runtime is closed");
+    while (phaseOf(this.record) !== "exited") {
+      if (this.isDetached) throw new RuntimeError("Closed", "The runtime is closed");
       if (clock.monotonicMs() >= killAtMs && child && isSameProcess(child)) {
         this.#signal(child.pid, "SIGKILL");
       }
       await this.settle();
-      if (phaseOf(this.#record) !== "exited") await delay(clock, POLL_MS);
+      if (phaseOf(this.record) !== "exited") await delay(clock, POLL_MS);
     }
   }
 
@@ -225,19 +208,10 @@ export class OciContainer {
     }
   }
 
-  /** Checks whether the container has ended, and records this. Cheap if it has not. */
-  async settle(): Promise<void> {
-    if (phaseOf(this.#record) !== "running" || this.#detached) return;
-    this.#settling ??= this.#settleOnce().finally(() => {
-      this.#settling = undefined;
-    });
-    await this.#settling;
-  }
-
   /** Rotates the log file if it is full. */
   async keepLogSmall(): Promise<void> {
-    if (phaseOf(this.#record) !== "running") return;
-    await rotateLog(this.#record.logPath, () => this.#monitor.reopenLog(this.#started));
+    if (this.phase !== "running") return;
+    await rotateLog(this.record.logPath, () => this.#monitor.reopenLog(this.#started));
   }
 
   /**
@@ -246,11 +220,11 @@ export class OciContainer {
    * now: there may never be a next agent.
    */
   async detach(): Promise<void> {
-    await this.#starting?.catch(() => {}); // The caller of `start` gets the error.
+    await this.awaitStart();
     try {
       await this.settle();
     } finally {
-      this.#detached = true;
+      this.isDetached = true;
     }
   }
 
@@ -261,19 +235,19 @@ export class OciContainer {
   }
 
   get #exitPath(): string {
-    return join(this.#dependencies.exitDir, this.#record.id);
+    return join(this.#dependencies.exitDir, this.record.id);
   }
 
   get #started(): StartedContainer {
-    const { id, logPath, child, monitor } = this.#record;
+    const { id, logPath, child, monitor } = this.record;
     return { id, folder: this.folder, logPath, child, monitor };
   }
 
-  async #settleOnce(): Promise<void> {
+  protected async settleOnce(): Promise<void> {
     if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
     const monitor = await this.#monitor.watch(this.#started);
     if (monitor) {
-      if (monitor.startTime !== this.#record.monitor?.startTime) this.#save({ monitor });
+      if (monitor.startTime !== this.record.monitor?.startTime) this.save({ monitor });
       return;
     }
     // The monitor may have written the exit code between the two checks.
@@ -288,12 +262,10 @@ export class OciContainer {
       const message = "The exit code is unknown, because the process that waited for it was killed";
       return this.#finish({ exitCode: 137, reason: "ContainerStatusUnknown", message });
     }
-    const exitCode = Number(text);
-    const reason = exitCode === 0 ? "Completed" : "Error";
-    await this.#finish({ exitCode, reason, message: undefined });
+    await this.#finish(exitedWith(Number(text)));
   }
 
-  async #finish(end: Pick<OciRecord, "exitCode" | "reason" | "message">): Promise<void> {
+  async #finish(end: ContainerEnd): Promise<void> {
     const { clock, logger, onChange } = this.#dependencies;
     const wasOutOfMemory = (readGroup(this.folder)?.oomKills ?? 0) > 0;
     await this.#release().catch((error: unknown) =>
@@ -301,34 +273,25 @@ export class OciContainer {
         error: errorText(error),
       }),
     );
-    if (phaseOf(this.#record) === "exited" || this.#detached) return;
+    if (this.phase === "exited" || this.isDetached) return;
     const reason = wasOutOfMemory ? "OOMKilled" : end.reason;
-    this.#save({ ...end, reason, finishedAtMs: clock.wallMs() });
-    onChange(this.#record.sandboxId);
+    this.save({ ...end, reason, finishedAtMs: clock.wallMs() });
+    onChange(this.record.sandboxId);
   }
 
   /** Ends all remaining processes. The container's mounts disappear with the last one. */
   async #release(): Promise<void> {
     const { runc, clock } = this.#dependencies;
-    await runc.delete(this.#record.id);
+    await runc.delete(this.record.id);
     await readGroup(this.folder)?.end(clock);
   }
 
   /** Handles a container whose start was interrupted by the end of the previous agent. */
-  async #takeUp(): Promise<void> {
-    if (phaseOf(this.#record) === "created") {
+  async #resume(): Promise<void> {
+    if (this.phase === "created") {
       await this.#monitor.awaitStart(this.#started);
-      await this.#finish({
-        exitCode: 137,
-        reason: "ContainerStatusUnknown",
-        message: "The node agent ended before it had started the container",
-      });
+      await this.#finish(START_INTERRUPTED);
     }
     await this.settle();
-  }
-
-  #save(changes: Partial<OciRecord>): void {
-    this.#record = { ...this.#record, ...changes };
-    saveRecord(this.folder, this.#record);
   }
 }

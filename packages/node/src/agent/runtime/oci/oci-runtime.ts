@@ -25,10 +25,10 @@ import {
   readGroup,
   removeOtherGroups,
 } from "../cgroups/pod-cgroups.js";
-import { ContainerTable, newRuntimeId } from "../container-table.js";
+import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
+import { podInterfaces } from "../network-stats.js";
 import type { PodNetwork } from "../network/pod-network.js";
-import { podInterfaces } from "../pod-interfaces.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -41,7 +41,7 @@ import {
   type RuntimeFeatures,
 } from "../runtime.js";
 import { loadDefaultProfile, readAppArmor } from "./app-armor.js";
-import { execInOci, execSyncInOci } from "./exec-oci.js";
+import { execInOci, type ExecPlace, execSyncInOci } from "./exec-oci.js";
 import { EMPTY_IMAGE, prepareEmptyImage } from "./images/empty-image.js";
 import { OciImages } from "./images/oci-images.js";
 import { makeBundle } from "./make-bundle.js";
@@ -69,8 +69,6 @@ export interface OciRuntimeOptions {
   readonly isTrial?: boolean | undefined;
 }
 
-export type OciRuntimeDependencies = LocalRuntimeDependencies;
-
 /** Fields of a securityContext that this runtime applies. */
 const SECURITY_FIELDS: readonly string[] = [
   "runAsUser",
@@ -93,20 +91,9 @@ const RELIST_MS = 1_000;
 
 export async function openOciRuntime(
   options: OciRuntimeOptions,
-  dependencies: OciRuntimeDependencies,
+  dependencies: LocalRuntimeDependencies,
 ): Promise<ContainerRuntime> {
-  const rootDir = resolve(options.rootDir);
-  const containers = new ContainerTable<OciContainer>();
-  const images = new OciImages(
-    {
-      storeDir: options.imageDir,
-      layersDir: join(rootDir, "layers"),
-      registries: options.registries,
-      layersInUse: () => new Set(containers.all.flatMap(({ layers }) => layers)),
-    },
-    dependencies,
-  );
-  const runtime = new OciRuntime({ ...options, rootDir }, { ...dependencies, images, containers });
+  const runtime = new OciRuntime({ ...options, rootDir: resolve(options.rootDir) }, dependencies);
   await runtime.recover();
   return runtime;
 }
@@ -115,32 +102,30 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   readonly features: RuntimeFeatures;
   readonly images: OciImages;
   readonly #options: OciRuntimeOptions;
-  readonly #dependencies: OciRuntimeDependencies;
+  readonly #dependencies: LocalRuntimeDependencies;
   #opening: Promise<void> | undefined;
   readonly #runc: Runc;
   readonly #conmon: ContainerMonitor;
   readonly #monitor: ContainerMonitor;
   /** Orders the starts and ends of the first processes of pods that share their process ids. */
-  readonly #sharing = new Mutex();
+  readonly #sharedPidMutex = new Mutex();
   #exits: FSWatcher | undefined;
 
-  constructor(
-    options: OciRuntimeOptions,
-    {
-      images,
-      containers,
-      ...dependencies
-    }: OciRuntimeDependencies & {
-      readonly images: OciImages;
-      readonly containers: ContainerTable<OciContainer>;
-    },
-  ) {
+  constructor(options: OciRuntimeOptions, dependencies: LocalRuntimeDependencies) {
     const { rootDir, network, program, usesConmon = !NodeMonitor.isSupported } = options;
     const place = { rootDir, network, processDir: dirname(rootDir), relistMs: RELIST_MS };
-    super(place, dependencies, containers);
+    super(place, dependencies);
     this.#options = options;
     this.#dependencies = dependencies;
-    this.images = images;
+    this.images = new OciImages(
+      {
+        storeDir: options.imageDir,
+        layersDir: join(rootDir, "layers"),
+        registries: options.registries,
+        layersInUse: () => new Set(this.containers.all.flatMap(({ layers }) => layers)),
+      },
+      dependencies,
+    );
     const mark = createHash("sha256").update(rootDir).digest("hex").slice(0, 12);
     const isMachineRoot = readIdMaps() === undefined; // Other users cannot write to /run.
     // Groups of version 2 may be delegated to a user, as systemd does.
@@ -177,11 +162,11 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
   }
 
   #open(): Promise<void> {
-    this.#opening ??= this.#takeUp();
+    this.#opening ??= this.#openNow();
     return this.#opening;
   }
 
-  async #takeUp(): Promise<void> {
+  async #openNow(): Promise<void> {
     mkdirSync(this.#options.rootDir, { recursive: true, mode: 0o711 });
     if (!this.#options.isTrial) await loadDefaultProfile(this.#dependencies.logger);
     this.groups ??= PodCgroups.open(this.#options.rootDir, readCgroupFacts());
@@ -234,7 +219,9 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
 
   override async stopPodSandbox(sandboxId: string): Promise<void> {
     await super.stopPodSandbox(sandboxId);
-    await this.#sharing.run(async () => endSharedProcesses(this.sandboxes.folder(sandboxId)));
+    await this.#sharedPidMutex.run(async () =>
+      endSharedProcesses(this.sandboxes.folder(sandboxId)),
+    );
   }
 
   async createContainer(sandboxId: string, config: ContainerConfig): Promise<string> {
@@ -278,9 +265,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       const group = phase === "running" ? readGroup(folder) : undefined;
       const usage = group?.usage;
       if (!usage || startedAtMs === undefined) return [];
-      const pid = group?.anyProcess;
-      const interfaces = pid === undefined ? undefined : podInterfaces(pid);
-      return { id, startedAtMs, ...usage, interfaces };
+      return { id, startedAtMs, ...usage, interfaces: podInterfaces(group?.anyProcess) };
     });
   }
 
@@ -297,7 +282,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
 
   async exec(containerId: string, request: ExecRequest): Promise<RemoteProcess> {
     const process = await execInOci(this.#execPlace(containerId), request);
-    this.containers.commands.add(containerId, process);
+    this.containers.addCommand(containerId, process);
     return process;
   }
 
@@ -305,12 +290,12 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     this.beginClose();
     this.images.close();
     await this.#opening?.catch(() => {}); // The caller that requested a pod gets the error.
-    this.containers.commands.close();
+    this.containers.closeCommands();
     this.#exits?.close();
     await Promise.all(this.containers.all.map((container) => container.detach().catch(this.#warn)));
     const { running } = this.containers;
     const inUse = new Set(running.map(({ state }) => state.sandboxId));
-    await this.#sharing.idle();
+    await this.#sharedPidMutex.idle();
     for (const { id } of this.sandboxes.list()) {
       if (!inUse.has(id)) endSharedProcesses(this.sandboxes.folder(id));
     }
@@ -323,13 +308,13 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
 
   /** Runs for each container, because the pod's first process ends when the node or machine stops. */
   #shareProcesses(podFolder: string, userNamespace: string | undefined): Promise<void> {
-    return this.#sharing.run(async () => {
+    return this.#sharedPidMutex.run(async () => {
       this.closing.signal.throwIfAborted(); // After the close, nothing would end the process.
       await shareProcesses(podFolder, { clock: this.#dependencies.clock, userNamespace });
     });
   }
 
-  #execPlace(containerId: string): Parameters<typeof execInOci>[0] {
+  #execPlace(containerId: string): ExecPlace {
     const { state, folder, config } = this.containers.get(containerId);
     if (state.phase !== "running") {
       throw new RuntimeError("NotRunning", `container ${config.name} is not running`);

@@ -4,7 +4,6 @@
  * orphaned processes, as every first process must, and survives the agent.
  */
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import {
@@ -13,7 +12,8 @@ import {
   type ProcessIdentity,
   signalProcess,
 } from "@sagong/base/real";
-import { childOf } from "../commands/terminal.js";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
+import { childrenOf } from "../proc-files.js";
 import { RuntimeError } from "../runtime.js";
 import { TOOL_ENVIRONMENT } from "./runc.js";
 import type { NamespaceSpec } from "./spec/runtime-spec.js";
@@ -49,7 +49,7 @@ export async function shareProcesses(
     const why = first?.message ?? "its first process did not start";
     throw new RuntimeError("SandboxError", `failed to share process ids in the pod: ${why}`);
   }
-  writeFileSync(join(folder, RECORD), JSON.stringify(first), { mode: 0o600 });
+  writeRecordFile(join(folder, RECORD), first);
 }
 
 /** Returns the shared namespaces. Empty if each container has its own. */
@@ -73,7 +73,7 @@ async function firstOf(
 ): Promise<ProcessIdentity | undefined> {
   const untilMs = clock.monotonicMs() + START_MS_MAX;
   while (parent !== undefined && clock.monotonicMs() < untilMs) {
-    const child = childOf(parent);
+    const [child] = childrenOf(parent);
     const found = child === undefined ? undefined : identifyProcess(child);
     if (found) return found;
     await delay(clock, POLL_MS);
@@ -82,7 +82,5 @@ async function firstOf(
 }
 
 function readFirst(folder: string): ProcessIdentity | undefined {
-  const path = join(folder, RECORD);
-  // Always complete: the record is written before the sandbox is reported.
-  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as ProcessIdentity) : undefined;
+  return readRecordFile(join(folder, RECORD));
 }

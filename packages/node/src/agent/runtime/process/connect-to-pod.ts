@@ -6,15 +6,8 @@
  */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import type { Duplex } from "node:stream";
-import { dialError } from "../dial-error.js";
-import {
-  type ContainerRuntime,
-  type PodSandbox,
-  type PortHolder,
-  RuntimeError,
-} from "../runtime.js";
-import type { PodSandboxes } from "../sandboxes/pod-sandboxes.js";
+import { connectError } from "../dial-error.js";
+import type { ContainerRuntime, PodSandbox, PortHolder } from "../runtime.js";
 
 export interface PodPort {
   readonly sandbox: PodSandbox;
@@ -26,38 +19,22 @@ export interface PodPort {
 /** Address for servers that are meant for their own pod only. All pods of this machine share it. */
 const LOOPBACK = "127.0.0.1";
 
-/**
- * Forwards a connection to a port of a pod (`kubectl port-forward`): in the pod's own network if it has
- * one, otherwise in the machine's.
- */
-export async function forwardToPod(
-  sandboxes: PodSandboxes,
-  { sandboxId, port, findPortHolders }: Omit<PodPort, "sandbox"> & { readonly sandboxId: string },
-): Promise<Duplex> {
-  const sandbox = sandboxes.get(sandboxId);
-  if (!sandbox) throw new RuntimeError("NotFound", `No pod sandbox "${sandboxId}"`);
-  return (
-    (await sandboxes.connect(sandbox, port)) ?? connectToPod({ sandbox, port, findPortHolders })
-  );
-}
-
 /** Rejects with `RuntimeError` and Go's text. */
 export async function connectToPod(place: PodPort): Promise<Socket> {
   const { port } = place;
   const address = place.sandbox.ip;
-  const isOwn = (at: string): Promise<boolean | undefined> => isPodsAlone(place, at);
+  const isOwn = (at: string): Promise<boolean | undefined> => isOnlyListener(place, at);
   try {
     if ((await isOwn(address)) ?? true) return await open(address, port);
     if (await isOwn(LOOPBACK)) return await open(LOOPBACK, port);
     throw Object.assign(new Error("nobody listens there"), { code: "ECONNREFUSED" });
   } catch (error) {
-    const cause = error instanceof Error ? error : new Error(String(error));
-    throw new RuntimeError("ConnectError", dialError(cause, `${address}:${port}`), { cause });
+    throw connectError(error, `${address}:${port}`);
   }
 }
 
 /** Whether only the pod listens on the address. Undefined if the system does not provide this information. */
-async function isPodsAlone(
+async function isOnlyListener(
   { sandbox, port, findPortHolders }: PodPort,
   address: string,
 ): Promise<boolean | undefined> {

@@ -6,8 +6,9 @@
  * has left both (a daemon: setsid, and then its parent ends) is identified by `$SAGONG_ROOT` in its
  * environment. The environment is only read for processes that have one of the searched sockets.
  */
-import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { findDescendants, listPids, readProc, readProcLink } from "../proc-files.js";
 import { CONTAINER_NAME } from "./container-wrapper.js";
 import { programName } from "./program-name.js";
 
@@ -31,18 +32,6 @@ export interface SocketHome {
 export function findInDescendants(wrapper: number, inodes: ReadonlySet<string>): readonly string[] {
   const sockets = findDescendants(wrapper).flatMap(socketsOf);
   return [...new Set(sockets.filter((inode) => inodes.has(inode)))];
-}
-
-/** Returns the process and all its descendants. */
-export function findDescendants(of: number): readonly number[] {
-  const found: number[] = [];
-  const left = [of];
-  for (let pid = left.pop(); pid !== undefined; pid = left.pop()) {
-    found.push(pid);
-    const children = readOptional(`/proc/${pid}/task/${pid}/children`) ?? "";
-    left.push(...children.split(" ").filter(Boolean).map(Number));
-  }
-  return found;
 }
 
 /** Returns all running wrappers of this machine: process id → the container's folder. */
@@ -96,14 +85,14 @@ function wrapperOf(of: Process, { processes, wrappers }: Machine): number | unde
 function readProcesses(): Map<number, Process> {
   const processes = new Map<number, Process>();
   if (!existsSync("/proc/self/stat")) return processes;
-  for (const name of readdirSync("/proc")) {
-    const stat = /^\d+$/.test(name) ? readOptional(`/proc/${name}/stat`) : undefined;
-    if (stat === undefined) continue;
+  for (const pid of listPids()) {
+    const stat = readProc(`${pid}/stat`);
+    if (stat === "") continue;
     // The command in parentheses may itself contain spaces and parentheses (proc(5)).
     const end = stat.lastIndexOf(")");
     const fields = stat.slice(end + 2).split(" ");
-    processes.set(Number(name), {
-      pid: Number(name),
+    processes.set(pid, {
+      pid,
       parent: Number(fields[1]),
       session: Number(fields[3]),
       startedAt: Number(fields[19]),
@@ -124,11 +113,11 @@ function containerFolder({ pid, name }: Process): string | undefined {
 }
 
 function commandLineOf(pid: number): readonly string[] {
-  return (readOptional(`/proc/${pid}/cmdline`) ?? "").split("\0");
+  return readProc(`${pid}/cmdline`).split("\0");
 }
 
 function rootFolder(pid: number): string | undefined {
-  const variables = (readOptional(`/proc/${pid}/environ`) ?? "").split("\0");
+  const variables = readProc(`${pid}/environ`).split("\0");
   const root = variables.find((text) => text.startsWith("SAGONG_ROOT="));
   return root === undefined ? undefined : dirname(root.slice("SAGONG_ROOT=".length));
 }
@@ -140,20 +129,6 @@ function socketsOf(pid: number): string[] {
   } catch {
     return []; // The process has ended, or belongs to another user.
   }
-  return names.flatMap((name) => {
-    try {
-      return /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${name}`))?.[1] ?? [];
-    } catch {
-      return []; // The file was closed in the meantime.
-    }
-  });
-}
-
-/** Returns undefined if the process has ended or may not be read. */
-function readOptional(path: string): string | undefined {
-  try {
-    return readFileSync(path, "latin1");
-  } catch {
-    return undefined;
-  }
+  const links = names.map((name) => readProcLink(`${pid}/fd/${name}`) ?? "");
+  return links.flatMap((link) => /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? []);
 }

@@ -16,6 +16,7 @@ import { join } from "node:path";
 import { Socket } from "node:net";
 import { PassThrough } from "node:stream";
 import { type Clock, hasCode, type Timer } from "@sagong/base";
+import { drained } from "../commands/drained.js";
 import { CriLogWriter, type LogStreamName } from "./cri-log-writer.js";
 
 export interface OutputPumpOptions {
@@ -39,12 +40,8 @@ export type OutputTap = Readonly<Record<LogStreamName, PassThrough>>;
 const STREAMS = ["stdout", "stderr"] as const;
 
 /** Adds the output that the wrapper has saved to the log. */
-export async function recoverOutput({
-  folder,
-  logPath,
-  clock,
-  onError,
-}: OutputPumpOptions): Promise<void> {
+export async function recoverOutput(options: OutputPumpOptions): Promise<void> {
+  const { folder, logPath, clock, onError } = options;
   const rests = STREAMS.map((stream) => ({ stream, file: join(folder, `${stream}.rest`) }));
   const found = rests.filter(({ file }) => existsSync(file));
   if (found.length === 0) return;
@@ -56,7 +53,7 @@ export async function recoverOutput({
 
 export class OutputPump {
   /** Tells the wrapper that this process reads the pipes. */
-  readonly #sign: string;
+  readonly #agentFile: string;
   readonly #writer: CriLogWriter;
   readonly #sockets: Socket[] = [];
   readonly #closed: Promise<void>[] = [];
@@ -68,14 +65,14 @@ export class OutputPump {
    */
   readonly #finishing: Promise<void>;
   #finish: () => void = () => {};
-  #holds: number[] = [];
+  #writeEnds: number[] = [];
 
   /** Opens both pipes, which must exist. Data stays in them until the wrapper starts. */
   constructor(options: OutputPumpOptions) {
     this.#clock = options.clock;
-    this.#sign = join(options.folder, "agent");
+    this.#agentFile = join(options.folder, "agent");
     try {
-      writeFileSync(this.#sign, `${process.pid}\n`);
+      writeFileSync(this.#agentFile, `${process.pid}\n`);
     } catch (error) {
       // On a full disk, the wrapper does not know about this process. It then saves what it finds in
       // the pipes, and `recoverOutput` adds it.
@@ -97,8 +94,8 @@ export class OutputPump {
    * from looking ended. After that, their end means that the container has ended.
    */
   release(): void {
-    for (const fd of this.#holds) closeSync(fd);
-    this.#holds = [];
+    for (const fd of this.#writeEnds) closeSync(fd);
+    this.#writeEnds = [];
   }
 
   /**
@@ -129,7 +126,7 @@ export class OutputPump {
   /** Stops reading and closes the log. The container continues, and blocks when its pipe is full. */
   async detach(): Promise<void> {
     // This comes first: from now on, the wrapper saves what is not read.
-    rmSync(this.#sign, { force: true });
+    rmSync(this.#agentFile, { force: true });
     this.release();
     for (const socket of this.#sockets) socket.destroy();
     await Promise.all(this.#closed);
@@ -139,7 +136,7 @@ export class OutputPump {
 
   #read(stream: LogStreamName, options: OutputPumpOptions): void {
     const path = `${options.folder}/${stream}`;
-    this.#holds.push(openSync(path, constants.O_RDWR | constants.O_NONBLOCK));
+    this.#writeEnds.push(openSync(path, constants.O_RDWR | constants.O_NONBLOCK));
     const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const socket = new Socket({ fd, readable: true, writable: false });
     this.#closed.push(new Promise((resolve) => void socket.once("close", () => resolve())));
@@ -159,11 +156,4 @@ export class OutputPump {
     socket.on("error", options.onError);
     this.#sockets.push(socket);
   }
-}
-
-function drained(stream: PassThrough): Promise<void> {
-  return new Promise((resolve) => {
-    stream.once("drain", resolve);
-    stream.once("close", resolve);
-  });
 }

@@ -1,7 +1,5 @@
 /**
- * One container of the process runtime: its folder, its wrapper process and its output. The folder
- * contains the complete state. This object is the agent's view of it and can be created again from
- * the folder.
+ * One container of the process runtime: its folder, its wrapper process and its output.
  *
  *   created ──start──▶ running ──process ends──▶ exited
  *      └──────────── not claimed (crash before the start) ───▶ exited, never ran
@@ -12,20 +10,20 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { type Clock, delay, errorText, type Logger } from "@sagong/base";
 import { isSameProcess, signalProcess } from "@sagong/base/real";
+import {
+  type ContainerEnd,
+  exitedWith,
+  LocalContainer,
+  START_INTERRUPTED,
+  STOPPED_BEFORE_START,
+} from "../local-container.js";
 import { attachContainer } from "./attach-container.js";
 import { readGroup } from "../cgroups/pod-cgroups.js";
-import {
-  type ContainerRecord,
-  phaseOf,
-  readRecord,
-  saveRecord,
-  stateOf,
-} from "../records/container-record.js";
+import { type ContainerRecord, phaseOf, readRecord, stateOf } from "../records/container-record.js";
 import { CONTAINER_NAME, CONTAINER_WRAPPER } from "./container-wrapper.js";
 import { OutputPump, type OutputPumpOptions, recoverOutput } from "./output-pump.js";
 import { throughShells } from "./shell-variables.js";
 import {
-  type ContainerConfig,
   type ContainerState,
   type ContainerStreams,
   type ProcessUser,
@@ -36,6 +34,14 @@ import {
 import { WrapperFiles, type WrapperProcesses } from "./wrapper-files.js";
 
 interface ProcessRecord extends ContainerRecord, Partial<WrapperProcesses> {}
+
+interface NewProcessContainer extends Pick<
+  ContainerRecord,
+  "id" | "sandboxId" | "logPath" | "config"
+> {
+  /** See `PodSandbox.group`. */
+  readonly group: number | undefined;
+}
 
 export interface StartOptions {
   readonly workingDir: string;
@@ -57,40 +63,24 @@ export interface ProcessContainerDependencies {
 const STOP_POLL_MS = 20;
 const makeFifo = promisify(execFile);
 
-export class ProcessContainer {
-  readonly folder: string;
+export class ProcessContainer extends LocalContainer<ProcessRecord> {
   readonly #dependencies: ProcessContainerDependencies;
   readonly #files: WrapperFiles;
-  #record: ProcessRecord;
   #pump: OutputPump | undefined;
-  #settling: Promise<void> | undefined;
-  #starting: Promise<void> | undefined;
-  /** After `detach`, nothing is written, because another agent may use the folder. */
-  #detached = false;
 
   private constructor(
     folder: string,
     record: ProcessRecord,
     dependencies: ProcessContainerDependencies,
   ) {
-    this.folder = folder;
-    this.#record = record;
+    super(folder, record);
     this.#dependencies = dependencies;
     this.#files = new WrapperFiles(folder, dependencies.clock);
   }
 
   static create(
     folder: string,
-    {
-      group,
-      ...identity
-    }: {
-      id: string;
-      sandboxId: string;
-      logPath: string;
-      config: ContainerConfig;
-      group?: number | undefined;
-    },
+    { group, ...identity }: NewProcessContainer,
     dependencies: ProcessContainerDependencies,
   ): ProcessContainer {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -106,7 +96,7 @@ export class ProcessContainer {
     const { oomScoreAdjust } = identity.config.limits ?? {};
     if (oomScoreAdjust !== undefined)
       writeFileSync(join(folder, "oom-score"), `${oomScoreAdjust}\n`);
-    container.#save({});
+    container.save({});
     return container;
   }
 
@@ -118,26 +108,22 @@ export class ProcessContainer {
     const record = readRecord<ProcessRecord>(folder);
     if (!record) return undefined;
     const container = new ProcessContainer(folder, record, dependencies);
-    if (record.finishedAtMs === undefined) await container.#takeUp();
+    if (record.finishedAtMs === undefined) await container.#resume();
     return container;
   }
 
   get state(): ContainerState {
-    return { ...stateOf(this.#record), writableFolder: this.root };
-  }
-
-  get config(): ContainerConfig {
-    return this.#record.config;
+    return { ...stateOf(this.record), writableFolder: this.root };
   }
 
   /** Process id of the wrapper while the container is running. */
   get firstPid(): number | undefined {
-    return phaseOf(this.#record) === "running" ? this.#record.wrapper?.pid : undefined;
+    return this.phase === "running" ? this.record.wrapper?.pid : undefined;
   }
 
   /** Process id of the main process, which is in the pod's network, while the container is running. */
   get mainPid(): number | undefined {
-    return phaseOf(this.#record) === "running" ? this.#record.child?.pid : undefined;
+    return this.phase === "running" ? this.record.child?.pid : undefined;
   }
 
   /** The container's root folder, which contains its mounts. */
@@ -147,7 +133,7 @@ export class ProcessContainer {
 
   /** Environment of the container's processes: the variables of the spec, and the path of the root folder. */
   get environment(): Readonly<Record<string, string>> {
-    const given = this.config.env.map(({ name, value }) => [name, this.#rooted(value)]);
+    const given = this.config.env.map(({ name, value }) => [name, this.#expandRoot(value)]);
     return { SAGONG_ROOT: this.root, HOME: this.root, ...Object.fromEntries(given) };
   }
 
@@ -158,20 +144,20 @@ export class ProcessContainer {
 
   /** The program and its arguments. */
   get command(): readonly string[] {
-    return [...this.config.command, ...this.config.args].map((word) => this.#rooted(word));
+    return [...this.config.command, ...this.config.args].map((word) => this.#expandRoot(word));
   }
 
   /**
    * Expands `$(SAGONG_ROOT)`. The agent has already expanded all other variables, but only the
    * runtime knows this one.
    */
-  #rooted(text: string): string {
+  #expandRoot(text: string): string {
     return text.replaceAll("$(SAGONG_ROOT)", () => this.root);
   }
 
   async start(command: readonly string[], options: StartOptions): Promise<void> {
-    this.#starting = this.#start(command, options);
-    await this.#starting;
+    this.starting = this.#start(command, options);
+    await this.starting;
   }
 
   async #start(
@@ -208,11 +194,11 @@ export class ProcessContainer {
       await this.fail(message);
       throw new RuntimeError("RunContainerError", `Cannot start container: ${message}`);
     }
-    this.#save({ ...processes, user: reportedUser, startedAtMs: clock.wallMs() });
+    this.save({ ...processes, user: reportedUser, startedAtMs: clock.wallMs() });
     this.#pump?.release();
     // A process that has ended in the meantime must never be reported as running.
     await this.settle();
-    onChange(this.#record.sandboxId);
+    onChange(this.record.sandboxId);
   }
 
   /** Ends a container whose program could not be started. */
@@ -220,61 +206,38 @@ export class ProcessContainer {
     await this.#finish({ exitCode: START_ERROR_CODE, reason: START_ERROR, message });
   }
 
-  /** Throws if the container uses more memory than the new limit. */
-  update({ limits, annotations }: Pick<ContainerConfig, "limits" | "annotations">): void {
-    const { config } = this.#record;
-    readGroup(this.folder)?.limit(limits ?? {});
-    const merged = { ...config.annotations, ...annotations };
-    this.#save({ config: { ...config, ...(limits ? { limits } : {}), annotations: merged } });
-  }
-
-  /** Throws `RuntimeError` if the container is not running. */
   attach(): ContainerStreams {
-    const { wrapper, child, config } = this.#record;
-    if (phaseOf(this.#record) !== "running" || !this.#pump || !wrapper || !child) {
+    const { wrapper, child, config } = this.record;
+    if (this.phase !== "running" || !this.#pump || !wrapper || !child) {
       throw new RuntimeError("NotRunning", `container ${config.name} is not running`);
     }
     const { clock } = this.#dependencies;
-    return attachContainer(this.#pump.tap(), {
-      folder: this.folder,
-      config,
-      wrapper,
-      child,
-      clock,
-    });
+    const { folder } = this;
+    return attachContainer(this.#pump.tap(), { folder, config, wrapper, child, clock });
   }
 
   /** Sends SIGTERM to the main process, and SIGKILL to the whole group after `graceMs`. */
   async stop(graceMs: number): Promise<void> {
-    // The caller of `start` gets the error. In both cases the start is over.
-    await this.#starting?.catch(() => {});
-    if (phaseOf(this.#record) === "created") {
+    await this.awaitStart();
+    if (this.phase === "created") {
       this.#files.claim();
-      return this.#finish({ exitCode: 137, reason: "Error", message: "stopped before it started" });
+      return this.#finish(STOPPED_BEFORE_START);
     }
     const { clock } = this.#dependencies;
     const killAtMs = clock.monotonicMs() + graceMs;
-    if (graceMs > 0) this.#signal("SIGTERM");
+    const { wrapper, child } = this.record;
+    if (graceMs > 0 && child && isSameProcess(child)) signalProcess(child.pid, "SIGTERM");
     let killed = false;
-    while (phaseOf(this.#record) === "running") {
-      if (this.#detached) throw new RuntimeError("Closed", "The runtime is closed");
+    while (phaseOf(this.record) === "running") {
+      if (this.isDetached) throw new RuntimeError("Closed", "The runtime is closed");
       await this.settle();
-      if (phaseOf(this.#record) !== "running") return;
+      if (phaseOf(this.record) !== "running") return;
       if (!killed && clock.monotonicMs() >= killAtMs) {
-        this.#kill();
+        if (wrapper && isSameProcess(wrapper)) signalProcess(-wrapper.pid, "SIGKILL");
         killed = true;
       }
       await delay(clock, STOP_POLL_MS);
     }
-  }
-
-  /** Checks whether the process has ended, and records this. Cheap if it has not. */
-  async settle(): Promise<void> {
-    if (phaseOf(this.#record) !== "running" || this.#detached) return;
-    this.#settling ??= this.#settleOnce().finally(() => {
-      this.#settling = undefined;
-    });
-    await this.#settling;
   }
 
   /**
@@ -282,8 +245,8 @@ export class ProcessContainer {
    * caller must know whether the container runs.
    */
   async detach(): Promise<void> {
-    await this.#starting?.catch(() => {}); // The caller of `start` gets the error.
-    this.#detached = true;
+    await this.awaitStart();
+    this.isDetached = true;
     await this.#pump?.detach();
     this.#pump = undefined;
   }
@@ -292,46 +255,40 @@ export class ProcessContainer {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  async #settleOnce(): Promise<void> {
+  protected async settleOnce(): Promise<void> {
     const { exitCode } = this.#files;
-    if (exitCode !== undefined) {
-      return this.#finish({
-        exitCode,
-        reason: exitCode === 0 ? "Completed" : "Error",
-        message: undefined,
-      });
-    }
-    const { wrapper, child } = this.#record;
+    if (exitCode !== undefined) return this.#finish(exitedWith(exitCode));
+    const { wrapper, child } = this.record;
     if (wrapper && isSameProcess(wrapper)) return;
     // The wrapper was killed, by our own SIGKILL to the group or from outside.
-    if (this.#files.exitCode !== undefined) return this.#settleOnce();
+    if (this.#files.exitCode !== undefined) return this.settleOnce();
     // Without its wrapper the main process cannot be watched, so it must not keep running.
     if (wrapper && child && isSameProcess(child)) {
       // The group's number cannot be reused while the child is in the group.
       signalProcess(-wrapper.pid, "SIGKILL");
     }
-    await this.#finish({ exitCode: 137, reason: "Error", message: undefined });
+    await this.#finish(exitedWith(137));
   }
 
-  async #finish(given: Pick<ProcessRecord, "exitCode" | "reason" | "message">): Promise<void> {
-    const hadMemory = this.#detached || (await this.#endGroup());
+  async #finish(given: ContainerEnd): Promise<void> {
+    const hadMemory = this.isDetached || (await this.#endGroup());
     const end = hadMemory ? given : { ...given, reason: "OOMKilled" };
     await this.#pump?.finish();
     this.#pump = undefined;
-    if (!this.#detached) await recoverOutput(this.#output);
-    if (this.#record.finishedAtMs !== undefined || this.#detached) return;
+    if (!this.isDetached) await recoverOutput(this.#output);
+    if (this.record.finishedAtMs !== undefined || this.isDetached) return;
     const { clock, logger, onChange } = this.#dependencies;
     try {
-      this.#save({ ...end, finishedAtMs: clock.wallMs() });
+      this.save({ ...end, finishedAtMs: clock.wallMs() });
     } catch (error) {
       // The disk may be full. The container has ended nevertheless, and a restarted agent will
       // detect this again.
       logger.warn("the exit of a container could not be recorded", {
-        container: this.#record.id,
+        container: this.record.id,
         error: errorText(error),
       });
     }
-    onChange(this.#record.sandboxId);
+    onChange(this.record.sandboxId);
   }
 
   /** Ends the remaining processes. Returns false if the container was out of memory at some time. */
@@ -341,38 +298,22 @@ export class ProcessContainer {
     const { clock, logger } = this.#dependencies;
     const hadMemory = group.oomKills === 0;
     if (!(await group.end(clock))) {
-      logger.warn("processes of an ended container are still running", { id: this.#record.id });
+      logger.warn("processes of an ended container are still running", { id: this.record.id });
     }
     return hadMemory;
   }
 
-  async #takeUp(): Promise<void> {
-    if (this.#record.startedAtMs === undefined) {
+  async #resume(): Promise<void> {
+    if (this.record.startedAtMs === undefined) {
       const processes = await this.#files.recoverStart();
-      if (!processes) {
-        return this.#finish({
-          exitCode: 137,
-          reason: "ContainerStatusUnknown",
-          message: "The node agent ended before it had started the container",
-        });
-      }
-      this.#save({ ...processes, startedAtMs: this.#dependencies.clock.wallMs() });
+      if (!processes) return this.#finish(START_INTERRUPTED);
+      this.save({ ...processes, startedAtMs: this.#dependencies.clock.wallMs() });
     }
-    if (this.#record.wrapper && isSameProcess(this.#record.wrapper)) {
+    if (this.record.wrapper && isSameProcess(this.record.wrapper)) {
       this.#openPump();
       this.#pump?.release();
     }
     await this.settle();
-  }
-
-  #signal(signal: NodeJS.Signals): void {
-    const { child } = this.#record;
-    if (child && isSameProcess(child)) signalProcess(child.pid, signal);
-  }
-
-  #kill(): void {
-    const { wrapper } = this.#record;
-    if (wrapper && isSameProcess(wrapper)) signalProcess(-wrapper.pid, "SIGKILL");
   }
 
   #openPump(): void {
@@ -383,19 +324,14 @@ export class ProcessContainer {
     const { clock, logger } = this.#dependencies;
     return {
       folder: this.folder,
-      logPath: this.#record.logPath,
+      logPath: this.record.logPath,
       clock,
       onError: (error) =>
         logger.error("container output was lost", {
-          container: this.#record.id,
+          container: this.record.id,
           error: errorText(error),
         }),
     };
-  }
-
-  #save(changes: Partial<ProcessRecord>): void {
-    this.#record = { ...this.#record, ...changes };
-    saveRecord(this.folder, this.#record);
   }
 }
 

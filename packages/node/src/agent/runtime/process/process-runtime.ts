@@ -6,7 +6,7 @@
  *   containers/<id>/…               see process-container.ts
  *
  * It does not unpack images or isolate file systems. Limits are enforced if the agent may create
- * control groups (cgroups/pod-groups.ts). A program finds its mounts below the container's own root
+ * control groups (cgroups/pod-cgroups.ts). A program finds its mounts below the container's own root
  * folder, not below `/`. This folder is in `$SAGONG_ROOT`, and is also the working folder unless
  * the spec sets one. A config map that is mounted at /etc/app is thus read as `etc/app/…` or
  * `$SAGONG_ROOT/etc/app/…`. runAsUser and runAsGroup need an agent that runs as root. Other agents
@@ -29,9 +29,9 @@ import {
 } from "../commands/terminal.js";
 import { newRuntimeId } from "../container-table.js";
 import { LocalRuntime, type LocalRuntimeDependencies } from "../local-runtime.js";
+import { podInterfaces } from "../network-stats.js";
 import { openPodNetwork, type PodNetworkOptions } from "../network/open-network.js";
 import type { PodNetwork } from "../network/pod-network.js";
-import { podInterfaces } from "../pod-interfaces.js";
 import {
   type ContainerConfig,
   type ContainerRuntime,
@@ -47,7 +47,7 @@ import {
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { linkMounts, workingDirOf } from "./container-root.js";
 import { endStrays } from "./end-strays.js";
-import { findProgram, isProgram } from "./find-program.js";
+import { isProgram, requireProgram } from "./find-program.js";
 import { PodGuard } from "./pod-guard.js";
 import { POD_USER } from "./pod-user.js";
 import { ProcessContainer, type ProcessContainerDependencies } from "./process-container.js";
@@ -65,7 +65,7 @@ import { canOwnFiles, withOwnFiles } from "./view/own-files.js";
 
 export interface ProcessRuntimeOptions {
   readonly rootDir: string;
-  /** A /16 range that no other agent on this machine uses. See pod-addresses.ts. */
+  /** A /16 range that no other agent on this machine uses. See network/loopback-addresses.ts. */
   readonly podCidr?: string;
   /** The network that all runtimes of a node share. Default: a new one with the next two options. */
   readonly podNetwork?: PodNetwork;
@@ -88,8 +88,6 @@ export interface ProcessRuntimeOptions {
   readonly secrets?: HostSecrets | undefined;
 }
 
-export type ProcessRuntimeDependencies = LocalRuntimeDependencies;
-
 /** Interval for detecting the end of processes that are not children of this agent. */
 const RELIST_MS = 500;
 
@@ -108,7 +106,7 @@ const GROUP_FIELDS: readonly string[] = [
 /** Opens the root folder and recovers containers that a previous agent left running. */
 export async function openProcessRuntime(
   options: ProcessRuntimeOptions,
-  dependencies: ProcessRuntimeDependencies,
+  dependencies: LocalRuntimeDependencies,
 ): Promise<ContainerRuntime> {
   const runtime = new ProcessRuntime(options, dependencies);
   await runtime.recover();
@@ -118,10 +116,10 @@ export async function openProcessRuntime(
 class ProcessRuntime extends LocalRuntime<ProcessContainer> implements ContainerRuntime {
   readonly features: RuntimeFeatures;
   readonly #options: ProcessRuntimeOptions;
-  readonly #dependencies: ProcessRuntimeDependencies;
+  readonly #dependencies: LocalRuntimeDependencies;
   readonly #guard: PodGuard | undefined;
 
-  constructor(options: ProcessRuntimeOptions, dependencies: ProcessRuntimeDependencies) {
+  constructor(options: ProcessRuntimeOptions, dependencies: LocalRuntimeDependencies) {
     const rootDir = resolve(options.rootDir);
     const network = options.podNetwork ?? openPodNetwork({ ...options, rootDir }, dependencies);
     super({ rootDir, network, processDir: rootDir, relistMs: RELIST_MS }, dependencies);
@@ -251,7 +249,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
   async #startProgram(container: ProcessContainer, user: ProcessUser | undefined): Promise<void> {
     const { config, root, command, environment } = container;
     const workingDir = workingDirOf(root, config);
-    findProgram(command[0] ?? "", { config, workingDir });
+    requireProgram(command[0] ?? "", { config, workingDir }, "Cannot start container: ");
     const isOnTerminal = config.tty === true && hasTerminals();
     const program = afterShells(environment, command);
     const { SHELL: shell } = environment;
@@ -273,8 +271,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       const { id, startedAtMs } = state;
       if (firstPid === undefined || startedAtMs === undefined || !hasProcessUsage()) return [];
       const usage = readGroup(folder)?.usage ?? usageOf(firstPid);
-      const interfaces = mainPid === undefined ? undefined : podInterfaces(mainPid);
-      return [{ id, startedAtMs, ...usage, interfaces }];
+      return [{ id, startedAtMs, ...usage, interfaces: podInterfaces(mainPid) }];
     });
   }
 
@@ -301,7 +298,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     const container = this.containers.get(containerId);
     const { config, root, environment, shellEnvironment: env, folder } = container;
     const workingDir = workingDirOf(root, config);
-    findProgram(command[0] ?? "", { config, workingDir, action: "" });
+    requireProgram(command[0] ?? "", { config, workingDir });
     if (tty && !hasTerminals()) throw new RuntimeError("NoTerminal", NO_TERMINAL);
     const user = this.#userOf(container);
     const { clock } = this.#dependencies;
@@ -312,7 +309,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
       this.#commandAs(config, user, afterShells(environment, command)),
     );
     const process = await startExec(words, options);
-    this.containers.commands.add(containerId, process);
+    this.containers.addCommand(containerId, process);
     return process;
   }
 
@@ -340,7 +337,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
 
   async close(): Promise<void> {
     this.beginClose();
-    this.containers.commands.close();
+    this.containers.closeCommands();
     // Record containers that have just ended: there may never be a next agent.
     await this.checkAll();
     await Promise.all(this.containers.all.map((container) => container.detach()));

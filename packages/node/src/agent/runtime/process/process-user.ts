@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync } from "node:fs";
 import { asHostUser } from "../host-user.js";
+import { ownCapabilities } from "../proc-files.js";
 import {
   type ContainerSecurity,
   type ContainerUser,
@@ -117,8 +118,7 @@ const PORTS = ["--inh-caps=+net_bind_service", "--ambient-caps=+net_bind_service
 const NET_BIND_SERVICE = 10n;
 
 function mayBindPorts(): boolean {
-  const [, held = "0"] = /^CapPrm:\s*(\w+)$/m.exec(readFileSync("/proc/self/status", "utf8")) ?? [];
-  return ((BigInt(`0x${held}`) >> NET_BIND_SERVICE) & 1n) === 1n;
+  return ((ownCapabilities("CapPrm") >> NET_BIND_SERVICE) & 1n) === 1n;
 }
 
 const SETPRIV: readonly string[] = ["/usr/bin/setpriv", "/bin/setpriv"];

@@ -6,6 +6,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay, hasCode } from "@sagong/base";
 import { identifyProcess, type ProcessIdentity } from "@sagong/base/real";
+import { ifExistsSync } from "../../../if-exists.js";
 
 export interface WrapperProcesses {
   readonly wrapper: ProcessIdentity | undefined;
@@ -72,11 +73,6 @@ export class WrapperFiles {
   }
 
   #read(name: string): string | undefined {
-    try {
-      return readFileSync(join(this.#folder, name), "utf8");
-    } catch (error) {
-      if (hasCode(error, "ENOENT")) return undefined;
-      throw error;
-    }
+    return ifExistsSync(() => readFileSync(join(this.#folder, name), "utf8"));
   }
 }

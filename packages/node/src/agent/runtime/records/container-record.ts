@@ -1,7 +1,6 @@
 /** Record of a container on disk (`container.json`), with which the next agent can recover it. */
-import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
 import { join } from "node:path";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import type { ContainerConfig, ContainerState, ProcessUser } from "../runtime.js";
 
 export interface ContainerRecord {
@@ -46,16 +45,13 @@ export function stateOf(record: ContainerRecord): ContainerState {
   };
 }
 
-/** Replaces the file with a rename, so that it is complete even if the agent dies. */
 export function saveRecord(folder: string, record: ContainerRecord): void {
-  const path = join(folder, RECORD);
-  replaceFile(path, JSON.stringify(record), 0o600);
+  writeRecordFile(join(folder, RECORD), record);
 }
 
 /** Returns undefined if there is no record, because the container was not completely created. */
 export function readRecord<R extends ContainerRecord>(folder: string): R | undefined {
-  const path = join(folder, RECORD);
-  return existsSync(path) ? (JSON.parse(readFileSync(path, "utf8")) as R) : undefined;
+  return readRecordFile(join(folder, RECORD));
 }
 
 const RECORD = "container.json";

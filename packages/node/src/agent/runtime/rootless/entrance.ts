@@ -7,12 +7,13 @@
  * running there, and otherwise creates a new one.
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hasId, parseIdMap } from "@sagong/base/real";
 import { canMakeGroups, hasUnifiedGroups } from "../cgroups/find-cgroups.js";
 import { HOST_USER } from "../host-user.js";
 import { machineObstacle, overlayTrial } from "../oci/requirements.js";
+import { listPids, readProc, readProcLink } from "../proc-files.js";
 
 const UNSHARE = "/usr/bin/unshare";
 const NSENTER = "/usr/bin/nsenter";
@@ -66,7 +67,7 @@ export function userNamespaceEntrance(dataDir: string): readonly string[] {
  */
 export function clusterNamespaceEntrance(dataDir: string, address: string): readonly string[] {
   const left = findInOtherNamespace(`${dataDir}/`).find((pid) =>
-    readOf(String(pid), "net/fib_trie").includes(` ${address}\n`),
+    readProc(`${pid}/net/fib_trie`).includes(` ${address}\n`),
   );
   if (left !== undefined) return entranceOfProcess(left, { hasMounts: true });
   return [...newUserNamespace(), "--net", "--"];
@@ -95,12 +96,11 @@ export function hasComponentsLeft(dataDir: string): boolean {
 /** Returns all processes in the user namespaces in which containers of a node's folder have survived their agent. */
 export function findLeftContainers(nodeDir: string): readonly number[] {
   const monitors = findInOtherNamespace(join(nodeDir, "runtime/oci")).filter((pid) =>
-    /container-monitor\.pl\0|conmon\0/.test(commandOf(String(pid))),
+    /container-monitor\.pl\0|conmon\0/.test(commandOf(pid)),
   );
-  const namespaces = new Set(monitors.flatMap((pid) => namespaceOf(String(pid)) ?? []));
+  const namespaces = new Set(monitors.flatMap((pid) => namespaceOf(pid) ?? []));
   if (namespaces.size === 0) return [];
-  const all = readdirSync("/proc").filter((pid) => /^\d+$/.test(pid));
-  return all.filter((pid) => namespaces.has(namespaceOf(pid) ?? "")).map(Number);
+  return listPids().filter((pid) => namespaces.has(namespaceOf(pid) ?? ""));
 }
 
 function hostUserWords(): readonly string[] {
@@ -117,36 +117,21 @@ function works([program, ...words]: readonly [string, ...string[]]): boolean {
  */
 function findInOtherNamespace(folder: string): readonly number[] {
   const own = namespaceOf("self");
-  const found = readdirSync("/proc").filter((pid) => {
-    if (!/^\d+$/.test(pid)) return false;
+  return listPids().filter((pid) => {
     const namespace = namespaceOf(pid);
     const isOther = namespace !== undefined && namespace !== own;
     return isOther && commandOf(pid).includes(folder) && hasRoot(pid);
   });
-  return found.map(Number);
 }
 
-/** Returns undefined if the process has ended or may not be read. */
-function namespaceOf(pid: string): string | undefined {
-  try {
-    return readlinkSync(join("/proc", pid, "ns/user"));
-  } catch {
-    return undefined;
-  }
+function namespaceOf(pid: number | "self"): string | undefined {
+  return readProcLink(`${pid}/ns/user`);
 }
 
-function hasRoot(pid: string): boolean {
-  return hasId(parseIdMap(readOf(pid, "uid_map")), 0);
+function hasRoot(pid: number): boolean {
+  return hasId(parseIdMap(readProc(`${pid}/uid_map`)), 0);
 }
 
-function commandOf(pid: string): string {
-  return readOf(pid, "cmdline");
-}
-
-function readOf(pid: string, name: "cmdline" | "uid_map" | "net/fib_trie"): string {
-  try {
-    return readFileSync(join("/proc", pid, name), "utf8");
-  } catch {
-    return ""; // The process has just ended.
-  }
+function commandOf(pid: number): string {
+  return readProc(`${pid}/cmdline`, "utf8");
 }

@@ -2,10 +2,10 @@
  * Sandboxes of pods: the resources that a pod's containers share, mainly the network. Each sandbox
  * has a folder with `sandbox.json`, with which the next agent can recover it.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { mkdirSync, readdirSync, rmSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import { type Clock, KeyMutex } from "@sagong/base";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
 import {
   type PodAdmission,
   type PodSandbox,
@@ -21,8 +21,8 @@ import { openUserNamespace, removeUserNamespace } from "./user-namespace.js";
 export interface SandboxDependencies {
   readonly clock: Clock;
   readonly network: PodNetwork;
-  /** Undefined if limits are not enforced. */
-  readonly groups: PodCgroups | undefined;
+  /** Returns undefined while limits are not enforced. */
+  readonly groups: () => PodCgroups | undefined;
   readonly newId: () => string;
 }
 
@@ -163,16 +163,14 @@ export class PodSandboxes {
   async #recover(id: string): Promise<void> {
     const { network } = this.#dependencies;
     const folder = this.folder(id);
-    const path = `${folder}/sandbox.json`;
-    if (!existsSync(path)) {
+    const sandbox = readRecordFile<PodSandbox>(`${folder}/sandbox.json`);
+    if (!sandbox) {
       // The sandbox was never completely created, so it contains no container.
       await network.detach({ id, folder, config: NO_POD }, []);
       await removeUserNamespace(id);
       rmSync(folder, { recursive: true, force: true });
       return;
     }
-    // Always complete, because `#save` replaces the file with a rename.
-    const sandbox = JSON.parse(readFileSync(path, "utf8")) as PodSandbox;
     const isReady = await network.resume(this.#place(sandbox), addressesOf(sandbox));
     // The group is not taken from the file: an older agent did not store it, and another one may
     // have run as another user.
@@ -181,10 +179,9 @@ export class PodSandboxes {
 
   #save(given: PodSandbox): void {
     const sandbox = { ...given, group: this.#groupOf(given) };
-    const path = `${this.folder(sandbox.id)}/sandbox.json`;
-    replaceFile(path, JSON.stringify(sandbox), 0o600);
+    writeRecordFile(`${this.folder(sandbox.id)}/sandbox.json`, sandbox);
     this.#all.set(sandbox.id, sandbox);
-    this.#dependencies.groups?.weigh(this.list().map(({ config }) => config));
+    this.#dependencies.groups()?.weigh(this.list().map(({ config }) => config));
   }
 
   #place({ id, config }: PodSandbox): PodPlace {

@@ -8,7 +8,6 @@
 import type { Duplex } from "node:stream";
 import { type Clock, errorText } from "@sagong/base";
 import {
-  type Headers,
   openChannels,
   SessionWatch,
   SpdyConnection,
@@ -60,7 +59,7 @@ export async function forwardPorts(
     const socket = await acceptWebSocket(upgrade, protocol);
     return overSpdy(await tunnelThrough(socket), dependencies);
   }
-  return overChannels(upgrade, { protocol, ports: ports.map(portNumber) }, dependencies);
+  return overChannels(upgrade, { protocol, ports: ports.map(requirePort) }, dependencies);
 }
 
 /** The two streams of one connection to a port: its data, and its error message. */
@@ -76,7 +75,8 @@ async function overSpdy(carrier: Duplex, dependencies: PortForwardDependencies):
   const connection = new SpdyConnection(carrier, {
     role: "server",
     onActivity: watch.touch,
-    accepts: (headers) => isStreamType(headers.get("streamtype")) && portOf(headers) !== undefined,
+    accepts: (headers) =>
+      isStreamType(headers.get("streamtype")) && parsePort(headers.get("port")) !== undefined,
     onStream: (stream) => {
       const id = requestId(stream);
       const pair = pairs.get(id) ?? {};
@@ -93,7 +93,7 @@ async function overSpdy(carrier: Duplex, dependencies: PortForwardDependencies):
       if (!data || !error) return;
       pairs.delete(id);
       error.resume(); // The client sends nothing on this stream except its end.
-      void forward({ data, error, port: portOf(stream.headers) ?? 0 }, dependencies);
+      void forward({ data, error, port: parsePort(stream.headers.get("port")) ?? 0 }, dependencies);
     },
   });
   watch.start({ ping: () => connection.ping(), close: () => connection.close() });
@@ -105,8 +105,7 @@ function isStreamType(type: string | undefined): boolean {
   return type === "data" || type === "error";
 }
 
-function portOf(headers: Headers): number | undefined {
-  const text = headers.get("port") ?? "";
+function parsePort(text = ""): number | undefined {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : 0;
   return port >= 1 && port <= 65_535 ? port : undefined;
 }
@@ -134,8 +133,8 @@ async function overChannels(
   const socket = await acceptWebSocket(upgrade, protocol);
   const watch = new SessionWatch(dependencies.clock);
   watch.start({ ping: () => socket.ping(), close: () => socket.close() });
-  const over = new Promise<void>((resolve) => void socket.once("close", () => resolve()));
-  // These clients cannot end their data alone, so the pod's end is the end of the connection.
+  const disconnected = new Promise<void>((resolve) => void socket.once("close", () => resolve()));
+  // These clients cannot half-close. Close both directions when the pod closes.
   const connectFully = async (port: number): Promise<Duplex> => {
     const connection = await dependencies.connect(port);
     return connection.once("end", () => connection.end());
@@ -153,14 +152,14 @@ async function overChannels(
     await forward({ data, error, port }, { ...dependencies, connect: connectFully });
   });
   void Promise.all(forwarded).then(() => socket.close(1000));
-  await over;
+  await disconnected;
   watch.stop();
 }
 
 /** Throws `UpgradeRefusal`. */
-function portNumber(text: string): number {
-  const port = Number(text);
-  if (/^\d{1,5}$/.test(text) && port >= 1 && port <= 65_535) return port;
+function requirePort(text: string): number {
+  const port = parsePort(text);
+  if (port !== undefined) return port;
   throw new UpgradeRefusal(400, `unable to parse "${text}" as a port: expected 1 to 65535`);
 }
 
@@ -175,13 +174,13 @@ async function forward(
   { data, error, port }: Forwarded,
   { connect, podName }: PortForwardDependencies,
 ): Promise<void> {
-  const tell = (cause: unknown): void =>
+  const sendError = (cause: unknown): void =>
     void error.end(`error forwarding port ${port} to pod ${podName}, uid : ${errorText(cause)}`);
   let socket: Duplex;
   try {
     socket = await connect(port);
   } catch (cause) {
-    tell(cause);
+    sendError(cause);
     data.end();
     data.resume();
     await written(error);
@@ -190,7 +189,7 @@ async function forward(
   socket.on("error", (cause) => {
     // Some runtimes detect late that nothing answers on the port. A connection that the pod has
     // reset is treated as closed.
-    if (cause instanceof RuntimeError) tell(cause);
+    if (cause instanceof RuntimeError) sendError(cause);
     socket.destroy();
   });
   // Clients interpret the end of both streams as the end of the connection, and then close theirs.

@@ -9,9 +9,9 @@
  * handle the protocols, and the runtime handles the processes.
  */
 import type { Duplex } from "node:stream";
-import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { WantedStreams } from "@sagong/client/streaming";
+import { findPod, type PodLookup, type PodRequest } from "../../find-pod.js";
 import type {
   ContainerRuntime,
   ContainerState,
@@ -23,12 +23,9 @@ import { forwardPorts } from "./forward-ports.js";
 import { openCommandStreams } from "./open-command-streams.js";
 import { refuse, UpgradeRefusal, type UpgradeRequest } from "./upgrade.js";
 
-export interface StreamServerDependencies {
+export interface StreamServerDependencies extends PodLookup {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly runtime: ContainerRuntime;
-  /** Returns the pods that are on this node now, the newest last. */
-  readonly pods: () => readonly Pod[];
 }
 
 /**
@@ -38,11 +35,8 @@ export interface StreamServerDependencies {
 const SESSIONS_MAX = 1_000;
 const SESSIONS_OF_POD_MAX = 200;
 
-interface Target {
-  readonly namespace: string;
-  readonly pod: string;
-  readonly uid: string | undefined;
-  readonly container: string | undefined;
+interface Target extends PodRequest {
+  readonly container?: string | undefined;
 }
 
 export class StreamServer {
@@ -94,8 +88,7 @@ export class StreamServer {
       });
     }
     if (verb === "portForward") {
-      const target = { namespace, pod, uid: rest[0], container: undefined };
-      return this.#portForward(upgrade, target, url.searchParams);
+      return this.#portForward(upgrade, { namespace, pod, uid: rest[0] }, url.searchParams);
     }
     throw new UpgradeRefusal(
       404,
@@ -114,7 +107,7 @@ export class StreamServer {
     if (command.length === 0 && !isAttach)
       throw new UpgradeRefusal(400, "you must specify a command");
     const { id, sandboxId } = await this.#findContainer(target);
-    await this.#count(sandboxId, async () => {
+    await this.#runSession(sandboxId, async () => {
       const streams = await openCommandStreams(upgrade, wanted, clock);
       const { stdin, tty } = wanted;
       await serveCommand(streams, {
@@ -135,7 +128,7 @@ export class StreamServer {
     const { clock, runtime } = this.#dependencies;
     const { id } = await this.#findSandbox(target);
     const ports = query.getAll("port").flatMap((text) => text.split(","));
-    await this.#count(id, () =>
+    await this.#runSession(id, () =>
       forwardPorts(upgrade, ports, {
         clock,
         podName: target.pod,
@@ -144,7 +137,7 @@ export class StreamServer {
     );
   }
 
-  async #count(sandboxId: string, serve: () => Promise<void>): Promise<void> {
+  async #runSession(sandboxId: string, serve: () => Promise<void>): Promise<void> {
     const ofPod = this.#sessions.get(sandboxId) ?? 0;
     const all = [...this.#sessions.values()].reduce((sum, one) => sum + one, 0);
     if (ofPod >= SESSIONS_OF_POD_MAX || all >= SESSIONS_MAX) {
@@ -163,18 +156,13 @@ export class StreamServer {
     }
   }
 
-  async #findSandbox({ namespace, pod: name, uid }: Target): Promise<PodSandbox> {
-    const { pods, runtime } = this.#dependencies;
-    const pod = pods().findLast(
-      ({ metadata }) =>
-        metadata.name === name &&
-        metadata.namespace === namespace &&
-        (uid === undefined || metadata.uid === uid),
-    );
-    const sandboxes = pod ? await runtime.listPodSandboxes() : [];
-    const sandbox = sandboxes.find(({ config }) => config.uid === pod?.metadata.uid);
+  async #findSandbox(target: Target): Promise<PodSandbox> {
+    const sandbox = (await findPod(target, this.#dependencies))?.sandbox;
     if (sandbox) return sandbox;
-    throw new UpgradeRefusal(404, `pod does not exist: "${name}" is not running on this node`);
+    throw new UpgradeRefusal(
+      404,
+      `pod does not exist: "${target.pod}" is not running on this node`,
+    );
   }
 
   async #findContainer(target: Target): Promise<ContainerState> {

@@ -23,7 +23,7 @@ export class UpgradeRefusal extends Error {
   }
 }
 
-export function isWebSocket({ headers }: IncomingMessage): boolean {
+export function isWebSocket({ headers }: Pick<IncomingMessage, "headers">): boolean {
   return headers.upgrade?.toLowerCase() === "websocket";
 }
 
@@ -33,16 +33,16 @@ export function isWebSocket({ headers }: IncomingMessage): boolean {
  */
 export function chooseProtocol<P extends string>(
   { headers }: IncomingMessage,
-  { ours, whenNone }: { readonly ours: readonly P[]; readonly whenNone: P | undefined },
+  { ours, whenNone }: { readonly ours: readonly P[]; readonly whenNone: P },
 ): P {
-  const field = isWebSocketField(headers.upgrade)
+  const field = isWebSocket({ headers })
     ? headers["sec-websocket-protocol"]
     : headers["x-stream-protocol-version"];
   const theirs = String(field ?? "")
     .split(",")
     .map((text) => text.trim())
     .filter((text) => text !== "");
-  if (theirs.length === 0 && whenNone !== undefined) return whenNone;
+  if (theirs.length === 0) return whenNone;
   for (const one of theirs) {
     const found = ours.find((known) => known === one);
     if (found !== undefined) return found;
@@ -51,10 +51,6 @@ export function chooseProtocol<P extends string>(
     403,
     `unable to upgrade: unable to negotiate protocol: client supports [${theirs.join(" ")}], server accepts [${ours.join(" ")}]`,
   );
-}
-
-function isWebSocketField(upgrade: string | undefined): boolean {
-  return upgrade?.toLowerCase() === "websocket";
 }
 
 /** Completes the handshake. The response contains `protocol` if the client has named any. */
@@ -85,13 +81,7 @@ export function acceptSpdy({ socket, head }: UpgradeRequest, protocol: string): 
 }
 
 export function refuse(socket: Duplex, code: number, text: string): void {
-  const body = Buffer.from(text);
   socket.end(
-    Buffer.concat([
-      Buffer.from(
-        `HTTP/1.1 ${code} Refused\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: ${body.length}\r\nConnection: close\r\n\r\n`,
-      ),
-      body,
-    ]),
+    `HTTP/1.1 ${code} Refused\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: ${Buffer.byteLength(text)}\r\nConnection: close\r\n\r\n${text}`,
   );
 }

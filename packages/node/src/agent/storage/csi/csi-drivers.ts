@@ -48,7 +48,7 @@ export class CsiDrivers {
     const driver = new CsiDriver(name, endpoint);
     try {
       const info = await driver.call(NodeService.methods.nodeGetInfo, {});
-      await this.#mutex.run("node", () => this.#tell(name, info));
+      await this.#mutex.run("node", () => this.#publishNodeInfo(name, info));
     } catch (error) {
       await driver.close();
       throw error;
@@ -76,7 +76,7 @@ export class CsiDrivers {
     await this.#mutex.run("node", async () => {});
   }
 
-  async #tell(name: string, info: NodeGetInfoResponse): Promise<void> {
+  async #publishNodeInfo(name: string, info: NodeGetInfoResponse): Promise<void> {
     const topology = info.accessibleTopology?.segments ?? [];
     const count = info.maxVolumesPerNode;
     const driver: CSINodeDriver = {

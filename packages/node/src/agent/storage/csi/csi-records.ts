@@ -3,8 +3,7 @@
  * the next agent can unmount those that are no longer used. Entries are written before a driver is
  * called, so that none is missing.
  */
-import { existsSync, readFileSync } from "node:fs";
-import { replaceFile } from "@sagong/base/real";
+import { readRecordFile, writeRecordFile } from "../../record-file.js";
 
 export interface CsiRecord {
   readonly driver: string;
@@ -22,11 +21,7 @@ export class CsiRecords {
 
   constructor(path: string) {
     this.#path = path;
-    // Always complete, because `#save` replaces the file with a rename.
-    const content = existsSync(path)
-      ? (JSON.parse(readFileSync(path, "utf8")) as Readonly<Record<string, CsiRecord>>)
-      : {};
-    this.#all = new Map(Object.entries(content));
+    this.#all = new Map(Object.entries(readRecordFile<Record<string, CsiRecord>>(path) ?? {}));
   }
 
   get(key: string): CsiRecord | undefined {
@@ -47,7 +42,6 @@ export class CsiRecords {
   }
 
   #save(): void {
-    const text = JSON.stringify(Object.fromEntries(this.#all));
-    replaceFile(this.#path, text, 0o600);
+    writeRecordFile(this.#path, Object.fromEntries(this.#all));
   }
 }

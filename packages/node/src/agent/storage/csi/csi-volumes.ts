@@ -154,7 +154,7 @@ export class CsiVolumes {
     const { pod, volume, target, driver, described, isReadOnly, group } = request;
     const { uid = "" } = pod.metadata;
     const isAttached = !volume.isInline && isAttachable(described);
-    const publishContext = isAttached ? entriesOf(await this.#attached(volume)) : [];
+    const publishContext = isAttached ? entriesOf(await this.#awaitAttachment(volume)) : [];
     const isStaged = !volume.isInline && (await driver.can(NodeCapability.STAGE_UNSTAGE_VOLUME));
     const stagingPath = isStaged ? this.#stagingPath(volume) : undefined;
     const takesGroup = await driver.can(NodeCapability.VOLUME_MOUNT_GROUP);
@@ -166,7 +166,7 @@ export class CsiVolumes {
     const known = this.#records.get(key)?.targets ?? {};
     const targets = { ...known, [uid]: [...new Set([...(known[uid] ?? []), target])] };
     this.#records.set(key, { ...volumeId(volume), stagingPath, targets });
-    if (isAttached) await this.#tellInUse();
+    if (isAttached) await this.#reportVolumesInUse();
     const common = {
       volumeId: volume.handle,
       publishContext,
@@ -211,14 +211,14 @@ export class CsiVolumes {
       removeEmpty(stagingPath);
     }
     this.#records.delete(key);
-    await this.#tellInUse();
+    await this.#reportVolumesInUse();
   }
 
   /**
    * Waits until the volume is attached and returns the metadata of the attachment. Rejects with
    * `VolumeError` on a timeout.
    */
-  async #attached(volume: CsiVolume): Promise<VolumeAttachmentMetadata> {
+  async #awaitAttachment(volume: CsiVolume): Promise<VolumeAttachmentMetadata> {
     const { client, clock, nodeName, signal } = this.#dependencies;
     const name = attachmentName(volume, nodeName);
     const endMs = clock.monotonicMs() + ATTACH_MS;
@@ -246,7 +246,7 @@ export class CsiVolumes {
    * Publishes the list of volumes in use. The list is short and always complete, so repeated writes
    * are harmless.
    */
-  async #tellInUse(): Promise<void> {
+  async #reportVolumesInUse(): Promise<void> {
     const { client, nodeName: name, signal } = this.#dependencies;
     const volumesInUse = this.#records.list().map(([key]) => key);
     const options = { type: "merge", subresource: "status", signal } as const;

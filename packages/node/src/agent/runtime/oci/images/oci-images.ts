@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, errorText, type Random } from "@sagong/base";
-import { parseImageReference, referenceText } from "../../../../images/format/image-reference.js";
+import { parseImageReference, storedName } from "../../../../images/format/image-reference.js";
 import { hostPlatform } from "../../../../images/format/platform.js";
 import { ImageError, RegistryRefusalError } from "../../../../images/image-error.js";
 import type { PullOptions } from "../../../../images/pull/pull-image.js";
@@ -81,7 +81,7 @@ export class OciImages implements ImageService {
 
   async imageStatus(reference: string): Promise<RuntimeImage | undefined> {
     const known = await this.#find(reference);
-    return known && this.#imageOf(known);
+    return known && runtimeImage(known);
   }
 
   async pullImage(reference: string, options: PullImageOptions): Promise<PulledImage> {
@@ -136,8 +136,7 @@ export class OciImages implements ImageService {
   }
 
   async listImages(): Promise<readonly RuntimeImage[]> {
-    const images = await this.#known();
-    return Promise.all([...images.values()].map((one) => this.#imageOf(one)));
+    return [...(await this.#known()).values()].map(runtimeImage);
   }
 
   async removeImage(id: string): Promise<void> {
@@ -174,21 +173,16 @@ export class OciImages implements ImageService {
       this.#closing.signal.throwIfAborted();
       throw new RuntimeError("CreateContainerError", errorText(error), { cause: error });
     });
-    const { digests, id } = await this.#imageOf(known);
+    const { digests, id } = runtimeImage(known);
     return { ...opened, layers, ref: digests[0] ?? id };
   }
 
   async #find(reference: string): Promise<KnownImage | undefined> {
     if (/^[\w+.-]+:[\da-f]{64}$/.test(reference)) return (await this.#known()).get(reference);
-    const { tag, digest, ...place } = asRuntimeErrors(reference, () =>
-      parseImageReference(reference),
-    );
+    const name = parseName(reference);
     const { store } = await this.#open();
-    const found = await store.find(
-      referenceText(digest ? { ...place, digest } : { ...place, tag }),
-    );
-    if (!found) return undefined;
-    const opened = await this.#read(found);
+    const found = await store.find(name);
+    const opened = found && (await this.#read(found));
     return opened && (await this.#known()).get(opened.manifest.config.digest);
   }
 
@@ -228,25 +222,26 @@ export class OciImages implements ImageService {
       throw error;
     }
   }
-
-  async #imageOf({ opened, names }: KnownImage): Promise<RuntimeImage> {
-    const { manifest, config } = opened;
-    const [user = ""] = (config.config?.User ?? "").split(":");
-    const sizes = [manifest.config, ...manifest.layers].map(({ size }) => size);
-    const all = names.map(({ name }) => name);
-    return {
-      id: manifest.config.digest,
-      tags: all.filter((name) => !name.includes("@")),
-      digests: all.filter((name) => name.includes("@")),
-      sizeBytes: sizes.reduce((sum, size) => sum + size, 0),
-      ...(user === "" ? {} : { user: /^\d+$/.test(user) ? { uid: Number(user) } : { name: user } }),
-    };
-  }
 }
 
-function asRuntimeErrors<T>(reference: string, action: () => T): T {
+function runtimeImage({ opened, names }: KnownImage): RuntimeImage {
+  const { manifest, config } = opened;
+  const [user = ""] = (config.config?.User ?? "").split(":");
+  const sizes = [manifest.config, ...manifest.layers].map(({ size }) => size);
+  const all = names.map(({ name }) => name);
+  return {
+    id: manifest.config.digest,
+    tags: all.filter((name) => !name.includes("@")),
+    digests: all.filter((name) => name.includes("@")),
+    sizeBytes: sizes.reduce((sum, size) => sum + size, 0),
+    ...(user === "" ? {} : { user: /^\d+$/.test(user) ? { uid: Number(user) } : { name: user } }),
+  };
+}
+
+/** Throws `RuntimeError`. */
+function parseName(reference: string): string {
   try {
-    return action();
+    return storedName(parseImageReference(reference));
   } catch (error) {
     throw pullError(reference, error);
   }

@@ -2,7 +2,7 @@
  * Restrictions of a mount are locked for root of a user namespace (mount_namespaces(7)): a folder
  * from this mount can only be mounted elsewhere with the same restrictions.
  */
-import { parseMountPoints } from "../../mounts.js";
+import { parseMountTable } from "../../mount-table.js";
 
 const LOCKED: readonly string[] = ["nosuid", "nodev", "noexec", "ro"];
 
@@ -11,11 +11,11 @@ const LOCKED: readonly string[] = ["nosuid", "nodev", "noexec", "ro"];
  * `mountInfo` is the content of /proc/self/mountinfo.
  */
 export function lockedOptions(path: string, mountInfo: string): readonly string[] {
-  const lengths = parseMountPoints(mountInfo).map((point) =>
-    point === "/" || path === point || path.startsWith(`${point}/`) ? point.length : 0,
+  const mounts = parseMountTable(mountInfo);
+  const lengths = mounts.map(({ folder }) =>
+    folder === "/" || path === folder || path.startsWith(`${folder}/`) ? folder.length : 0,
   );
   // If several mounts are at the same place, the last one is visible.
-  const nearest = mountInfo.split("\n")[lengths.lastIndexOf(Math.max(...lengths))];
-  const options = nearest?.split(" ")[5]?.split(",") ?? []; // The sixth field (proc(5)).
-  return LOCKED.filter((option) => options.includes(option));
+  const nearest = mounts[lengths.lastIndexOf(Math.max(...lengths))];
+  return LOCKED.filter((option) => nearest?.options.includes(option));
 }

@@ -37,7 +37,6 @@ const place = (more: Partial<ContainerPlace> = {}): ContainerPlace => ({
     hasUnifiedGroups: false,
   },
   resolvConfPath: undefined,
-  sharedMemoryPath: undefined,
   ...more,
 });
 const capabilities = (security: ContainerSecurity): readonly string[] =>

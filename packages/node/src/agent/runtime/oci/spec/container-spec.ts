@@ -56,8 +56,6 @@ export interface ContainerPlace {
     readonly hasUnifiedGroups: boolean;
   };
   readonly resolvConfPath: string | undefined;
-  /** Folder that the pod's containers share as /dev/shm. Undefined: each container has its own. */
-  readonly sharedMemoryPath: string | undefined;
 }
 
 const PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -161,7 +159,7 @@ function joined(
 }
 
 function mountsOf(config: ContainerConfig, place: ContainerPlace): readonly MountSpec[] {
-  const { sandbox, resolvConfPath, sharedMemoryPath, layerCount } = place;
+  const { sandbox, resolvConfPath, layerCount } = place;
   const { privileged = false, readOnlyRootFilesystem } = config.security ?? {};
   const layers = Array.from({ length: layerCount }, (_, at) => `../layers/${at}`);
   const system = (destination: string, type: string, options: string): MountSpec => ({
@@ -179,7 +177,6 @@ function mountsOf(config: ContainerConfig, place: ContainerPlace): readonly Moun
       ? []
       : bind({ containerPath, hostPath, readOnly: false }),
   );
-  const sharedMemory = sandbox.hostIpc ? "/dev/shm" : sharedMemoryPath;
   const access = privileged ? "rw" : "ro";
   return [
     {
@@ -191,9 +188,9 @@ function mountsOf(config: ContainerConfig, place: ContainerPlace): readonly Moun
     system("/proc", "proc", "nosuid,noexec,nodev"),
     system("/dev", "tmpfs", "nosuid,strictatime,mode=755,size=65536k"),
     system("/dev/pts", "devpts", "nosuid,noexec,newinstance,ptmxmode=0666,mode=0620,gid=5"),
-    sharedMemory === undefined
-      ? system("/dev/shm", "tmpfs", "nosuid,noexec,nodev,mode=1777,size=65536k")
-      : { ...bind({ containerPath: "/dev/shm", hostPath: sharedMemory, readOnly: false }) },
+    sandbox.hostIpc
+      ? bind({ containerPath: "/dev/shm", hostPath: "/dev/shm", readOnly: false })
+      : system("/dev/shm", "tmpfs", "nosuid,noexec,nodev,mode=1777,size=65536k"),
     system("/dev/mqueue", "mqueue", "nosuid,noexec,nodev"),
     system("/sys", "sysfs", `nosuid,noexec,nodev,${access}`),
     system("/sys/fs/cgroup", "cgroup", `nosuid,noexec,nodev,relatime,${access}`),

@@ -7,23 +7,22 @@
  * of a socket is cached while the socket exists, because finding it requires a search through
  * processes.
  */
-import { existsSync, readFileSync, readlinkSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { answering, readSockets, type WaitingSocket } from "@sagong/network/proxy";
+import { readRecordFile } from "../../../record-file.js";
 import type { PodNetwork } from "../../network/pod-network.js";
+import { findDescendants, hasOwnNetwork } from "../../proc-files.js";
+import { readRecord } from "../../records/container-record.js";
 import type {
   ContainerRuntime,
   Listener,
+  PodSandbox,
   PodSandboxConfig,
   PortHolder,
   PortPlace,
 } from "../../runtime.js";
-import {
-  findAnywhere,
-  findDescendants,
-  findInDescendants,
-  type SocketHome,
-} from "../container-processes.js";
+import { findAnywhere, findInDescendants, type SocketHome } from "../container-processes.js";
 
 type Protocol = PortPlace["protocol"];
 
@@ -158,33 +157,14 @@ function clusterFolder(rootDir: string): string {
 
 const PROTOCOLS: readonly Protocol[] = ["TCP", "UDP"];
 
-function hasOwnNetwork(pid: number): boolean {
-  try {
-    return readlinkSync(`/proc/${pid}/ns/net`) !== readlinkSync("/proc/self/ns/net");
-  } catch {
-    // The process has ended, or belongs to another user. Processes of other users are always in the
-    // machine's network.
-    return false;
-  }
-}
-
 /** Reads the pod from the records of a process runtime, this one or another. */
 function podOfContainer(folder: string): PodSandboxConfig | undefined {
-  const container = readRecord(join(folder, "container.json"));
-  const sandboxId = container?.["sandboxId"];
-  if (typeof sandboxId !== "string") return undefined;
-  const root = dirname(dirname(folder));
-  // Written by ProcessRuntime.runPodSandbox.
-  return readRecord(join(root, "sandboxes", sandboxId, "sandbox.json"))?.["config"] as
-    | PodSandboxConfig
-    | undefined;
-}
-
-function readRecord(path: string): Readonly<Record<string, unknown>> | undefined {
   try {
-    // Records are objects, and each file is replaced as a whole.
-    return JSON.parse(readFileSync(path, "utf8")) as Readonly<Record<string, unknown>>;
+    const container = readRecord(folder);
+    if (!container) return undefined;
+    const sandboxDir = join(dirname(dirname(folder)), "sandboxes", container.sandboxId);
+    return readRecordFile<PodSandbox>(join(sandboxDir, "sandbox.json"))?.config;
   } catch {
-    return undefined; // The file no longer exists, or belongs to another user.
+    return undefined; // The files were just removed, or belong to another user.
   }
 }

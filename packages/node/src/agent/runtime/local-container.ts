@@ -1,0 +1,90 @@
+/**
+ * The common part of the containers of the `oci` and the `process` runtime. A container's folder
+ * contains its complete state. This object is the agent's view of it, and can be created again from
+ * the folder.
+ */
+import { readGroup } from "./cgroups/pod-cgroups.js";
+import { type ContainerRecord, phaseOf, saveRecord } from "./records/container-record.js";
+import type {
+  ContainerChange,
+  ContainerConfig,
+  ContainerState,
+  ContainerStreams,
+} from "./runtime.js";
+
+export type ContainerEnd = Pick<ContainerRecord, "exitCode" | "reason" | "message">;
+
+export const STOPPED_BEFORE_START: ContainerEnd = {
+  exitCode: 137,
+  reason: "Error",
+  message: "stopped before it started",
+};
+
+export const START_INTERRUPTED: ContainerEnd = {
+  exitCode: 137,
+  reason: "ContainerStatusUnknown",
+  message: "The node agent ended before it had started the container",
+};
+
+export function exitedWith(exitCode: number): ContainerEnd {
+  return { exitCode, reason: exitCode === 0 ? "Completed" : "Error", message: undefined };
+}
+
+export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord> {
+  readonly folder: string;
+  protected record: R;
+  /** After `detach`, nothing is written, because another agent may use the folder. */
+  protected isDetached = false;
+  protected starting: Promise<void> | undefined;
+  #settling: Promise<void> | undefined;
+
+  protected constructor(folder: string, record: R) {
+    this.folder = folder;
+    this.record = record;
+  }
+
+  abstract get state(): ContainerState;
+  /** The process from which all others of the container descend. Undefined if none is running. */
+  abstract get firstPid(): number | undefined;
+  /** Throws `RuntimeError` if the container is not running. */
+  abstract attach(): ContainerStreams;
+  abstract stop(graceMs: number): Promise<void>;
+  abstract remove(): Promise<void> | void;
+  /** Records the end of a running container, if it has ended. */
+  protected abstract settleOnce(): Promise<void>;
+
+  get config(): ContainerConfig {
+    return this.record.config;
+  }
+
+  get phase(): ContainerState["phase"] {
+    return phaseOf(this.record);
+  }
+
+  /** Throws if the container uses more memory than the new limit. */
+  update({ limits, annotations }: ContainerChange): void {
+    const { config } = this.record;
+    readGroup(this.folder)?.limit(limits ?? {});
+    const merged = { ...config.annotations, ...annotations };
+    this.save({ config: { ...config, ...(limits ? { limits } : {}), annotations: merged } });
+  }
+
+  /** Checks whether the container has ended, and records this. Cheap if it has not. */
+  async settle(): Promise<void> {
+    if (this.phase !== "running" || this.isDetached) return;
+    this.#settling ??= this.settleOnce().finally(() => {
+      this.#settling = undefined;
+    });
+    await this.#settling;
+  }
+
+  /** Waits for a start in progress. The caller of `start` gets its error. */
+  protected async awaitStart(): Promise<void> {
+    await this.starting?.catch(() => {});
+  }
+
+  protected save(changes: Partial<ContainerRecord> | Partial<R>): void {
+    this.record = { ...this.record, ...changes };
+    saveRecord(this.folder, this.record);
+  }
+}
