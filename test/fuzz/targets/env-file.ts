@@ -43,6 +43,8 @@ export const target: Target = {
     };
   },
   compare: compareWith("docker-compose", (input, run) => {
+    // We refuse variables that are nested deeper than 20 levels. Compose has no limit.
+    if (input.toString().split("${").length > 20) return;
     const ours = read(input);
     const { isOk, output } = run(["--project-name=a", "config", "--format=json"], {
       "compose.yaml": COMPOSE,
