@@ -63,6 +63,8 @@ describe("kubernetesEnvironment()", () => {
     ["url('https://example.com/path with spaces/').getEscapedPath()", "/path%20with%20spaces/"],
     ["url('https://example.com/path?k1=a&k2=b&k2=c').getQuery()", { k1: ["a"], k2: ["b", "c"] }],
     ["isURL('/absolute-path') && !isURL('a b') && !isURL('example.com')", true],
+    ["isURL('https://a{:1/b') || isURL('https://a|b') || isURL('https://a^b')", false],
+    ["isURL('https://a<b>/{c}')", true],
     // Addresses
     ["ip('127.0.0.1').isLoopback() && ip('fe80::1').isLinkLocalUnicast()", true],
     ["ip('::1').family()", 6],
@@ -86,6 +88,8 @@ describe("kubernetesEnvironment()", () => {
     ["format.named('dns1123Label').value().validate('My').value().size()", 1],
     ["format.named('nobody')", undefined],
     // Strings
+    ["['ab'.indexOf('', -1), 'ab'.indexOf('', 9), 'ab'.lastIndexOf('', -1)]", [-1, 9, -1]],
+    ["'ab'.indexOf('a', -1)", "error: index out of range: -1"],
     ["'a-b'.split('-') + 'c'.split('')", ["a", "b", "c"]],
     ["'%s has %d of %.1f'.format(['a', 2, 3.14])", "a has 2 of 3.1"],
     ["'%s %s %s'.format([1.0, 1e6, 1.0 / 0.0])", "1 1e+06 +Inf"],

@@ -13,7 +13,9 @@ const FORM =
   /^(?:([a-zA-Z][a-zA-Z0-9+.-]*):)?(?:\/\/(?:[^/?#]*@)?([^/?#]*))?([^?#]*)(?:\?([^#]*))?/;
 // oxlint-disable-next-line no-control-regex -- such characters are what is looked for
 const CONTROL = /[\u0000-\u001f\u007f]/;
-const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:\s<>"]*)(?::\d*)?$/;
+const HOST = /^(?:\[[0-9a-fA-F:.%]+\]|[^[\]:]*)(?::\d*)?$/;
+/** The printable characters that Go refuses in a host. */
+const NOT_IN_HOST = /[ \\^`{|}]/;
 
 export function partsOfUri(text: string): RequestUri {
   const [, scheme = "", host = "", path = "", query = ""] = FORM.exec(text) ?? [];
@@ -28,6 +30,8 @@ export function requestUriError(text: string): string | undefined {
   const { scheme, host, path } = partsOfUri(text);
   const escape = /%(?![0-9a-fA-F]{2}).{0,2}/.exec(path + host);
   if (escape) return `${parse}invalid URL escape ${JSON.stringify(escape[0])}`;
+  const [character] = NOT_IN_HOST.exec(host) ?? [];
+  if (character) return `${parse}invalid character ${JSON.stringify(character)} in host name`;
   if (!HOST.test(host)) return `${parse}invalid character in host name`;
   if (scheme !== "" || text.startsWith("/")) return undefined;
   return `${parse}invalid URI for request`;

@@ -91,10 +91,10 @@ function outOfRange(at: bigint): CelError {
 }
 
 function indexOf(text: string, part: string, from = 0n): Value {
+  if (part === "") return from; // Kubernetes does not check the offset in this case.
   if (from < 0n) return outOfRange(from);
   const chars = Array.from(text);
   const start = Number(from);
-  if (part === "") return BigInt(Math.min(start, chars.length));
   const found = chars.slice(start).join("").indexOf(part);
   if (found === -1) return -1n;
   const before = chars.slice(start).join("").slice(0, found);
@@ -102,10 +102,10 @@ function indexOf(text: string, part: string, from = 0n): Value {
 }
 
 function lastIndexOf(text: string, part: string, from?: bigint): Value {
-  if (from !== undefined && from < 0n) return outOfRange(from);
   const chars = Array.from(text);
   const last = from === undefined ? chars.length : Number(from);
-  if (part === "") return BigInt(Math.min(last, chars.length));
+  if (part === "") return from ?? BigInt(last); // As in `indexOf`.
+  if (from !== undefined && from < 0n) return outOfRange(from);
   if (from !== undefined && last >= chars.length) return -1n;
   const within = chars.slice(0, last + Array.from(part).length).join("");
   const found = within.lastIndexOf(part);
