@@ -1,6 +1,8 @@
-import { join, relative } from "node:path";
+import { join, relative, resolve } from "node:path";
 import { shellWord } from "@sagong/base";
 import { Option } from "commander";
+import type { Io } from "./terminal.js";
+import { typedCommands } from "./typed-commands.js";
 
 /** Default data folder of a cluster, or of one machine's part of it. */
 export const CLUSTER_FOLDER = "./.sagong";
@@ -15,4 +17,11 @@ export function sourceCommand(dataDir: string): string {
   const path = relative("", join(dataDir, "env"));
   const found = path.includes("/") ? path : `./${path}`; // Without a slash, a shell would search in PATH.
   return `. ${shellWord(found)}`;
+}
+
+/** The command that stops the folder's cluster, as the user can type it. */
+export function stopCommandText(dataDir: string, env: Io["env"]): string {
+  const isDefault = dataDir === resolve(CLUSTER_FOLDER);
+  const folder = isDefault ? "" : ` --data-dir ${shellWord(relative("", dataDir) || ".")}`;
+  return typedCommands(`sagong stop${folder}`, env);
 }

@@ -4,23 +4,15 @@
  */
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { errorText, parseDurationMs, parsePeriodMs } from "@sagong/base";
+import { errorText, LOG_LEVELS, parseDurationMs, parsePeriodMs } from "@sagong/base";
 import { DEFAULT_TRANSPORT, TRANSPORTS } from "@sagong/rpc";
 import { Command as Program, CommanderError, InvalidArgumentError, Option } from "commander";
 import { optionDescription } from "./option-description.js";
-import { EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
+import { EXIT_FAILURE, EXIT_OK, EXIT_USAGE, type Io } from "./terminal.js";
 
 /** A program named `sagong <name>` that writes to `io` and throws instead of exiting. */
 export function createProgram(name: string, io: Io): Program {
-  return configure(new Program(name), io);
-}
-
-/**
- * Configures output and errors. Commander copies these settings to subcommands only when it creates
- * them, so call this for subcommands, too.
- */
-function configure(program: Program, io: Io): Program {
-  return program
+  return new Program(name)
     .exitOverride()
     .configureHelp({ optionDescription })
     .configureOutput({
@@ -28,9 +20,9 @@ function configure(program: Program, io: Io): Program {
       writeErr: io.err,
       getOutHelpWidth: () => io.columns ?? 100,
       getErrHelpWidth: () => io.columns ?? 100,
-      outputError: (text, write) => write(`${program.name()}: ${text.replace(/^error: /, "")}`),
+      outputError: (text, write) => write(`${name}: ${text.replace(/^error: /, "")}`),
     })
-    .showHelpAfterError(`(see ${program.name()} --help)`)
+    .showHelpAfterError(`(see ${name} --help)`)
     .helpOption("-h, --help", "show this help");
 }
 
@@ -45,6 +37,21 @@ export function parseArguments(program: Program, args: readonly string[]): numbe
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     return error.exitCode === 0 ? EXIT_OK : EXIT_USAGE;
+  }
+}
+
+/** Runs a command's work. Prints its error after `prefix`, and resolves with the exit code. */
+export async function reportFailure(
+  prefix: string,
+  io: Io,
+  work: () => Promise<unknown> | void,
+): Promise<number> {
+  try {
+    await work();
+    return EXIT_OK;
+  } catch (error) {
+    io.err(`${prefix}: ${errorText(error)}\n`);
+    return EXIT_FAILURE;
   }
 }
 
@@ -66,6 +73,13 @@ export function transportOption(): Option {
   )
     .choices(TRANSPORTS)
     .default(DEFAULT_TRANSPORT);
+}
+
+/** The value is `flags.logLevel`. */
+export function logLevelOption(): Option {
+  return new Option("--log-level <level>", "minimum level of log messages")
+    .choices(LOG_LEVELS)
+    .default("info");
 }
 
 /** Logged for `--ingress-engine=haproxy`. */
@@ -92,6 +106,19 @@ export function historyOption(): Option {
     if (value !== undefined && value >= 0) return value;
     throw new InvalidArgumentError("Expected a duration such as 90m, 12h or 7d.");
   });
+}
+
+/** Runs the reader of a flag's value, and reports its errors of the `expected` types as an invalid value. */
+export function readFlagValue<T>(
+  read: () => T,
+  expected: readonly (new (...args: never[]) => Error)[] = [Error],
+): T {
+  try {
+    return read();
+  } catch (error) {
+    if (!expected.some((type) => error instanceof type)) throw error;
+    throw new InvalidArgumentError(`${errorText(error)}.`);
+  }
 }
 
 export function wholeNumber(text: string): number {

@@ -4,6 +4,7 @@
  */
 import { connect } from "node:net";
 import { type Clock, delay, hasCode } from "@sagong/base";
+import type { WaitDependencies } from "./step-dependencies.js";
 
 const RETRY_MS = 50;
 /** Timeout of a connection. A pod on this machine accepts or refuses a connection at once. */
@@ -16,11 +17,7 @@ const ANSWER_MS = 500;
  */
 export async function awaitListener(
   address: string,
-  {
-    clock,
-    timeoutMs,
-    signal,
-  }: { readonly clock: Clock; readonly timeoutMs: number; readonly signal: AbortSignal },
+  { clock, timeoutMs, signal }: WaitDependencies & { readonly timeoutMs: number },
 ): Promise<boolean> {
   const endMs = clock.monotonicMs() + timeoutMs;
   while (await isRefused(address, clock)) {

@@ -5,13 +5,12 @@
 import { resolve } from "node:path";
 import { HOST_PROCESS_POLICIES, type WantedRuntime } from "@sagong/node/runtime";
 import type { Controller } from "@sagong/operator";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { type OptionNames, unknownOption } from "./known-options.js";
 import { claimDataDir } from "./layout/claim-data-dir.js";
 import { claimPodRange } from "./layout/claim-pod-range.js";
 import { recordedMembers, recordedNetwork, recordedNodes } from "./layout/cluster-record.js";
 import { writeEnvironmentFile } from "./layout/environment-file.js";
-import { type ClusterLayout, clusterLayout, passingLayout } from "./layout/layout.js";
+import { type ClusterLayout, clusterLayout, temporaryLayout } from "./layout/layout.js";
 import { hasRun } from "./layout/lost-members.js";
 import type { NetworkRecord } from "./layout/network.js";
 import { checkClusterOptions, ClusterError } from "./layout/options.js";
@@ -77,7 +76,7 @@ export interface ClusterLocation {
 }
 
 /** Rejects with `ClusterError` naming the setting, its value and what was expected. */
-export async function takePlace(
+export async function claimLocation(
   settings: ClusterSettings,
   env: { readonly PATH?: string | undefined },
 ): Promise<ClusterLocation> {
@@ -91,11 +90,11 @@ export async function takePlace(
   const why = containers === "images" ? imageObstacle({ isSingle: true }) : undefined;
   if (why !== undefined) throw new ClusterError(`Cannot run containers from images: ${why}`);
   return dataDir === undefined
-    ? passingPlace(settings, env)
-    : keptPlace(resolve(dataDir), settings);
+    ? temporaryLocation(settings, env)
+    : permanentLocation(resolve(dataDir), settings);
 }
 
-async function keptPlace(
+async function permanentLocation(
   dataDir: string,
   {
     members = recordedMembers(dataDir) ?? 1,
@@ -108,7 +107,6 @@ async function keptPlace(
     hostProcesses,
   }: ClusterSettings,
 ): Promise<ClusterLocation> {
-  const transport = DEFAULT_TRANSPORT;
   const containerRuntime: WantedRuntime =
     containers === "images"
       ? { kind: "oci", hostProcesses }
@@ -120,8 +118,6 @@ async function keptPlace(
     portOffset,
     refillMembers,
     runtimeConfig,
-    single: true,
-    transport,
     proxyMode: services ? "userspace" : "none",
     containerRuntime,
   } as const;
@@ -133,7 +129,7 @@ async function keptPlace(
   return { layout, leave: async () => release() };
 }
 
-async function passingPlace(
+async function temporaryLocation(
   {
     members = 1,
     nodes = 1,
@@ -180,7 +176,7 @@ async function passingPlace(
       network,
       containerRuntime: { kind, hostProcesses },
     } as const;
-    return { layout: passingLayout(folder.path, options), leave };
+    return { layout: temporaryLayout(folder.path, options), leave };
   } catch (error) {
     await leave();
     throw error;
@@ -191,7 +187,7 @@ async function passingPlace(
  * Renames the flags in an error's message to the fields of `ClusterSettings`, because programs do
  * not use flags.
  */
-export function inFields(error: unknown): unknown {
+export function withSettingNames(error: unknown): unknown {
   if (!(error instanceof ClusterError)) return error;
   const { message, cause } = error;
   const text = message.replaceAll(/--([a-z]+)(?:-([a-z])([a-z]+))?/g, (_, first, initial, rest) =>

@@ -12,10 +12,10 @@ import type { ClusterClient } from "./client/objects/cluster-client.js";
 import { connectCluster } from "./client/objects/connect-cluster.js";
 import type { StoreClient } from "./client/store/store-client.js";
 import {
+  claimLocation,
   type ClusterLocation,
   type ClusterSettings,
-  inFields,
-  takePlace,
+  withSettingNames,
 } from "./cluster-location.js";
 import { connectOwnStore } from "./connect-own-store.js";
 import type { InstalledControllers } from "./installed-controllers.js";
@@ -75,7 +75,7 @@ export interface Cluster {
 }
 
 /** Timeout for finding out what is missing. A busy machine answers slowly. */
-const LOOK_MS = 1_200;
+const DIAGNOSIS_MS = 1_200;
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -83,17 +83,17 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export async function openCluster(settings: ClusterSettings, env: Environment): Promise<Cluster> {
   const clock = realClock();
   const sinceMs = clock.monotonicMs();
-  let place: ClusterLocation | undefined;
+  let location: ClusterLocation | undefined;
   try {
-    place = await takePlace(settings, env);
-    const running = await runSingle(place.layout, {
+    location = await claimLocation(settings, env);
+    const running = await runSingle(location.layout, {
       clock,
       progress: { step: (_what, work) => work(), say: warn },
       signal: new AbortController().signal,
       program: ["", ""],
       env,
     });
-    const cluster = new OpenCluster(place, running, {
+    const cluster = new OpenCluster(location, running, {
       clock,
       sinceMs,
       tellAfterMs: reportTimeMs(env, process.execArgv),
@@ -103,15 +103,17 @@ export async function openCluster(settings: ClusterSettings, env: Environment): 
     if (controllers.length > 0) await cluster.install(controllers);
     return cluster;
   } catch (error) {
-    await place?.leave();
-    throw inFields(explainDiskError(error, place?.layout.dataDir ?? settings.dataDir ?? tmpdir()));
+    await location?.leave();
+    throw withSettingNames(
+      explainDiskError(error, location?.layout.dataDir ?? settings.dataDir ?? tmpdir()),
+    );
   }
 }
 
 class OpenCluster implements Cluster {
   readonly kubeconfig: string;
   readonly etcdEndpoints: readonly string[];
-  readonly #place: ClusterLocation;
+  readonly #location: ClusterLocation;
   readonly #running: InProcessRun;
   /** Only for test clusters: stops the cluster if the process that started ours ends. */
   readonly #parent: ParentWatch | undefined;
@@ -125,16 +127,16 @@ class OpenCluster implements Cluster {
   #stopped: Promise<void> | undefined;
 
   constructor(
-    place: ClusterLocation,
+    location: ClusterLocation,
     running: InProcessRun,
     start: Omit<Telling, "timeoutMs" | "look" | "say">,
   ) {
-    this.#place = place;
+    this.#location = location;
     this.#start = start;
     this.#running = running;
-    this.kubeconfig = place.layout.kubeconfig;
+    this.kubeconfig = location.layout.kubeconfig;
     this.etcdEndpoints = running.clientUrls;
-    if (place.layout.isKept) return;
+    if (location.layout.isKept) return;
     this.#parent = new ParentWatch({
       clock: backgroundClock(),
       isThere: parentLookup(),
@@ -171,7 +173,7 @@ class OpenCluster implements Cluster {
   }
 
   async ready(target: string, options?: ReadyOptions): Promise<KubeObject> {
-    return this.#telling(target, options, this.client.ready(target, options));
+    return this.#warnIfSlow(target, options, this.client.ready(target, options));
   }
 
   async logs(target: string, options?: LogOptions): Promise<string> {
@@ -179,7 +181,7 @@ class OpenCluster implements Cluster {
   }
 
   async url(target: string, options?: UrlOptions): Promise<string> {
-    return this.#telling(target, options, this.client.url(target, options));
+    return this.#warnIfSlow(target, options, this.client.url(target, options));
   }
 
   async settled({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
@@ -214,16 +216,16 @@ class OpenCluster implements Cluster {
     return this.stop();
   }
 
-  #telling<T>(
+  #warnIfSlow<T>(
     target: string,
     { namespace, timeoutMs = READY_TIMEOUT_MS }: ReadyOptions = {},
     work: Promise<T>,
   ): Promise<T> {
-    if (this.#place.layout.isKept) return work;
+    if (this.#location.layout.isKept) return work;
     const look = (): Promise<unknown> =>
       this.client.ready(target, {
         ...(namespace === undefined ? {} : { namespace }),
-        timeoutMs: LOOK_MS,
+        timeoutMs: DIAGNOSIS_MS,
       });
     return warnBeforeTimeout(work, { ...this.#start, timeoutMs, look, say: warn });
   }
@@ -234,7 +236,10 @@ class OpenCluster implements Cluster {
 
   async #openConsole(): Promise<OpenConsole> {
     const { openConsole } = await import("./open-console.js"); // Few programs use it.
-    return openConsole(this.#place.layout, this.etcdEndpoints, { clock: this.#start.clock, warn });
+    return openConsole(this.#location.layout, this.etcdEndpoints, {
+      clock: this.#start.clock,
+      warn,
+    });
   }
 
   async #stop(): Promise<void> {
@@ -245,7 +250,7 @@ class OpenCluster implements Cluster {
     await this.#controllers?.close();
     await Promise.all([this.#client?.close(), this.#store?.close()]);
     await this.#running.close();
-    await this.#place.leave();
+    await this.#location.leave();
   }
 }
 

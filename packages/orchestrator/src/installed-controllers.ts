@@ -24,7 +24,7 @@ import { ClusterError } from "./layout/options.js";
 /** Pods of images need some time to start. */
 const SETTLE_LIMIT_MS = 30_000;
 /** Time of a first report. Test runners end a test after 5 s, before our error appears. */
-const TELL_AFTER_MS = 4_500;
+const WARN_AFTER_MS = 4_500;
 const POLL_MS = 20;
 /** Name and namespace of the controllers' service account. */
 const ACCOUNT = "operator";
@@ -93,7 +93,7 @@ export class InstalledControllers {
   async settled(timeoutMs: number = SETTLE_LIMIT_MS): Promise<void> {
     const { clock, warn, problem: lastProblem } = this.#parts;
     const beganMs = clock.monotonicMs();
-    let isTold = false;
+    let hasWarned = false;
     for (;;) {
       let pending = this.#running.pending();
       if (pending.length === 0) {
@@ -108,8 +108,8 @@ export class InstalledControllers {
       if (passedMs > timeoutMs) {
         throw new ClusterError(`Not settled within ${timeoutMs} ms:${missing}`);
       }
-      if (passedMs > TELL_AFTER_MS && !isTold) {
-        isTold = true;
+      if (passedMs > WARN_AFTER_MS && !hasWarned) {
+        hasWarned = true;
         warn(`Still waiting:${missing}`);
       }
       await delay(clock, POLL_MS);

@@ -16,11 +16,11 @@ export {
   type ClusterProcess,
   clusterProcess,
   isInUse,
-  leavingProcess,
   lockDataDir,
-  noteReady,
-  noteStop,
-  othersLeft,
+  markReady,
+  markStopping,
+  stoppingProcess,
+  waitForRelease,
 } from "./layout/data-dir-lock.js";
 export { explainDiskError } from "./layout/disk-error.js";
 export {
@@ -40,10 +40,10 @@ export {
 export type { MachineSettings } from "./layout/machine-record.js";
 export {
   hostNetwork,
-  isReached,
   NETWORK_KINDS,
   type NetworkKind,
   podNetwork,
+  podsReachServices,
 } from "./layout/network.js";
 export { networkOfStore } from "./layout/network-of-store.js";
 export {
@@ -64,11 +64,7 @@ export {
 export { privilegedPortCommand, substitutePort } from "./layout/privileged-ports.js";
 export { removeDataDir } from "./layout/remove-data-dir.js";
 export { removeFolder } from "./layout/remove-folder.js";
-export {
-  type ControlPlaneAdmin,
-  type ControlPlaneAdminDependencies,
-  openControlPlaneAdmin,
-} from "./machine/control-plane-admin.js";
+export { type ControlPlaneAdmin, openControlPlaneAdmin } from "./machine/control-plane-admin.js";
 export { joinCommands } from "./machine/join-commands.js";
 export { MachineRemovedError, MachineTasks } from "./machine/machine-tasks.js";
 export {
@@ -90,3 +86,4 @@ export { imageObstacle, requireImages } from "./run/node-namespaces.js";
 export { Progress } from "./run/progress.js";
 export { runProcesses } from "./run/run-processes.js";
 export type { ClusterDependencies, RunningCluster } from "./run/running-cluster.js";
+export type { StepDependencies, WaitDependencies } from "./step-dependencies.js";

@@ -5,10 +5,9 @@
 import { readFileSync } from "node:fs";
 import { type AuditSettings, readAuditPolicy } from "@sagong/apiserver";
 import type { EncryptionSettings } from "@sagong/apiserver/storage";
-import { errorText } from "@sagong/base";
 import { loadKubeconfig } from "@sagong/client/rest";
-import { type Command as Program, InvalidArgumentError } from "commander";
-import { durationMs, truth, wholeNumber } from "../command-line.js";
+import type { Command as Program } from "commander";
+import { durationMs, readFlagValue, truth, wholeNumber } from "../command-line.js";
 
 export interface GuardFlags {
   readonly auditPolicyFile?: AuditSettings["policy"];
@@ -49,7 +48,7 @@ export function addGuardFlags(program: Program): Program {
     .option(
       "--audit-policy-file <file>",
       "audit Policy (audit.k8s.io/v1): which requests are recorded, and in what detail",
-      (path) => read(() => readAuditPolicy(path)),
+      (path) => readFlagValue(() => readAuditPolicy(path)),
     )
     .option("--audit-log-path <file>", "file for audit events, one per line; -: standard output")
     .option(
@@ -75,7 +74,9 @@ export function addGuardFlags(program: Program): Program {
       "--audit-webhook-config-file <file>",
       "kubeconfig file for the webhook that receives audit events",
       (path) =>
-        read(() => loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") })),
+        readFlagValue(() =>
+          loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") }),
+        ),
     )
     .option(
       "--audit-webhook-batch-buffer-size <events>",
@@ -165,12 +166,4 @@ function auditOf(flags: GuardFlags): AuditSettings | undefined {
       initialBackoffMs: flags.auditWebhookInitialBackoff,
     },
   };
-}
-
-function read<T>(reader: () => T): T {
-  try {
-    return reader();
-  } catch (error) {
-    throw new InvalidArgumentError(`${errorText(error)}.`);
-  }
 }

@@ -10,7 +10,7 @@ import { errorText } from "@sagong/base";
 import { publicKeysIn } from "@sagong/client/pki";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError } from "commander";
-import { durationMs, pemFile, truth, wordList } from "../command-line.js";
+import { durationMs, pemFile, readFlagValue, truth, wordList } from "../command-line.js";
 
 interface Flags {
   readonly anonymousAuth?: boolean;
@@ -121,7 +121,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--service-account-issuer <url>",
       "issuer of service account tokens; repeat the flag to accept tokens of further issuers",
-      several,
+      repeated,
       [],
     )
     .option(
@@ -176,7 +176,7 @@ export function addAuthenticationFlags(program: Program): Program {
     .option(
       "--oidc-required-claim <claim=value>",
       "claim and value that a token must have; may be repeated",
-      several,
+      repeated,
       [],
     )
     .option(
@@ -233,8 +233,8 @@ function requestHeaderOf(flags: Flags): RequestHeaderSettings | undefined {
   };
 }
 
-const LEAST_EXPIRATION_MS = 3_600_000;
-const MOST_EXPIRATION_MS = 2 ** 32 * 1_000;
+const MIN_EXPIRATION_MS = 3_600_000;
+const MAX_EXPIRATION_MS = 2 ** 32 * 1_000;
 
 function serviceAccountsOf(flags: Flags): AuthenticationOptions["serviceAccounts"] {
   const { serviceAccountIssuer: issuers, serviceAccountMaxTokenExpiration: maxMs } = flags;
@@ -248,7 +248,7 @@ function serviceAccountsOf(flags: Flags): AuthenticationOptions["serviceAccounts
         `service-account-issuer "${issuer}" contained a ':' but was not a valid URL`,
       );
   }
-  if (maxMs && (maxMs < LEAST_EXPIRATION_MS || maxMs > MOST_EXPIRATION_MS))
+  if (maxMs && (maxMs < MIN_EXPIRATION_MS || maxMs > MAX_EXPIRATION_MS))
     throw new AuthenticationFlagsError(
       "the service-account-max-token-expiration must be between 1 hour and 2^32 seconds",
     );
@@ -316,7 +316,7 @@ function webhookOf(flags: Flags): AuthenticationOptions["webhook"] {
   }
 }
 
-function several(text: string, before: readonly string[]): readonly string[] {
+function repeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
 }
 
@@ -328,11 +328,7 @@ function headers(text: string): readonly string[] {
 
 function keyFile(path: string, before: readonly string[]): readonly string[] {
   const text = pemFile(path);
-  try {
-    publicKeysIn(text);
-  } catch (error) {
-    throw new InvalidArgumentError(`${errorText(error)}.`);
-  }
+  readFlagValue(() => publicKeysIn(text));
   return [...before, text];
 }
 

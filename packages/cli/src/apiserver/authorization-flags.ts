@@ -10,10 +10,9 @@ import {
   type StartApiServerOptions,
   WEBHOOK_DEFAULTS,
 } from "@sagong/apiserver";
-import { errorText } from "@sagong/base";
 import { loadKubeconfig } from "@sagong/client/rest";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { durationMs, wordList } from "../command-line.js";
+import { durationMs, readFlagValue, wordList } from "../command-line.js";
 
 interface Flags {
   readonly authorizationMode?: readonly AuthorizationMode[];
@@ -39,13 +38,16 @@ export function addAuthorizationFlags(program: Program): Program {
     .option(
       "--authorization-config <file>",
       "AuthorizationConfiguration that replaces --authorization-mode and can have several webhooks",
-      (path) => read(() => ({ file: resolve(path), authorizers: readAuthorizationFile(path) })),
+      (path) =>
+        readFlagValue(() => ({ file: resolve(path), authorizers: readAuthorizationFile(path) })),
     )
     .option(
       `${WEBHOOK}-config-file <file>`,
       "kubeconfig file for the authorization webhook",
       (path) =>
-        read(() => loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") })),
+        readFlagValue(() =>
+          loadKubeconfig({ path, readFile: (file) => readFileSync(file, "utf8") }),
+        ),
     )
     .addOption(
       new Option(
@@ -120,12 +122,4 @@ function modes(text: string): readonly AuthorizationMode[] {
   const twice = found.find((mode, i) => found.indexOf(mode) < i);
   if (twice) throw new InvalidArgumentError(`${twice} is specified more than once.`);
   return found;
-}
-
-function read<T>(reader: () => T): T {
-  try {
-    return reader();
-  } catch (error) {
-    throw new InvalidArgumentError(`${errorText(error)}.`);
-  }
 }

@@ -12,7 +12,8 @@ import {
   type StartApiServerOptions,
 } from "@sagong/apiserver";
 import { errorText } from "@sagong/base";
-import { type Command as Program, InvalidArgumentError } from "commander";
+import type { Command as Program } from "commander";
+import { readFlagValue } from "../command-line.js";
 import {
   addGuardFlags,
   type GuardFlags,
@@ -82,18 +83,15 @@ export function clusterSettings(program: Program): ClusterSettings | string {
       ...guardSettings(flags),
     };
   } catch (error) {
-    if (!MISTAKES.some((type) => error instanceof type)) throw error;
+    if (!SETTINGS_ERRORS.some((type) => error instanceof type)) throw error;
     return errorText(error);
   }
 }
 
-const MISTAKES = [AdmissionSettingsError, AuthenticationFlagsError, AuthorizationSettingsError];
+const SETTINGS_ERRORS = [
+  AdmissionSettingsError,
+  AuthenticationFlagsError,
+  AuthorizationSettingsError,
+];
 
-function read<T>(reader: () => T): T {
-  try {
-    return reader();
-  } catch (error) {
-    if (!(error instanceof AdmissionSettingsError)) throw error;
-    throw new InvalidArgumentError(`${errorText(error)}.`);
-  }
-}
+const read = <T>(reader: () => T): T => readFlagValue(reader, [AdmissionSettingsError]);

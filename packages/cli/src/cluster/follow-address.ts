@@ -12,11 +12,8 @@ export interface AddressRun extends Pick<ForegroundCluster, "awaitRestart"> {
 
 /** `runAt` resolves when the cluster has stopped, with whether it must start again. */
 export async function followAddress(
-  {
-    dataDir,
-    clock,
-    startedMs,
-  }: { readonly dataDir: string; readonly clock: Clock; readonly startedMs: number },
+  dataDir: string,
+  { clock, startedMs }: { readonly clock: Clock; readonly startedMs: number },
   runAt: (address: string, run: AddressRun) => Promise<boolean>,
 ): Promise<void> {
   let previous: string | undefined;

@@ -2,9 +2,9 @@
 import { resolve } from "node:path";
 import { realClock } from "@sagong/base/real";
 import {
-  openControlPlaneAdmin,
   type ControlPlaneAdmin,
-  type ControlPlaneAdminDependencies,
+  openControlPlaneAdmin,
+  type StepDependencies,
 } from "@sagong/orchestrator/parts";
 import type { Io } from "../terminal.js";
 import { inForeground } from "./run-cluster.js";
@@ -14,10 +14,7 @@ export interface AdminCommand {
   readonly command: string;
   /** Data directory of this machine. */
   readonly dataDir: string;
-  readonly run: (
-    operator: ControlPlaneAdmin,
-    dependencies: ControlPlaneAdminDependencies,
-  ) => Promise<void>;
+  readonly run: (operator: ControlPlaneAdmin, dependencies: StepDependencies) => Promise<void>;
 }
 
 export function runAdminCommand({ command, run, ...flags }: AdminCommand, io: Io): Promise<number> {

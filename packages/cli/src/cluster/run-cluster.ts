@@ -2,7 +2,7 @@
  * Runs a cluster, or one machine of it, in the foreground until Ctrl-C. Shows the progress, watches
  * the disk and stops in order.
  */
-import { AssertionError, type Clock, errorText } from "@sagong/base";
+import { AssertionError, errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import {
   type ClusterDependencies,
@@ -11,17 +11,17 @@ import {
   explainDiskError,
   hasSpaceAlarm,
   MachineRemovedError,
-  noteReady,
-  noteStop,
-  type Progress,
+  markReady,
+  markStopping,
   type RunningCluster,
   writeEnvironmentFile,
 } from "@sagong/orchestrator/parts";
+import { aborted } from "../aborted.js";
+import type { CommandContext } from "../command-context.js";
 import type { FailedStart } from "../doctor/explain-failed-start.js";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import { EXIT_FAILURE, EXIT_OK, EXIT_REMOVED, type Io } from "../terminal.js";
 import type { ClusterFlags } from "../daemon/cluster-flags.js";
-import { aborted } from "../daemon/run-daemon.js";
 
 export interface ForegroundCluster {
   readonly layout: ClusterLayout;
@@ -38,10 +38,7 @@ export interface ForegroundCluster {
   readonly awaitRestart?: ((signal: AbortSignal) => Promise<string>) | undefined;
 }
 
-export interface RunContext {
-  readonly io: Io;
-  readonly clock: Clock;
-  readonly progress: Progress;
+export interface RunContext extends CommandContext {
   readonly startedMs: number;
 }
 
@@ -57,7 +54,7 @@ export async function runCluster(
     dataDir: layout.dataDir,
     members: layout.members.length,
     clock,
-    say: (message) => progress.say(message),
+    say: progress.say,
     hasSpaceAlarm: async () => isReady && (await hasSpaceAlarm(layout, { clock })),
   });
   try {
@@ -73,7 +70,7 @@ export async function runCluster(
     });
     isReady = true;
     const stop = async (): Promise<void> => {
-      noteStop(layout.dataDir);
+      markStopping(layout.dataDir);
       await podCheck?.close();
       await progress.step("\nStopping", () => cluster.close());
     };
@@ -82,7 +79,7 @@ export async function runCluster(
       // Written only after a successful start. Otherwise clients could connect to the program that
       // already uses the ports.
       writeEnvironmentFile(layout);
-      noteReady(layout.dataDir, flags);
+      markReady(layout.dataDir, flags);
       io.out(await summary((clock.monotonicMs() - startedMs) / 1000));
       podCheck = checkPods(layout, { io, clock, progress });
       const lost = cluster.lost ? [disk.lost, cluster.lost] : [disk.lost];
@@ -108,10 +105,10 @@ export async function runCluster(
 /** The nodes share this machine, so the first one stands for all. */
 function checkPods(
   { dataDir, nodes, podIps, containerRuntime: runtime }: ClusterLayout,
-  { io, clock, progress }: Omit<RunContext, "startedMs">,
+  { io, clock, progress }: CommandContext,
 ): PodCheckWatch | undefined {
   if (nodes.length === 0 || (podIps === undefined && runtime.kind === "process")) return undefined;
-  const say = (text: string): void => progress.say(text);
+  const { say } = progress;
   return watchPodCheck({ dataDir, runtime }, { io, clock, say });
 }
 
@@ -135,7 +132,7 @@ export async function inForeground(
     if (io.signal.aborted) return EXIT_OK; // Stopped during the start. Everything is already stopped again.
     const error = explainDiskError(cause, dataDir);
     io.err(`sagong ${command}: ${errorText(error)}\n`);
-    if (isMistakeOfOurs(error)) io.err(`${error.stack}\n`);
+    if (isBug(error)) io.err(`${error.stack}\n`);
     if (start) await printFindings({ ...start, dataDir, error }, io);
     return exitCodeOf(error);
   }
@@ -152,7 +149,7 @@ export function exitCodeOf(error: unknown): number {
 }
 
 /** Whether the error is a bug, which users cannot cause. Then the stack is printed for their bug report. */
-function isMistakeOfOurs(error: unknown): error is Error {
+function isBug(error: unknown): error is Error {
   return (
     error instanceof TypeError ||
     error instanceof RangeError ||

@@ -1,5 +1,6 @@
 /** Runs one machine of a control plane in the foreground, and prints how other machines can join. */
-import { CNI_BIN_DIRS, requirePodNetworks, type WantedRuntime } from "@sagong/node/runtime";
+import { hostname } from "node:os";
+import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import {
   type ClusterDependencies,
   ClusterError,
@@ -7,37 +8,60 @@ import {
   type FirstMachineOptions,
   joinCommands,
   type OpenedMachine,
-  type RunningCluster,
+  recordedMachine,
   runMachine as startMachine,
+  type RunningCluster,
   storeArgsOfRunning,
 } from "@sagong/orchestrator/parts";
 import { InvalidArgumentError, Option } from "commander";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
+import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
+import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
+import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
 import { runtimeTexts } from "../daemon/runtime-texts.js";
 import type { Io } from "../terminal.js";
 import { runCluster, type RunContext } from "./run-cluster.js";
 
-export interface MachineRun extends RunContext {
-  readonly isSingle: boolean;
-  readonly containerRuntime: WantedRuntime;
+/** Flags that `sagong init` and `sagong join --control-plane` share. */
+export interface MachineFlags extends RuntimeFlags, BackupFlags, EndpointFlags {
+  readonly nodeName?: string;
+  readonly single: boolean;
+  readonly forceNewCluster: boolean;
+  readonly apiserverArg?: readonly string[];
+}
+
+export function machineOptions(
+  dataDir: string,
+  address: string | undefined,
+  flags: MachineFlags,
+): FirstMachineOptions {
+  return {
+    dataDir,
+    name: flags.nodeName,
+    address,
+    hostname: hostname().toLowerCase(),
+    apiServerArgs: flags.apiserverArg,
+    ...endpointSettings(flags),
+    backups: scheduleOf(flags, recordedMachine(dataDir)?.backups),
+    forceNewCluster: flags.forceNewCluster,
+  };
 }
 
 export async function runMachine(
   opened: OpenedMachine,
-  { isSingle, containerRuntime, ...context }: MachineRun,
+  given: MachineFlags,
+  context: RunContext,
 ): Promise<void> {
+  const containerRuntime = runtimeChoice(given);
   const layout = { ...opened.layout, containerRuntime };
   const machine = { ...opened, layout };
   try {
     const { clock, io } = context;
     const summary = async (seconds: number): Promise<string> =>
-      summaryOf(layout, {
-        seconds,
-        join: await joinCommands(layout, { clock, signal: io.signal }),
-      });
+      summaryOf(layout, seconds, await joinCommands(layout, { clock, signal: io.signal }));
     const start = (_: ClusterLayout, around: ClusterDependencies): Promise<RunningCluster> =>
-      startMachine(machine, { ...around, isSingle });
+      startMachine(machine, { ...around, isSingle: given.single });
     // Stored flags may have become invalid, for example because a file was deleted.
     const command = layout.hasRun ? "join" : "init";
     const apiServer = settingsOfArgs(layout.apiServerArgs, { command, io });
@@ -57,11 +81,7 @@ export async function runMachine(
  * Returns false if the machine has to be started.
  */
 export function storeFlags(
-  {
-    dataDir,
-    address,
-    apiServerArgs,
-  }: Pick<FirstMachineOptions, "dataDir" | "address" | "apiServerArgs">,
+  { dataDir, address, apiServerArgs }: FirstMachineOptions,
   io: Pick<Io, "out">,
 ): boolean {
   if (!apiServerArgs || address !== undefined || !storeArgsOfRunning(dataDir, apiServerArgs))
@@ -98,13 +118,8 @@ export function machineName(text: string): string {
 
 function summaryOf(
   { machine, address, apiUrl, kubeconfig, logDir, containerRuntime }: ClusterLayout,
-  {
-    seconds,
-    join,
-  }: {
-    readonly seconds: number;
-    readonly join: { readonly controlPlane: string; readonly node: string };
-  },
+  seconds: number,
+  join: { readonly controlPlane: string; readonly node: string },
 ): string {
   return `
 Machine ${machine} (${address}) is ready after ${seconds.toFixed(1)} s.

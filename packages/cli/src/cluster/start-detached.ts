@@ -6,19 +6,17 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
-import { type Clock, shellWord } from "@sagong/base";
+import { join } from "node:path";
 import {
   ALLOCATOR_SETTINGS,
   ClusterError,
   clusterProcess,
   clusterReady,
-  type Progress,
 } from "@sagong/orchestrator/parts";
-import { CLUSTER_FOLDER, sourceCommand } from "../cluster-folder.js";
+import { sourceCommand, stopCommandText } from "../cluster-folder.js";
+import type { CommandContext } from "../command-context.js";
 import { type ClusterFlags, flagsWithoutEffect } from "../daemon/cluster-flags.js";
 import type { Io } from "../terminal.js";
-import { typedCommands } from "../typed-commands.js";
 
 export interface DetachedStart {
   /** Arguments of `sagong start`. */
@@ -26,12 +24,6 @@ export interface DetachedStart {
   readonly dataDir: string;
   /** Whether the cluster also stops if this program ends in any way. */
   readonly endsWithParent?: boolean;
-}
-
-interface Context {
-  readonly io: Io;
-  readonly clock: Clock;
-  readonly progress: Progress;
 }
 
 /** Whether a cluster runs in the folder, or is starting there. */
@@ -42,7 +34,7 @@ export function isRunning(dataDir: string): boolean {
 /** Waits for a cluster that another command has started, and says that it runs, with which flags. */
 export async function joinRunning(
   { dataDir, given }: { readonly dataDir: string; readonly given: ClusterFlags },
-  { io, clock, progress }: Context,
+  { io, clock, progress }: CommandContext,
 ): Promise<void> {
   const { pid } = await clusterReady(dataDir, { clock, signal: io.signal });
   const ignored = flagsWithoutEffect(dataDir, given);
@@ -52,7 +44,7 @@ export async function joinRunning(
 
 export async function startDetached(
   { args, dataDir }: DetachedStart,
-  { io, clock, progress }: Context,
+  { io, clock, progress }: CommandContext,
 ): Promise<void> {
   const pid = await progress.step("Starting the cluster in the background", () =>
     runInBackground({ args, dataDir }, { io, clock }),
@@ -62,11 +54,11 @@ export async function startDetached(
 
 /**
  * Runs `sagong start` as a process of its own. Resolves with its process id when the cluster is
- * ready. Rejects with the program's own words if it ends before.
+ * ready. Rejects with the program's error if it ends before.
  */
 export async function runInBackground(
   { args, dataDir, endsWithParent = false }: DetachedStart,
-  { io, clock }: Pick<Context, "io" | "clock">,
+  { io, clock }: Pick<CommandContext, "io" | "clock">,
 ): Promise<number> {
   const log = join(dataDir, "log", "start.log");
   mkdirSync(join(dataDir, "log"), { recursive: true });
@@ -89,7 +81,7 @@ export async function runInBackground(
   try {
     return (await clusterReady(dataDir, { clock, signal })).pid;
   } catch (error) {
-    if (ended.signal.aborted) throw new ClusterError(lastWords(log));
+    if (ended.signal.aborted) throw new ClusterError(readStartError(log));
     child.kill("SIGTERM");
     await once(child, "exit");
     throw error;
@@ -100,16 +92,14 @@ export async function runInBackground(
 }
 
 /** The error with which `sagong start` has ended. */
-function lastWords(log: string): string {
+function readStartError(log: string): string {
   const [, message] = /^sagong start: ([\s\S]*)$/m.exec(readFileSync(log, "utf8")) ?? [];
   return message?.trimEnd() ?? `it ended before the cluster was ready; see ${log}`;
 }
 
 function usage(dataDir: string, { env }: Pick<Io, "env">): string {
-  const isDefault = dataDir === resolve(CLUSTER_FOLDER);
-  const folder = isDefault ? "" : ` --data-dir ${shellWord(relative("", dataDir) || ".")}`;
   return `
 To use it:   ${sourceCommand(dataDir)}
-To stop it:  ${typedCommands(`sagong stop${folder}`, env)}
+To stop it:  ${stopCommandText(dataDir, env)}
 `;
 }

@@ -10,16 +10,10 @@ import {
 } from "@sagong/api";
 import { startApiServer } from "@sagong/apiserver";
 import { KUBERNETES_FORMS, type KubernetesFormat } from "@sagong/apiserver/storage";
-import {
-  errorText,
-  ETCD_API_VERSION,
-  LOG_LEVELS,
-  type LogLevel,
-  SAGONG_VERSION,
-} from "@sagong/base";
+import { ETCD_API_VERSION, type LogLevel, SAGONG_VERSION } from "@sagong/base";
 import { backgroundClock, keepCollectorPace, livingBytes } from "@sagong/base/real";
 import type { Transport } from "@sagong/rpc";
-import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import { type Command as Program, Option } from "commander";
 import { addClusterFlags, clusterSettings } from "../apiserver/security-flags.js";
 import { storeTls, type StoreTlsFlags } from "../apiserver/store-tls.js";
 import {
@@ -28,9 +22,11 @@ import {
   durationMs,
   historyOption,
   ipAddress,
+  logLevelOption,
   parseArguments,
   pemPath,
   portNumber,
+  readFlagValue,
   transportOption,
   urlList,
 } from "../command-line.js";
@@ -174,18 +170,18 @@ function declareFlags(io: Io): Program {
     .option(
       "--runtime-config <settings>",
       "API versions and resources to enable or disable: api/beta=true,apps/v1=false",
-      runtimeConfig,
+      checkedBy(servedKinds),
     )
     .option(
       "--service-cluster-ip-range <ranges>",
       "address range for services; for dual stack, one range per IP family: 10.96.0.0/16,fd00:96::/112",
-      serviceIps,
+      checkedBy(parseServiceIps),
       DEFAULT_SERVICE_IPS,
     )
     .option(
       "--service-node-port-range <range>",
       "port range for services of type NodePort",
-      nodePorts,
+      checkedBy(parseNodePorts),
       DEFAULT_NODE_PORTS,
     )
     .option(
@@ -215,34 +211,15 @@ function declareFlags(io: Io): Program {
     .option("--kubeconfig <file>", "file to which the admin's kubeconfig is written", "kubeconfig")
     .addOption(historyOption())
     .addOption(transportOption())
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText("after", EXAMPLES);
-  addClusterFlags(program);
-  return program;
+  return addClusterFlags(program);
 }
 
-const SETTING_ERRORS = [RuntimeConfigError, ServiceRangeError];
-
-/** Runs a parser of settings, and converts its errors to errors of the flag. */
-function read<T>(reader: () => T): T {
-  try {
-    return reader();
-  } catch (error) {
-    if (!SETTING_ERRORS.some((type) => error instanceof type)) throw error;
-    throw new InvalidArgumentError(`${errorText(error)}.`);
-  }
+/** A parser that keeps the text, if `parse` accepts it. */
+function checkedBy(parse: (text: string) => unknown): (text: string) => string {
+  return (text) => {
+    readFlagValue(() => parse(text), [RuntimeConfigError, ServiceRangeError]);
+    return text;
+  };
 }
-
-/** Returns `text` unchanged if `reader` accepts it. */
-function checked(text: string, reader: (text: string) => unknown): string {
-  read(() => reader(text));
-  return text;
-}
-
-const runtimeConfig = (text: string): string => checked(text, servedKinds);
-const serviceIps = (text: string): string => checked(text, parseServiceIps);
-const nodePorts = (text: string): string => checked(text, parseNodePorts);

@@ -1,13 +1,12 @@
 /** `sagong backup save`: saves the control plane to which this machine belongs. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { recordedMachine, saveBackup } from "@sagong/orchestrator/parts";
 import { Argument } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
+import { createProgram, parseArguments, reportFailure } from "../command-line.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import type { Io } from "../terminal.js";
 
 const ABOUT = `
 The file contains the store, the keys of the cluster and its settings. It gives full control of the cluster, so only
@@ -30,17 +29,13 @@ export async function backupCommand(args: readonly string[], io: Io): Promise<nu
   if (exit !== undefined) return exit;
   const dataDir = resolve(program.opts<{ readonly dataDir: string }>().dataDir);
   const path = resolve(program.args[1] ?? ""); // The argument is required by its declaration.
-  try {
+  return reportFailure("sagong backup save", io, async () => {
     const { signal } = io;
     const sizeBytes = await saveBackup({ dataDir, path }, { clock: realClock(), signal });
     io.out(`Saved ${path} (${humanBytes(sizeBytes)})\n`);
     const files = filesIn(recordedMachine(dataDir)?.apiServerArgs ?? []);
     if (files.length > 0) io.err(`Keep these files as well: ${files.join(", ")}\n`);
-    return EXIT_OK;
-  } catch (error) {
-    io.err(`sagong backup save: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
+  });
 }
 
 /** Files that flags of the API server name, such as an encryption configuration. */

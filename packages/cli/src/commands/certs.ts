@@ -1,13 +1,12 @@
 /** `sagong certs`: shows when the cluster's certificates expire, and renews its authorities (kubeadm certs). */
 import { dirname, join } from "node:path";
 import { humanDuration } from "@sagong/api/meta";
-import { errorText } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { listCertificates, renewAuthority } from "@sagong/client/pki";
 import { Argument } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
+import { createProgram, parseArguments, reportFailure } from "../command-line.js";
 import { alignedTable } from "../objects/output/align-tabs.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import type { Io } from "../terminal.js";
 
 const ABOUT = `
 A running cluster renews all its certificates: a component's certificate a month before it expires, an authority
@@ -31,7 +30,7 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
   const { certDir } = program.opts<{ readonly certDir: string }>();
   const [action = ""] = program.args;
   const clock = realClock();
-  try {
+  return reportFailure(`sagong certs ${action}: --cert-dir ${certDir}`, io, () => {
     const listed = listCertificates(certDir);
     if (listed.length === 0)
       throw new Error("it has no certificates, expected the pki folder of a cluster");
@@ -39,7 +38,7 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
       const say = (sentence: string): void => io.out(`${sentence}\n`);
       for (const { name, isAuthority } of listed)
         if (isAuthority) renewAuthority(join(certDir, dirname(name)), { clock, say });
-      return EXIT_OK;
+      return;
     }
     const rows = listed.map(({ name, isAuthority, endMs }) => {
       const leftMs = endMs - clock.wallMs();
@@ -48,9 +47,5 @@ export async function certsCommand(args: readonly string[], io: Io): Promise<num
     });
     const head = ["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "AUTHORITY"];
     io.out(alignedTable([head, ...rows]));
-    return EXIT_OK;
-  } catch (error) {
-    io.err(`sagong certs ${action}: --cert-dir ${certDir}: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
+  });
 }

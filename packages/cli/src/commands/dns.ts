@@ -1,11 +1,11 @@
 /** `sagong dns`: DNS for services and pods, with any Kubernetes API server. */
 import type { SocketAddress } from "@sagong/api/meta";
-import { LOG_LEVELS, type LogLevel } from "@sagong/base";
-import { connectWithKubeconfig } from "@sagong/client";
+import type { LogLevel } from "@sagong/base";
 import { DNS_DEFAULTS, startDns } from "@sagong/network/dns";
-import { InvalidArgumentError, Option } from "commander";
-import { createProgram, ipAddress, parseArguments } from "../command-line.js";
+import { InvalidArgumentError } from "commander";
+import { createProgram, ipAddress, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { withApiClient } from "../daemon/with-api-client.js";
 import { listenOption, socketAddress } from "../listen-option.js";
 import type { Io } from "../terminal.js";
 
@@ -48,11 +48,7 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
       "address that serves /metrics (default: do not serve them)",
       (text) => socketAddress(text, DNS_DEFAULTS.metricsPort),
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       `\nExamples:\n  sagong dns --kubeconfig .sagong/kubeconfig\n  dig @127.0.0.1 -p ${DNS_DEFAULTS.port} kubernetes.default.svc.cluster.local`,
@@ -64,21 +60,10 @@ export async function dnsCommand(args: readonly string[], io: Io): Promise<numbe
     {
       name: "dns",
       logLevel,
-      start: async (surroundings) => {
-        const { client } = connectWithKubeconfig(kubeconfig, surroundings);
-        const dns = await startDns({ ...options, metricsAt }, { ...surroundings, client }).catch(
-          async (error: unknown) => {
-            await client.close();
-            throw error;
-          },
-        );
-        return {
-          close: async () => {
-            await dns.close();
-            await client.close();
-          },
-        };
-      },
+      start: (surroundings) =>
+        withApiClient(kubeconfig, surroundings, (dependencies) =>
+          startDns({ ...options, metricsAt }, dependencies),
+        ),
     },
     io,
   );

@@ -4,8 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { ipFamilyOf } from "@sagong/api/meta";
-import { LOG_LEVELS, type LogLevel } from "@sagong/base";
-import { connectWithKubeconfig } from "@sagong/client";
+import type { LogLevel } from "@sagong/base";
 import {
   INGRESS_DEFAULTS,
   startIngress,
@@ -17,10 +16,12 @@ import {
   createProgram,
   HAPROXY_NOTE,
   ingressEngineOption,
+  logLevelOption,
   parseArguments,
   wholeNumber,
 } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { withApiClient } from "../daemon/with-api-client.js";
 import type { Io } from "../terminal.js";
 
 interface Flags {
@@ -72,11 +73,7 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     )
     .addOption(ingressEngineOption())
     .addOption(new Option("--worker <number>").argParser(Number).hideHelp())
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       `\nExamples:\n  sagong ingress --kubeconfig .sagong/kubeconfig\n  kubectl create ingress web --rule="web.localhost/*=web:80"\n  curl http://web.localhost:${httpPort}`,
@@ -89,28 +86,19 @@ export async function ingressCommand(args: readonly string[], io: Io): Promise<n
     {
       name: "ingress",
       logLevel,
-      start: async (surroundings) => {
-        if (ingressEngine === "haproxy" && worker === undefined)
-          surroundings.logger.warn(HAPROXY_NOTE);
-        const { client } = connectWithKubeconfig(kubeconfig, surroundings);
-        const dependencies = { ...surroundings, client };
+      start: (surroundings) => {
+        const { logger } = surroundings;
+        if (ingressEngine === "haproxy" && worker === undefined) logger.warn(HAPROXY_NOTE);
         const options = { ...rest, hosts: listen };
-        const ingress =
+        const workers = workerProgram(args, io, maxProcesses);
+        return withApiClient(kubeconfig, surroundings, (dependencies) =>
           worker !== undefined && io.parent
-            ? await startIngressWorker(io.parent, options, {
+            ? startIngressWorker(io.parent, options, {
                 ...dependencies,
-                logger: surroundings.logger.with({ worker }),
+                logger: logger.with({ worker }),
               })
-            : await startIngress(
-                { ...options, workers: workerProgram(args, io, maxProcesses) },
-                dependencies,
-              );
-        return {
-          close: async () => {
-            await ingress.close();
-            await client.close();
-          },
-        };
+            : startIngress({ ...options, workers }, dependencies),
+        );
       },
     },
     io,

@@ -2,40 +2,33 @@
  * `sagong init`: runs the first machine of a control plane that others can join. Stays in the
  * foreground until Ctrl-C.
  */
-import { hostname } from "node:os";
 import { resolve } from "node:path";
-import { realClock } from "@sagong/base/real";
-import { openMachine, Progress, recordedMachine, restoreMachine } from "@sagong/orchestrator/parts";
+import { openMachine, restoreMachine } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import { apiServerArgOption, settingsOfArgs } from "../apiserver/api-server-args.js";
 import { inForeground } from "../cluster/run-cluster.js";
 import {
   checkPodNetworks,
   forceNewClusterOption,
+  type MachineFlags,
   machineName,
+  machineOptions,
   runMachine,
   storeFlags,
 } from "../cluster/run-machine.js";
+import { commandContext } from "../command-context.js";
 import { createProgram, ipAddress, parseArguments } from "../command-line.js";
-import { addBackupFlags, type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
-import {
-  addEndpointFlags,
-  type EndpointFlags,
-  endpointSettings,
-} from "../daemon/control-plane-endpoint-flags.js";
-import { addRuntimeFlags, runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { addBackupFlags } from "../daemon/backup-flags.js";
+import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
+import { addRuntimeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 import { installService, serviceOption } from "../service/install-service.js";
 import type { Io } from "../terminal.js";
 
-interface Flags extends RuntimeFlags, BackupFlags, EndpointFlags {
+interface Flags extends MachineFlags {
   readonly advertiseAddress?: string;
-  readonly nodeName?: string;
   readonly dataDir: string;
-  readonly single: boolean;
   readonly service: boolean;
   readonly restoreFrom?: string;
-  readonly forceNewCluster: boolean;
-  readonly apiserverArg?: readonly string[];
 }
 
 const EXAMPLES = `
@@ -78,42 +71,24 @@ export async function initCommand(args: readonly string[], io: Io): Promise<numb
     .addHelpText("after", EXAMPLES);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  const { advertiseAddress: address, nodeName: name, ...flags } = program.opts<Flags>();
-  const { apiserverArg: apiServerArgs } = flags;
-  const settings = settingsOfArgs(apiServerArgs ?? [], { command: "init", io });
+  const flags = program.opts<Flags>();
+  const settings = settingsOfArgs(flags.apiserverArg ?? [], { command: "init", io });
   if (typeof settings === "number") return settings;
   const dataDir = resolve(flags.dataDir);
-  const clock = realClock();
+  const context = commandContext(io);
+  const { clock, progress } = context;
   const startedMs = clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
   return inForeground({ command: "init", dataDir, start }, io, async () => {
     checkPodNetworks();
     if (flags.service)
       return io.out(await installService({ words: ["init", ...args], dataDir }, io));
-    const progress = new Progress(io, clock);
-    const say = (sentence: string): void => progress.say(sentence);
-    const { restoreFrom, forceNewCluster } = flags;
-    const options = {
-      dataDir,
-      name,
-      address,
-      hostname: hostname().toLowerCase(),
-      apiServerArgs,
-      ...endpointSettings(flags),
-      backups: scheduleOf(flags, recordedMachine(dataDir)?.backups),
-    };
+    const options = machineOptions(dataDir, flags.advertiseAddress, flags);
     if (storeFlags(options, io)) return;
-    const around = { clock, signal: io.signal, say };
-    const machine = await (restoreFrom === undefined
-      ? openMachine({ ...options, forceNewCluster }, around)
-      : restoreMachine(restoreFrom, options, around));
-    await runMachine(machine, {
-      io,
-      clock,
-      startedMs,
-      progress,
-      isSingle: flags.single,
-      containerRuntime: runtimeChoice(flags),
-    });
+    const dependencies = { clock, signal: io.signal, say: progress.say };
+    const machine = await (flags.restoreFrom === undefined
+      ? openMachine(options, dependencies)
+      : restoreMachine(flags.restoreFrom, options, dependencies));
+    await runMachine(machine, flags, { ...context, startedMs });
   });
 }

@@ -1,36 +1,34 @@
 /** `sagong join --control-plane`: runs another machine of a control plane. Stays in the foreground until Ctrl-C. */
-import { hostname } from "node:os";
 import { resolve } from "node:path";
-import { realClock } from "@sagong/base/real";
 import { findControlPlane } from "@sagong/orchestrator/joining";
 import {
   ClusterError,
+  type FirstMachineOptions,
   joinMachine,
   type OpenedMachine,
   openMachine,
-  Progress,
   recordedMachine,
 } from "@sagong/orchestrator/parts";
 import { settingsOfArgs } from "../apiserver/api-server-args.js";
-import { inForeground, type RunContext } from "../cluster/run-cluster.js";
-import { checkPodNetworks, runMachine, storeFlags } from "../cluster/run-machine.js";
-import { type BackupFlags, scheduleOf } from "../daemon/backup-flags.js";
-import { type EndpointFlags, endpointSettings } from "../daemon/control-plane-endpoint-flags.js";
-import { runtimeChoice, type RuntimeFlags } from "../daemon/runtime-flags.js";
+import { CLUSTER_FOLDER } from "../cluster-folder.js";
+import { inForeground } from "../cluster/run-cluster.js";
+import {
+  checkPodNetworks,
+  type MachineFlags,
+  machineOptions,
+  runMachine,
+  storeFlags,
+} from "../cluster/run-machine.js";
+import { type CommandContext, commandContext } from "../command-context.js";
+import { runtimeChoice } from "../daemon/runtime-flags.js";
 import type { Io } from "../terminal.js";
 
-export interface ControlPlaneFlags extends RuntimeFlags, BackupFlags, EndpointFlags {
+export interface ControlPlaneFlags extends MachineFlags {
   readonly token?: string;
   readonly discoveryTokenCaCertHash?: readonly string[];
-  readonly nodeName?: string;
   readonly address?: string;
   readonly dataDir?: string;
-  readonly single: boolean;
-  readonly forceNewCluster: boolean;
-  readonly apiserverArg?: readonly string[];
 }
-
-const FOLDER = "./.sagong";
 
 export async function joinControlPlane(
   endpoint: string | undefined,
@@ -39,50 +37,29 @@ export async function joinControlPlane(
 ): Promise<number> {
   const settings = settingsOfArgs(flags.apiserverArg ?? [], { command: "join", io });
   if (typeof settings === "number") return settings;
-  const dataDir = resolve(flags.dataDir ?? FOLDER);
-  const clock = realClock();
-  const context: RunContext = {
-    io,
-    clock,
-    startedMs: clock.monotonicMs(),
-    progress: new Progress(io, clock),
-  };
+  const dataDir = resolve(flags.dataDir ?? CLUSTER_FOLDER);
+  const context = commandContext(io);
+  const startedMs = context.clock.monotonicMs();
   const start = { network: "pods", runtime: runtimeChoice(flags), members: 1 } as const;
   return inForeground({ command: "join", dataDir, start }, io, async () => {
     checkPodNetworks();
-    if (storeFlags({ dataDir, address: flags.address, apiServerArgs: flags.apiserverArg }, io))
-      return;
-    const machine = await open(endpoint, { ...flags, dataDir }, context);
-    await runMachine(machine, {
-      ...context,
-      isSingle: flags.single,
-      containerRuntime: runtimeChoice(flags),
-    });
+    const options = machineOptions(dataDir, flags.address, flags);
+    if (storeFlags(options, io)) return;
+    const machine = await joinOrResume(options, { ...flags, endpoint }, context);
+    await runMachine(machine, flags, { ...context, startedMs });
   });
 }
 
 /** Joins the control plane, or continues without a token if the machine has already joined. */
-async function open(
-  endpoint: string | undefined,
-  { dataDir, ...flags }: ControlPlaneFlags & { readonly dataDir: string },
-  { io, clock, progress }: RunContext,
+async function joinOrResume(
+  machine: FirstMachineOptions,
+  { endpoint, ...flags }: ControlPlaneFlags & { readonly endpoint: string | undefined },
+  { io, clock, progress }: CommandContext,
 ): Promise<OpenedMachine> {
-  const say = (sentence: string): void => progress.say(sentence);
-  const dependencies = { clock, signal: io.signal, say };
+  const { dataDir, address, name = machine.hostname } = machine;
+  const dependencies = { clock, signal: io.signal, say: progress.say };
   const known = recordedMachine(dataDir);
-  const hasJoined = known !== undefined && known.standing !== "joining";
-  const { nodeName, address, apiserverArg: apiServerArgs } = flags;
-  const machine = {
-    dataDir,
-    name: nodeName,
-    address,
-    hostname: hostname().toLowerCase(),
-    apiServerArgs,
-    ...endpointSettings(flags),
-    backups: scheduleOf(flags, known?.backups),
-    forceNewCluster: flags.forceNewCluster,
-  };
-  if (hasJoined) return openMachine(machine, dependencies);
+  if (known && known.standing !== "joining") return openMachine(machine, dependencies);
   if (flags.forceNewCluster) {
     throw new ClusterError(
       `--force-new-cluster: expected the data of a machine that has joined in ${dataDir}, found none`,
@@ -93,16 +70,8 @@ async function open(
       `Cannot join: ${dataDir} does not belong to a cluster yet, expected HOST:PORT and --token; to get both, run \`sagong token create --control-plane --print-join-command\` on another machine`,
     );
   }
-  const name = nodeName ?? machine.hostname;
-  const found = await findControlPlane(
-    {
-      endpoint,
-      address,
-      nodeName: name,
-      token: flags.token,
-      hashes: flags.discoveryTokenCaCertHash,
-    },
-    dependencies,
-  );
+  const { token, discoveryTokenCaCertHash: hashes } = flags;
+  const wanted = { endpoint, address, nodeName: name, token, hashes };
+  const found = await findControlPlane(wanted, dependencies);
   return joinMachine({ ...machine, name }, found, dependencies);
 }

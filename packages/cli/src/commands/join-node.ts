@@ -30,9 +30,9 @@ import {
   keepPresentFiles,
   lockDataDir,
   MachineTasks,
-  noteStop,
-  othersLeft,
+  markStopping,
   POD_SHUTDOWN_MS,
+  waitForRelease,
 } from "@sagong/orchestrator/parts";
 import { hostProcessesAdvice } from "../daemon/host-processes-flag.js";
 import type { RunningDaemon, Surroundings } from "../daemon/run-daemon.js";
@@ -57,9 +57,9 @@ export interface NodeDependencies {
 const LOOPBACK = "127.0.0.1";
 /**
  * Number of first-started parts that a leaving machine still needs to report its end: load
- * balancer, client, server list and attendance.
+ * balancer, client, server list and machine tasks.
  */
-const ATTENDING_PARTS = 4;
+const REPORTING_PARTS = 4;
 
 /** Holds the node's folder while the node runs, so that a second `sagong join` does not disturb it. */
 export async function runNode(
@@ -69,7 +69,7 @@ export async function runNode(
 ): Promise<RunningDaemon> {
   const { dataDir } = flags;
   const { clock } = dependencies.around;
-  await othersLeft(dataDir, { clock, signal: dependencies.io.signal });
+  await waitForRelease(dataDir, { clock, signal: dependencies.io.signal });
   // `sagong uninstall` must not delete what the folder had before.
   if (!["membership.json", "runtime"].some((name) => existsSync(join(dataDir, name))))
     keepPresentFiles(dataDir);
@@ -78,7 +78,7 @@ export async function runNode(
     const node = await startNode(server, flags, dependencies);
     release ??= lockDataDir(dataDir);
     const close = async (): Promise<void> => {
-      noteStop(dataDir);
+      markStopping(dataDir);
       await node.close();
       release?.();
     };
@@ -130,7 +130,7 @@ async function startNode(
       { ...around, balancer, client },
     ),
   });
-  const attendance = new MachineTasks(
+  const tasks = new MachineTasks(
     {
       nodeName,
       machineId,
@@ -138,9 +138,9 @@ async function startNode(
       dataDir,
       certificates: () => nodeCertificateSerials(dataDir),
     },
-    { ...around, client, leave: () => closeTo(ATTENDING_PARTS) },
+    { ...around, client, leave: () => closeTo(REPORTING_PARTS) },
   );
-  parts.push(attendance);
+  parts.push(tasks);
   try {
     parts.push(
       await startProxy(
@@ -157,17 +157,12 @@ async function startNode(
         { ...around, client },
       ),
     );
-    const place = { ...flags, containerRuntime: runtimeChoice(flags) };
-    const agent = await startAgent(node, place, { around, io, client });
+    const agent = await startAgent(node, flags, { around, io, client });
     parts.push(agent);
     const end = keepCertificates(dataDir, node, { ...around, agent, client });
     parts.push({ close: end });
-    const check = {
-      dataDir,
-      network: "pods",
-      runtime: place.containerRuntime,
-      node: nodeName,
-    } as const;
+    const runtime = runtimeChoice(flags);
+    const check = { dataDir, network: "pods", runtime, node: nodeName } as const;
     const say = (text: string): void => io.err(`${text}\n`);
     parts.push(watchPodCheck({ ...check, ask: () => agent.checkPods() }, { io, clock, say }));
   } catch (error) {
@@ -177,23 +172,17 @@ async function startNode(
   io.out(
     `Node ${nodeName} (${address}) has joined ${node.endpoint}. Ctrl-C stops it with its pods; \`sagong join\` starts it again.\n${hostProcessesAdvice(runtimeChoice(flags))}`,
   );
-  return { close, lost: attendance.removed };
+  return { close, lost: tasks.removed };
 }
 
 async function startAgent(
   { nodeName, address, settings, config }: JoinedNode,
-  {
-    dataDir,
-    port,
-    cniBinDir: binDirs,
-    containerRuntime,
-  }: Pick<NodeFlags, "port" | "cniBinDir"> & {
-    readonly dataDir: string;
-    readonly containerRuntime: ReturnType<typeof runtimeChoice>;
-  },
+  flags: NodeFlags & { readonly dataDir: string },
   { around, io, client }: NodeDependencies & { readonly client: RestObjectClient },
 ): Promise<NodeAgent> {
   const { caData: ca = "", certData: cert = "", keyData: key = "" } = config;
+  const { dataDir, port, cniBinDir: binDirs } = flags;
+  const containerRuntime = runtimeChoice(flags);
   const confDir = join(dataDir, "cni");
   const runtime = await openNodeRuntime(
     {

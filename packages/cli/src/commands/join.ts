@@ -1,36 +1,39 @@
 /** `sagong join`: adds this machine to a cluster on other machines, until Ctrl-C. */
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { LOG_LEVELS, type LogLevel } from "@sagong/base";
+import type { LogLevel } from "@sagong/base";
 import { CNI_BIN_DIRS, requirePodNetworks } from "@sagong/node/runtime";
 import { ClusterError, recordedMachine } from "@sagong/orchestrator/parts";
-import { type Command as Program, InvalidArgumentError, Option } from "commander";
+import { type Command as Program, InvalidArgumentError } from "commander";
 import { apiServerArgOption } from "../apiserver/api-server-args.js";
+import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { exitCodeOf, inForeground, printFindings } from "../cluster/run-cluster.js";
 import { forceNewClusterOption, machineName } from "../cluster/run-machine.js";
-import { createProgram, ipAddress, parseArguments, portNumber, wordList } from "../command-line.js";
-import { addBackupFlags, type BackupFlags } from "../daemon/backup-flags.js";
-import { addEndpointFlags, type EndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
+import {
+  createProgram,
+  ipAddress,
+  logLevelOption,
+  parseArguments,
+  portNumber,
+  wordList,
+} from "../command-line.js";
+import { addBackupFlags } from "../daemon/backup-flags.js";
+import { addEndpointFlags } from "../daemon/control-plane-endpoint-flags.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { addRuntimeFlags, runtimeChoice } from "../daemon/runtime-flags.js";
 import { installService, isMachineFolder, serviceOption } from "../service/install-service.js";
 import { EXIT_FAILURE, EXIT_USAGE, type Io } from "../terminal.js";
-import { joinControlPlane } from "./join-control-plane.js";
+import { type ControlPlaneFlags, joinControlPlane } from "./join-control-plane.js";
 import { type NodeFlags, runNode } from "./join-node.js";
 
-interface Flags extends NodeFlags, BackupFlags, EndpointFlags {
+interface Flags extends NodeFlags, ControlPlaneFlags {
   readonly discoveryTokenUnsafeSkipCaVerification: boolean;
   readonly controlPlane: boolean;
-  readonly single: boolean;
-  readonly dataDir?: string;
-  readonly forceNewCluster: boolean;
-  readonly apiserverArg?: readonly string[];
   readonly service: boolean;
   readonly logLevel: LogLevel;
 }
 
 const NODE_FOLDER = "./.sagong-node";
-const CONTROL_PLANE_FOLDER = "./.sagong";
 
 export async function joinCommand(args: readonly string[], io: Io): Promise<number> {
   const program = declareFlags(io);
@@ -46,7 +49,7 @@ export async function joinCommand(args: readonly string[], io: Io): Promise<numb
   }
   const [server] = program.processedArgs as readonly (string | undefined)[]; // The command has exactly one argument.
   const isMachine = flags.controlPlane || isControlPlane(flags);
-  if (flags.service) return joinAsService(args, { ...flags, server, controlPlane: isMachine }, io);
+  if (flags.service) return joinAsService(args, server, { ...flags, controlPlane: isMachine }, io);
   if (isMachine) return joinControlPlane(server, flags, io);
   const [flag] = CONTROL_PLANE_FLAGS.filter(
     (name) => program.getOptionValueSource(camelCase(name)) === "cli",
@@ -115,7 +118,7 @@ function declareFlags(io: Io): Program {
     .option("--port <port>", "port of the node agent, for logs and exec", portNumber, 10_250)
     .option(
       "--data-dir <folder>",
-      `folder for the node's certificate, pods and logs (default: ${NODE_FOLDER}, with --control-plane ${CONTROL_PLANE_FOLDER})`,
+      `folder for the node's certificate, pods and logs (default: ${NODE_FOLDER}, with --control-plane ${CLUSTER_FOLDER})`,
     )
     .option(
       "--cni-bin-dir <folders>",
@@ -124,11 +127,7 @@ function declareFlags(io: Io): Program {
       CNI_BIN_DIRS,
     )
     .addOption(serviceOption())
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       "\nExamples:\n  sagong token create --print-join-command       on a machine of the cluster: prints the join command\n  sagong token create --control-plane --print-join-command\n  sagong join 10.0.0.1:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:…\n  sagong join                                    start it again after it has joined",
@@ -154,15 +153,11 @@ function camelCase(flag: string): string {
 /** A service that starts again joins with the folder's certificate. It no longer needs the token. */
 function joinAsService(
   args: readonly string[],
-  {
-    server,
-    cniBinDir: binDirs,
-    controlPlane,
-    dataDir: folder,
-  }: Flags & { readonly server: string | undefined },
+  server: string | undefined,
+  { cniBinDir: binDirs, controlPlane, dataDir: folder }: Flags,
   io: Io,
 ): Promise<number> {
-  const dataDir = resolve(folder ?? (controlPlane ? CONTROL_PLANE_FOLDER : NODE_FOLDER));
+  const dataDir = resolve(folder ?? (controlPlane ? CLUSTER_FOLDER : NODE_FOLDER));
   return inForeground({ command: "join", dataDir }, io, async () => {
     requirePodNetworks({ binDirs });
     // systemd would start a command that cannot succeed again and again.
@@ -178,7 +173,7 @@ function joinAsService(
 function isControlPlane({ dataDir }: Flags): boolean {
   if (dataDir !== undefined) return recordedMachine(resolve(dataDir)) !== undefined;
   const isNode = existsSync(resolve(NODE_FOLDER));
-  return !isNode && recordedMachine(resolve(CONTROL_PLANE_FOLDER)) !== undefined;
+  return !isNode && recordedMachine(resolve(CLUSTER_FOLDER)) !== undefined;
 }
 
 const API_PORT = 6443;

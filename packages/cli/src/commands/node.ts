@@ -1,7 +1,7 @@
 /** `sagong node`: the node agent. Its server uses the same certificate as its client. */
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { LOG_LEVELS, type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";
+import { type LogLevel, MetricsRegistry, SAGONG_VERSION } from "@sagong/base";
 import { connectWithKubeconfig } from "@sagong/client";
 import type { FlagTexts } from "@sagong/client/controller";
 import { followCertificate } from "@sagong/client/pki";
@@ -32,6 +32,7 @@ import {
   createProgram,
   durationMs,
   ipAddress,
+  logLevelOption,
   parseArguments,
   portNumber,
   wholeNumber,
@@ -203,11 +204,7 @@ function declareFlags(io: Io): Program {
       wordList,
       VERIFICATION_DEFAULT.allowlist,
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       "\nTo list the nodes of a cluster: sagong get nodes. To remove one: sagong node remove.\n\nExamples:\n  sagong node --node-name node-1 --kubeconfig .sagong/pki/node-1.kubeconfig --data-dir .sagong/node-1",

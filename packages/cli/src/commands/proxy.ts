@@ -1,8 +1,7 @@
 /** `sagong proxy`: forwards connections from services to their pods, on one node of any Kubernetes cluster. */
 import { hostname } from "node:os";
 import { parseRange, parseSocketAddress, type SocketAddress } from "@sagong/api/meta";
-import { errorText, LOG_LEVELS, type LogLevel, MetricsRegistry } from "@sagong/base";
-import { connectWithKubeconfig } from "@sagong/client";
+import { type LogLevel, MetricsRegistry } from "@sagong/base";
 import { Nftables } from "@sagong/network/nftables";
 import {
   PROXY_DEFAULTS,
@@ -13,10 +12,17 @@ import {
   startProxy,
 } from "@sagong/network/proxy";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
-import { createProgram, parseArguments, wordList } from "../command-line.js";
+import {
+  createProgram,
+  logLevelOption,
+  parseArguments,
+  reportFailure,
+  wordList,
+} from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
+import { withApiClient } from "../daemon/with-api-client.js";
 import { recordFlags } from "../flag-texts.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import type { Io } from "../terminal.js";
 
 interface Flags {
   readonly kubeconfig: string;
@@ -37,7 +43,7 @@ interface Flags {
 
 /** Default ports of kube-proxy. */
 const HEALTH_PORT = 10_256;
-const FIGURES_PORT = 10_249;
+const METRICS_PORT = 10_249;
 const PRIMARY = "primary";
 
 export async function proxyCommand(args: readonly string[], io: Io): Promise<number> {
@@ -47,28 +53,18 @@ export async function proxyCommand(args: readonly string[], io: Io): Promise<num
   if (exit !== undefined) return exit;
   const flags = program.opts<Flags>();
   const { kubeconfig, logLevel } = flags;
-  if (flags.cleanup) return cleanUp(flags.tableName, io);
+  if (flags.cleanup)
+    return reportFailure("sagong proxy", io, () => removeTables(new Nftables(), flags.tableName));
   return runDaemon(
     {
       name: "proxy",
       logLevel,
-      start: async (surroundings) => {
-        const around = { ...surroundings, metrics: new MetricsRegistry() };
-        const { client } = connectWithKubeconfig(kubeconfig, around);
-        const proxy = await startProxy(
-          { ...optionsOf(flags), flags: flagTexts() },
-          { ...around, client },
-        ).catch(async (error: unknown) => {
-          await client.close();
-          throw error;
-        });
-        return {
-          close: async () => {
-            await proxy.close();
-            await client.close();
-          },
-        };
-      },
+      start: (surroundings) =>
+        withApiClient(
+          kubeconfig,
+          { ...surroundings, metrics: new MetricsRegistry() },
+          (dependencies) => startProxy({ ...optionsOf(flags), flags: flagTexts() }, dependencies),
+        ),
     },
     io,
   );
@@ -141,16 +137,12 @@ function declareFlags(io: Io): Program {
         "--metrics-bind-address <address>",
         "address that serves /metrics and /proxyMode; empty: do not serve them",
       )
-        .argParser((text) => address(text, FIGURES_PORT))
-        .default({ host: "127.0.0.1", port: FIGURES_PORT }, `127.0.0.1:${FIGURES_PORT}`),
+        .argParser((text) => address(text, METRICS_PORT))
+        .default({ host: "127.0.0.1", port: METRICS_PORT }, `127.0.0.1:${METRICS_PORT}`),
     )
     .option("--cleanup", "delete the rules that an earlier proxy has left, and exit", false)
     .option("--cleanup-on-exit", "delete the rules when the proxy stops", false)
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       "\nExamples:\n  sagong proxy --kubeconfig .sagong/kubeconfig --hostname-override node-1\n  sagong proxy --cleanup",
@@ -171,16 +163,6 @@ function optionsOf(flags: Flags): ProxyOptions {
     health: flags.healthzBindAddress,
     figures: flags.metricsBindAddress,
   };
-}
-
-async function cleanUp(table: string, io: Io): Promise<number> {
-  try {
-    await removeTables(new Nftables(), table);
-    return EXIT_OK;
-  } catch (error) {
-    io.err(`sagong proxy: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
 }
 
 function address(text: string, defaultPort: number): SocketAddress | undefined {

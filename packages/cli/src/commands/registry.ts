@@ -1,10 +1,9 @@
 /** `sagong registry`: a container image registry for docker, podman, buildah, skopeo and `sagong image pull`. */
 import { join } from "node:path";
 import type { SocketAddress } from "@sagong/api/meta";
-import { LOG_LEVELS, type LogLevel } from "@sagong/base";
+import type { LogLevel } from "@sagong/base";
 import { defaultStoreFolder, startRegistry } from "@sagong/node/images";
-import { Option } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
+import { createProgram, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import { listenOption } from "../listen-option.js";
 import type { Io } from "../terminal.js";
@@ -29,11 +28,7 @@ export async function registryCommand(args: readonly string[], io: Io): Promise<
       "folder for images",
       join(defaultStoreFolder(io.env), "../registry"),
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       `\nExamples:\n  sagong registry\n  docker tag web:1 localhost:${PORT}/web:1 && docker push localhost:${PORT}/web:1\n  sagong image pull localhost:${PORT}/web:1`,

@@ -1,30 +1,29 @@
 /** `sagong start`: runs a whole cluster on this machine, in the foreground until Ctrl-C or detached. */
 import { resolve } from "node:path";
 import { errorText } from "@sagong/base";
-import { realClock } from "@sagong/base/real";
 import { loadBridgeFilterWithoutRoot } from "@sagong/node";
 import {
   checkClusterOptions,
   claimAddresses,
   claimDataDir,
+  ClusterError,
   type ClusterLayout,
   clusterLayout,
-  ClusterError,
   type ClusterOptions,
+  hasRun,
   lastPortOffset,
-  leavingProcess,
   machineAddress,
   NETWORK_KINDS,
   type NetworkKind,
-  othersLeft,
-  Progress,
+  type Progress,
   PROXY_MODES,
-  hasRun,
   recordedMembers,
   recordedNetwork,
   recordedNodes,
   requireImages,
   runProcesses,
+  stoppingProcess,
+  waitForRelease,
 } from "@sagong/orchestrator/parts";
 import type { Transport } from "@sagong/rpc";
 import { type Command as Program, Option } from "commander";
@@ -33,6 +32,7 @@ import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { type AddressRun, followAddress } from "../cluster/follow-address.js";
 import { inForeground, runCluster } from "../cluster/run-cluster.js";
 import { isRunning, joinRunning, startDetached } from "../cluster/start-detached.js";
+import { type CommandContext, commandContext } from "../command-context.js";
 import {
   createProgram,
   historyOption,
@@ -74,6 +74,7 @@ interface Flags
   readonly restoreFrom?: string;
   readonly apiserverArg?: readonly string[];
   readonly detach: boolean;
+  readonly single: boolean;
   readonly experimentalTransport: Transport;
   readonly ingressEngine: "haproxy" | "sagong";
 }
@@ -91,7 +92,7 @@ Examples:
 /** Store members of a new cluster. */
 const MEMBERS = 3;
 
-const NOT_REACHED =
+const ADDRESS_NEEDS_POD_NETWORK =
   "--advertise-address: other machines would not reach the pods of a cluster on this machine's own network; start one with --network=pods and a --data-dir of its own";
 
 export async function startCommand(args: readonly string[], io: Io): Promise<number> {
@@ -108,6 +109,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     history: historyMs,
     detach,
     restoreFrom,
+    single: isSingle,
     ...others
   } = rest;
   const dataDir = resolve(rest.dataDir);
@@ -124,7 +126,8 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     dataDir,
     containerRuntime: runtimeChoice(rest),
   };
-  const clock = realClock();
+  const context = commandContext(io);
+  const { clock, progress } = context;
   const startedMs = clock.monotonicMs();
   try {
     checkClusterOptions(options);
@@ -138,7 +141,7 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
     portOffset,
     members,
     nodes: rest.nodes,
-    isSingle: rest.single,
+    isSingle,
     isInContainer: rest.in !== undefined,
   };
   return inForeground({ command: "start", dataDir, start: wanted }, io, async () => {
@@ -154,34 +157,33 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
       await restoreNewCluster(restoreFrom, { ...options, networkKind }, io);
     const kind = networkKind ?? recordedNetwork(options.dataDir)?.kind;
     if (kind !== "pods" && options.advertiseAddress !== undefined)
-      throw new ClusterError(NOT_REACHED);
-    requireImages(runtimeChoice(rest), { isSingle: options.single });
-    const progress = new Progress(io, clock);
+      throw new ClusterError(ADDRESS_NEEDS_POD_NETWORK);
+    requireImages(runtimeChoice(rest), { isSingle });
     if (rest.ingressEngine === "haproxy") progress.say(HAPROXY_NOTE);
     const isInNamespace = kind === "pods" && needsNamespace();
-    if (isInNamespace) checkNamespaceFlags(options);
+    if (isInNamespace) checkNamespaceFlags({ ...options, single: isSingle });
     const outerAddress = kind === "pods" ? podsAddress(options, progress) : undefined;
     if (detach && isRunning(dataDir)) {
       const given = clusterFlags(program, true);
-      return joinRunning({ dataDir, given }, { io, clock, progress });
+      return joinRunning({ dataDir, given }, context);
     }
-    const leaving = leavingProcess(dataDir);
+    const leaving = stoppingProcess(dataDir);
     if (leaving !== undefined) {
       // `npx` returns from Ctrl-C before the cluster has stopped.
       const waits = `Waiting for process ${leaving}, which is stopping the cluster on ${dataDir}`;
-      await progress.step(waits, () => othersLeft(dataDir, { clock, signal: io.signal }));
+      await progress.step(waits, () => waitForRelease(dataDir, { clock, signal: io.signal }));
     }
     const release = await claimDataDir({ ...options, networkKind });
     if (detach) {
       release(); // The detached process claims the folder for itself.
-      return startDetached({ args: withoutRestore(args), dataDir }, { io, clock, progress });
+      return startDetached({ args: withoutRestore(args), dataDir }, context);
     }
     let console: AwaitedConsole | undefined;
     let releaseAddresses: (() => void) | undefined;
     try {
       releaseAddresses = await claimAddresses(dataDir, portOffset);
       const remembered = rest.nodes === undefined ? recordedNodes(options.dataDir) : undefined;
-      const start = options.single
+      const start = isSingle
         ? (await import("@sagong/orchestrator/single")).runSingle
         : runProcesses;
       // Without br_netfilter, answers of pods are only translated back if they go to the node.
@@ -200,17 +202,17 @@ export async function startCommand(args: readonly string[], io: Io): Promise<num
           hasRun: hasRun(options.dataDir),
         });
         const summary = async (seconds: number): Promise<string> => {
-          console ??= await openConsoleLater(layout, { io, progress, portOffset });
+          console ??= await openConsoleLater(layout, portOffset, context);
           const address = console?.address;
-          return startSummary(layout, { seconds, isSingle: options.single, address });
+          return startSummary(layout, { seconds, isSingle, address });
         };
         return runCluster(
           { layout, apiServer, start, flags: clusterFlags(program), summary, awaitRestart },
-          { io, clock, startedMs: sinceMs, progress },
+          { ...context, startedMs: sinceMs },
         );
       };
       if (kind === "pods" && outerAddress === undefined) {
-        await followAddress({ dataDir, clock, startedMs }, runAt);
+        await followAddress(dataDir, { clock, startedMs }, runAt);
       } else {
         await runAt(outerAddress, { sinceMs: startedMs });
       }
@@ -282,16 +284,11 @@ function declareFlags(io: Io): Program {
     .addHelpText("after", EXAMPLES);
 }
 
-interface ConsoleSurroundings {
-  readonly io: Io;
-  readonly progress: Progress;
-  readonly portOffset: number;
-}
-
-/** Only for a terminal: whoever reads the address can sign in, and others may read a log file. */
+/** Only for a terminal: the address lets anyone sign in, and other users may read a log file. */
 async function openConsoleLater(
   { kubeconfig }: ClusterLayout,
-  { io, progress, portOffset }: ConsoleSurroundings,
+  portOffset: number,
+  { io, progress }: CommandContext,
 ): Promise<AwaitedConsole | undefined> {
   if (!io.isTerminal) return undefined;
   const { awaitConsole } = await import("../console/awaited-console.js");

@@ -1,9 +1,9 @@
 /** `sagong stop`: stops the cluster of a data folder, with its pods. The data stays. */
 import { resolve } from "node:path";
-import { realClock } from "@sagong/base/real";
-import { clusterProcess, Progress, stopCluster } from "@sagong/orchestrator/parts";
+import { clusterProcess, stopCluster } from "@sagong/orchestrator/parts";
 import { clusterFolderOption } from "../cluster-folder.js";
 import { inForeground } from "../cluster/run-cluster.js";
+import { commandContext } from "../command-context.js";
 import { createProgram, parseArguments } from "../command-line.js";
 import { readContainerRecord } from "../in-container/container-record.js";
 import type { Io } from "../terminal.js";
@@ -25,9 +25,9 @@ export async function stopCommand(args: readonly string[], io: Io): Promise<numb
       io.out(`No cluster runs in ${dataDir}.\n`);
       return;
     }
-    const clock = realClock();
+    const { clock, progress } = commandContext(io);
     const { signal } = io;
-    await new Progress(io, clock).step(`Stopping the cluster in ${dataDir}`, () =>
+    await progress.step(`Stopping the cluster in ${dataDir}`, () =>
       stopCluster(dataDir, { clock, signal }),
     );
   });

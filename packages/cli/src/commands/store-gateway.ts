@@ -1,8 +1,8 @@
 /** `sagong store gateway start`: etcd's gateway, with etcd's flags. */
-import { LOG_LEVELS, type LogLevel } from "@sagong/base";
+import type { LogLevel } from "@sagong/base";
 import { type GatewayAddress, TcpGateway } from "@sagong/kv";
 import { Argument, InvalidArgumentError, Option } from "commander";
-import { createProgram, durationMs, parseArguments } from "../command-line.js";
+import { createProgram, durationMs, logLevelOption, parseArguments } from "../command-line.js";
 import { runDaemon } from "../daemon/run-daemon.js";
 import type { Io } from "../terminal.js";
 
@@ -36,11 +36,7 @@ export async function storeGatewayCommand(args: readonly string[], io: Io): Prom
         .argParser(durationMs)
         .default(RETRY_MS, "1m"),
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       "\nExample:\n  sagong store gateway start --endpoints=10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379",

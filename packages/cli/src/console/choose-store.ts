@@ -5,13 +5,14 @@
  */
 import { dirname } from "node:path";
 import type { StoreChoice } from "@sagong/console";
-import type { Command as Program } from "commander";
+import type { Option } from "commander";
 import { storeAccessIn } from "../kv/local-cluster.js";
 import { connectionOptions, credentialsOf } from "../kv/connection.js";
 import { KvError } from "../kv/kv-error.js";
 import { askPassword } from "../kv/password-prompt.js";
 import { StandardInput } from "../kv/standard-input.js";
 import { CommandError } from "../objects/session/errors.js";
+import { option } from "../objects/session/kubectl-flags.js";
 import type { ConnectionFlags, Session } from "../objects/session/session.js";
 import { ownServerIn } from "../objects/session/stopped-cluster.js";
 import type { Io } from "../terminal.js";
@@ -29,19 +30,18 @@ export interface StoreFlags {
 const ADVICE =
   "To show a store, start `sagong console` with --endpoints, and with --cacert, --cert and --key if it uses TLS.";
 
-export function addStoreFlags(program: Program): Program {
-  return program
-    .option(
-      "--endpoints <list>",
-      "store to show, or any etcd: host:port or URLs, comma-separated (default: that of the kubeconfig's folder)",
-    )
-    .option("--cacert <file>", "certificate authority of the store")
-    .option("--cert <file>", "client certificate for the store")
-    .option("--key <file>", "private key of the client certificate")
-    .option("--user <name[:password]>", "user of the store; a missing password is asked for")
-    .option("--password <password>", "password of --user")
-    .option("--insecure-skip-tls-verify", "do not verify the store's certificates; only for tests");
-}
+export const STORE_OPTIONS: readonly Option[] = [
+  option(
+    "--endpoints <list>",
+    "store to show, or any etcd: host:port or URLs, comma-separated (default: that of the kubeconfig's folder)",
+  ),
+  option("--cacert <file>", "certificate authority of the store"),
+  option("--cert <file>", "client certificate for the store"),
+  option("--key <file>", "private key of the client certificate"),
+  option("--user <name[:password]>", "user of the store; a missing password is asked for"),
+  option("--password <password>", "password of --user"),
+  option("--insecure-skip-tls-verify", "do not verify the store's certificates; only for tests"),
+];
 
 /** Throws `CommandError`. */
 export function checkStoreFlags({ endpoints, ...others }: StoreFlags): void {

@@ -4,16 +4,14 @@ import { hasCode } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
 import { type ConsoleOptions, startConsole } from "@sagong/console";
+import { aborted } from "../aborted.js";
 import { portNumber } from "../command-line.js";
 import { unexpectedWords, CommandError } from "../objects/session/errors.js";
-import {
-  type ConnectionFlags,
-  runObjectCommand,
-  type Session,
-} from "../objects/session/session.js";
-import { EXIT_OK, type Io } from "../terminal.js";
+import { option } from "../objects/session/kubectl-flags.js";
+import { type ConnectionFlags, objectCommand, type Session } from "../objects/session/session.js";
+import { type Command, EXIT_OK, type Io } from "../terminal.js";
 import { FIRST_CODE } from "./awaited-console.js";
-import { addStoreFlags, checkStoreFlags, chooseStore, type StoreFlags } from "./choose-store.js";
+import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
 import { openBrowser } from "./open-browser.js";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {
@@ -21,43 +19,32 @@ interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | 
   readonly open: boolean;
 }
 
-export function consoleCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<ConsoleFlags>(
-    {
-      name: "console",
-      description:
-        "Open the web console of a cluster, until Ctrl-C. It answers only on this machine, and has the rights of the kubeconfig's user.",
-      usage: "[flags]",
-      examples: [
-        "sagong console",
-        "sagong console --context staging",
-        "sagong console --endpoints 127.0.0.1:2379 --user root   # also shows this store",
-        "sagong console --no-open --port 8080   # then, from elsewhere: ssh -L 8080:127.0.0.1:8080 HOST",
-      ],
-      declare: (program) =>
-        addStoreFlags(
-          program
-            .option(
-              "--port <port>",
-              "port on 127.0.0.1 (default: 6440, or a free port)",
-              portNumber,
-            )
-            .option("--no-open", "only print the address"),
-        ),
-      check: (words, flags) => {
-        if (words.length > 0) throw unexpectedWords(words);
-        checkStoreFlags(flags);
-      },
-      runOffline: (flags, commandIo) => {
-        if (flags.endpoints === undefined || hasKubeconfig(flags, commandIo)) return undefined;
-        return runForStore(flags, commandIo);
-      },
-      run: (session, _words, flags) => runConsole(session, flags),
-    },
-    args,
-    io,
-  );
-}
+export const consoleCommand: Command = objectCommand<ConsoleFlags>({
+  name: "console",
+  description:
+    "Open the web console of a cluster, until Ctrl-C. It answers only on this machine, and has the rights of the kubeconfig's user.",
+  usage: "[flags]",
+  examples: [
+    "sagong console",
+    "sagong console --context staging",
+    "sagong console --endpoints 127.0.0.1:2379 --user root   # also shows this store",
+    "sagong console --no-open --port 8080   # then, from elsewhere: ssh -L 8080:127.0.0.1:8080 HOST",
+  ],
+  options: [
+    option("--port <port>", "port on 127.0.0.1 (default: 6440, or a free port)", portNumber),
+    option("--no-open", "only print the address"),
+    ...STORE_OPTIONS,
+  ],
+  check: (words, flags) => {
+    if (words.length > 0) throw unexpectedWords(words);
+    checkStoreFlags(flags);
+  },
+  runOffline: (flags, commandIo) => {
+    if (flags.endpoints === undefined || hasKubeconfig(flags, commandIo)) return undefined;
+    return runForStore(flags, commandIo);
+  },
+  run: (session, _words, flags) => runConsole(session, flags),
+});
 
 async function runConsole(session: Session, flags: ConsoleFlags & ConnectionFlags): Promise<void> {
   const store = await chooseStore(flags, session);
@@ -95,10 +82,6 @@ async function serveConsole(
     if (!hasCode(error, "EADDRINUSE")) throw error;
     throw new CommandError(`--port ${port}: another program uses this port`);
   });
-  const stopped = new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener("abort", () => resolve(), { once: true });
-  });
   try {
     const address = console.newAddress();
     io.out(`${address}\n`);
@@ -109,7 +92,7 @@ async function serveConsole(
       );
       void newAddresses(io, () => console.newAddress());
     }
-    await stopped;
+    await aborted(signal);
   } finally {
     await console.close();
   }

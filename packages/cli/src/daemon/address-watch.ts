@@ -18,9 +18,9 @@ export interface AddressWatchDependencies {
   readonly isAssigned: (address: string) => boolean;
 }
 
-const LOOK_MS = 1_000;
-/** A change must last for this many looks. An address is briefly gone while a laptop wakes up. */
-const LOOKS = 5;
+const POLL_MS = 1_000;
+/** A change must last for this many polls. An address is briefly gone while a laptop wakes up. */
+const POLLS = 5;
 
 /** Resolves with the reason for a restart. Rejects with the reason of `signal`. */
 export async function awaitAddressChange(
@@ -32,10 +32,10 @@ export async function awaitAddressChange(
     const isBack = current === OWN_ADDRESS && previous !== undefined && isAssigned(previous);
     return isBack ? `This machine has the address ${previous} again` : undefined;
   };
-  for (let looks = 0; ;) {
-    await delay(clock, LOOK_MS, signal);
+  for (let polls = 0; ;) {
+    await delay(clock, POLL_MS, signal);
     const reason = findReason();
-    looks = reason === undefined ? 0 : looks + 1;
-    if (reason !== undefined && looks === LOOKS) return reason;
+    polls = reason === undefined ? 0 : polls + 1;
+    if (reason !== undefined && polls === POLLS) return reason;
   }
 }

@@ -1,6 +1,6 @@
 /** Common code of daemons that are only clients of the API server. */
 import { hostname } from "node:os";
-import { LOG_LEVELS, type LogLevel, MetricsRegistry } from "@sagong/base";
+import { type LogLevel, MetricsRegistry } from "@sagong/base";
 import { registerBuildInfo, registerProcessMetrics } from "@sagong/base/real";
 import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
 import {
@@ -14,8 +14,8 @@ import {
 } from "@sagong/client/controller";
 import { followCertificate } from "@sagong/client/pki";
 import { KubeconfigError } from "@sagong/client/rest";
-import { type Command as Program, Option } from "commander";
-import { createProgram, parseArguments, portNumber } from "../command-line.js";
+import type { Command as Program } from "commander";
+import { createProgram, logLevelOption, parseArguments, portNumber } from "../command-line.js";
 import { recordFlags } from "../flag-texts.js";
 import type { Io } from "../terminal.js";
 import { runDaemon } from "./run-daemon.js";
@@ -62,11 +62,7 @@ export async function controlLoopCommand<Flags extends { readonly identity: stri
       portNumber,
       0,
     )
-    .addOption(
-      new Option("--log-level <level>", "minimum level of log messages")
-        .choices(LOG_LEVELS)
-        .default("info"),
-    )
+    .addOption(logLevelOption())
     .addHelpText(
       "after",
       `\nExamples:\n  sagong ${loop.name} --kubeconfig .sagong/pki/${loop.name}.kubeconfig`,

@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { claimDataDir, noteReady } from "@sagong/orchestrator/parts";
+import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { clusterFlags, flagsWithoutEffect } from "./cluster-flags.js";
@@ -33,7 +33,7 @@ const ignored = (...words: readonly string[]): string | undefined =>
   flagsWithoutEffect(dataDir, clusterFlags(start(...words), true));
 
 it("lists each flag that differs from the running cluster, with its current value", () => {
-  noteReady(dataDir, clusterFlags(start("--detach", "--runtime-config", "api/beta=true")));
+  markReady(dataDir, clusterFlags(start("--detach", "--runtime-config", "api/beta=true")));
   expect(
     ignored("--detach", "--single", "--members=3", "--port-offset=9000", "--container-runtime=oci"),
   ).toBe(
@@ -44,12 +44,12 @@ it("lists each flag that differs from the running cluster, with its current valu
 
 it("reports nothing if the flags match the running cluster", () => {
   const words = ["--single", "--members=1", "--port-offset=0", "--runtime-config=api/beta=true"];
-  noteReady(dataDir, clusterFlags(start(...words)));
+  markReady(dataDir, clusterFlags(start(...words)));
   expect(ignored(...words, "--container-runtime=auto", `--data-dir=${dataDir}`)).toBeUndefined();
 });
 
 it("compares the main settings of a cluster that an earlier version runs", () => {
-  noteReady(dataDir);
+  markReady(dataDir);
   expect(ignored("--members=1")).toBeUndefined();
   expect(ignored("--members=3")).toContain("--members 3 (it has 1)");
 });

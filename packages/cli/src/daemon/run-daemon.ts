@@ -8,6 +8,7 @@ import {
   seededRandom,
 } from "@sagong/base";
 import { randomSeed, realClock, streamLogger } from "@sagong/base/real";
+import { aborted } from "../aborted.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 export interface Surroundings {
@@ -57,11 +58,4 @@ export async function runDaemon(daemon: Daemon, io: Io): Promise<number> {
     io.err(`sagong ${daemon.name}: ${errorText(error)}\n`);
     return daemon.exitCodeOf?.(error) ?? EXIT_FAILURE;
   }
-}
-
-export function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener("abort", () => resolve(), { once: true });
-  });
 }

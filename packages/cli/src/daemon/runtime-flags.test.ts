@@ -26,7 +26,7 @@ it("runtimeChoice() parses registry flags and --host-processes, and passes them 
     insecure: ["a:5000", "b", "c"],
   });
   const options = { dataDir: "/data", members: 1, nodes: 1, portOffset: 0, containerRuntime };
-  const node = partsOf(clusterLayout({ ...options, single: false, transport: "http2" })).find(
+  const node = partsOf(clusterLayout({ ...options, transport: "http2" })).find(
     ({ args }) => args[0] === "node",
   );
   expect(parse(node?.args ?? [])).toEqual(containerRuntime);

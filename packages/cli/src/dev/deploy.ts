@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
+import { ifFound, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
@@ -116,10 +116,7 @@ async function applyOwn(
   const { calls } = session;
   const { resource, name, namespace = "", object } = target;
   const key = keyIn(namespace, { resource, name });
-  const existing = await calls.get(resource, key).catch((error: unknown) => {
-    if (isApiError(error, "NotFound")) return undefined;
-    throw error;
-  });
+  const existing = await ifFound(calls.get(resource, key));
   const isData = DATA.includes(qualifiedResource(resource));
   const owner = existing?.metadata.labels?.[OWN_LABEL];
   const isOwn = !existing || owner === project;
@@ -159,10 +156,10 @@ function hasEnded({ resource }: ManifestTarget, object: KubeObject): boolean {
   const isOver = (status?.conditions ?? []).some(
     (one) => ["Complete", "Failed"].includes(one.type) && one.status === "True",
   );
-  return isOver || (status !== undefined && "phase" in status && isEnd(status.phase));
+  return isOver || (status !== undefined && "phase" in status && isFinalPhase(status.phase));
 }
 
-function isEnd(phase: string | undefined): boolean {
+function isFinalPhase(phase: string | undefined): boolean {
   return phase === "Succeeded" || phase === "Failed";
 }
 
@@ -172,11 +169,7 @@ async function remove(
   { resource, name, namespace = "" }: Pick<ManifestTarget, "resource" | "name" | "namespace">,
 ): Promise<void> {
   const key = keyIn(namespace, { resource, name });
-  try {
-    await session.calls.delete(resource, key, { propagationPolicy: "Foreground" });
-  } catch (error) {
-    if (!isApiError(error, "NotFound")) throw error;
-  }
+  await ifFound(session.calls.delete(resource, key, { propagationPolicy: "Foreground" }));
   for await (const found of followObject(session, resource, { ...key, signal: session.signal })) {
     if (!found) return;
   }
@@ -205,13 +198,8 @@ export async function removeOwn(
         const { name = "", namespace = "", ownerReferences = [] } = metadata;
         const id = idOf({ resource, name, namespace, source: "", place: "" });
         if (wanted.has(id) || ownerReferences.length > 0) continue;
-        await calls
-          .delete(resource, keyIn(namespace, { resource, name }), {
-            propagationPolicy: "Background",
-          })
-          .catch((error: unknown) => {
-            if (!isApiError(error, "NotFound")) throw error;
-          });
+        const key = keyIn(namespace, { resource, name });
+        await ifFound(calls.delete(resource, key, { propagationPolicy: "Background" }));
       }
     }),
   );

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { claimDataDir, noteReady } from "@sagong/orchestrator/parts";
+import { claimDataDir, markReady } from "@sagong/orchestrator/parts";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { chooseNetwork, portOffsetWithoutEffect } from "./dev-cluster.js";
 
@@ -14,7 +14,7 @@ afterEach(() => rmSync(dataDir, { recursive: true }));
 it("portOffsetWithoutEffect() says that a running cluster keeps its ports", async () => {
   const release = await claimDataDir({ dataDir, members: 1 });
   expect(portOffsetWithoutEffect({ dataDir, portOffset: 5_000 })).toBeUndefined();
-  noteReady(dataDir);
+  markReady(dataDir);
   expect(portOffsetWithoutEffect({ dataDir, portOffset: 5_000 })).toContain(
     "no effect: --port-offset 5000 (it has 0)",
   );
@@ -45,7 +45,7 @@ describe("chooseNetwork()", () => {
 
   it("keeps a cluster's network mode, and rejects a different one", async () => {
     const release = await claimDataDir({ dataDir, members: 1, networkKind: "pods" });
-    noteReady(dataDir);
+    markReady(dataDir);
     expect([choose(), choose("pods")]).toEqual(["pods", "pods"]);
     release();
     expect(() => choose("host")).toThrow(

@@ -1,10 +1,10 @@
 /** `sagong dev`: runs the app of a folder on this machine while its author works on it. */
 import { resolve } from "node:path";
-import { realClock } from "@sagong/base/real";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
-import { NETWORK_KINDS, type NetworkKind, Progress } from "@sagong/orchestrator/parts";
+import { NETWORK_KINDS, type NetworkKind } from "@sagong/orchestrator/parts";
 import { Option } from "commander";
 import { clusterFolderOption } from "../cluster-folder.js";
+import { commandContext } from "../command-context.js";
 import { createProgram, durationMs, parseArguments, wholeNumber } from "../command-line.js";
 import { hostProcessesOption } from "../daemon/host-processes-flag.js";
 import { addContainerFlags, type ContainerFlags } from "../in-container/container-flags.js";
@@ -75,7 +75,6 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const { profile = [], logs = [], timeout, ...flags } = program.opts<Flags>();
-  const clock = realClock();
   const options = {
     ...flags,
     paths: program.args,
@@ -85,7 +84,7 @@ export async function devCommand(args: readonly string[], io: Io): Promise<numbe
     dataDir: resolve(flags.dataDir),
   };
   try {
-    return await runProject(options, { io, clock, progress: new Progress(io, clock) });
+    return await runProject(options, commandContext(io));
   } catch (error) {
     if (io.signal.aborted) return EXIT_OK;
     io.err(`${errorLine(error)}\n`);

@@ -11,18 +11,18 @@ import {
   updatedFilesText,
   UPDATES_MAX,
 } from "@sagong/api/types";
-import { type Clock, errorText } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import { execInPod } from "@sagong/client/objects";
 import type { WatchRule, Workload } from "@sagong/compose";
 import { defaultStoreFolder, ImageStore, type NamedImage } from "@sagong/node/images";
 import { hasManyIds } from "@sagong/node/runtime";
-import { claimDevFolder, emptyDevFolder, type Progress } from "@sagong/orchestrator/parts";
+import { claimDevFolder, emptyDevFolder } from "@sagong/orchestrator/parts";
+import { aborted } from "../aborted.js";
+import type { CommandContext } from "../command-context.js";
 import { needsNamespace } from "../daemon/pod-networks.js";
-import { aborted } from "../daemon/run-daemon.js";
 import { pullCommand } from "../images/pull.js";
 import { errorLine } from "../objects/session/errors.js";
 import type { Session } from "../objects/session/session.js";
-import type { Io } from "../terminal.js";
 import { buildService, type EarlyBuilds, findImage } from "./build-images.js";
 import { type App, deploy } from "./deploy.js";
 import { type Development, developmentObject } from "./development-object.js";
@@ -36,10 +36,7 @@ import { effectOf } from "./watch/sync-or-rebuild.js";
 import type { EndWatch } from "./watch/watch-path.js";
 import { type FileChange, initialPaths, watchRules, watchSources } from "./watch/watch-rules.js";
 
-export interface LiveProjectOptions {
-  readonly io: Io;
-  readonly clock: Clock;
-  readonly progress: Progress;
+export interface LiveProjectOptions extends CommandContext {
   readonly session: Session;
   readonly app: RunningApp;
   readonly dataDir: string;
@@ -72,7 +69,7 @@ export class LiveProject {
   readonly #toRestart = new Set<string>();
   /** The files that were copied into the containers of each service. */
   readonly #updates = new Map<string, readonly FileUpdate[]>();
-  #isToLoad = false;
+  #needsReload = false;
   #apps: readonly App[] = [];
   /** Number of folders for shared files. */
   #shared = 0;
@@ -97,7 +94,7 @@ export class LiveProject {
   ready(): Promise<number> {
     const { app, timeoutMs, io } = this.#options;
     const signal = AbortSignal.any([io.signal, this.#next.signal]);
-    return app.ready(this.#apps, { ports: portWishes(this.#project), timeoutMs, signal });
+    return app.ready(this.#apps, portWishes(this.#project), { timeoutMs, signal });
   }
 
   /** A sentence without its full stop, if the app cannot work although all its services are ready. */
@@ -112,7 +109,7 @@ export class LiveProject {
     let endWatch = await this.#watch();
     try {
       for (let isAnnounced = false; ;) {
-        await this.#untilChange(async () => {
+        await this.#reportErrors(async () => {
           if ((await this.ready()) > 0 || isAnnounced) return;
           // Without names the pod check never passes, but an app of one service works.
           const hasNames = namesObstacle(this.#options.dataDir) === undefined;
@@ -120,10 +117,10 @@ export class LiveProject {
           progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
           isAnnounced = true;
         });
-        await this.#changed();
+        await this.#waitForChange();
         if (io.signal.aborted) return;
         this.#next = new AbortController();
-        await this.#untilChange(async () => {
+        await this.#reportErrors(async () => {
           if (!(await this.#update())) return;
           // The old watch ends last, so that no change is missed.
           const endOld = endWatch;
@@ -144,7 +141,7 @@ export class LiveProject {
   }
 
   /** Shows an error of `work`, which is usually in the files that the user has just changed. */
-  async #untilChange(work: () => Promise<void>): Promise<void> {
+  async #reportErrors(work: () => Promise<void>): Promise<void> {
     try {
       await work();
     } catch (error) {
@@ -156,15 +153,15 @@ export class LiveProject {
   /** Resolves with whether other files must be watched now. */
   async #update(): Promise<boolean> {
     const { load, clock, io } = this.#options;
-    const [toBuild, toRestart, isToLoad] = [
+    const [toBuild, toRestart, needsReload] = [
       [...this.#toBuild],
       [...this.#toRestart],
-      this.#isToLoad,
+      this.#needsReload,
     ];
     this.#toBuild.clear();
     this.#toRestart.clear();
-    this.#isToLoad = false;
-    if (isToLoad) this.#replaceProject(await load());
+    this.#needsReload = false;
+    if (needsReload) this.#replaceProject(await load());
     io.signal.throwIfAborted();
     for (const workload of this.#project.workloads) {
       const { name } = workload;
@@ -178,7 +175,7 @@ export class LiveProject {
       this.#developments.set(name, { ...known, restartedAt, updatedFiles });
     }
     await this.#deploy(false);
-    return isToLoad;
+    return needsReload;
   }
 
   /** Shows the warnings that the previous version of the files did not cause. */
@@ -245,14 +242,14 @@ export class LiveProject {
 
   async #watch(): Promise<EndWatch> {
     const { clock, dataDir, progress } = this.#options;
-    const common = { clock, dataDir, onError: (sentence: string) => progress.say(sentence) };
+    const common = { clock, dataDir, onError: progress.say };
     const { workloads, sources } = this.#project;
     const ends = await Promise.all([
-      ...watchRules(workloads, { ...common, onChange: (change) => this.#react(change) }),
+      ...watchRules(workloads, { ...common, onChange: (change) => this.#handleChange(change) }),
       ...watchSources(sources, {
         ...common,
         onChange: () => {
-          this.#isToLoad = true;
+          this.#needsReload = true;
           this.#next.abort();
         },
       }),
@@ -260,7 +257,7 @@ export class LiveProject {
     return () => Promise.all(ends.map((end) => end()));
   }
 
-  #react({ workload, rule, paths }: FileChange): void {
+  #handleChange({ workload, rule, paths }: FileChange): void {
     const { progress } = this.#options;
     const { name } = workload;
     const outer = paths.filter((path) => !paths.some((one) => path.startsWith(`${one}/`)));
@@ -324,13 +321,8 @@ export class LiveProject {
   }
 
   /** Resolves when there is something to deploy, or when the user stops the command. */
-  #changed(): Promise<void> {
-    const { signal } = this.#options.io;
-    const next = AbortSignal.any([signal, this.#next.signal]);
-    return new Promise((resolve) => {
-      if (next.aborted) resolve();
-      else next.addEventListener("abort", () => resolve(), { once: true });
-    });
+  #waitForChange(): Promise<void> {
+    return aborted(AbortSignal.any([this.#options.io.signal, this.#next.signal]));
   }
 }
 

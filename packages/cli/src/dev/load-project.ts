@@ -93,7 +93,7 @@ function composeProject(
 }
 
 async function manifestProject(files: readonly string[], io: Io): Promise<DevProject> {
-  const { manifests, errors } = await readManifests({ files, recursive: false }, io);
+  const { manifests, errors } = await readManifests({ filename: files }, io);
   throwAll(errors);
   if (manifests.length === 0) throw new CommandError(`${files.join(", ")} has no manifests`);
   return { manifests, workloads: [], warnings: [], sources: files };

@@ -1,6 +1,6 @@
 import {
   imageObstacle,
-  isReached,
+  podsReachServices,
   privilegedPortCommand,
   recordedMembers,
   recordedNetwork,
@@ -18,7 +18,8 @@ export function namesObstacle(dataDir: string): string | undefined {
   const cause = "they share this machine's network";
   if (process.platform !== "linux") return `${cause}, and names need Linux`;
   const hasOwnFiles = process.getuid?.() === 0 || imageObstacle({ isSingle: false }) === undefined;
-  const hasDns = network && isReached(network) && !privilegedPortCommand(undefined, DNS_PORT);
+  const hasDns =
+    network && podsReachServices(network) && !privilegedPortCommand(undefined, DNS_PORT);
   if (hasOwnFiles && hasDns) return undefined;
   return `${cause}. To give them their own: sagong dev --network=pods --reset, which deletes the cluster's data`;
 }

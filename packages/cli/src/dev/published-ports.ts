@@ -56,7 +56,7 @@ export class PublishedPorts {
       socket.once("close", () => this.#sockets.delete(socket));
       void this.#forward(app, port, socket);
     });
-    const number = await this.#listen(server, { app, port, wanted });
+    const number = await this.#listen(server, app, { port, number: wanted });
     this.#published.set(key, { server, number });
     return number;
   }
@@ -68,14 +68,7 @@ export class PublishedPorts {
       if (ports.status === "fulfilled") ports.value.close();
   }
 
-  async #listen(
-    server: Server,
-    {
-      app,
-      port,
-      wanted,
-    }: { readonly app: string; readonly port: number; readonly wanted: number | undefined },
-  ): Promise<number> {
+  async #listen(server: Server, app: string, { port, number: wanted }: PortWish): Promise<number> {
     try {
       server.listen({ host: LOCALHOST, port: wanted ?? 0 });
       await once(server, "listening");
@@ -86,10 +79,9 @@ export class PublishedPorts {
       if (wanted === port && this.#isOnHost(app)) return wanted;
       const substitute = hasCode(error, "EACCES") ? substitutePort(wanted) : undefined;
       const isFree = substitute !== undefined && (await isPortFree(substitute));
-      const number = await this.#listen(server, {
-        app,
+      const number = await this.#listen(server, app, {
         port,
-        wanted: isFree ? substitute : undefined,
+        number: isFree ? substitute : undefined,
       });
       const why = hasCode(error, "EACCES") ? "needs root" : "is in use by another program";
       this.#say(`${app}: port ${wanted} ${why}; it answers at port ${number} instead`);

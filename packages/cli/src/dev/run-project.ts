@@ -1,19 +1,15 @@
 /** `sagong dev` from the cluster's start to its end. */
 import { setMaxListeners } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
-import { type Clock, errorText } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
 import type { HostProcessPolicy } from "@sagong/node/runtime";
-import {
-  type NetworkKind,
-  type Progress,
-  removeDataDir,
-  stopCluster,
-} from "@sagong/orchestrator/parts";
+import { type NetworkKind, removeDataDir, stopCluster } from "@sagong/orchestrator/parts";
+import type { CommandContext } from "../command-context.js";
 import { type PodCheckWatch, watchPodCheck } from "../doctor/watch-pod-check.js";
 import type { ContainerFlags } from "../in-container/container-flags.js";
 import { openSession, type Session } from "../objects/session/session.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { EXIT_FAILURE, EXIT_OK } from "../terminal.js";
 import { AppLog } from "./app-log.js";
 import { EarlyBuilds } from "./build-images.js";
 import { projectLabel, removeOwn } from "./deploy.js";
@@ -46,14 +42,8 @@ export interface DevOptions extends ProjectChoice, ContainerFlags {
 /** Requests at the same time, logs included. Node warns about a leak above this. */
 const MAX_REQUESTS = 2_000;
 
-interface Context {
-  readonly io: Io;
-  readonly clock: Clock;
-  readonly progress: Progress;
-}
-
 /** Resolves with the exit code of the test, if there is one. */
-export async function runProject(options: DevOptions, context: Context): Promise<number> {
+export async function runProject(options: DevOptions, context: CommandContext): Promise<number> {
   const { io, progress } = context;
   const project = await loadProject(options, io);
   for (const warning of project.warnings) progress.say(warning);
@@ -63,7 +53,7 @@ export async function runProject(options: DevOptions, context: Context): Promise
   try {
     const cluster = await open();
     try {
-      return await inCluster({ project, cluster, options, early }, context);
+      return await runInCluster({ project, cluster, options, early }, context);
     } finally {
       if (cluster.isOwn) await progress.step("\nStopping the cluster", () => cluster.stop());
     }
@@ -72,7 +62,7 @@ export async function runProject(options: DevOptions, context: Context): Promise
   }
 }
 
-function localOpener(options: DevOptions, context: Context): () => Promise<DevCluster> {
+function localOpener(options: DevOptions, context: CommandContext): () => Promise<DevCluster> {
   const { progress } = context;
   const network = chooseNetwork(options, progress);
   const ignored = portOffsetWithoutEffect(options);
@@ -80,7 +70,7 @@ function localOpener(options: DevOptions, context: Context): () => Promise<DevCl
   return () => progress.step("Cluster", () => openCluster({ ...options, network }, context));
 }
 
-async function reset(dataDir: string, { io, clock, progress }: Context): Promise<void> {
+async function reset(dataDir: string, { io, clock, progress }: CommandContext): Promise<void> {
   const { signal } = io;
   await progress.step(`Deleting all data in ${dataDir}`, async () => {
     await removeClusterInContainer(dataDir, { io, progress });
@@ -98,10 +88,8 @@ interface Run {
   readonly early: EarlyBuilds;
 }
 
-async function inCluster(
-  { project, cluster, options, early }: Run,
-  context: Context,
-): Promise<number> {
+async function runInCluster(run: Run, context: CommandContext): Promise<number> {
+  const { project, cluster, options } = run;
   const { io, progress } = context;
   const config = findKubeconfig({ kubeconfig: cluster.kubeconfig, context: undefined, env: {} });
   const connection = new RestConnection(config);
@@ -110,7 +98,7 @@ async function inCluster(
   setMaxListeners(MAX_REQUESTS, all.signal);
   const session = await openSession(connection, config, { io, signal: all.signal });
   const app = new RunningApp(session, {
-    say: (sentence) => progress.say(sentence),
+    say: progress.say,
     log: new AppLog(options.test === undefined ? io : { ...io, out: io.err }),
     shown: options.shown,
     isCompose: project.workloads.length > 0,
@@ -119,11 +107,11 @@ async function inCluster(
   const label = projectLabel(options.paths);
   const podCheck = watchPodCheck(
     { dataDir: options.dataDir, isFresh: !cluster.isOwn },
-    { ...context, say: (text) => progress.say(text) },
+    { ...context, say: progress.say },
   );
   try {
     return await Promise.race([
-      runApp({ project, cluster, app, session, options, early, podCheck }, context),
+      runApp(run, { app, session, podCheck }, context),
       following.then(() => EXIT_FAILURE),
     ]);
   } catch (error) {
@@ -132,54 +120,34 @@ async function inCluster(
   } finally {
     await podCheck.close();
     await app.close();
-    await removeApp(session, { app, project: label, isWaiting: !cluster.isOwn }).catch(
-      (error: unknown) => progress.say(`Cannot remove the app: ${errorText(error)}`),
-    );
+    try {
+      await removeOwn(session, label);
+      if (!cluster.isOwn) await app.ended(); // The cluster goes on, so the containers must end first.
+    } catch (error) {
+      progress.say(`Cannot remove the app: ${errorText(error)}`);
+    }
     all.abort();
     await following.catch(() => {}); // Ended by the line above.
     connection.close();
   }
 }
 
-/** Deletes the app's objects. If the cluster goes on, also waits until its containers have ended. */
-async function removeApp(
-  session: Session,
-  {
-    app,
-    project,
-    isWaiting,
-  }: { readonly app: RunningApp; readonly project: string; readonly isWaiting: boolean },
-): Promise<void> {
-  await removeOwn(session, project);
-  if (isWaiting) await app.ended();
-}
-
 async function runApp(
+  { project, cluster, options, early }: Run,
   {
-    project,
-    cluster,
     app,
     session,
-    options,
-    early,
     podCheck,
-  }: {
-    readonly project: DevProject;
-    readonly cluster: DevCluster;
-    readonly app: RunningApp;
-    readonly session: Session;
-    readonly options: DevOptions;
-    readonly early: EarlyBuilds;
-    readonly podCheck: PodCheckWatch;
-  },
-  context: Context,
+  }: { readonly app: RunningApp; readonly session: Session; readonly podCheck: PodCheckWatch },
+  context: CommandContext,
 ): Promise<number> {
-  const { io, clock, progress } = context;
+  const { io, progress } = context;
   const { dataDir, timeoutMs, test } = options;
   const load = (): Promise<DevProject> => loadProject(options, io);
-  const services = { io, clock, progress, session, app };
   const live = new LiveProject(project, {
-    ...services,
+    ...context,
+    session,
+    app,
     dataDir,
     early,
     podsWork: podCheck.ended,

@@ -15,6 +15,7 @@ import type { AppLog } from "./app-log.js";
 import { withComposeFields } from "./compose-fields.js";
 import type { App } from "./deploy.js";
 import { podTrouble } from "./pod-trouble.js";
+import type { PortWishes } from "./port-wishes.js";
 import { type PortWish, PublishedPorts } from "./published-ports.js";
 
 export interface RunningAppOptions {
@@ -40,7 +41,7 @@ export class RunningApp {
   readonly #ports: PublishedPorts;
   readonly #logs: LogFollower;
   /** Problems that were explained and still exist, by service. */
-  readonly #told = new Map<string, string>();
+  readonly #explained = new Map<string, string>();
   /** Versions of the services that were reported as ready. */
   readonly #ready = new Map<string, string>();
   #apps: readonly App[] = [];
@@ -77,29 +78,22 @@ export class RunningApp {
    */
   async ready(
     apps: readonly App[],
-    {
-      ports,
-      timeoutMs,
-      signal,
-    }: {
-      readonly ports: ReadonlyMap<string, readonly PortWish[]>;
-      readonly timeoutMs: number;
-      readonly signal: AbortSignal;
-    },
+    ports: PortWishes,
+    { timeoutMs, signal }: { readonly timeoutMs: number; readonly signal: AbortSignal },
   ): Promise<number> {
     this.#apps = apps;
-    this.#told.clear();
+    this.#explained.clear();
     this.#options.log.add(apps.map(({ name }) => name));
     this.#updateAll();
     const results = await Promise.all(
       apps.map(async (app) => {
         try {
           await waitUntilReady(this.#session, app, { timeoutMs, signal });
-          await this.#tellReady(app, ports.get(app.name) ?? []);
+          await this.#announceReady(app, ports.get(app.name) ?? []);
           return true;
         } catch (error) {
           if (signal.aborted || !(error instanceof ObjectError)) throw error;
-          if (!this.#told.has(app.name)) await this.#explain(app);
+          if (!this.#explained.has(app.name)) await this.#explain(app);
           return false;
         }
       }),
@@ -123,7 +117,7 @@ export class RunningApp {
     return this.#ports.close();
   }
 
-  async #tellReady(app: App, wishes: readonly PortWish[]): Promise<void> {
+  async #announceReady(app: App, wishes: readonly PortWish[]): Promise<void> {
     this.#update(app);
     const { uid, generation } = app.object.metadata;
     const version = `${uid} ${generation}`;
@@ -153,8 +147,8 @@ export class RunningApp {
     );
     this.#ports.setReady(app.name, ready);
     const [trouble] = pods.flatMap((pod) => podTrouble(pod) ?? []);
-    if (trouble === undefined || this.#told.get(app.name) === trouble) return;
-    this.#told.set(app.name, trouble);
+    if (trouble === undefined || this.#explained.get(app.name) === trouble) return;
+    this.#explained.set(app.name, trouble);
     void this.#explain(app);
   }
 

@@ -1,13 +1,8 @@
 /** Requests to the API server of a data folder's cluster. */
 import { join } from "node:path";
 import { POD_CHECK_PATH, type PodCheckResult } from "@sagong/api/types";
-import type { Clock } from "@sagong/base";
 import { findKubeconfig, RestConnection } from "@sagong/client/rest";
-
-export interface ApiWaiting {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
+import type { WaitDependencies } from "@sagong/orchestrator/parts";
 
 /** Longer than the limit of the node itself. */
 const POD_CHECK_LIMIT_MS = 70_000;
@@ -16,7 +11,7 @@ const POD_CHECK_LIMIT_MS = 70_000;
 export async function readFromCluster(
   dataDir: string,
   { path, limitMs }: { readonly path: string; readonly limitMs: number },
-  { clock, signal }: ApiWaiting,
+  { clock, signal }: WaitDependencies,
 ): Promise<unknown> {
   const kubeconfig = join(dataDir, "kubeconfig");
   const connection = new RestConnection(
@@ -44,7 +39,7 @@ export async function readFromCluster(
 export async function askPodCheck(
   dataDir: string,
   { node, isFresh }: { readonly node: string; readonly isFresh: boolean },
-  waiting: ApiWaiting,
+  waiting: WaitDependencies,
 ): Promise<PodCheckResult> {
   const path = `/api/v1/nodes/${encodeURIComponent(node)}/proxy/${POD_CHECK_PATH}?fresh=${isFresh}`;
   // Only our agents serve this path.

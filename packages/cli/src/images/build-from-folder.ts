@@ -9,8 +9,8 @@ import {
 } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import { argument } from "../daemon/registry-flags.js";
-import type { Io } from "../terminal.js";
-import { findImages, runImageCommand } from "./run-image-command.js";
+import type { Command } from "../terminal.js";
+import { findImages, imageSubcommand } from "./run-image-command.js";
 import { splitCommand } from "./split-command.js";
 
 interface Flags {
@@ -26,76 +26,66 @@ interface Flags {
   readonly platform?: Platform;
 }
 
-export function buildFromFolderCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<Flags>(
-    {
-      name: "build-from-folder",
-      about:
-        "Build an image from a folder, optionally on top of another image. All files in it belong to root.",
-      examples: [
-        "sagong image build-from-folder ./rootfs web:1 --cmd '/bin/web --port 80' --expose 80",
-        "sagong image build-from-folder ./app web:2 --from node:20 --at /app --workdir /app --cmd 'node main.js'",
-      ],
-      declare: (program) =>
-        program
-          .argument("<folder>")
-          .argument("<name>", "name of the new image")
-          .option("--from <image>", "base image, which must be on this machine")
-          .option("--at <path>", "folder in the image for the files (default: /)")
-          .option(
-            "--entrypoint <command>",
-            `entrypoint, as words or as JSON: ["/bin/web"]`,
-            command,
-          )
-          .option(
-            "--cmd <command>",
-            "default command or arguments, which users of the image can replace",
-            command,
-          )
-          .option("--env <name=value>", "environment variable; may be repeated", pairs, [])
-          .option("--label <name=value>", "label of the image; may be repeated", pairs, [])
-          .option(
-            "--expose <port>",
-            "port on which the image listens, such as 80 or 53/udp; may be repeated",
-            ports,
-            [],
-          )
-          .option("--workdir <path>", "working directory")
-          .option("--user <user>", "name or number of the user that runs the command")
-          .option(
-            "--platform <platform>",
-            "platform of an image without a base image",
-            argument(parsePlatform),
-          ),
-      run: async ({ store }, [folder = "", name = ""], flags) => {
-        const { from, at, entrypoint, cmd, env, label, expose, workdir, user, platform } = flags;
-        const found = from === undefined ? undefined : (await findImages(store, from))[0];
-        const base =
-          found && (await store.openImage(found.target, platform ?? hostPlatform(), found.name));
-        const image = await buildImage(store, name, {
-          folder,
-          at,
-          base,
-          platform,
-          config: {
-            ...(entrypoint ? { Entrypoint: entrypoint } : {}),
-            ...(cmd ? { Cmd: cmd } : {}),
-            ...(workdir === undefined ? {} : { WorkingDir: workdir }),
-            ...(user === undefined ? {} : { User: user }),
-            Env: env,
-            Labels: Object.fromEntries(
-              label.map((pair) => pair.split(/=(.*)/s, 2) as [string, string]),
-            ), // `pairs` has checked the format.
-            ExposedPorts: Object.fromEntries(expose.map((port) => [port, {}])),
-          },
-        });
-        io.out(`Built ${familiarName(image.name)}, ${shortDigest(image.target.digest)}\n`);
+export const buildFromFolderCommand: Command = imageSubcommand<Flags>({
+  name: "build-from-folder",
+  about:
+    "Build an image from a folder, optionally on top of another image. All files in it belong to root.",
+  examples: [
+    "sagong image build-from-folder ./rootfs web:1 --cmd '/bin/web --port 80' --expose 80",
+    "sagong image build-from-folder ./app web:2 --from node:20 --at /app --workdir /app --cmd 'node main.js'",
+  ],
+  declare: (program) =>
+    program
+      .argument("<folder>")
+      .argument("<name>", "name of the new image")
+      .option("--from <image>", "base image, which must be on this machine")
+      .option("--at <path>", "folder in the image for the files (default: /)")
+      .option("--entrypoint <command>", `entrypoint, as words or as JSON: ["/bin/web"]`, command)
+      .option(
+        "--cmd <command>",
+        "default command or arguments, which users of the image can replace",
+        command,
+      )
+      .option("--env <name=value>", "environment variable; may be repeated", pairs, [])
+      .option("--label <name=value>", "label of the image; may be repeated", pairs, [])
+      .option(
+        "--expose <port>",
+        "port on which the image listens, such as 80 or 53/udp; may be repeated",
+        ports,
+        [],
+      )
+      .option("--workdir <path>", "working directory")
+      .option("--user <user>", "name or number of the user that runs the command")
+      .option(
+        "--platform <platform>",
+        "platform of an image without a base image",
+        argument(parsePlatform),
+      ),
+  run: async ({ store, io }, [folder = "", name = ""], flags) => {
+    const { from, at, entrypoint, cmd, env, label, expose, workdir, user, platform } = flags;
+    const found = from === undefined ? undefined : (await findImages(store, from))[0];
+    const base =
+      found && (await store.openImage(found.target, platform ?? hostPlatform(), found.name));
+    const image = await buildImage(store, name, {
+      folder,
+      at,
+      base,
+      platform,
+      config: {
+        ...(entrypoint ? { Entrypoint: entrypoint } : {}),
+        ...(cmd ? { Cmd: cmd } : {}),
+        ...(workdir === undefined ? {} : { WorkingDir: workdir }),
+        ...(user === undefined ? {} : { User: user }),
+        Env: env,
+        Labels: Object.fromEntries(
+          label.map((pair) => pair.split(/=(.*)/s, 2) as [string, string]),
+        ), // `pairs` has checked the format.
+        ExposedPorts: Object.fromEntries(expose.map((port) => [port, {}])),
       },
-    },
-    args,
-    io,
-  );
-}
+    });
+    io.out(`Built ${familiarName(image.name)}, ${shortDigest(image.target.digest)}\n`);
+  },
+});
 
 /** Splits the command itself instead of using a shell, because the image may not contain one. */
 function command(text: string): readonly string[] {

@@ -13,10 +13,11 @@ import { Option } from "commander";
 import { CLUSTER_FOLDER } from "../cluster-folder.js";
 import { argument } from "../daemon/registry-flags.js";
 import { readContainerRecord } from "../in-container/container-record.js";
+import { collectWhole } from "../objects/session/kubectl-flags.js";
 import { EXIT_OK, type Io } from "../terminal.js";
 import { type BuilderName, BUILDERS } from "./builders.js";
 import { findBuilder, runBuilder } from "./run-builder.js";
-import { runImageCommand } from "./run-image-command.js";
+import { imageSubcommand } from "./run-image-command.js";
 
 interface Flags {
   readonly tag: readonly string[];
@@ -28,70 +29,63 @@ interface Flags {
   readonly builder?: BuilderName;
 }
 
-/** `forManifest`: the pods are written already, so there is no need to say how to run one. */
+/** With `forManifest`, manifests already use the image, so the hint on how to run it is omitted. */
 export function buildCommand(
   args: readonly string[],
   io: Io,
   { forManifest = false }: { readonly forManifest?: boolean } = {},
 ): Promise<number> {
-  return runImageCommand<Flags>(
-    {
-      name: "build",
-      about:
-        "Build an image from a Dockerfile with buildah, podman or docker. Pods on this machine can use it at once.",
-      examples: [
-        "sagong image build .",
-        "sagong image build -t shop:1 --build-arg VERSION=1 --target release ./shop",
-      ],
-      declare: (program) =>
-        program
-          .argument("[folder]", "folder that the Dockerfile copies files from", ".")
-          .option(
-            "-t, --tag <name>",
-            "name of the image; may be repeated (default: the folder's name)",
-            tags,
-            [],
-          )
-          .option("-f, --file <file>", "the Dockerfile (default: Dockerfile in the folder)")
-          .option("--build-arg <name=value>", "value of an ARG; may be repeated", strings, [])
-          .option("--target <stage>", "stage of the Dockerfile to build")
-          .option(
-            "--platform <platform>",
-            "such as linux/arm64 (default: this machine's)",
-            platform,
-          )
-          .option("--no-cache", "build every step again")
-          .addOption(
-            new Option(
-              "--builder <program>",
-              "program that builds (default: the first that is installed)",
-            ).choices(Object.keys(BUILDERS)),
-          ),
-      run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
-        const builder = flags.builder ?? findBuilder(io);
-        const tags = tag.length > 0 ? tag : [folderName(context)];
-        const built = await runBuilder(store, builder, { ...flags, context, tags, buildArgs }, io);
-        if (typeof built === "number") return built;
-        const name = familiarName(built.name);
-        io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
-        if (!forManifest && readContainerRecord(CLUSTER_FOLDER)) {
-          const { shareWithCluster } = await import("../in-container/share-image.js");
-          for (const one of tags)
-            await shareWithCluster(
-              resolve(CLUSTER_FOLDER),
-              { ...built, name: referenceText(parseImageReference(one)) },
-              { store, io, clock },
-            );
-        }
-        // Pods with this tag ask the registry first, unless they have another pull policy.
-        if (!forManifest && name.endsWith(":latest"))
-          io.err(`To run it: kubectl run NAME --image=${name} --image-pull-policy=IfNotPresent\n`);
-        return EXIT_OK;
-      },
+  const run = imageSubcommand<Flags>({
+    name: "build",
+    about:
+      "Build an image from a Dockerfile with buildah, podman or docker. Pods on this machine can use it at once.",
+    examples: [
+      "sagong image build .",
+      "sagong image build -t shop:1 --build-arg VERSION=1 --target release ./shop",
+    ],
+    declare: (program) =>
+      program
+        .argument("[folder]", "folder that the Dockerfile copies files from", ".")
+        .option(
+          "-t, --tag <name>",
+          "name of the image; may be repeated (default: the folder's name)",
+          tags,
+          [],
+        )
+        .option("-f, --file <file>", "the Dockerfile (default: Dockerfile in the folder)")
+        .option("--build-arg <name=value>", "value of an ARG; may be repeated", collectWhole, [])
+        .option("--target <stage>", "stage of the Dockerfile to build")
+        .option("--platform <platform>", "such as linux/arm64 (default: this machine's)", platform)
+        .option("--no-cache", "build every step again")
+        .addOption(
+          new Option(
+            "--builder <program>",
+            "program that builds (default: the first that is installed)",
+          ).choices(Object.keys(BUILDERS)),
+        ),
+    run: async ({ store, clock }, [context = "."], { tag, buildArg: buildArgs, ...flags }) => {
+      const builder = flags.builder ?? findBuilder(io);
+      const tags = tag.length > 0 ? tag : [folderName(context)];
+      const built = await runBuilder(store, builder, { ...flags, context, tags, buildArgs }, io);
+      if (typeof built === "number") return built;
+      const name = familiarName(built.name);
+      io.out(`Built ${name}, ${shortDigest(built.target.digest)}\n`);
+      if (!forManifest && readContainerRecord(CLUSTER_FOLDER)) {
+        const { shareWithCluster } = await import("../in-container/share-image.js");
+        for (const one of tags)
+          await shareWithCluster(
+            resolve(CLUSTER_FOLDER),
+            { ...built, name: referenceText(parseImageReference(one)) },
+            { store, io, clock },
+          );
+      }
+      // Pods with this tag ask the registry first, unless they have another pull policy.
+      if (!forManifest && name.endsWith(":latest"))
+        io.err(`To run it: kubectl run NAME --image=${name} --image-pull-policy=IfNotPresent\n`);
+      return EXIT_OK;
     },
-    args,
-    io,
-  );
+  });
+  return run(args, io);
 }
 
 function folderName(context: string): string {
@@ -107,8 +101,6 @@ function folderName(context: string): string {
     );
   }
 }
-
-const strings = (text: string, all: readonly string[]): readonly string[] => [...all, text];
 
 function tags(text: string, all: readonly string[]): readonly string[] {
   argument(parseImageReference)(text);

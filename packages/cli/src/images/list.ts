@@ -11,8 +11,8 @@ import {
 } from "@sagong/node/images";
 import { humanBytes } from "../kv/text/human-bytes.js";
 import { alignedTable } from "../objects/output/align-tabs.js";
-import type { Io } from "../terminal.js";
-import { type ImageSession, runImageCommand } from "./run-image-command.js";
+import type { Command } from "../terminal.js";
+import { type ImageSession, imageSubcommand } from "./run-image-command.js";
 
 interface Flags {
   readonly quiet?: boolean;
@@ -22,38 +22,33 @@ interface Flags {
 const COLUMNS = ["REPOSITORY", "TAG", "IMAGE ID", "PLATFORM", "CREATED", "SIZE"];
 const NONE = "<none>";
 
-export function listCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<Flags>(
-    {
-      name: "ls",
-      about: "List the images on this machine.",
-      examples: ["sagong image ls", "sagong image ls --json"],
-      declare: (program) =>
-        program
-          .option("-q, --quiet", "print only image IDs")
-          .option("--json", "print one JSON object per line, with full names and digests"),
-      run: async (session, _, { quiet, json }) => {
-        const images = shownImages(await session.store.list());
-        if (quiet) {
-          const ids = new Set(images.map(({ target }) => shortDigest(target.digest)));
-          for (const id of ids) io.out(`${id}\n`);
-          return;
-        }
-        const rows: (readonly string[])[] = [];
-        for (const image of images) {
-          const opened = await openedImage(session, image);
-          const bytes = await session.store.sizeOf(image.target);
-          if (json) io.out(`${JSON.stringify(record(image, opened, bytes))}\n`);
-          else rows.push(rowOf(image, opened, { bytes, nowMs: session.clock.wallMs() }));
-        }
-        if (json) return;
-        io.out(alignedTable([COLUMNS, ...rows]));
-      },
-    },
-    args,
-    io,
-  );
-}
+export const listCommand: Command = imageSubcommand<Flags>({
+  name: "ls",
+  about: "List the images on this machine.",
+  examples: ["sagong image ls", "sagong image ls --json"],
+  declare: (program) =>
+    program
+      .option("-q, --quiet", "print only image IDs")
+      .option("--json", "print one JSON object per line, with full names and digests"),
+  run: async (session, _, { quiet, json }) => {
+    const { store, io, clock } = session;
+    const images = shownImages(await store.list());
+    if (quiet) {
+      const ids = new Set(images.map(({ target }) => shortDigest(target.digest)));
+      for (const id of ids) io.out(`${id}\n`);
+      return;
+    }
+    const rows: (readonly string[])[] = [];
+    for (const image of images) {
+      const opened = await tryOpenImage(session, image);
+      const bytes = await store.sizeOf(image.target);
+      if (json) io.out(`${JSON.stringify(record(image, opened, bytes))}\n`);
+      else rows.push(rowOf(image, opened, { bytes, nowMs: clock.wallMs() }));
+    }
+    if (json) return;
+    io.out(alignedTable([COLUMNS, ...rows]));
+  },
+});
 
 /**
  * The images to list. A pulled image has both a tag and a name by digest. The latter is only shown
@@ -72,7 +67,7 @@ function shownImages(images: readonly NamedImage[]): readonly NamedImage[] {
  * Opens an image. Undefined if it is damaged or has no variant for this machine: it is still
  * listed, so that users can remove it.
  */
-async function openedImage(
+async function tryOpenImage(
   { store }: ImageSession,
   { name, target }: NamedImage,
 ): Promise<OpenedImage | undefined> {

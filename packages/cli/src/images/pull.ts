@@ -7,59 +7,48 @@ import {
   registryAccess,
   type RegistryFlags,
 } from "../daemon/registry-flags.js";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { PullDisplay } from "./pull-display.js";
-import { runImageCommand } from "./run-image-command.js";
+import { imageSubcommand } from "./run-image-command.js";
 
 interface Flags extends RegistryFlags {
   readonly platform?: Platform;
   readonly quiet?: boolean;
 }
 
-export function pullCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<Flags>(
-    {
-      name: "pull",
-      about:
-        "Download images from registries. Layers that are already on this machine are not downloaded again, and an interrupted download continues.",
-      examples: [
-        "sagong image pull nginx:1.27",
-        "sagong image pull localhost:5000/web:1 --platform linux/arm64",
-        "sagong image pull nginx --mirror docker.io=http://127.0.0.1:5000",
-      ],
-      declare: (program) =>
-        addAccessFlags(
-          addMirrorFlag(
-            program.argument(
-              "<name...>",
-              "names of images, such as nginx or localhost:5000/web@sha256:…",
-            ),
-          ),
-        )
-          .option(
-            "--platform <platform>",
-            "platform, such as linux/arm64 (default: that of this machine)",
-            argument(parsePlatform),
-          )
-          .option("-q, --quiet", "print only digests"),
-      run: async ({ store, clock, random }, names, { platform, quiet, ...flags }) => {
-        const { settings, credentials } = await registryAccess(flags, io);
-        for (const name of names) {
-          const display = quiet ? undefined : new PullDisplay(io, clock);
-          const options = { platform, settings, credentials, signal: io.signal };
-          const onEvent = display ? { onEvent: display.show } : {};
-          const pulled = await pullImage(
-            store,
-            name,
-            { ...options, ...onEvent },
-            { clock, random },
-          );
-          display?.end();
-          io.out(quiet ? `${pulled.digest}\n` : `${pulled.name}\n${pulled.digest}\n`);
-        }
-      },
-    },
-    args,
-    io,
-  );
-}
+export const pullCommand: Command = imageSubcommand<Flags>({
+  name: "pull",
+  about:
+    "Download images from registries. Layers that are already on this machine are not downloaded again, and an interrupted download continues.",
+  examples: [
+    "sagong image pull nginx:1.27",
+    "sagong image pull localhost:5000/web:1 --platform linux/arm64",
+    "sagong image pull nginx --mirror docker.io=http://127.0.0.1:5000",
+  ],
+  declare: (program) =>
+    addAccessFlags(
+      addMirrorFlag(
+        program.argument(
+          "<name...>",
+          "names of images, such as nginx or localhost:5000/web@sha256:…",
+        ),
+      ),
+    )
+      .option(
+        "--platform <platform>",
+        "platform, such as linux/arm64 (default: that of this machine)",
+        argument(parsePlatform),
+      )
+      .option("-q, --quiet", "print only digests"),
+  run: async ({ store, clock, random, io }, names, { platform, quiet, ...flags }) => {
+    const { settings, credentials } = await registryAccess(flags, io);
+    for (const name of names) {
+      const display = quiet ? undefined : new PullDisplay(io, clock);
+      const options = { platform, settings, credentials, signal: io.signal };
+      const onEvent = display ? { onEvent: display.show } : {};
+      const pulled = await pullImage(store, name, { ...options, ...onEvent }, { clock, random });
+      display?.end();
+      io.out(quiet ? `${pulled.digest}\n` : `${pulled.name}\n${pulled.digest}\n`);
+    }
+  },
+});

@@ -2,35 +2,29 @@
 import { pushImage, shortDigest } from "@sagong/node/images";
 import { addAccessFlags, registryAccess, type RegistryFlags } from "../daemon/registry-flags.js";
 import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Io } from "../terminal.js";
-import { findImages, runImageCommand } from "./run-image-command.js";
+import type { Command } from "../terminal.js";
+import { findImages, imageSubcommand } from "./run-image-command.js";
 
-export function pushCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<Omit<RegistryFlags, "mirror">>(
-    {
-      name: "push",
-      about: "Upload images to the registries in their names.",
-      examples: ["sagong image push localhost:5000/web:1"],
-      declare: (program) => addAccessFlags(program.argument("<name...>")),
-      run: async ({ store, clock, random }, words, flags) => {
-        const access = await registryAccess({ ...flags, mirror: [] }, io);
-        for (const word of words) {
-          const [image] = await findImages(store, word);
-          await pushImage(store, image, {
-            ...access,
-            clock,
-            random,
-            signal: io.signal,
-            onRetry: ({ message }, inMs) =>
-              io.err(`${message}; retrying in ${(inMs / 1000).toFixed(1)} s\n`),
-            onBlob: ({ digest, size }, isThere) =>
-              io.err(`${shortDigest(digest)}: ${isThere ? "already exists" : humanBytes(size)}\n`),
-          });
-          io.out(`${image.name}\n${image.target.digest}\n`);
-        }
-      },
-    },
-    args,
-    io,
-  );
-}
+export const pushCommand: Command = imageSubcommand<Omit<RegistryFlags, "mirror">>({
+  name: "push",
+  about: "Upload images to the registries in their names.",
+  examples: ["sagong image push localhost:5000/web:1"],
+  declare: (program) => addAccessFlags(program.argument("<name...>")),
+  run: async ({ store, clock, random, io }, words, flags) => {
+    const access = await registryAccess({ ...flags, mirror: [] }, io);
+    for (const word of words) {
+      const [image] = await findImages(store, word);
+      await pushImage(store, image, {
+        ...access,
+        clock,
+        random,
+        signal: io.signal,
+        onRetry: ({ message }, inMs) =>
+          io.err(`${message}; retrying in ${(inMs / 1000).toFixed(1)} s\n`),
+        onBlob: ({ digest, size }, isThere) =>
+          io.err(`${shortDigest(digest)}: ${isThere ? "already exists" : humanBytes(size)}\n`),
+      });
+      io.out(`${image.name}\n${image.target.digest}\n`);
+    }
+  },
+});

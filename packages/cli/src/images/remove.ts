@@ -3,65 +3,53 @@ import { parseQuantity, unitsOf } from "@sagong/api/meta";
 import { familiarName, type NamedImage } from "@sagong/node/images";
 import { InvalidArgumentError } from "commander";
 import { humanBytes } from "../kv/text/human-bytes.js";
-import type { Io } from "../terminal.js";
-import { findImages, runImageCommand } from "./run-image-command.js";
+import type { Command } from "../terminal.js";
+import { findImages, imageSubcommand } from "./run-image-command.js";
 
-export function removeCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand(
-    {
-      name: "rm",
-      about:
-        "Remove images. A name removes only that name, an ID removes all names of the image. The files are deleted with the last name.",
-      examples: ["sagong image rm nginx:1.27", "sagong image rm 3f4a1b2c9d0e"],
-      declare: (program) => program.argument("<name...>", "names or IDs of images"),
-      run: async ({ store }, words) => {
-        const named: NamedImage[] = [];
-        for (const word of words) named.push(...(await findImages(store, word)));
-        const names = new Set(named.map(({ name }) => name));
-        const others = (await store.list()).filter(({ name }) => !names.has(name));
-        const tagged = new Set(
-          others.filter(({ name }) => !name.includes("@")).map(({ target }) => target.digest),
-        );
-        // A pull also creates a name by digest. It is removed together with the last tag.
-        const left = others.filter(
-          ({ name, target }) =>
-            name.includes("@") &&
-            !tagged.has(target.digest) &&
-            named.some((image) => image.target.digest === target.digest),
-        );
-        await store.forget([...names, ...left.map(({ name }) => name)]);
-        const { freedBytes } = await store.collect();
-        for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
-        io.out(`Freed ${humanBytes(freedBytes)}\n`);
-      },
-    },
-    args,
-    io,
-  );
-}
+export const removeCommand: Command = imageSubcommand({
+  name: "rm",
+  about:
+    "Remove images. A name removes only that name, an ID removes all names of the image. The files are deleted with the last name.",
+  examples: ["sagong image rm nginx:1.27", "sagong image rm 3f4a1b2c9d0e"],
+  declare: (program) => program.argument("<name...>", "names or IDs of images"),
+  run: async ({ store, io }, words) => {
+    const named: NamedImage[] = [];
+    for (const word of words) named.push(...(await findImages(store, word)));
+    const names = new Set(named.map(({ name }) => name));
+    const others = (await store.list()).filter(({ name }) => !names.has(name));
+    const tagged = new Set(
+      others.filter(({ name }) => !name.includes("@")).map(({ target }) => target.digest),
+    );
+    // A pull also creates a name by digest. It is removed together with the last tag.
+    const left = others.filter(
+      ({ name, target }) =>
+        name.includes("@") &&
+        !tagged.has(target.digest) &&
+        named.some((image) => image.target.digest === target.digest),
+    );
+    await store.forget([...names, ...left.map(({ name }) => name)]);
+    const { freedBytes } = await store.collect();
+    for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
+    io.out(`Freed ${humanBytes(freedBytes)}\n`);
+  },
+});
 
-export function pruneCommand(args: readonly string[], io: Io): Promise<number> {
-  return runImageCommand<{ readonly keep: number }>(
-    {
-      name: "prune",
-      about: "Remove the least recently used images until the others fit into a size.",
-      examples: ["sagong image prune --keep 10Gi", "sagong image prune --keep 0"],
-      declare: (program) =>
-        program.requiredOption(
-          "--keep <size>",
-          "maximum size of the remaining images, such as 500Mi or 10Gi; 0: remove all",
-          bytes,
-        ),
-      run: async ({ store }, _, { keep }) => {
-        const { names, freedBytes } = await store.collect({ bytesMax: keep });
-        for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
-        io.out(`Freed ${humanBytes(freedBytes)}\n`);
-      },
-    },
-    args,
-    io,
-  );
-}
+export const pruneCommand: Command = imageSubcommand<{ readonly keep: number }>({
+  name: "prune",
+  about: "Remove the least recently used images until the others fit into a size.",
+  examples: ["sagong image prune --keep 10Gi", "sagong image prune --keep 0"],
+  declare: (program) =>
+    program.requiredOption(
+      "--keep <size>",
+      "maximum size of the remaining images, such as 500Mi or 10Gi; 0: remove all",
+      bytes,
+    ),
+  run: async ({ store, io }, _, { keep }) => {
+    const { names, freedBytes } = await store.collect({ bytesMax: keep });
+    for (const name of names) io.out(`Removed ${familiarName(name)}\n`);
+    io.out(`Freed ${humanBytes(freedBytes)}\n`);
+  },
+});
 
 /** Parses a size in Kubernetes' format. */
 function bytes(text: string): number {

@@ -2,9 +2,8 @@
 import { spawn } from "node:child_process";
 import { createReadStream } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { constants } from "node:os";
 import { join } from "node:path";
-import { findExecutable, installCommand } from "@sagong/base/real";
+import { installCommand } from "@sagong/base/real";
 import {
   ImageError,
   type ImageStore,
@@ -14,13 +13,12 @@ import {
   referenceText,
 } from "@sagong/node/images";
 import { EXEMPT } from "../escaped-output.js";
+import { isInstalled, waitForExit } from "../other-programs.js";
 import type { Io } from "../terminal.js";
 import { buildArguments, type BuilderName, BUILDERS, type BuildRequest } from "./builders.js";
 import { shortNameSettings } from "./short-names.js";
 import { stepIsolation } from "./step-isolation.js";
 
-/** Shells add the signal's number to this exit code. */
-const BY_SIGNAL = 128;
 const READ_BYTES = 1024 * 1024;
 
 /** Finds an installed builder. Rejects with the command that installs one. */
@@ -85,19 +83,9 @@ function run(builder: BuilderName, words: readonly string[], io: Io): Promise<nu
   const child = spawn(builder, words, { env, signal, stdio: ["ignore", "pipe", "pipe"] });
   for (const output of [child.stdout, child.stderr])
     output.setEncoding("utf8").on("data", (text: string) => err(text, EXEMPT.colours));
-  return new Promise((resolve, reject) => {
-    child.once("error", reject);
-    child.once("close", (code, killer) =>
-      resolve(code ?? BY_SIGNAL + (killer ? constants.signals[killer] : 0)),
-    );
-  });
+  return waitForExit(child);
 }
 
 function fullName(tag: string): string {
   return referenceText(parseImageReference(tag));
-}
-
-function isInstalled(name: string, { env }: Io): boolean {
-  const folders = (env["PATH"] ?? "").split(":").filter((folder) => folder !== "");
-  return findExecutable(name, folders) !== undefined;
 }

@@ -11,7 +11,7 @@ import {
 import type { Command as Program } from "commander";
 import { createProgram, parseArguments } from "../command-line.js";
 import { surroundingsOf } from "../daemon/run-daemon.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 
 export interface ImageSession {
   readonly store: ImageStore;
@@ -35,26 +35,30 @@ export interface ImageCommand<Flags> {
   ) => Promise<number | void>;
 }
 
-export async function runImageCommand<Flags extends object>(
-  { name, about, examples, declare, run }: ImageCommand<Flags>,
-  args: readonly string[],
-  io: Io,
-): Promise<number> {
-  const program = declare(createProgram(`sagong image ${name}`, io).description(about))
-    .option("--store <folder>", "folder for images", defaultStoreFolder(io.env))
-    .addHelpText("after", `\nExamples:\n${examples.map((line) => `  ${line}`).join("\n")}`);
-  const exit = parseArguments(program, args);
-  if (exit !== undefined) return exit;
-  const flags = program.opts<Flags & { readonly store: string }>();
-  try {
-    const { clock, random } = surroundingsOf("error", io);
-    const store = await ImageStore.open(flags.store, clock);
-    return (await run({ store, io, clock, random }, program.args, flags)) ?? EXIT_OK;
-  } catch (error) {
-    if (io.signal.aborted) io.err(`sagong image ${name}: interrupted\n`);
-    else io.err(`sagong image ${name}: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
+export function imageSubcommand<Flags extends object>({
+  name,
+  about,
+  examples,
+  declare,
+  run,
+}: ImageCommand<Flags>): Command {
+  return async (args, io) => {
+    const program = declare(createProgram(`sagong image ${name}`, io).description(about))
+      .option("--store <folder>", "folder for images", defaultStoreFolder(io.env))
+      .addHelpText("after", `\nExamples:\n${examples.map((line) => `  ${line}`).join("\n")}`);
+    const exit = parseArguments(program, args);
+    if (exit !== undefined) return exit;
+    const flags = program.opts<Flags & { readonly store: string }>();
+    try {
+      const { clock, random } = surroundingsOf("error", io);
+      const store = await ImageStore.open(flags.store, clock);
+      return (await run({ store, io, clock, random }, program.args, flags)) ?? EXIT_OK;
+    } catch (error) {
+      if (io.signal.aborted) io.err(`sagong image ${name}: interrupted\n`);
+      else io.err(`sagong image ${name}: ${errorText(error)}\n`);
+      return EXIT_FAILURE;
+    }
+  };
 }
 
 const SHORTEST_ID = 6;

@@ -6,7 +6,7 @@ import { writtenYaml } from "@sagong/client/objects";
 import { ImportError, importFiles, type ManifestFile } from "@sagong/compose";
 import { createProgram, parseArguments } from "../command-line.js";
 import { buildCommand } from "../images/build.js";
-import { addSwitch, collectWhole } from "../objects/session/kubectl-flags.js";
+import { addOptions, collectWhole, switchOption } from "../objects/session/kubectl-flags.js";
 import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
 import { COMPOSE_NAMES, composeFilesIn } from "./compose-files.js";
 import { diskFiles, STDIN } from "./disk-files.js";
@@ -41,12 +41,13 @@ export async function importCommand(args: readonly string[], io: Io): Promise<nu
       "include the services of this profile; *: of all profiles; may be repeated",
       collectWhole,
     );
-  addSwitch(
-    program,
-    "--build",
-    "build the images of services with `build` on this machine, like `sagong image build`",
-  );
-  addSwitch(program, "--strict", "fail if a setting has no counterpart");
+  addOptions(program, [
+    switchOption(
+      "--build",
+      "build the images of services with `build` on this machine, like `sagong image build`",
+    ),
+    switchOption("--strict", "fail if a setting has no counterpart"),
+  ]);
   program.addHelpText(
     "after",
     "\nExamples:\n  sagong import compose.yaml | sagong apply -f -\n  sagong import --build . | sagong apply -f -\n  sagong import compose.yaml compose.prod.yaml -o manifests/\n  sagong import app.json",

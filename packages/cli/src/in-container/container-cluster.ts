@@ -155,14 +155,14 @@ export class ContainerCluster {
         io.signal.throwIfAborted();
         throw (await this.isRunning())
           ? cause
-          : new ClusterError(await this.#lastWords(), { cause });
+          : new ClusterError(await this.#readStartError(), { cause });
       },
     );
     const { members, ca, pair, storeFiles } = JSON.parse(answer) as ClusterAccess; // Its own format.
     const { portOffset = 0 } = this.#record;
     const layout = containerLayout({ dataDir: this.#dataDir, members, portOffset });
     const access = { server: layout.apiUrl, ca, user: "kubernetes-admin", pair };
-    renewKubeconfig(layout.kubeconfig, access, { say: (sentence) => progress.say(sentence) });
+    renewKubeconfig(layout.kubeconfig, access, { say: progress.say });
     mkdirSync(layout.storePkiDir, { recursive: true });
     for (const [file, text] of Object.entries(storeFiles))
       replaceFile(join(layout.storePkiDir, basename(file)), text, 0o600);
@@ -224,7 +224,7 @@ export class ContainerCluster {
     return (await this.engine.run(words)).split(/\s+/);
   }
 
-  async #lastWords(): Promise<string> {
+  async #readStartError(): Promise<string> {
     const { err } = await this.engine.attempt(["logs", `--tail=${LAST_LINES}`, this.name]);
     const [, message] = /^sagong start: ([\s\S]*)$/m.exec(err) ?? [];
     return (message ?? `the container ended before the cluster was ready:\n${err}`).trimEnd();

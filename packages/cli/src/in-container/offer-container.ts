@@ -1,8 +1,7 @@
 /** Offers `--in` to a user of `sagong dev` whose machine cannot run images. */
-import { delimiter } from "node:path";
-import { findExecutable } from "@sagong/base/real";
 import type { Progress } from "@sagong/orchestrator/parts";
-import { aborted } from "../daemon/run-daemon.js";
+import { aborted } from "../aborted.js";
+import { isInstalled } from "../other-programs.js";
 import type { Io } from "../terminal.js";
 import { typedCommands } from "../typed-commands.js";
 import type { ContainerChoice } from "./container-flags.js";
@@ -21,8 +20,7 @@ export async function offerContainer(
   { io, progress }: { readonly io: Io; readonly progress: Pick<Progress, "say"> },
 ): Promise<ContainerChoice | undefined> {
   if (obstacle === undefined) return undefined;
-  const folders = (io.env["PATH"] ?? "").split(delimiter).filter((folder) => folder !== "");
-  const engine = ENGINES.find((name) => findExecutable(name, folders) !== undefined);
+  const engine = ENGINES.find((name) => isInstalled(name, io));
   const cannot = `This machine cannot run images: ${obstacle}.`;
   if (engine !== undefined && isNew && io.terminal && io.isTerminal) {
     io.err(`${cannot}\nRun the cluster in a privileged container of ${engine}? [y/N] `);

@@ -5,7 +5,6 @@
  * forward to its outer address, so each published port has a relay (port-relay.ts).
  */
 import { type ClusterLayout, clusterLayout, HOST, podNetwork } from "@sagong/orchestrator/parts";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 
 /** Place of the volume. It has the images, too: overlayfs does not work on the container's own files. */
 export const DATA_VOLUME = "/var/lib/sagong";
@@ -85,8 +84,7 @@ export function containerLayout(options: {
   readonly members: number;
   readonly portOffset: number;
 }): ClusterLayout {
-  const fixed = { nodes: 1, single: false, transport: DEFAULT_TRANSPORT, network: podNetwork(0) };
-  return clusterLayout({ ...options, ...fixed });
+  return clusterLayout({ ...options, nodes: 1, network: podNetwork(0) });
 }
 
 /** The ports that clients on the user's machine reach. */

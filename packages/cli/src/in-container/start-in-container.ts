@@ -1,12 +1,9 @@
 /** `sagong start` and `sagong stop` for a cluster in a container. */
-import { relative, resolve } from "node:path";
-import { shellWord } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { ClusterError, type ClusterLayout, HOST, Progress } from "@sagong/orchestrator/parts";
 import type { Command as Program } from "commander";
-import { CLUSTER_FOLDER, sourceCommand } from "../cluster-folder.js";
+import { sourceCommand, stopCommandText } from "../cluster-folder.js";
 import type { Io } from "../terminal.js";
-import { typedCommands } from "../typed-commands.js";
 import { ContainerCluster } from "./container-cluster.js";
 import type { ContainerChoice } from "./container-flags.js";
 import { INNER_DATA_DIR } from "./run-arguments.js";
@@ -121,8 +118,6 @@ function summary(
   { detach }: StartInContainer,
   { env }: Io,
 ): string {
-  const isDefault = dataDir === resolve(CLUSTER_FOLDER);
-  const folder = isDefault ? "" : ` --data-dir ${shellWord(relative("", dataDir) || ".")}`;
   return `
   store        ${members.map(({ clientUrl }) => clientUrl).join(",")}
   API server   ${apiUrl}
@@ -132,6 +127,6 @@ function summary(
   logs         ${engine.name} exec ${name} ls ${INNER_DATA_DIR}/log
 
 To use it:   ${sourceCommand(dataDir)}
-To stop it:  ${detach ? typedCommands(`sagong stop${folder}`, env) : "Ctrl-C"}
+To stop it:  ${detach ? stopCommandText(dataDir, env) : "Ctrl-C"}
 `;
 }

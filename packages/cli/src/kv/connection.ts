@@ -3,7 +3,7 @@ import { readFile } from "node:fs/promises";
 import { errorText, parseDurationMs } from "@sagong/base";
 import type { Credentials, EtcdClientOptions } from "@sagong/kv/client";
 import type { GlobalFlags } from "./global-flags.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
 
 /** Flags for the queried store, or for the target store of `make-mirror`. */
 export interface ConnectionFlags {
@@ -74,10 +74,7 @@ async function tlsOptions({
 }: ConnectionFlags): Promise<EtcdClientOptions["tls"]> {
   if (cacert === "" && cert === "" && key === "") return undefined;
   if ((cert === "") !== (key === "")) {
-    throw new KvError(
-      KV_EXIT.badArguments,
-      `--cert is "${cert}" and --key is "${key}", expected both or neither`,
-    );
+    refuseArguments(`--cert is "${cert}" and --key is "${key}", expected both or neither`);
   }
   return {
     ...(cacert === "" ? {} : { ca: await readText("--cacert", cacert) }),
@@ -93,8 +90,7 @@ function endpointUrl(
 ): string {
   const url = endpoint.includes("://") ? endpoint : `${scheme}://${endpoint}`;
   if (URL.canParse(url) && /^https?:$/.test(new URL(url).protocol)) return url;
-  throw new KvError(
-    KV_EXIT.badArguments,
+  refuseArguments(
     `${name} has ${JSON.stringify(endpoint)}, expected host:port, http://… or https://…`,
   );
 }

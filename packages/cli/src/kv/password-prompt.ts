@@ -1,5 +1,5 @@
 /** Reads passwords at a terminal without showing them. */
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
 import type { Session } from "./session.js";
 
 type Prompt = Pick<Session, "io" | "input">;
@@ -7,14 +7,11 @@ type Prompt = Pick<Session, "io" | "input">;
 /** Throws `KvError` if there is no terminal, or after Ctrl-C. */
 export async function askPassword(session: Prompt, prompt: string): Promise<string> {
   const { terminal } = session.io;
-  if (!terminal) {
-    const message = "failed to ask password: standard input is no terminal";
-    throw new KvError(KV_EXIT.badArguments, message);
-  }
+  if (!terminal) refuseArguments("failed to ask password: standard input is no terminal");
   session.io.err(prompt);
   terminal.setRaw(true);
   try {
-    return await readUnseen(session);
+    return await readHidden(session);
   } finally {
     terminal.setRaw(false);
     session.io.err("\n");
@@ -24,16 +21,16 @@ export async function askPassword(session: Prompt, prompt: string): Promise<stri
 /** Asks for a new password twice, so that a typing mistake does not lock out the user. */
 export async function askNewPassword(session: Session, user: string): Promise<string> {
   const password = await askPassword(session, `Password of ${user}: `);
-  if (password === "") throw new KvError(KV_EXIT.badArguments, "empty password");
+  if (password === "") refuseArguments("empty password");
   const again = await askPassword(session, `Type password of ${user} again for confirmation: `);
   if (password === again) return password;
-  throw new KvError(KV_EXIT.badArguments, "given passwords are different");
+  refuseArguments("given passwords are different");
 }
 
 /** Characters that a terminal in raw mode sends for keys that end or correct a line. */
 const KEYS = { enter: /^[\r\n]$/, erase: /^[\b\x7f]$/, interrupt: "\x03", end: "\x04" } as const;
 
-async function readUnseen({ input }: Prompt): Promise<string> {
+async function readHidden({ input }: Prompt): Promise<string> {
   let typed: string[] = [];
   for (;;) {
     const character = await input.readCharacter();

@@ -66,8 +66,3 @@ export async function withFirstPlace(
 function expired(): KvError {
   return new KvError(KV_EXIT.failure, "session expired");
 }
-
-export async function untilAborted(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
-}

@@ -26,7 +26,7 @@ import {
 import { WHOLE_STORE_HINT, type WholeStoreAccess, wholeStoreAccess } from "./local-cluster.js";
 import { discoverEndpoints } from "./endpoint-discovery.js";
 import { errorMessage } from "./error-message.js";
-import { KV_EXIT, KvError } from "./kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "./kv-error.js";
 import { askPassword } from "./password-prompt.js";
 import { parseOutputFormat, type OutputFormat, choosePrinter } from "./printers/choose-printer.js";
 import type { Pieces, Results } from "./printers/results.js";
@@ -59,8 +59,7 @@ export class Session {
     integerFlag("max-request-bytes", flags.maxRequestBytes);
     const maxResponseBytes = integerFlag("max-recv-bytes", flags.maxRecvBytes);
     if (maxResponseBytes < 0) {
-      const message = `--max-recv-bytes is ${maxResponseBytes}, expected 0 or more`;
-      throw new KvError(KV_EXIT.badArguments, message);
+      refuseArguments(`--max-recv-bytes is ${maxResponseBytes}, expected 0 or more`);
     }
     this.#options = {
       patience: patienceOf(flags),

@@ -1,5 +1,4 @@
 /** `sagong apply`: creates and updates objects according to manifests. */
-import { isApiError } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
 import type { Schema } from "@sagong/api/schema";
 import {
@@ -10,22 +9,20 @@ import {
   type ApplyTogetherOptions,
   type ManifestTarget,
   manifestTarget,
-  ObjectError,
   shownName,
 } from "@sagong/client/objects";
-import { ConnectionError } from "@sagong/client/rest";
-import type { Io } from "../terminal.js";
-import { readManifests } from "./manifests/read-manifests.js";
-import { type OutputFormat, parseResultFormat } from "./output/output-format.js";
+import type { Command } from "../terminal.js";
+import { collectErrors } from "./choose-objects.js";
+import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
+import { parseResultFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
+import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError, throwAll, unexpectedWords } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { CommandError, throwAll } from "./session/errors.js";
+import { option, switchOption } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
-interface ApplyFlags {
-  readonly filename?: readonly string[];
-  readonly recursive: boolean;
+interface ApplyFlags extends FileFlags {
   readonly output?: string;
   readonly dryRun: string;
   readonly atomic: boolean;
@@ -47,61 +44,37 @@ const VALIDATIONS: Readonly<Record<string, "Strict" | "Warn" | "Ignore">> = {
 const CLIENT_SIDE_MANAGER = "kubectl-client-side-apply";
 const SERVER_SIDE_MANAGER = "kubectl";
 
-export function applyCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<ApplyFlags>(
-    {
-      name: "apply",
-      description:
-        "Create or update objects from manifests. Fields that were removed from a manifest are removed from its object.",
-      usage: "-f FILE [flags]",
-      examples: [
-        "sagong apply -f web.yaml",
-        "sagong apply -f manifests/ -R",
-        "cat web.yaml | sagong apply -f - -n staging",
-        "sagong apply --atomic -f release/",
-        "sagong apply -f web.yaml --dry-run=server -o yaml",
-      ],
-      optionals: { "--dry-run": "client", "--validate": "strict" },
-      declare: (program) => {
-        program
-          .option(
-            "-f, --filename <file>",
-            "read manifests from these files or folders; -: standard input",
-            collect,
-          )
-          .option("-o, --output <format>", "output format: json, yaml, name or jsonpath=<template>")
-          .option("--dry-run <where>", "dry-run mode: none, client or server", "none")
-          .option("--field-manager <name>", "name of the manager that owns the changed fields")
-          .option(
-            "--validate <how>",
-            "how to handle unknown fields: strict, warn or ignore",
-            "strict",
-          );
-        addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-        addSwitch(program, "--atomic", "apply all objects in one transaction, or none");
-        addSwitch(program, "--server-side", "merge the changes on the server");
-        addSwitch(
-          program,
-          "--force-conflicts",
-          "with --server-side: take over fields that other managers own",
-        );
-        return addSwitch(
-          program,
-          "--show-managed-fields",
-          "include managedFields in json and yaml",
-        );
-      },
-      check,
-      run: (session, _words, flags) => apply(session, flags),
-    },
-    args,
-    io,
-  );
-}
+export const applyCommand: Command = objectCommand<ApplyFlags>({
+  name: "apply",
+  description:
+    "Create or update objects from manifests. Fields that were removed from a manifest are removed from its object.",
+  usage: "-f FILE [flags]",
+  examples: [
+    "sagong apply -f web.yaml",
+    "sagong apply -f manifests/ -R",
+    "cat web.yaml | sagong apply -f - -n staging",
+    "sagong apply --atomic -f release/",
+    "sagong apply -f web.yaml --dry-run=server -o yaml",
+  ],
+  optionals: { "--dry-run": "client", "--validate": "strict" },
+  options: [
+    common.manifestFiles,
+    common.output,
+    common.dryRun,
+    option("--field-manager <name>", "name of the manager that owns the changed fields"),
+    option("--validate <how>", "how to handle unknown fields: strict, warn or ignore", "strict"),
+    common.recursive,
+    switchOption("--atomic", "apply all objects in one transaction, or none"),
+    switchOption("--server-side", "merge the changes on the server"),
+    common.forceConflicts,
+    switchOption("--show-managed-fields", "include managedFields in json and yaml"),
+  ],
+  check,
+  run: (session, _words, flags) => apply(session, flags),
+});
 
 function check(words: readonly string[], flags: ApplyFlags): void {
-  if (words.length > 0) throw unexpectedWords(words);
-  if (!flags.filename) throw new CommandError("must specify -f with a file, a folder or -");
+  requireFiles(words, flags);
   if (!(flags.validate in VALIDATIONS)) {
     throw new CommandError(
       `invalid validation level (${flags.validate}). Must be "strict", "warn", or "ignore"`,
@@ -121,50 +94,41 @@ function check(words: readonly string[], flags: ApplyFlags): void {
 
 /** Applies all valid manifests, and reports the errors of the others at the end. */
 async function apply(session: Session, flags: ApplyFlags): Promise<void> {
-  const { filename: files = [], recursive } = flags;
-  const { manifests, errors: unread } = await readManifests({ files, recursive }, session.io);
+  const { manifests, errors: unread } = await readManifests(flags, session.io);
   if (manifests.length === 0 && unread.length === 0) {
     throw new CommandError("no objects passed to apply");
   }
   if (flags.atomic) throwAll(unread);
-  const errors: unknown[] = [...unread];
   const format = parseResultFormat(flags.output);
   const dryRun = parseDryRun(flags.dryRun);
-  const isTogether = flags.atomic && dryRun !== "client";
   const schema = loadSchema();
   const done: FoundObject[] = [];
-  if (isTogether) {
+  const record = ({ resource, name }: ManifestTarget, { object, outcome }: Applied): void => {
+    done.push({ resource, object });
+    if (!format) session.io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
+  };
+  // Secrets keep their values, as with kubectl: scripts pass this output on.
+  const print = (found: readonly FoundObject[]): void => {
+    const { showManagedFields } = flags;
+    const options = { isSingle: true, showManagedFields, revealsSecrets: true };
+    if (format) printObjects(session.io, found, { ...options, format });
+  };
+  if (flags.atomic && dryRun !== "client") {
     const targets = manifests.map((manifest) => manifestTarget(manifest, session));
     const applied = await applyTogether(session, targets, togetherOptions(flags, schema));
-    for (const [at, { resource, name }] of targets.entries()) {
-      const { outcome, object } = applied[at] ?? {};
-      if (!outcome || !object) continue;
-      done.push({ resource, object });
-      if (!format)
-        session.io.out(`${shownName(resource, name)} ${outcome}${dryRunSuffix(dryRun)}\n`);
+    for (const [at, target] of targets.entries()) {
+      const result = applied[at];
+      if (result) record(target, result);
     }
-    if (format) print(session, done, { format, flags });
-    return;
+    return print(done);
   }
-  for (const manifest of manifests) {
-    try {
-      const target = manifestTarget(manifest, session);
-      const applied = await applyOne(session, target, { flags, schema });
-      done.push({ resource: target.resource, object: applied.object });
-      if (!format) {
-        const name = shownName(target.resource, target.name);
-        session.io.out(`${name} ${applied.outcome}${dryRunSuffix(dryRun)}\n`);
-      } else if (format.kind === "name") print(session, done.slice(-1), { format, flags });
-    } catch (error) {
-      if (error instanceof ConnectionError) throw error;
-      if (!isApiError(error) && !(error instanceof ObjectError)) throw error;
-      errors.push(error);
-    }
-  }
-  if (format && format.kind !== "name" && done.length > 0) {
-    print(session, done, { format, flags });
-  }
-  throwAll(errors);
+  const errors = await collectErrors(manifests, async (manifest) => {
+    const target = manifestTarget(manifest, session);
+    record(target, await applyOne(session, target, { flags, schema }));
+    if (format?.kind === "name") print(done.slice(-1));
+  });
+  if (format?.kind !== "name" && done.length > 0) print(done);
+  throwAll([...unread, ...errors]);
 }
 
 function togetherOptions(flags: ApplyFlags, schema: Schema): ApplyTogetherOptions {
@@ -195,15 +159,4 @@ function applyOne(
   return serverSide
     ? applyOnServer(session, target, { ...options, forceConflicts })
     : applyManifest(session, target, { ...options, schema });
-}
-
-/** Secrets keep their values, as with kubectl: scripts pass this output on. */
-function print(
-  { io }: Session,
-  found: readonly FoundObject[],
-  { format, flags }: { readonly format: OutputFormat; readonly flags: ApplyFlags },
-): void {
-  if (format.kind === "table") return;
-  const { showManagedFields } = flags;
-  printObjects(io, found, { format, isSingle: true, showManagedFields, revealsSecrets: true });
 }

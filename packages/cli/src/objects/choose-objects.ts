@@ -1,18 +1,16 @@
 /** Finds the objects that a command acts on: by name, by selector, by type, or from files. */
 import { isApiError } from "@sagong/api";
-import { manifestTarget, ObjectError, type ServerResource } from "@sagong/client/objects";
-import { readManifests } from "./manifests/read-manifests.js";
+import { ObjectError, type ServerResource } from "@sagong/client/objects";
+import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
 import { CommandError, throwAll } from "./session/errors.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import type { Session } from "./session/session.js";
 
-export interface ChoiceFlags {
+export interface ChoiceFlags extends FileFlags {
   readonly selector?: string;
   readonly fieldSelector?: string;
   readonly all?: boolean;
   readonly allNamespaces?: boolean;
-  readonly filename?: readonly string[];
-  readonly recursive?: boolean;
 }
 
 export interface ChosenObject {
@@ -57,7 +55,7 @@ export async function chooseObjects(
   choice: Choice,
 ): Promise<readonly ChosenObject[]> {
   const { words, flags, verb } = choice;
-  if (flags.filename) return fromFiles(session, flags.filename, flags.recursive ?? false);
+  if (flags.filename) return readTargets(session, flags);
   const { namespace, resources } = session;
   const targets = parseTargets(words, resources, verb);
   const selects = flags.all || flags.selector !== undefined || flags.fieldSelector !== undefined;
@@ -78,16 +76,6 @@ export async function chooseObjects(
     else chosen.push({ resource, namespace: place, name });
   }
   return chosen;
-}
-
-async function fromFiles(
-  session: Session,
-  files: readonly string[],
-  recursive: boolean,
-): Promise<readonly ChosenObject[]> {
-  const read = await readManifests({ files, recursive }, session.io);
-  throwAll(read.errors);
-  return read.manifests.map((manifest) => manifestTarget(manifest, session));
 }
 
 async function select(
@@ -112,8 +100,16 @@ export async function forEachObject(
   chosen: readonly ChosenObject[],
   body: (object: ChosenObject) => Promise<void>,
 ): Promise<void> {
+  throwAll(await collectErrors(chosen, body));
+}
+
+/** Runs `body` for each object, and resolves with the errors that concern only one of them. */
+export async function collectErrors<T>(
+  objects: readonly T[],
+  body: (object: T) => Promise<void>,
+): Promise<readonly unknown[]> {
   const errors: unknown[] = [];
-  for (const object of chosen) {
+  for (const object of objects) {
     try {
       await body(object);
     } catch (error) {
@@ -121,5 +117,5 @@ export async function forEachObject(
       errors.push(error);
     }
   }
-  throwAll(errors);
+  return errors;
 }

@@ -6,10 +6,11 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { PassThrough } from "node:stream";
 import { execInPod, findLogSources, type LogSource } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
+import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { podTarget } from "./session/resource-arguments.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface CpFlags {
   readonly container?: string;
@@ -22,47 +23,34 @@ interface Place {
   readonly path: string;
 }
 
-export function cpCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<CpFlags>(
-    {
-      name: "cp",
-      description: "Copy files and folders to or from a container. The container must have tar.",
-      usage: "SOURCE DESTINATION [-c CONTAINER]   (one of them [NAMESPACE/]POD:PATH)",
-      examples: ["sagong cp ./site web-1:srv/site", "sagong cp web-1:data/dump.sql dump.sql -c db"],
-      declare: (program) =>
-        program.option(
-          "-c, --container <name>",
-          "name of the container (default: the annotation kubectl.kubernetes.io/default-container, then the first container)",
-        ),
-      check: (words) => void places(words),
-      run: async (session, words, { container }) => {
-        const [from, to] = places(words);
-        const remote = from.pod === undefined ? to : from;
-        const {
-          resources,
-          io: { err },
-        } = session;
-        const [source] = await findLogSources(
-          { ...session, namespace: remote.namespace ?? session.namespace },
-          {
-            of: podTarget([remote.pod ?? ""], resources, "cp"),
-            container,
-            note: (text) => err(`${text}\n`),
-          },
-        );
-        if (!source) throw new CommandError("there is no container to copy with");
-        if (from.pod === undefined) await copyIn(session, source, { from: from.path, to: to.path });
-        else await copyOut(session, source, { from: from.path, to: to.path });
+export const cpCommand: Command = objectCommand<CpFlags>({
+  name: "cp",
+  description: "Copy files and folders to or from a container. The container must have tar.",
+  usage: "SOURCE DESTINATION [-c CONTAINER]   (one of them [NAMESPACE/]POD:PATH)",
+  examples: ["sagong cp ./site web-1:srv/site", "sagong cp web-1:data/dump.sql dump.sql -c db"],
+  options: [common.container],
+  check: (words) => void parsePlaces(words),
+  run: async (session, words, { container }) => {
+    const [from, to] = parsePlaces(words);
+    const remote = from.pod === undefined ? to : from;
+    const { resources, io } = session;
+    const [source] = await findLogSources(
+      { ...session, namespace: remote.namespace ?? session.namespace },
+      {
+        of: podTarget([remote.pod ?? ""], resources, "cp"),
+        container,
+        note: (text) => io.err(`${text}\n`),
       },
-    },
-    args,
-    io,
-  );
-}
+    );
+    if (!source) throw new CommandError("there is no container to copy with");
+    if (from.pod === undefined) await copyIn(session, source, { from: from.path, to: to.path });
+    else await copyOut(session, source, { from: from.path, to: to.path });
+  },
+});
 
 /** Parses source and destination. Throws `CommandError`. */
-function places(words: readonly string[]): readonly [Place, Place] {
-  const [from, to, ...rest] = words.map(place);
+function parsePlaces(words: readonly string[]): readonly [Place, Place] {
+  const [from, to, ...rest] = words.map(parsePlace);
   if (!from || !to || rest.length > 0) {
     throw new CommandError("source and destination are required");
   }
@@ -74,19 +62,19 @@ function places(words: readonly string[]): readonly [Place, Place] {
   return [from, to];
 }
 
-function place(text: string): Place {
+function parsePlace(text: string): Place {
   const [, namespace, pod, path = ""] = /^(?:([^/:.]+)\/)?([^/:]+):(.*)$/s.exec(text) ?? [];
   if (pod === undefined) return { pod: undefined, namespace: undefined, path: text };
   if (path === "") throw new CommandError(`filepath can not be empty: "${text}"`);
   return { pod, namespace, path };
 }
 
-interface Copied {
+interface Paths {
   readonly from: string;
   readonly to: string;
 }
 
-async function copyIn(session: Session, source: LogSource, { from, to }: Copied): Promise<void> {
+async function copyIn(session: Session, source: LogSource, { from, to }: Paths): Promise<void> {
   if (!existsSync(from)) throw new CommandError(`${from} doesn't exist in local filesystem`);
   const isInto = to.endsWith("/") || (await isFolder(session, source, to));
   const target = isInto ? posix.join(to, basename(resolve(from))) : to;
@@ -108,13 +96,13 @@ async function copyIn(session: Session, source: LogSource, { from, to }: Copied)
       command: ["tar", "-xmf", "-", "-C", posix.dirname(target)],
       stdin: archive,
     });
-    succeeded(await ended);
+    checkTarExit(await ended);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-async function copyOut(session: Session, source: LogSource, { from, to }: Copied): Promise<void> {
+async function copyOut(session: Session, source: LogSource, { from, to }: Paths): Promise<void> {
   const isInto = existsSync(to) && statSync(to).isDirectory();
   const name = posix.basename(from);
   const target = isInto ? join(to, name) : resolve(to);
@@ -132,7 +120,7 @@ async function copyOut(session: Session, source: LogSource, { from, to }: Copied
       command: ["tar", "-C", posix.dirname(from), "-cf", "-", ...words],
       stdout: (bytes) => void tar.stdin.write(bytes),
     }).finally(() => tar.stdin.end());
-    succeeded(await ended);
+    checkTarExit(await ended);
     if (existsSync(target) && statSync(target).isDirectory()) {
       throw new CommandError(`${target} is there already, and is a folder`);
     }
@@ -149,16 +137,16 @@ interface Run {
 }
 
 /** Runs a command in the container. If it fails, rejects with its error output. */
-async function run(session: Session, source: LogSource, asked: Run): Promise<void> {
-  let said = "";
+async function run(session: Session, source: LogSource, streams: Run): Promise<void> {
+  let errorOutput = "";
   const code = await execInPod(session, source, {
     stdout: () => {},
-    ...asked,
+    ...streams,
     stderr: (bytes) => {
-      said += Buffer.from(bytes).toString("utf8");
+      errorOutput += Buffer.from(bytes).toString("utf8");
     },
   });
-  if (code !== 0) throw new CommandError(`${said.trim()}: tar ended with exit code ${code}`);
+  if (code !== 0) throw new CommandError(`${errorOutput.trim()}: tar ended with exit code ${code}`);
 }
 
 async function isFolder(session: Session, source: LogSource, path: string): Promise<boolean> {
@@ -167,7 +155,7 @@ async function isFolder(session: Session, source: LogSource, path: string): Prom
   return (await execInPod(session, source, { command, stdout: ignore, stderr: ignore })) === 0;
 }
 
-function succeeded([code]: readonly unknown[]): void {
+function checkTarExit([code]: readonly unknown[]): void {
   if (code !== 0)
     throw new CommandError(`tar of this machine ended with exit code ${String(code)}`);
 }

@@ -1,15 +1,9 @@
 /** `sagong create`: creates objects from manifests or from command line arguments. */
-import { isApiError, type KubeObject } from "@sagong/api";
-import {
-  keyIn,
-  type ManifestTarget,
-  manifestTarget,
-  ObjectError,
-  shownName,
-} from "@sagong/client/objects";
-import type { Command as Program } from "commander";
+import type { KubeObject } from "@sagong/api";
+import { keyIn, type ManifestTarget, manifestTarget, shownName } from "@sagong/client/objects";
 import { createProgram, showCommands } from "../command-line.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { collectErrors } from "./choose-objects.js";
 import {
   CLUSTER_ROLE,
   CLUSTER_ROLE_BINDING,
@@ -28,14 +22,15 @@ import {
 import type { Generator } from "./create/generator.js";
 import { INGRESS, SERVICES } from "./create/network-generators.js";
 import { BUDGET, CRON_JOB, DEPLOYMENT, JOB, PRIORITY_CLASS } from "./create/workload-generators.js";
-import { readManifests } from "./manifests/read-manifests.js";
+import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
+import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
-import { CommandError, throwAll, unexpectedWords } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
+import { CommandError, throwAll } from "./session/errors.js";
+import { option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
-import { type ObjectCommand, runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 const GENERATORS: readonly Generator[] = [
   DEPLOYMENT,
@@ -64,6 +59,12 @@ interface CreateFlags {
   readonly fieldManager: string;
 }
 
+const RESULT_OPTIONS = [
+  common.output,
+  common.dryRun,
+  option("--field-manager <name>", "name of the manager that owns the fields", "kubectl-create"),
+];
+
 export function createCommand(args: readonly string[], io: Io): Promise<number> {
   const found = findGenerator(args);
   if (found) return createOne(found.generator, found.rest, io);
@@ -86,8 +87,9 @@ function findGenerator(
   for (const generator of GENERATORS) {
     for (const name of [generator.name, ...(generator.aliases ?? [])]) {
       const words = name.split(" ");
-      const isIt = words.every((word, at) => (args[at] === "svc" ? "service" : args[at]) === word);
-      if (isIt) return { generator, rest: args.slice(words.length) };
+      const typed = args.map((word) => (word === "svc" ? "service" : word));
+      if (words.every((word, at) => typed[at] === word))
+        return { generator, rest: args.slice(words.length) };
     }
   }
   return undefined;
@@ -97,38 +99,32 @@ function createOne(generator: Generator, args: readonly string[], io: Io): Promi
   // Everything after `--` belongs to the container's command, including flags.
   const end = args.indexOf("--");
   const command = end < 0 ? [] : args.slice(end + 1);
-  return runObjectCommand<CreateFlags>(
-    {
-      ...frame(`create ${generator.name}`),
-      description: `Create ${generator.about}.`,
-      usage: `NAME ${generator.usage} [flags]`,
-      examples: [generator.example],
-      declare: (program) => declareResult(generator.declare?.(program) ?? program),
-      check: (words, flags) => {
-        if (words.length !== 1)
-          throw new CommandError(`exactly one NAME is required, got ${words.length}`);
-        checkResult(flags);
-      },
-      run: async (session, [name = ""], flags) => {
-        const {
-          resources,
-          io: { env },
-        } = session;
-        // The generator has declared these flags.
-        const read = (target: string): Promise<KubeObject> => existing(session, target);
-        const given = { name, flags: flags as never, command, resources, read, env };
-        const object = await generator.make(given);
-        const { apiVersion = "", kind = "" } = object;
-        const manifest = { apiVersion, kind, object, source: "the command line", place: "" };
-        await create(session, manifestTarget(manifest, session), flags);
-      },
+  const run = objectCommand<CreateFlags>({
+    name: `create ${generator.name}`,
+    optionals: { "--dry-run": "client" },
+    description: `Create ${generator.about}.`,
+    usage: `NAME ${generator.usage} [flags]`,
+    examples: [generator.example],
+    options: [...(generator.options ?? []), ...RESULT_OPTIONS],
+    check: (words, flags) => {
+      if (words.length !== 1)
+        throw new CommandError(`exactly one NAME is required, got ${words.length}`);
+      checkResult(flags);
     },
-    end < 0 ? args : args.slice(0, end),
-    io,
-  );
+    run: async (session, [name = ""], flags) => {
+      const read = (target: string): Promise<KubeObject> => readObject(session, target);
+      // The generator has declared these flags.
+      const given = { name, flags: flags as never, command, read, env: io.env };
+      const object = await generator.make({ ...given, resources: session.resources });
+      const { apiVersion = "", kind = "" } = object;
+      const manifest = { apiVersion, kind, object, source: "the command line", place: "" };
+      await create(session, manifestTarget(manifest, session), flags);
+    },
+  });
+  return run(end < 0 ? args : args.slice(0, end), io);
 }
 
-async function existing(session: Session, target: string): Promise<KubeObject> {
+async function readObject(session: Session, target: string): Promise<KubeObject> {
   const [chosen, ...others] = parseTargets([target], session.resources, "create");
   if (chosen?.name === undefined || others.length > 0)
     throw new CommandError(`expected TYPE/NAME, found ${target}`);
@@ -136,64 +132,27 @@ async function existing(session: Session, target: string): Promise<KubeObject> {
   return session.calls.get(resource, keyIn(session.namespace, { resource, name }));
 }
 
-interface FileFlags extends CreateFlags {
-  readonly filename?: readonly string[];
-  readonly recursive: boolean;
-}
-
-function createFromFiles(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<FileFlags>(
-    {
-      ...frame("create"),
-      description: "Create the objects of manifests. Fails for objects that already exist.",
-      usage: "-f FILE [flags]",
-      examples: ["sagong create -f web.yaml"],
-      declare: (program) => {
-        program.option(
-          "-f, --filename <file>",
-          "read manifests from these files or folders; -: standard input",
-          collect,
-        );
-        addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-        return declareResult(program);
-      },
-      check: (words, flags) => {
-        if (words.length > 0) throw unexpectedWords(words);
-        if (!flags.filename) throw new CommandError("must specify -f with a file, a folder or -");
-        checkResult(flags);
-      },
-      run: async (session, _words, flags) => {
-        const { filename: files = [], recursive } = flags;
-        const { manifests, errors } = await readManifests({ files, recursive }, session.io);
-        const failed: unknown[] = [...errors];
-        for (const manifest of manifests) {
-          try {
-            await create(session, manifestTarget(manifest, session), flags);
-          } catch (error) {
-            if (!isApiError(error) && !(error instanceof ObjectError)) throw error;
-            failed.push(error);
-          }
-        }
-        if (manifests.length + errors.length === 0)
-          throw new CommandError("no objects passed to create");
-        throwAll(failed);
-      },
-    },
-    args,
-    io,
-  );
-}
-
-function frame(name: string): Pick<ObjectCommand<CreateFlags>, "name" | "optionals"> {
-  return { name, optionals: { "--dry-run": "client" } };
-}
-
-function declareResult(program: Program): Program {
-  return program
-    .option("-o, --output <format>", "output format: json, yaml, name or jsonpath=<template>")
-    .option("--dry-run <where>", "dry-run mode: none, client or server", "none")
-    .option("--field-manager <name>", "name of the manager that owns the fields", "kubectl-create");
-}
+const createFromFiles: Command = objectCommand<CreateFlags & FileFlags>({
+  name: "create",
+  optionals: { "--dry-run": "client" },
+  description: "Create the objects of manifests. Fails for objects that already exist.",
+  usage: "-f FILE [flags]",
+  examples: ["sagong create -f web.yaml"],
+  options: [common.manifestFiles, common.recursive, ...RESULT_OPTIONS],
+  check: (words, flags) => {
+    requireFiles(words, flags);
+    checkResult(flags);
+  },
+  run: async (session, _words, flags) => {
+    const { manifests, errors } = await readManifests(flags, session.io);
+    const failed = await collectErrors(manifests, (manifest) =>
+      create(session, manifestTarget(manifest, session), flags),
+    );
+    if (manifests.length + errors.length === 0)
+      throw new CommandError("no objects passed to create");
+    throwAll([...errors, ...failed]);
+  },
+});
 
 function checkResult({ output, dryRun }: CreateFlags): void {
   parseResultFormat(output);
@@ -204,7 +163,7 @@ function checkResult({ output, dryRun }: CreateFlags): void {
  * Removes the namespace from the printed manifest unless the user gave one, so that the file can be
  * used in any namespace.
  */
-function unplaced({ isNamespaceGiven }: Session, object: KubeObject): KubeObject {
+function withoutDefaultNamespace({ isNamespaceGiven }: Session, object: KubeObject): KubeObject {
   if (isNamespaceGiven) return object;
   const { namespace: _namespace, ...metadata } = object.metadata;
   return { ...object, metadata };
@@ -220,18 +179,15 @@ async function create(
   const { fieldManager } = flags;
   const call = { dryRun: dryRun === "server", fieldManager, fieldValidation: "Strict" } as const;
   const created: KubeObject =
-    dryRun === "client" ? unplaced(session, object) : await calls.create(resource, object, call);
+    dryRun === "client"
+      ? withoutDefaultNamespace(session, object)
+      : await calls.create(resource, object, call);
   const format = parseResultFormat(flags.output);
-  if (format && format.kind !== "table") {
-    printObjects(io, [{ resource, object: created }], {
-      format,
-      isSingle: true,
-      revealsSecrets: true,
-    });
-  } else
-    io.out(
-      `${shownName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`,
-    );
+  if (format) {
+    const options = { format, isSingle: true, revealsSecrets: true };
+    return printObjects(io, [{ resource, object: created }], options);
+  }
+  io.out(`${shownName(resource, created.metadata.name ?? name)} created${dryRunSuffix(dryRun)}\n`);
 }
 
 function showHelp(io: Io): void {

@@ -1,7 +1,6 @@
 /** `sagong delete`: deletes objects by name, selector or file, and waits until they are gone. */
 import { isApiError, type KubeObject } from "@sagong/api";
 import {
-  deadline,
   type DryRun,
   followObject,
   keyIn,
@@ -9,17 +8,19 @@ import {
   shownName,
   withContext,
 } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
   chooseObjects,
   type ChosenObject,
 } from "./choose-objects.js";
+import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError, throwAll } from "./session/errors.js";
-import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { goDurationMs, integer, option, switchOption } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
+import { withTimeout } from "./session/with-timeout.js";
 
 interface DeleteFlags extends ChoiceFlags {
   readonly output?: string;
@@ -41,61 +42,50 @@ const CASCADES: Readonly<Record<string, string>> = {
   false: "Orphan",
 };
 
-export function deleteCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<DeleteFlags>(
-    {
-      name: "delete",
-      description: "Delete objects, and wait until they no longer exist.",
-      usage: "(TYPE NAME… | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) [flags]",
-      examples: [
-        "sagong delete pod web-1",
-        "sagong delete -f web.yaml",
-        "sagong delete deploy,svc -l app=web",
-        "sagong delete pod web-1 --grace-period=0 --force",
-        "sagong delete deployment web --cascade=orphan --wait=false",
-      ],
-      optionals: { "--cascade": "background" },
-      declare: (program) => {
-        program
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option("--field-selector <query>", "select objects by fields, such as metadata.name=web")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          )
-          .option(
-            "-o, --output <format>",
-            "output format; name: print only the type and name of deleted objects",
-          )
-          .option("--timeout <duration>", "maximum time to wait; 0: no limit", goDurationMs, 0)
-          .option(
-            "--grace-period <seconds>",
-            "time in seconds that a pod gets to end; -1: as its spec says; 0 requires --force",
-            integer,
-            -1,
-          )
-          .option(
-            "--cascade <how>",
-            "how to handle dependent objects: background, foreground or orphan",
-            "background",
-          )
-          .option("--dry-run <where>", "dry-run mode: none, client or server", "none");
-        addSwitch(program, "--all", "select all objects of the type");
-        addSwitch(program, "-A, --all-namespaces", "include all namespaces");
-        addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-        addSwitch(program, "--wait", "wait until the objects no longer exist", true);
-        addSwitch(program, "--force", "delete immediately, without a confirmation from the node");
-        addSwitch(program, "--now", "the same as --grace-period=1");
-        return addSwitch(program, "--ignore-not-found", "ignore objects that do not exist");
-      },
-      check,
-      run: (session, words, flags) => new Delete(session, flags).run(words),
-    },
-    args,
-    io,
-  );
-}
+export const deleteCommand: Command = objectCommand<DeleteFlags>({
+  name: "delete",
+  description: "Delete objects, and wait until they no longer exist.",
+  usage: "(TYPE NAME… | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) [flags]",
+  examples: [
+    "sagong delete pod web-1",
+    "sagong delete -f web.yaml",
+    "sagong delete deploy,svc -l app=web",
+    "sagong delete pod web-1 --grace-period=0 --force",
+    "sagong delete deployment web --cascade=orphan --wait=false",
+  ],
+  optionals: { "--cascade": "background" },
+  options: [
+    common.selector,
+    common.fieldSelector,
+    common.objectFiles,
+    option(
+      "-o, --output <format>",
+      "output format; name: print only the type and name of deleted objects",
+    ),
+    option("--timeout <duration>", "maximum time to wait; 0: no limit", goDurationMs, 0),
+    option(
+      "--grace-period <seconds>",
+      "time in seconds that a pod gets to end; -1: as its spec says; 0 requires --force",
+      integer,
+      -1,
+    ),
+    option(
+      "--cascade <how>",
+      "how to handle dependent objects: background, foreground or orphan",
+      "background",
+    ),
+    common.dryRun,
+    common.all,
+    common.allNamespaces,
+    common.recursive,
+    switchOption("--wait", "wait until the objects no longer exist", true),
+    switchOption("--force", "delete immediately, without a confirmation from the node"),
+    switchOption("--now", "the same as --grace-period=1"),
+    switchOption("--ignore-not-found", "ignore objects that do not exist"),
+  ],
+  check,
+  run: (session, words, flags) => new Delete(session, flags).run(words),
+});
 
 function check(words: readonly string[], flags: DeleteFlags): void {
   checkChoice({ words, flags, verb: "delete" });
@@ -133,7 +123,7 @@ class Delete {
     const { filename, force, wait } = this.#flags;
     const { io } = this.#session;
     const errors: unknown[] = [];
-    const victims = await chooseObjects(this.#session, {
+    const targets = await chooseObjects(this.#session, {
       words,
       flags: this.#flags,
       verb: "delete",
@@ -143,53 +133,51 @@ class Delete {
         "Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.\n",
       );
     }
-    const going: (ChosenObject & { readonly uid: string | undefined })[] = [];
-    let found = 0;
-    for (const victim of victims) {
+    const deleted: (ChosenObject & { readonly uid: string | undefined })[] = [];
+    for (const target of targets) {
       try {
-        const answer = await this.#delete(victim);
-        found++;
-        this.#tell(victim);
-        going.push({ ...victim, uid: uidOf(answer) });
+        const answer = await this.#delete(target);
+        this.#printDeleted(target);
+        deleted.push({ ...target, uid: uidOf(answer) });
       } catch (error) {
         if (!isApiError(error)) throw error;
-        if (isApiError(error, "NotFound") && this.#passesMissing(victim)) continue;
+        if (isApiError(error, "NotFound") && this.#ignoresMissing(target)) continue;
         errors.push(
-          victim.source === undefined
+          target.source === undefined
             ? error
-            : withContext(error, `error when deleting "${victim.source}"`),
+            : withContext(error, `error when deleting "${target.source}"`),
         );
       }
     }
-    if (found === 0 && errors.length === 0 && !filename && !this.#flags.ignoreNotFound) {
+    if (deleted.length === 0 && errors.length === 0 && !filename && !this.#flags.ignoreNotFound) {
       io.out("No resources found\n");
     }
-    if (wait && this.#dryRun === "none") await this.#awaitGone(going);
+    if (wait && this.#dryRun === "none") await this.#awaitGone(deleted);
     throwAll(errors);
   }
 
-  #passesMissing({ source }: ChosenObject): boolean {
+  #ignoresMissing({ source }: ChosenObject): boolean {
     const { ignoreNotFound, all, selector } = this.#flags;
     // Objects of a list may disappear before they are deleted here.
     return ignoreNotFound || (source === undefined && (all || selector !== undefined));
   }
 
-  #delete(victim: ChosenObject): Promise<KubeObject> {
+  #delete(target: ChosenObject): Promise<KubeObject> {
     const { calls } = this.#session;
-    const key = keyIn(victim.namespace, victim);
-    if (this.#dryRun === "client") return calls.get(victim.resource, key);
+    const key = keyIn(target.namespace, target);
+    if (this.#dryRun === "client") return calls.get(target.resource, key);
     const { now, force, gracePeriod, cascade } = this.#flags;
     const seconds = now ? 1 : force && gracePeriod < 0 ? 0 : gracePeriod;
     // Without --force, 0 becomes one second, like in kubectl: the node must still confirm the end of the pod.
     const gracePeriodSeconds = seconds === 0 && !force ? 1 : seconds;
-    return calls.delete(victim.resource, key, {
+    return calls.delete(target.resource, key, {
       propagationPolicy: CASCADES[cascade],
       ...(seconds >= 0 ? { gracePeriodSeconds } : {}),
       ...(this.#dryRun === "server" ? { dryRun: ["All"] } : {}),
     });
   }
 
-  #tell({ resource, namespace, name }: ChosenObject): void {
+  #printDeleted({ resource, namespace, name }: ChosenObject): void {
     const { output, force } = this.#flags;
     const { io } = this.#session;
     if (output === "name") {
@@ -203,29 +191,20 @@ class Delete {
   }
 
   async #awaitGone(
-    victims: readonly (ChosenObject & { readonly uid?: string | undefined })[],
+    targets: readonly (ChosenObject & { readonly uid?: string | undefined })[],
   ): Promise<void> {
-    const { clock, signal: outer } = this.#session;
-    const limit = deadline(clock, { ms: this.#flags.timeout, signal: outer });
-    try {
-      for (const victim of victims) {
-        const { resource, namespace, name, uid } = victim;
-        const key = { ...keyIn(namespace, { resource, name }), signal: limit.signal };
-        try {
-          for await (const object of followObject(this.#session, resource, key)) {
-            // Another uid means that a new object has the same name. The deleted one is gone.
-            if (!object || (uid !== undefined && object.metadata.uid !== uid)) break;
-          }
-        } catch (error) {
-          if (!limit.hasPassed()) throw error;
-          throw new CommandError(
-            `timed out waiting for the condition on ${resource.resource}/${name}`,
-          );
+    let awaited = "";
+    const message = (): string => `timed out waiting for the condition on ${awaited}`;
+    await withTimeout(this.#session, { ms: this.#flags.timeout, message }, async (signal) => {
+      for (const { resource, namespace, name, uid } of targets) {
+        awaited = `${resource.resource}/${name}`;
+        const key = { ...keyIn(namespace, { resource, name }), signal };
+        for await (const object of followObject(this.#session, resource, key)) {
+          // Another uid means that a new object has the same name. The deleted one is gone.
+          if (!object || (uid !== undefined && object.metadata.uid !== uid)) break;
         }
       }
-    } finally {
-      limit.cancel();
-    }
+    });
   }
 }
 

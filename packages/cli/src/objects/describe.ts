@@ -1,7 +1,7 @@
 /** `sagong describe`: shows details of objects, with related objects and events. */
 import { isApiError, type KubeObject } from "@sagong/api";
 import { keyIn, type ServerResource } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -9,45 +9,35 @@ import {
   type ChosenObject,
 } from "./choose-objects.js";
 import { describeObject } from "./describe/describe-object.js";
+import * as common from "./session/common-options.js";
 import { throwAll } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { switchOption } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface DescribeFlags extends ChoiceFlags {
   readonly showEvents: boolean;
 }
 
-export function describeCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<DescribeFlags>(
-    {
-      name: "describe",
-      description: "Show objects in detail, with their events.",
-      usage: "(TYPE [NAME | NAME-PREFIX] | TYPE/NAME… | TYPE -l LABELS | -f FILE) [flags]",
-      examples: [
-        "sagong describe pod web-1",
-        "sagong describe deployment/web",
-        "sagong describe nodes",
-        "sagong describe pods -l app=web",
-      ],
-      declare: (program) => {
-        program
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          );
-        addSwitch(program, "-A, --all-namespaces", "include all namespaces");
-        addSwitch(program, "--show-events", "include the events of each object", true);
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      check: (words, flags) => checkChoice({ words, flags, verb: "describe" }),
-      run: describe,
-    },
-    args,
-    io,
-  );
-}
+export const describeCommand: Command = objectCommand<DescribeFlags>({
+  name: "describe",
+  description: "Show objects in detail, with their events.",
+  usage: "(TYPE [NAME | NAME-PREFIX] | TYPE/NAME… | TYPE -l LABELS | -f FILE) [flags]",
+  examples: [
+    "sagong describe pod web-1",
+    "sagong describe deployment/web",
+    "sagong describe nodes",
+    "sagong describe pods -l app=web",
+  ],
+  options: [
+    common.selector,
+    common.objectFiles,
+    common.allNamespaces,
+    switchOption("--show-events", "include the events of each object", true),
+    common.recursive,
+  ],
+  check: (words, flags) => checkChoice({ words, flags, verb: "describe" }),
+  run: describe,
+});
 
 async function describe(
   session: Session,

@@ -12,63 +12,53 @@ import {
   type ServerResource,
   shownName,
 } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { checkChoice, type ChoiceFlags, chooseObjects } from "./choose-objects.js";
 import { editableText, editedObjects, withComments, withoutComments } from "./edit/edited-text.js";
 import { runEditor } from "./edit/run-editor.js";
+import * as common from "./session/common-options.js";
 import { CommandError, errorLine } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { option } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface EditFlags extends ChoiceFlags {
   readonly fieldManager: string;
 }
 
-export function editCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<EditFlags>(
-    {
-      name: "edit",
-      description: "Change objects in your editor: $KUBE_EDITOR, $EDITOR or vi.",
-      usage: "(TYPE NAME… | TYPE/NAME… | -f FILE) [flags]",
-      examples: ["sagong edit deployment web", 'KUBE_EDITOR="code --wait" sagong edit service/web'],
-      declare: (program) => {
-        program
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          )
-          .option(
-            "--field-manager <name>",
-            "name of the manager that owns the changed fields",
-            "kubectl-edit",
-          );
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      check: (words, flags) => checkChoice({ words, flags, verb: "edit" }),
-      run: async (session, words, flags) => {
-        const choice = { words, flags, verb: "edit", bareTypeIsAll: true };
-        const chosen = await chooseObjects(session, choice);
-        if (chosen.length === 0) throw new CommandError("edit cancelled, no objects found");
-        const found = await Promise.all(
-          chosen.map(async ({ resource, namespace, name }) => {
-            const object = await session.calls.get(resource, keyIn(namespace, { resource, name }));
-            return { resource, object: unmanaged(object) };
-          }),
-        );
-        await edit(session, found, flags);
-      },
-    },
-    args,
-    io,
-  );
-}
+export const editCommand: Command = objectCommand<EditFlags>({
+  name: "edit",
+  description: "Change objects in your editor: $KUBE_EDITOR, $EDITOR or vi.",
+  usage: "(TYPE NAME… | TYPE/NAME… | -f FILE) [flags]",
+  examples: ["sagong edit deployment web", 'KUBE_EDITOR="code --wait" sagong edit service/web'],
+  options: [
+    common.objectFiles,
+    option(
+      "--field-manager <name>",
+      "name of the manager that owns the changed fields",
+      "kubectl-edit",
+    ),
+    common.recursive,
+  ],
+  check: (words, flags) => checkChoice({ words, flags, verb: "edit" }),
+  run: async (session, words, flags) => {
+    const choice = { words, flags, verb: "edit", bareTypeIsAll: true };
+    const chosen = await chooseObjects(session, choice);
+    if (chosen.length === 0) throw new CommandError("edit cancelled, no objects found");
+    const found = await Promise.all(
+      chosen.map(async ({ resource, namespace, name }) => {
+        const object = await session.calls.get(resource, keyIn(namespace, { resource, name }));
+        return { resource, object: dropManagedFields(object) };
+      }),
+    );
+    await edit(session, found, flags);
+  },
+});
 
 /**
  * Removes managedFields, which the server maintains. Otherwise the patch would delete them, because
  * they are not shown.
  */
-function unmanaged(object: KubeObject): KubeObject {
+function dropManagedFields(object: KubeObject): KubeObject {
   const { managedFields: _managedFields, ...metadata } = object.metadata;
   return { ...object, metadata };
 }

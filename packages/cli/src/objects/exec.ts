@@ -3,10 +3,11 @@ import { StringDecoder } from "node:string_decoder";
 import { execInPod, findLogSources } from "@sagong/client/objects";
 import { EXEMPT } from "../escaped-output.js";
 import type { Io } from "../terminal.js";
+import * as common from "./session/common-options.js";
 import { CommandError, ExitCodeError } from "./session/errors.js";
-import { addSwitch } from "./session/kubectl-flags.js";
+import { switchOption } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface ExecFlags {
   readonly container?: string;
@@ -19,48 +20,38 @@ export function execCommand(args: readonly string[], io: Io): Promise<number> {
   // Everything after `--` belongs to the command, including flags.
   const end = args.indexOf("--");
   const command = end < 0 ? [] : args.slice(end + 1);
-  return runObjectCommand<ExecFlags>(
-    {
-      name: "exec",
-      description: "Run a command in a container.",
-      usage: "(POD | TYPE/NAME) [-c CONTAINER] [-i] [-t] -- COMMAND [args...]",
-      examples: [
-        "sagong exec web-1 -- env",
-        "sagong exec -it deployment/web -- sh",
-        "sagong exec -i web-1 -c db -- psql <dump.sql",
-      ],
-      declare: (program) => {
-        program.option(
-          "-c, --container <name>",
-          "name of the container (default: the annotation kubectl.kubernetes.io/default-container, then the first container)",
-        );
-        addSwitch(program, "-i, --stdin", "connect standard input to the command");
-        addSwitch(program, "-t, --tty", "run the command in a terminal");
-        return addSwitch(program, "-q, --quiet", "print only the output of the command");
-      },
-      check: (words) => {
-        if (words.length === 0)
-          throw new CommandError("pod, type/name or --filename must be specified");
-        if (command.length === 0) {
-          throw new CommandError("you must specify at least one command for the container");
-        }
-      },
-      run: (session, words, flags) => exec(session, { words, command, flags }),
+  const run = objectCommand<ExecFlags>({
+    name: "exec",
+    description: "Run a command in a container.",
+    usage: "(POD | TYPE/NAME) [-c CONTAINER] [-i] [-t] -- COMMAND [args...]",
+    examples: [
+      "sagong exec web-1 -- env",
+      "sagong exec -it deployment/web -- sh",
+      "sagong exec -i web-1 -c db -- psql <dump.sql",
+    ],
+    options: [
+      common.container,
+      switchOption("-i, --stdin", "connect standard input to the command"),
+      switchOption("-t, --tty", "run the command in a terminal"),
+      switchOption("-q, --quiet", "print only the output of the command"),
+    ],
+    check: (words) => {
+      if (words.length === 0)
+        throw new CommandError("pod, type/name or --filename must be specified");
+      if (command.length === 0) {
+        throw new CommandError("you must specify at least one command for the container");
+      }
     },
-    end < 0 ? args : args.slice(0, end),
-    io,
-  );
+    run: (session, words, flags) => exec(session, words, { ...flags, command }),
+  });
+  return run(end < 0 ? args : args.slice(0, end), io);
 }
 
 async function exec(
   session: Session,
-  asked: {
-    readonly words: readonly string[];
-    readonly command: readonly string[];
-    readonly flags: ExecFlags;
-  },
+  words: readonly string[],
+  { command, ...flags }: ExecFlags & { readonly command: readonly string[] },
 ): Promise<void> {
-  const { words, command, flags } = asked;
   const { io } = session;
   const [source] = await findLogSources(session, {
     of: podTarget(words, session.resources, "exec"),

@@ -2,54 +2,47 @@
 import { apiVersionOf } from "@sagong/api";
 import type { TypeDocument } from "@sagong/api/openapi";
 import { ObjectError, type ResourceMap, type ServerResource } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { explainType } from "./explain/explain-type.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch } from "./session/kubectl-flags.js";
-import { runObjectCommand } from "./session/session.js";
+import { option, switchOption } from "./session/kubectl-flags.js";
+import { objectCommand } from "./session/session.js";
 
 interface ExplainFlags {
   readonly recursive: boolean;
   readonly apiVersion?: string;
 }
 
-export function explainCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<ExplainFlags>(
-    {
-      name: "explain",
-      description: "Explain a kind and its fields.",
-      usage: "TYPE[.FIELD…] [flags]",
-      examples: [
-        "sagong explain deployment",
-        "sagong explain pod.spec.containers.livenessProbe",
-        "sagong explain service.spec --recursive",
-      ],
-      declare: (program) => {
-        program.option("--api-version <version>", "API group and version, such as apps/v1");
-        return addSwitch(program, "--recursive", "list all nested fields");
-      },
-      check: (words) => {
-        if (words.length === 0)
-          throw new CommandError("You must specify the type of resource to explain");
-        if (words.length > 1)
-          throw new CommandError("We accept only this format: explain RESOURCE");
-      },
-      run: async ({ calls, resources, io: { out } }, [word = ""], flags) => {
-        const { resource, path } = explainedPart(resources, word);
-        const kind = inVersion(resources, resource, flags.apiVersion);
-        const group = kind.group === "" ? `api/${kind.version}` : `apis/${apiVersionOf(kind)}`;
-        // The response is the OpenAPI v3 document of the group.
-        const document = (await calls.json({
-          method: "GET",
-          path: `/openapi/v3/${group}`,
-        })) as TypeDocument;
-        out(explainType(document, { kind, path, isRecursive: flags.recursive }));
-      },
-    },
-    args,
-    io,
-  );
-}
+export const explainCommand: Command = objectCommand<ExplainFlags>({
+  name: "explain",
+  description: "Explain a kind and its fields.",
+  usage: "TYPE[.FIELD…] [flags]",
+  examples: [
+    "sagong explain deployment",
+    "sagong explain pod.spec.containers.livenessProbe",
+    "sagong explain service.spec --recursive",
+  ],
+  options: [
+    option("--api-version <version>", "API group and version, such as apps/v1"),
+    switchOption("--recursive", "list all nested fields"),
+  ],
+  check: (words) => {
+    if (words.length === 0)
+      throw new CommandError("You must specify the type of resource to explain");
+    if (words.length > 1) throw new CommandError("We accept only this format: explain RESOURCE");
+  },
+  run: async ({ calls, resources, io: { out } }, [word = ""], flags) => {
+    const { resource, path } = explainedPart(resources, word);
+    const kind = inVersion(resources, resource, flags.apiVersion);
+    const group = kind.group === "" ? `api/${kind.version}` : `apis/${apiVersionOf(kind)}`;
+    // The response is the OpenAPI v3 document of the group.
+    const document = (await calls.json({
+      method: "GET",
+      path: `/openapi/v3/${group}`,
+    })) as TypeDocument;
+    out(explainType(document, { kind, path, isRecursive: flags.recursive }));
+  },
+});
 
 /**
  * Splits a word into resource and field path. In `deployments.apps.spec` a group precedes the

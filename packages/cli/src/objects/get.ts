@@ -5,25 +5,24 @@ import { naturalOrder } from "@sagong/base";
 import {
   keyIn,
   type ListCall,
-  manifestTarget,
   type ServerResource,
   shownKind,
   type Table,
-  type TableRow,
 } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
-import { readManifests } from "./manifests/read-manifests.js";
+import type { Command } from "../terminal.js";
+import { type FileFlags, readTargets } from "./manifests/read-manifests.js";
 import { alignedTable } from "./output/align-tabs.js";
-import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
+import { type ObjectFormat, type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { type FoundObject, printObjects } from "./output/print-objects.js";
-import { tableLines } from "./output/print-table.js";
+import { tableLines, type TableView } from "./output/print-table.js";
+import * as common from "./session/common-options.js";
 import { CommandError, throwAll } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
+import { collect, option, switchOption } from "./session/kubectl-flags.js";
 import { parseTargets, type Target } from "./session/resource-arguments.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 import { watchTarget } from "./watch-target.js";
 
-export interface GetFlags {
+export interface GetFlags extends FileFlags {
   readonly allNamespaces: boolean;
   readonly selector?: string;
   readonly fieldSelector?: string;
@@ -38,8 +37,6 @@ export interface GetFlags {
   readonly showManagedFields: boolean;
   readonly ignoreNotFound: boolean;
   readonly sortBy?: string;
-  readonly filename?: readonly string[];
-  readonly recursive: boolean;
 }
 
 /**
@@ -50,53 +47,42 @@ export interface PlacedTarget extends Target {
   readonly namespace?: string;
 }
 
-export function getCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<GetFlags>(
-    {
-      name: "get",
-      description: "Show objects.",
-      usage: "(TYPE[,TYPE…] [NAME…] | TYPE/NAME… | -f FILE) [flags]",
-      examples: [
-        "sagong get pods",
-        "sagong get deploy,rs,svc -o wide",
-        "sagong get pods -A -l app=web --watch",
-        "sagong get deployment web -o yaml",
-        "sagong get pods --at 10m",
-        "sagong get pods -o jsonpath='{range .items[*]}{.metadata.name}{\"\\n\"}{end}'",
-      ],
-      declare: (program) => {
-        program
-          .option("-l, --selector <query>", "select objects by labels: a=b,c in (d,e),!f")
-          .option("--field-selector <query>", "select objects by fields: status.phase=Running")
-          .option(
-            "-o, --output <format>",
-            "output format: wide, json, yaml, name, jsonpath=<template> or custom-columns=<spec>",
-          )
-          .option("--no-headers", "omit the table header")
-          .option("-L, --label-columns <labels>", "labels to show as columns", collect)
-          .option("--sort-by <path>", "sort by this field, such as {.metadata.name}")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          );
-        addSwitch(program, "-A, --all-namespaces", "include all namespaces");
-        addSwitch(program, "-w, --watch", "show the objects, then every change");
-        addSwitch(program, "--watch-only", "show only changes, without the current objects");
-        addSwitch(program, "--show-labels", "show all labels in a column");
-        addSwitch(program, "--show-kind", "show the kind before each name");
-        addSwitch(program, "--show-managed-fields", "include managedFields in json and yaml");
-        addSwitch(program, "--ignore-not-found", "ignore objects that do not exist");
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      hasPast: true,
-      check: check,
-      run: (session, words, flags) => new Get(session, flags).run(words),
-    },
-    args,
-    io,
-  );
-}
+export const getCommand: Command = objectCommand<GetFlags>({
+  name: "get",
+  description: "Show objects.",
+  usage: "(TYPE[,TYPE…] [NAME…] | TYPE/NAME… | -f FILE) [flags]",
+  examples: [
+    "sagong get pods",
+    "sagong get deploy,rs,svc -o wide",
+    "sagong get pods -A -l app=web --watch",
+    "sagong get deployment web -o yaml",
+    "sagong get pods --at 10m",
+    "sagong get pods -o jsonpath='{range .items[*]}{.metadata.name}{\"\\n\"}{end}'",
+  ],
+  options: [
+    option("-l, --selector <query>", "select objects by labels: a=b,c in (d,e),!f"),
+    option("--field-selector <query>", "select objects by fields: status.phase=Running"),
+    option(
+      "-o, --output <format>",
+      "output format: wide, json, yaml, name, jsonpath=<template> or custom-columns=<spec>",
+    ),
+    option("--no-headers", "omit the table header"),
+    option("-L, --label-columns <labels>", "labels to show as columns", collect),
+    option("--sort-by <path>", "sort by this field, such as {.metadata.name}"),
+    common.objectFiles,
+    common.allNamespaces,
+    switchOption("-w, --watch", "show the objects, then every change"),
+    switchOption("--watch-only", "show only changes, without the current objects"),
+    switchOption("--show-labels", "show all labels in a column"),
+    switchOption("--show-kind", "show the kind before each name"),
+    switchOption("--show-managed-fields", "include managedFields in json and yaml"),
+    switchOption("--ignore-not-found", "ignore objects that do not exist"),
+    common.recursive,
+  ],
+  hasPast: true,
+  check,
+  run: (session, words, flags) => new Get(session, flags).run(words),
+});
 
 function check(words: readonly string[], flags: GetFlags): void {
   if (words.length === 0 && !flags.filename) {
@@ -135,8 +121,8 @@ class Get {
 
   async run(words: readonly string[]): Promise<void> {
     const targets = this.#flags.filename
-      ? await this.#fromFiles(this.#flags.filename)
-      : this.#placed(parseTargets(words, this.#session.resources, "get"));
+      ? await readTargets(this.#session, this.#flags)
+      : this.#withNamespaces(parseTargets(words, this.#session.resources, "get"));
     if (this.#flags.watch || this.#flags.watchOnly) return this.#watch(targets);
     const errors: unknown[] = [];
     if (this.#format.kind === "table") await this.#printTables(targets, errors);
@@ -144,7 +130,7 @@ class Get {
     throwAll(errors);
   }
 
-  #placed(targets: readonly Target[]): readonly PlacedTarget[] {
+  #withNamespaces(targets: readonly Target[]): readonly PlacedTarget[] {
     const { allNamespaces, selector, fieldSelector } = this.#flags;
     const isNamed = targets.some(({ name }) => name !== undefined);
     if (isNamed && allNamespaces) {
@@ -158,13 +144,6 @@ class Get {
         ? { ...target, namespace: this.#session.namespace }
         : target,
     );
-  }
-
-  async #fromFiles(files: readonly string[]): Promise<readonly PlacedTarget[]> {
-    const { recursive } = this.#flags;
-    const read = await readManifests({ files, recursive }, this.#session.io);
-    throwAll(read.errors);
-    return read.manifests.map((manifest) => manifestTarget(manifest, this.#session));
   }
 
   #selection({ namespace }: PlacedTarget): ListCall {
@@ -186,11 +165,12 @@ class Get {
         found.push({ target, tables });
       });
     }
-    const withKind = this.#flags.showKind || kindsOf(found) > 1;
-    const texts = groups(found).map((group) => this.#tableText(group, withKind));
+    const withKind = this.#flags.showKind || countKinds(found) > 1;
+    const texts = groupByResource(found).map((group) => this.#tableText(group, withKind));
     const text = texts.filter((one) => one !== "").join("\n");
     this.#session.io.out(text);
-    if (text === "" && errors.length === 0 && !this.#flags.ignoreNotFound) this.#nothing(targets);
+    if (text === "" && errors.length === 0 && !this.#flags.ignoreNotFound)
+      this.#reportEmpty(targets);
   }
 
   #tableText(group: readonly Found[], withKind: boolean): string {
@@ -198,29 +178,25 @@ class Get {
     const columns = first?.tables[0]?.columnDefinitions ?? [];
     const rows = group.flatMap(({ tables }) => tables.flatMap((table) => table.rows));
     if (!first || rows.length === 0 || this.#format.kind !== "table") return "";
-    const view = {
-      wide: this.#format.wide,
-      headers: this.#flags.headers,
-      withNamespace: this.#flags.allNamespaces && first.target.resource.namespaced,
-      kind: withKind ? shownKind(first.target.resource) : undefined,
-      labelColumns: this.#flags.labelColumns ?? [],
-      showLabels: this.#flags.showLabels,
-    };
-    return alignedTable(tableLines(columns, this.#ordered(rows), view));
+    const view = { ...this.#view(first.target, withKind), wide: this.#format.wide };
+    return alignedTable(tableLines(columns, this.#sort(rows), view));
   }
 
-  #ordered(rows: readonly TableRow[]): readonly TableRow[] {
-    return this.#sort(rows, ({ object }) => object);
+  #view({ resource }: Target, withKind: boolean): Omit<TableView, "wide"> {
+    const { headers, allNamespaces, labelColumns = [], showLabels } = this.#flags;
+    const kind = withKind ? shownKind(resource) : undefined;
+    const withNamespace = allNamespaces && resource.namespaced;
+    return { headers, withNamespace, kind, labelColumns, showLabels };
   }
 
-  #sort<T>(values: readonly T[], objectOf: (value: T) => unknown): readonly T[] {
+  #sort<T extends { readonly object?: unknown }>(values: readonly T[]): readonly T[] {
     const path = this.#sortBy;
     if (!path) return values;
-    const keyed = values.map((value) => ({ value, key: evaluatePath(path, objectOf(value))[0] }));
+    const keyed = values.map((value) => ({ value, key: evaluatePath(path, value.object)[0] }));
     return keyed.toSorted((a, b) => order(a.key, b.key)).map(({ value }) => value);
   }
 
-  #nothing(targets: readonly PlacedTarget[]): void {
+  #reportEmpty(targets: readonly PlacedTarget[]): void {
     const { io, namespace } = this.#session;
     const isOne =
       !this.#flags.allNamespaces && targets.every(({ resource }) => resource.namespaced);
@@ -229,7 +205,7 @@ class Get {
 
   async #printObjects(
     targets: readonly PlacedTarget[],
-    format: Exclude<OutputFormat, { readonly kind: "table" }>,
+    format: ObjectFormat,
     errors: unknown[],
   ): Promise<void> {
     const { calls, io } = this.#session;
@@ -247,7 +223,7 @@ class Get {
     const isSingle = targets.length === 1 && targets[0]?.name !== undefined;
     if (isSingle && found.length === 0) return;
     const { showManagedFields, headers } = this.#flags;
-    const sorted = this.#sort(found, ({ object }) => object);
+    const sorted = this.#sort(found);
     printObjects(io, sorted, {
       format,
       isSingle,
@@ -273,26 +249,19 @@ class Get {
     if (!target || others.length > 0) {
       throw new CommandError("you may only specify a single resource type to watch");
     }
-    const { allNamespaces, labelColumns = [], ...flags } = this.#flags;
-    const { resource } = target;
+    const flags = this.#flags;
     await watchTarget(this.#session, target, {
       selection: this.#selection(target),
       format: this.#format,
       includeInitial: !flags.watchOnly,
       showManagedFields: flags.showManagedFields,
-      view: {
-        headers: flags.headers,
-        withNamespace: allNamespaces && resource.namespaced,
-        kind: flags.showKind ? shownKind(resource) : undefined,
-        labelColumns,
-        showLabels: flags.showLabels,
-      },
+      view: this.#view(target, flags.showKind),
     });
   }
 }
 
 /** Groups consecutive results of the same resource into one table. */
-function groups(found: readonly Found[]): readonly (readonly Found[])[] {
+function groupByResource(found: readonly Found[]): readonly (readonly Found[])[] {
   const result: Found[][] = [];
   for (const one of found) {
     const last = result.at(-1);
@@ -302,7 +271,7 @@ function groups(found: readonly Found[]): readonly (readonly Found[])[] {
   return result;
 }
 
-function kindsOf(found: readonly Found[]): number {
+function countKinds(found: readonly Found[]): number {
   return new Set<ServerResource>(found.map(({ target }) => target.resource)).size;
 }
 

@@ -1,11 +1,12 @@
 /** `sagong history`: lists the changes of an object, with time, author and changed fields. */
 import { historyOf, keyIn, shownName, type ToldChange, toldChanges } from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { changesText } from "./history/changes-text.js";
 import { namedObject } from "./history/named-object.js";
 import { CommandError } from "./session/errors.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { option } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface HistoryFlags {
   readonly limit: number;
@@ -14,40 +15,34 @@ interface HistoryFlags {
 
 const LIMIT = 100;
 
-export function historyCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<HistoryFlags>(
-    {
-      name: "history",
-      description:
-        "Show the changes of an object: when each was made, by whom, and what it changed. Also works for deleted objects.",
-      usage: "TYPE/NAME [flags]",
-      examples: [
-        "sagong history deployment/web",
-        "sagong history node/node-1 --no-status",
-        "sagong get deployment/web -o yaml --at 4711",
-      ],
-      declare: (program) =>
-        program
-          .option(
-            "--limit <count>",
-            "maximum number of changes to show, latest first",
-            wholeNumber,
-            LIMIT,
-          )
-          .option("--no-status", "omit changes of the status"),
-      check: (words) => {
-        if (words.length === 0) {
-          throw new CommandError(
-            'name an object: expected TYPE/NAME, as in "sagong history deployment/web"',
-          );
-        }
-      },
-      run: history,
-    },
-    args,
-    io,
-  );
-}
+export const historyCommand: Command = objectCommand<HistoryFlags>({
+  name: "history",
+  description:
+    "Show the changes of an object: when each was made, by whom, and what it changed. Also works for deleted objects.",
+  usage: "TYPE/NAME [flags]",
+  examples: [
+    "sagong history deployment/web",
+    "sagong history node/node-1 --no-status",
+    "sagong get deployment/web -o yaml --at 4711",
+  ],
+  options: [
+    option(
+      "--limit <count>",
+      "maximum number of changes to show, latest first",
+      wholeNumber,
+      LIMIT,
+    ),
+    option("--no-status", "omit changes of the status"),
+  ],
+  check: (words) => {
+    if (words.length === 0) {
+      throw new CommandError(
+        'name an object: expected TYPE/NAME, as in "sagong history deployment/web"',
+      );
+    }
+  },
+  run: history,
+});
 
 async function history(
   session: Session,

@@ -14,12 +14,13 @@ import {
 } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { EXEMPT } from "../escaped-output.js";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { LogFollower } from "./logs/log-follower.js";
+import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch, goDurationMs, integer } from "./session/kubectl-flags.js";
+import { goDurationMs, integer, option, switchOption } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface LogFlags {
   readonly follow: boolean;
@@ -43,58 +44,47 @@ const SELECTOR_TAIL = 10;
 /** Phases of pods that never run again. */
 const ENDED = ["Succeeded", "Failed"];
 
-export function logsCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<LogFlags>(
-    {
-      name: "logs",
-      description: "Show the logs of a pod's containers.",
-      usage: "[-f] [-p] (POD | TYPE/NAME | -l LABELS) [-c CONTAINER] [flags]",
-      examples: [
-        "sagong logs web-1",
-        "sagong logs -f deployment/web --tail=20",
-        "sagong logs web-1 -c init --previous",
-        "sagong logs -l app=web --all-containers --prefix --since=10m",
-      ],
-      declare: (program) => {
-        program
-          .option(
-            "-c, --container <name>",
-            "name of the container (default: the annotation kubectl.kubernetes.io/default-container, then the first container)",
-          )
-          .option("-l, --selector <query>", "select pods by labels, such as app=web")
-          .option("--tail <lines>", "number of lines to show from the end; -1: all", integer)
-          .option(
-            "--since <duration>",
-            "show only lines that are not older than this, such as 5s, 2m or 3h; 0: all",
-            goDurationMs,
-            0,
-          )
-          .option("--since-time <time>", "show only lines since this time, in RFC 3339 format")
-          .option("--limit-bytes <n>", "maximum number of bytes to show; 0: no limit", integer, 0)
-          .option(
-            "--max-log-requests <n>",
-            "refuse to follow more logs than this (default: no limit)",
-            integer,
-          );
-        addSwitch(
-          program,
-          "-f, --follow",
-          "keep printing new lines; with -l or TYPE/NAME also those of pods that start later",
-        );
-        addSwitch(program, "-p, --previous", "show the log of the container's previous run");
-        addSwitch(program, "--all-containers", "show the logs of all containers of the pod");
-        addSwitch(program, "--all-pods", "show the logs of all pods of TYPE/NAME");
-        addSwitch(program, "--timestamps", "show the time before each line");
-        addSwitch(program, "--prefix", "show the pod and container before each line");
-        return addSwitch(program, "--ignore-errors", "continue if a log cannot be read");
-      },
-      check,
-      run: logs,
-    },
-    args,
-    io,
-  );
-}
+export const logsCommand: Command = objectCommand<LogFlags>({
+  name: "logs",
+  description: "Show the logs of a pod's containers.",
+  usage: "[-f] [-p] (POD | TYPE/NAME | -l LABELS) [-c CONTAINER] [flags]",
+  examples: [
+    "sagong logs web-1",
+    "sagong logs -f deployment/web --tail=20",
+    "sagong logs web-1 -c init --previous",
+    "sagong logs -l app=web --all-containers --prefix --since=10m",
+  ],
+  options: [
+    common.container,
+    option("-l, --selector <query>", "select pods by labels, such as app=web"),
+    option("--tail <lines>", "number of lines to show from the end; -1: all", integer),
+    option(
+      "--since <duration>",
+      "show only lines that are not older than this, such as 5s, 2m or 3h; 0: all",
+      goDurationMs,
+      0,
+    ),
+    option("--since-time <time>", "show only lines since this time, in RFC 3339 format"),
+    option("--limit-bytes <n>", "maximum number of bytes to show; 0: no limit", integer, 0),
+    option(
+      "--max-log-requests <n>",
+      "refuse to follow more logs than this (default: no limit)",
+      integer,
+    ),
+    switchOption(
+      "-f, --follow",
+      "keep printing new lines; with -l or TYPE/NAME also those of pods that start later",
+    ),
+    switchOption("-p, --previous", "show the log of the container's previous run"),
+    switchOption("--all-containers", "show the logs of all containers of the pod"),
+    switchOption("--all-pods", "show the logs of all pods of TYPE/NAME"),
+    switchOption("--timestamps", "show the time before each line"),
+    switchOption("--prefix", "show the pod and container before each line"),
+    switchOption("--ignore-errors", "continue if a log cannot be read"),
+  ],
+  check,
+  run: logs,
+});
 
 function check(words: readonly string[], flags: LogFlags): void {
   if (words.length === 0 && flags.selector === undefined) {

@@ -8,7 +8,6 @@ import {
   keyIn,
   type ManifestTarget,
   manifestTarget,
-  ObjectError,
   shownName,
 } from "@sagong/client/objects";
 import {
@@ -19,25 +18,25 @@ import {
   predictChange,
   put,
 } from "@sagong/insight/fork";
-import type { Io } from "../terminal.js";
-import { readManifests } from "./manifests/read-manifests.js";
-import { CommandError, ExitCodeError, throwAll, unexpectedWords } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
+import type { Command } from "../terminal.js";
+import { collectErrors } from "./choose-objects.js";
+import { type FileFlags, readManifests, requireFiles } from "./manifests/read-manifests.js";
+import * as common from "./session/common-options.js";
+import { CommandError, ExitCodeError, throwAll } from "./session/errors.js";
+import { option } from "./session/kubectl-flags.js";
 import {
-  addSchedulerConfig,
+  SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
   withScheduler,
 } from "./session/scheduler-settings.js";
-import { runObjectCommand, type Session } from "./session/session.js";
-import { checkOutcomeFormat, outcomeIn } from "./what-if.js";
+import { objectCommand, type Session } from "./session/session.js";
+import { checkOutcomeFormat, formatOutcome } from "./what-if.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 
 /** Exit code for CI: the plan was made, but its changes would not complete. */
 const EXIT_INCOMPLETE = 3;
 
-interface PlanFlags extends SchedulerFlags {
-  readonly filename?: readonly string[];
-  readonly recursive: boolean;
+interface PlanFlags extends FileFlags, SchedulerFlags {
   readonly output?: string;
 }
 
@@ -53,64 +52,48 @@ interface Planned extends PlannedObject {
   readonly change: Change;
 }
 
-export function planCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<PlanFlags>(
-    {
-      name: "plan",
-      description:
-        "Show what apply would do to objects, pods and nodes. The changes are simulated on a copy in memory, and the cluster is not changed. Exit code 3: not everything would get ready.",
-      usage: "-f FILE [flags]",
-      examples: [
-        "sagong plan -f web.yaml",
-        "sagong plan -f manifests/ -R",
-        "cat web.yaml | sagong plan -f -",
-      ],
-      declare: (program) => {
-        addSchedulerConfig(program)
-          .option(
-            "-f, --filename <file>",
-            "read manifests from these files or folders; -: standard input",
-            collect,
-          )
-          .option("-o, --output <format>", "output format: json or yaml");
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      check: (words, flags) => {
-        if (words.length > 0) throw unexpectedWords(words);
-        if (!flags.filename) throw new CommandError("must specify -f with a file, a folder or -");
-        checkOutcomeFormat(flags.output);
-      },
-      run: (session, _words, flags) => plan(session, flags),
-    },
-    args,
-    io,
-  );
-}
+export const planCommand: Command = objectCommand<PlanFlags>({
+  name: "plan",
+  description:
+    "Show what apply would do to objects, pods and nodes. The changes are simulated on a copy in memory, and the cluster is not changed. Exit code 3: not everything would get ready.",
+  usage: "-f FILE [flags]",
+  examples: [
+    "sagong plan -f web.yaml",
+    "sagong plan -f manifests/ -R",
+    "cat web.yaml | sagong plan -f -",
+  ],
+  options: [
+    SCHEDULER_CONFIG_OPTION,
+    common.manifestFiles,
+    option("-o, --output <format>", "output format: json or yaml"),
+    common.recursive,
+  ],
+  check: (words, flags) => {
+    requireFiles(words, flags);
+    checkOutcomeFormat(flags.output);
+  },
+  run: (session, _words, flags) => plan(session, flags),
+});
 
 /** Plans all valid manifests, and reports the errors of the others at the end. */
 async function plan(session: Session, flags: PlanFlags): Promise<void> {
-  const { filename: files = [], recursive, output } = flags;
-  const { manifests, errors: unread } = await readManifests({ files, recursive }, session.io);
+  const { output } = flags;
+  const { manifests, errors: unread } = await readManifests(flags, session.io);
   if (manifests.length === 0 && unread.length === 0)
     throw new CommandError("no objects passed to plan");
-  const errors: unknown[] = [...unread];
   const schema = loadSchema();
   const planned: Planned[] = [];
   const namespaces = new Set<string>();
   const newNamespaces = new Set(
     manifests.filter(({ kind }) => kind === "Namespace").map(({ object }) => object.metadata.name),
   );
-  for (const manifest of manifests) {
-    try {
-      const target = manifestTarget(manifest, session);
-      const isInNew = newNamespaces.has(target.namespace);
-      planned.push(await planOne(session, target, { schema, isInNew }));
-      if (target.namespace !== undefined) namespaces.add(target.namespace);
-    } catch (error) {
-      if (!isApiError(error) && !(error instanceof ObjectError)) throw error;
-      errors.push(error);
-    }
-  }
+  const failed = await collectErrors(manifests, async (manifest) => {
+    const target = manifestTarget(manifest, session);
+    const isNamespaceNew = newNamespaces.has(target.namespace);
+    planned.push(await planOne(session, target, { schema, isNamespaceNew }));
+    if (target.namespace !== undefined) namespaces.add(target.namespace);
+  });
+  const errors = [...unread, ...failed];
   const objects = planned.map(({ change: _change, ...one }): PlannedObject => one);
   if (output === undefined) session.io.out(objects.map(objectText).join(""));
   const changed = planned.filter(({ outcome }) => outcome !== "unchanged");
@@ -122,13 +105,13 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
       ),
       inOrder(changed.map(({ change }) => change)),
     );
-    const isWhole = isComplete(outcome);
-    const hangs = isWhole
+    const completes = isComplete(outcome);
+    const warning = completes
       ? ""
       : "The rollout would not complete: not everything would get ready.\n";
-    const text = (): string => `\n${outcomeText(outcome)}${hangs}`;
-    session.io.out(outcomeIn(output, { objects, ...outcome, isComplete: isWhole }, text));
-    if (errors.length === 0 && !isWhole) throw new ExitCodeError(EXIT_INCOMPLETE, "");
+    const text = (): string => `\n${outcomeText(outcome)}${warning}`;
+    session.io.out(formatOutcome(output, { objects, ...outcome, isComplete: completes }, text));
+    if (errors.length === 0 && !completes) throw new ExitCodeError(EXIT_INCOMPLETE, "");
   }
   throwAll(errors);
 }
@@ -136,7 +119,7 @@ async function plan(session: Session, flags: PlanFlags): Promise<void> {
 async function planOne(
   session: Session,
   target: ManifestTarget,
-  { schema, isInNew }: { readonly schema: Schema; readonly isInNew: boolean },
+  { schema, isNamespaceNew }: { readonly schema: Schema; readonly isNamespaceNew: boolean },
 ): Promise<Planned> {
   const { resource, namespace, name } = target;
   const live = await ifFound(session.calls.get(resource, keyIn(namespace, { resource, name })));
@@ -150,7 +133,7 @@ async function planOne(
     ({ object } = await applyManifest(session, target, { ...options, dryRun: "server" }));
   } catch (error) {
     // The server's dry run fails if the namespace is created by the same manifests.
-    if (!isInNew || !isApiError(error, "NotFound")) throw error;
+    if (!isNamespaceNew || !isApiError(error, "NotFound")) throw error;
     ({ object } = await applyManifest(session, target, { ...options, dryRun: "client" }));
   }
   const changes = live ? changedFields(live, object) : [];

@@ -11,11 +11,12 @@ import {
   podPort,
   type PodPorts,
 } from "@sagong/client/objects";
-import type { Io } from "../terminal.js";
+import { aborted } from "../aborted.js";
+import type { Command, Io } from "../terminal.js";
 import { CommandError } from "./session/errors.js";
-import { collect } from "./session/kubectl-flags.js";
+import { collect, option } from "./session/kubectl-flags.js";
 import { podTarget } from "./session/resource-arguments.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface PortForwardFlags {
   readonly address?: readonly string[];
@@ -23,35 +24,30 @@ interface PortForwardFlags {
 
 const LOCALHOST = ["127.0.0.1", "::1"] as const;
 
-export function portForwardCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<PortForwardFlags>(
-    {
-      name: "port-forward",
-      description: "Forward ports of this machine to a pod, until Ctrl-C.",
-      usage: "(POD | TYPE/NAME) [LOCAL:]REMOTE... [--address=ADDRESS,...]",
-      examples: [
-        "sagong port-forward web-1 8080:80",
-        "sagong port-forward service/web 8080:http",
-        "sagong port-forward deployment/web :80   # any free port",
-      ],
-      declare: (program) =>
-        program.option(
-          "--address <addresses>",
-          "addresses to listen on, comma-separated (default: localhost)",
-          collect,
-        ),
-      check: (words) => {
-        if (words.length < 2) {
-          throw new CommandError("TYPE/NAME and list of ports are required for port-forward");
-        }
-        words.slice(1).map(portPair);
-      },
-      run: portForward,
-    },
-    args,
-    io,
-  );
-}
+export const portForwardCommand: Command = objectCommand<PortForwardFlags>({
+  name: "port-forward",
+  description: "Forward ports of this machine to a pod, until Ctrl-C.",
+  usage: "(POD | TYPE/NAME) [LOCAL:]REMOTE... [--address=ADDRESS,...]",
+  examples: [
+    "sagong port-forward web-1 8080:80",
+    "sagong port-forward service/web 8080:http",
+    "sagong port-forward deployment/web :80   # any free port",
+  ],
+  options: [
+    option(
+      "--address <addresses>",
+      "addresses to listen on, comma-separated (default: localhost)",
+      collect,
+    ),
+  ],
+  check: (words) => {
+    if (words.length < 2) {
+      throw new CommandError("TYPE/NAME and list of ports are required for port-forward");
+    }
+    words.slice(1).map(portPair);
+  },
+  run: portForward,
+});
 
 async function portForward(
   session: Session,
@@ -76,11 +72,7 @@ async function portForward(
       const hosts = address.flatMap((one) => (one === "localhost" ? LOCALHOST : one));
       servers.push(...(await listen(hosts, { local, port, podPorts, io })));
     }
-    const stopped = new Promise<"stopped">((resolve) => {
-      if (signal.aborted) resolve("stopped");
-      signal.addEventListener("abort", () => resolve("stopped"));
-    });
-    const end = await Promise.race([podPorts.closed, stopped]);
+    const end = await Promise.race([podPorts.closed, aborted(signal).then(() => "stopped")]);
     if (end !== "stopped") throw new CommandError("lost connection to pod");
   } finally {
     for (const server of servers) server.close();

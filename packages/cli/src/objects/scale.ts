@@ -1,9 +1,9 @@
 /** `sagong scale`: changes the number of replicas. */
 import type { KubeObject } from "@sagong/api";
 import { isTree } from "@sagong/api/codec";
-import { deadline, followObject, keyIn, shownName } from "@sagong/client/objects";
+import { followObject, keyIn, shownName } from "@sagong/client/objects";
 import { InvalidArgumentError } from "commander";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -13,10 +13,12 @@ import {
 } from "./choose-objects.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
+import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch, collect, goDurationMs, integer } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { goDurationMs, integer, option } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
+import { withTimeout } from "./session/with-timeout.js";
 
 interface ScaleFlags extends ChoiceFlags {
   readonly replicas?: number;
@@ -27,65 +29,50 @@ interface ScaleFlags extends ChoiceFlags {
   readonly dryRun: string;
 }
 
-export function scaleCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<ScaleFlags>(
-    {
-      name: "scale",
-      description: "Set the number of replicas of a deployment, replica set or stateful set.",
-      usage: "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) --replicas=N [flags]",
-      examples: [
-        "sagong scale deployment web --replicas=3",
-        "sagong scale deploy/web deploy/api --replicas=0",
-        "sagong scale deploy/web --current-replicas=2 --replicas=3 --timeout=1m",
-      ],
-      optionals: { "--dry-run": "client" },
-      declare: (program) => {
-        program
-          .option("--replicas <n>", "new number of replicas", replicaCount)
-          .option(
-            "--current-replicas <n>",
-            "scale only if this is the current number of replicas; -1: always",
-            integer,
-            -1,
-          )
-          .option(
-            "--resource-version <version>",
-            "change the object only if it has this resource version",
-          )
-          .option(
-            "--timeout <duration>",
-            "maximum time to wait for the new number of replicas; 0: do not wait",
-            goDurationMs,
-            0,
-          )
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          )
-          .option("-o, --output <format>", "output format: json, yaml, name or jsonpath=<template>")
-          .option("--dry-run <where>", "dry-run mode: none, client or server", "none");
-        addSwitch(program, "--all", "select all objects of the type");
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      check: (words, flags) => {
-        if (flags.replicas === undefined)
-          throw new CommandError('required flag(s) "replicas" not set');
-        checkChoice({ words, flags, verb: "scale" });
-        parseResultFormat(flags.output);
-        parseDryRun(flags.dryRun);
-      },
-      run: async (session, words, flags) => {
-        const chosen = await chooseObjects(session, { words, flags, verb: "scale" });
-        if (chosen.length === 0) throw new CommandError("no objects passed to scale");
-        await forEachObject(chosen, (object) => scale(session, object, flags));
-      },
-    },
-    args,
-    io,
-  );
-}
+export const scaleCommand: Command = objectCommand<ScaleFlags>({
+  name: "scale",
+  description: "Set the number of replicas of a deployment, replica set or stateful set.",
+  usage: "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) --replicas=N [flags]",
+  examples: [
+    "sagong scale deployment web --replicas=3",
+    "sagong scale deploy/web deploy/api --replicas=0",
+    "sagong scale deploy/web --current-replicas=2 --replicas=3 --timeout=1m",
+  ],
+  optionals: { "--dry-run": "client" },
+  options: [
+    option("--replicas <n>", "new number of replicas", replicaCount),
+    option(
+      "--current-replicas <n>",
+      "scale only if this is the current number of replicas; -1: always",
+      integer,
+      -1,
+    ),
+    common.resourceVersion,
+    option(
+      "--timeout <duration>",
+      "maximum time to wait for the new number of replicas; 0: do not wait",
+      goDurationMs,
+      0,
+    ),
+    common.selector,
+    common.objectFiles,
+    common.output,
+    common.dryRun,
+    common.all,
+    common.recursive,
+  ],
+  check: (words, flags) => {
+    if (flags.replicas === undefined) throw new CommandError('required flag(s) "replicas" not set');
+    checkChoice({ words, flags, verb: "scale" });
+    parseResultFormat(flags.output);
+    parseDryRun(flags.dryRun);
+  },
+  run: async (session, words, flags) => {
+    const chosen = await chooseObjects(session, { words, flags, verb: "scale" });
+    if (chosen.length === 0) throw new CommandError("no objects passed to scale");
+    await forEachObject(chosen, (object) => scale(session, object, flags));
+  },
+});
 
 function replicaCount(text: string): number {
   const count = integer(text);
@@ -127,7 +114,7 @@ async function scale(session: Session, chosen: ChosenObject, flags: ScaleFlags):
     });
   }
   const format = parseResultFormat(flags.output);
-  if (format && format.kind !== "table") {
+  if (format) {
     printObjects(session.io, [{ resource, object: scaled }], { format, isSingle: true });
   } else session.io.out(`${shownName(resource, name)} scaled${dryRunSuffix(dryRun)}\n`);
   if (flags.timeout > 0 && dryRun === "none") await awaitReplicas(session, chosen, flags);
@@ -158,21 +145,16 @@ async function awaitReplicas(
   { resource, namespace, name }: ChosenObject,
   { replicas = 0, timeout }: ScaleFlags,
 ): Promise<void> {
-  const limit = deadline(session.clock, { ms: timeout, signal: session.signal });
-  const key = { ...keyIn(namespace, { resource, name }), signal: limit.signal };
-  try {
+  const message = (): string => `timed out waiting for ${shownName(resource, name)} to be scaled`;
+  await withTimeout(session, { ms: timeout, message }, async (signal) => {
+    const key = { ...keyIn(namespace, { resource, name }), signal };
     for await (const object of followObject(session, resource, key)) {
       if (!object) throw new CommandError(`${shownName(resource, name)} has been deleted`);
       const observed = numberAt(object, "status", "observedGeneration") ?? 0;
       const count = numberAt(object, "status", "replicas") ?? 0;
       if (observed >= (object.metadata.generation ?? 0) && count === replicas) return;
     }
-  } catch (error) {
-    if (!limit.hasPassed()) throw error;
-    throw new CommandError(`timed out waiting for ${shownName(resource, name)} to be scaled`);
-  } finally {
-    limit.cancel();
-  }
+  });
 }
 
 function numberAt(object: KubeObject, part: "spec" | "status", field: string): number | undefined {

@@ -27,29 +27,11 @@ import {
   tokenSecret,
 } from "@sagong/orchestrator/joining";
 import { type CommandGroup, runCommandGroup } from "../command-group.js";
-import type { Io } from "../terminal.js";
+import type { Command, Io } from "../terminal.js";
 import { alignedTable } from "./output/align-tabs.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch, goDurationMs } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
-
-const SUBCOMMANDS: CommandGroup["subcommands"] = {
-  create: { run: createToken, about: "create a token, which expires after a day" },
-  list: { run: listTokens, about: "list the tokens" },
-  delete: { run: deleteToken, about: "delete tokens" },
-};
-
-export function tokenCommand(args: readonly string[], io: Io): Promise<number> {
-  const group: CommandGroup = {
-    name: "sagong token",
-    description: "Manage the tokens with which other machines join the cluster (sagong join).",
-    usage: "<command> [flags]",
-    help: "\nExamples:\n  sagong token create --print-join-command\n  sagong token create --ttl 1h\n  sagong token list\n  sagong token delete abcdef",
-    subcommands: SUBCOMMANDS,
-    isLikeKubectl: true,
-  };
-  return runCommandGroup(group, args, io);
-}
+import { goDurationMs, option, switchOption } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 interface CreateFlags {
   readonly ttl?: number;
@@ -60,54 +42,41 @@ interface CreateFlags {
 
 const FORM = "abcdef.0123456789abcdef";
 
-function createToken(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<CreateFlags>(
-    {
-      name: "token create",
-      description: "Create a token with which machines join the cluster, and print it.",
-      usage: "[TOKEN] [flags]",
-      examples: [
-        "sagong token create --print-join-command",
-        "sagong token create --control-plane --print-join-command",
-        `sagong token create ${FORM} --ttl 1h`,
-      ],
-      declare: (program) =>
-        [
-          ["--control-plane", "create a token for machines that join the control plane"],
-          ["--print-join-command", "print the complete join command for the other machine"],
-        ].reduce(
-          (declared, [flag = "", about = ""]) => addSwitch(declared, flag, about),
-          program
-            .option(
-              "--ttl <duration>",
-              "lifetime of the token; 0: it never expires (default: 24h; 2h for the control plane)",
-              goDurationMs,
-            )
-            .option("--description <text>", "description of the token", ""),
-        ),
-      check: (words, { ttl = 0 }) => {
-        if (words.length > 1) throw new CommandError(`expected one token, got ${words.length}`);
-        if (ttl < 0) throw new CommandError("--ttl: expected 0 or more, such as 24h");
-        const [word] = words;
-        if (word !== undefined && !parseBootstrapToken(word))
-          throw new CommandError(`the bootstrap token "${word}" is not of the form "${FORM}"`);
-      },
-      run: async (session, [word], { ttl: ttlMs, description, controlPlane, ...flags }) => {
-        const token = word ?? newBootstrapToken();
-        const place = flags.printJoinCommand ? await joinPlace(session) : undefined;
-        const kind = { isForControlPlane: controlPlane };
-        const nowMs = session.clock.wallMs();
-        await session.calls.create(
-          SECRETS,
-          tokenSecret(token, { ...kind, ttlMs, description, nowMs }),
-        );
-        io.out(`${place ? joinCommand(place, token, kind) : token}\n`);
-      },
-    },
-    args,
-    io,
-  );
-}
+const createToken: Command = objectCommand<CreateFlags>({
+  name: "token create",
+  description: "Create a token with which machines join the cluster, and print it.",
+  usage: "[TOKEN] [flags]",
+  examples: [
+    "sagong token create --print-join-command",
+    "sagong token create --control-plane --print-join-command",
+    `sagong token create ${FORM} --ttl 1h`,
+  ],
+  options: [
+    option(
+      "--ttl <duration>",
+      "lifetime of the token; 0: it never expires (default: 24h; 2h for the control plane)",
+      goDurationMs,
+    ),
+    option("--description <text>", "description of the token", ""),
+    switchOption("--control-plane", "create a token for machines that join the control plane"),
+    switchOption("--print-join-command", "print the complete join command for the other machine"),
+  ],
+  check: (words, { ttl = 0 }) => {
+    if (words.length > 1) throw new CommandError(`expected one token, got ${words.length}`);
+    if (ttl < 0) throw new CommandError("--ttl: expected 0 or more, such as 24h");
+    const [word] = words;
+    if (word !== undefined && !parseBootstrapToken(word))
+      throw new CommandError(`the bootstrap token "${word}" is not of the form "${FORM}"`);
+  },
+  run: async (session, [word], { ttl: ttlMs, description, controlPlane, ...flags }) => {
+    const token = word ?? newBootstrapToken();
+    const place = flags.printJoinCommand ? await joinPlace(session) : undefined;
+    const kind = { isForControlPlane: controlPlane };
+    const nowMs = session.clock.wallMs();
+    await session.calls.create(SECRETS, tokenSecret(token, { ...kind, ttlMs, description, nowMs }));
+    session.io.out(`${place ? joinCommand(place, token, kind) : token}\n`);
+  },
+});
 
 async function joinPlace({ calls }: Session): Promise<ClusterInfo> {
   const read = async (key: typeof CLUSTER_INFO | typeof KUBEADM_CONFIG | typeof KUBELET_CONFIG) =>
@@ -129,28 +98,21 @@ async function joinPlace({ calls }: Session): Promise<ClusterInfo> {
 
 const COLUMNS = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
 
-function listTokens(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand(
-    {
-      name: "token list",
-      description: "List the tokens with which machines can join.",
-      usage: "[flags]",
-      examples: ["sagong token list"],
-      declare: (program) => program,
-      run: async ({ calls, clock }) => {
-        const { items } = await calls.list(SECRETS, {
-          namespace: BOOTSTRAP_NAMESPACE,
-          fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}`,
-        });
-        if (items.length === 0) return;
-        const rows = items.map((secret) => rowOf(secret as Secret, clock.wallMs())); // The resource determines the type.
-        io.out(alignedTable([COLUMNS, ...rows]));
-      },
-    },
-    args,
-    io,
-  );
-}
+const listTokens: Command = objectCommand({
+  name: "token list",
+  description: "List the tokens with which machines can join.",
+  usage: "[flags]",
+  examples: ["sagong token list"],
+  run: async ({ calls, clock, io }) => {
+    const { items } = await calls.list(SECRETS, {
+      namespace: BOOTSTRAP_NAMESPACE,
+      fieldSelector: `type=${BOOTSTRAP_TOKEN_TYPE}`,
+    });
+    if (items.length === 0) return;
+    const rows = items.map((secret) => rowOf(secret as Secret, clock.wallMs())); // The resource determines the type.
+    io.out(alignedTable([COLUMNS, ...rows]));
+  },
+});
 
 function rowOf(secret: Secret, nowMs: number): readonly string[] {
   const text = (key: string): string =>
@@ -169,35 +131,44 @@ function rowOf(secret: Secret, nowMs: number): readonly string[] {
   ];
 }
 
-function deleteToken(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand(
-    {
-      name: "token delete",
-      description:
-        "Delete tokens, so that no more machines can join with them. Nodes that have joined are not affected.",
-      usage: "TOKEN-ID… [flags]",
-      examples: ["sagong token delete abcdef"],
-      declare: (program) => program,
-      check: (words) => {
-        if (words.length === 0) throw new CommandError('missing argument; expected "abcdef"');
-        const wrong = words.find(
-          (word) => !parseBootstrapToken(word) && !/^[a-z0-9]{6}$/.test(word),
-        );
-        if (wrong !== undefined)
-          throw new CommandError(
-            `"${wrong}" is neither a token nor a token ID, expected an ID such as "abcdef"`,
-          );
-      },
-      run: async ({ calls }, words) => {
-        for (const word of words) {
-          const [id = ""] = word.split(".");
-          const key = { namespace: BOOTSTRAP_NAMESPACE, name: `bootstrap-token-${id}` };
-          await calls.delete(SECRETS, key, {});
-          io.out(`bootstrap token "${id}" deleted\n`);
-        }
-      },
-    },
-    args,
-    io,
-  );
+const deleteToken: Command = objectCommand({
+  name: "token delete",
+  description:
+    "Delete tokens, so that no more machines can join with them. Nodes that have joined are not affected.",
+  usage: "TOKEN-ID… [flags]",
+  examples: ["sagong token delete abcdef"],
+  check: (words) => {
+    if (words.length === 0) throw new CommandError('missing argument; expected "abcdef"');
+    const wrong = words.find((word) => !parseBootstrapToken(word) && !/^[a-z0-9]{6}$/.test(word));
+    if (wrong !== undefined)
+      throw new CommandError(
+        `"${wrong}" is neither a token nor a token ID, expected an ID such as "abcdef"`,
+      );
+  },
+  run: async ({ calls, io }, words) => {
+    for (const word of words) {
+      const [id = ""] = word.split(".");
+      const key = { namespace: BOOTSTRAP_NAMESPACE, name: `bootstrap-token-${id}` };
+      await calls.delete(SECRETS, key, {});
+      io.out(`bootstrap token "${id}" deleted\n`);
+    }
+  },
+});
+
+const SUBCOMMANDS: CommandGroup["subcommands"] = {
+  create: { run: createToken, about: "create a token, which expires after a day" },
+  list: { run: listTokens, about: "list the tokens" },
+  delete: { run: deleteToken, about: "delete tokens" },
+};
+
+export function tokenCommand(args: readonly string[], io: Io): Promise<number> {
+  const group: CommandGroup = {
+    name: "sagong token",
+    description: "Manage the tokens with which other machines join the cluster (sagong join).",
+    usage: "<command> [flags]",
+    help: "\nExamples:\n  sagong token create --print-join-command\n  sagong token create --ttl 1h\n  sagong token list\n  sagong token delete abcdef",
+    subcommands: SUBCOMMANDS,
+    isLikeKubectl: true,
+  };
+  return runCommandGroup(group, args, io);
 }

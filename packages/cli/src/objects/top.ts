@@ -1,11 +1,12 @@
 /** `sagong top`: shows the resource usage of nodes and pods, from the server's metrics API. */
 import { isApiError } from "@sagong/api";
 import { isTree } from "@sagong/api/codec";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { alignedTable, type Row } from "./output/align-tabs.js";
+import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch } from "./session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { option, switchOption } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 import {
   type MeasuredNode,
   type MeasuredPod,
@@ -26,48 +27,41 @@ const METRICS = "/apis/metrics.k8s.io/v1beta1";
 const PODS = ["pod", "pods", "po"];
 const NODES = ["node", "nodes", "no"];
 
-export function topCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<TopFlags>(
-    {
-      name: "top",
-      description: "Show the CPU and memory usage of nodes or pods.",
-      usage: "(nodes | pods) [NAME] [flags]",
-      examples: [
-        "sagong top nodes",
-        "sagong top pods -A --sort-by=cpu",
-        "sagong top pod web-1 --containers",
-      ],
-      declare: (program) => {
-        program
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option("--sort-by <what>", "sort by cpu or memory, highest usage first")
-          .option("--no-headers", "omit the table header");
-        addSwitch(program, "-A, --all-namespaces", "show the pods of all namespaces");
-        return addSwitch(program, "--containers", "show the containers of each pod");
-      },
-      check: ([type = "", ...names], { sortBy, selector }) => {
-        if (![...PODS, ...NODES].includes(type))
-          throw new CommandError(`expected nodes or pods, found "${type}"`);
-        if (names.length > 1) throw new CommandError("expected at most one name");
-        if (names.length > 0 && selector !== undefined)
-          throw new CommandError("name cannot be provided when a selector is specified");
-        if (sortBy !== undefined && sortBy !== "cpu" && sortBy !== "memory")
-          throw new CommandError("--sort-by accepts only cpu or memory");
-      },
-      run: async (session, [type = "", name], flags) => {
-        const rows = PODS.includes(type)
-          ? await pods(session, name, flags)
-          : await nodes(session, name, flags);
-        const lines = flags.headers ? rows : rows.slice(1);
-        if (rows.length > 1) return session.io.out(alignedTable(lines));
-        const place = PODS.includes(type) && !flags.allNamespaces;
-        session.io.err(`No resources found${place ? ` in ${session.namespace} namespace.` : ""}\n`);
-      },
-    },
-    args,
-    io,
-  );
-}
+export const topCommand: Command = objectCommand<TopFlags>({
+  name: "top",
+  description: "Show the CPU and memory usage of nodes or pods.",
+  usage: "(nodes | pods) [NAME] [flags]",
+  examples: [
+    "sagong top nodes",
+    "sagong top pods -A --sort-by=cpu",
+    "sagong top pod web-1 --containers",
+  ],
+  options: [
+    common.selector,
+    option("--sort-by <what>", "sort by cpu or memory, highest usage first"),
+    option("--no-headers", "omit the table header"),
+    switchOption("-A, --all-namespaces", "show the pods of all namespaces"),
+    switchOption("--containers", "show the containers of each pod"),
+  ],
+  check: ([type = "", ...names], { sortBy, selector }) => {
+    if (![...PODS, ...NODES].includes(type))
+      throw new CommandError(`expected nodes or pods, found "${type}"`);
+    if (names.length > 1) throw new CommandError("expected at most one name");
+    if (names.length > 0 && selector !== undefined)
+      throw new CommandError("name cannot be provided when a selector is specified");
+    if (sortBy !== undefined && sortBy !== "cpu" && sortBy !== "memory")
+      throw new CommandError("--sort-by accepts only cpu or memory");
+  },
+  run: async (session, [type = "", name], flags) => {
+    const rows = PODS.includes(type)
+      ? await pods(session, name, flags)
+      : await nodes(session, name, flags);
+    const lines = flags.headers ? rows : rows.slice(1);
+    if (rows.length > 1) return session.io.out(alignedTable(lines));
+    const place = PODS.includes(type) && !flags.allNamespaces;
+    session.io.err(`No resources found${place ? ` in ${session.namespace} namespace.` : ""}\n`);
+  },
+});
 
 async function pods(
   session: Session,
@@ -76,7 +70,7 @@ async function pods(
 ): Promise<readonly Row[]> {
   const { allNamespaces, containers } = flags;
   const place = allNamespaces ? "" : `/namespaces/${encodeURIComponent(session.namespace)}`;
-  const measured = await ask<MeasuredPod>(session, `${place}/pods`, { name, flags });
+  const measured = await readMetrics<MeasuredPod>(session, `${place}/pods`, { name, flags });
   return podRows(measured, { withNamespace: allNamespaces, containers, order: orderOf(flags) });
 }
 
@@ -85,7 +79,7 @@ async function nodes(
   name: string | undefined,
   flags: TopFlags,
 ): Promise<readonly Row[]> {
-  const measured = await ask<MeasuredNode>(session, "/nodes", { name, flags });
+  const measured = await readMetrics<MeasuredNode>(session, "/nodes", { name, flags });
   const { items } = await session.calls.list(session.resources.find("nodes"));
   const capacities = new Map(
     items.map((node) => {
@@ -101,7 +95,7 @@ function orderOf({ sortBy }: TopFlags): "cpu" | "memory" | undefined {
   return sortBy === "cpu" || sortBy === "memory" ? sortBy : undefined;
 }
 
-async function ask<T>(
+async function readMetrics<T>(
   { calls }: Session,
   path: string,
   { name, flags }: { readonly name: string | undefined; readonly flags: TopFlags },

@@ -11,11 +11,13 @@ import {
   type Undoing,
 } from "@sagong/client/objects";
 import { wholeNumber } from "../command-line.js";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { namedObject } from "./history/named-object.js";
+import * as common from "./session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "./session/dry-run.js";
 import { CommandError } from "./session/errors.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { option } from "./session/kubectl-flags.js";
+import { objectCommand, type Session } from "./session/session.js";
 
 /** Maximum length of a printed value. Long enough that users see what they agree to. */
 const MAX_LENGTH = 2_000;
@@ -26,46 +28,40 @@ interface UndoFlags {
   readonly dryRun: string;
 }
 
-export function undoCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<UndoFlags>(
-    {
-      name: "undo",
-      description:
-        "Restore an object to its state before its last change, or at an earlier time. A deleted object is created again, and a deleted namespace with its objects.",
-      usage: "TYPE/NAME [--to REVISION | --at WHEN] [flags]",
-      examples: [
-        "sagong undo deployment/web",
-        "sagong undo deployment/web --at 2h --dry-run",
-        "sagong undo configmap/settings --to 4711",
-        "sagong undo namespace/shop --dry-run",
-      ],
-      optionals: { "--dry-run": "server" },
-      declare: (program) =>
-        program
-          .option(
-            "--to <revision>",
-            "restore the state after this revision of `sagong history`",
-            wholeNumber,
-          )
-          .option("--at <when>", "restore the state at this time: 10m (ago), 2026-01-31T14:00:00Z")
-          .option("--dry-run <where>", "dry-run mode: none, client or server", "none"),
-      check: (words, flags) => {
-        if (words.length === 0) {
-          throw new CommandError(
-            'name an object: expected TYPE/NAME, as in "sagong undo deployment/web"',
-          );
-        }
-        if (flags.to !== undefined && flags.at !== undefined) {
-          throw new CommandError("--to and --at cannot be combined");
-        }
-        parseDryRun(flags.dryRun);
-      },
-      run: run,
-    },
-    args,
-    io,
-  );
-}
+export const undoCommand: Command = objectCommand<UndoFlags>({
+  name: "undo",
+  description:
+    "Restore an object to its state before its last change, or at an earlier time. A deleted object is created again, and a deleted namespace with its objects.",
+  usage: "TYPE/NAME [--to REVISION | --at WHEN] [flags]",
+  examples: [
+    "sagong undo deployment/web",
+    "sagong undo deployment/web --at 2h --dry-run",
+    "sagong undo configmap/settings --to 4711",
+    "sagong undo namespace/shop --dry-run",
+  ],
+  optionals: { "--dry-run": "server" },
+  options: [
+    option(
+      "--to <revision>",
+      "restore the state after this revision of `sagong history`",
+      wholeNumber,
+    ),
+    option("--at <when>", "restore the state at this time: 10m (ago), 2026-01-31T14:00:00Z"),
+    common.dryRun,
+  ],
+  check: (words, flags) => {
+    if (words.length === 0) {
+      throw new CommandError(
+        'name an object: expected TYPE/NAME, as in "sagong undo deployment/web"',
+      );
+    }
+    if (flags.to !== undefined && flags.at !== undefined) {
+      throw new CommandError("--to and --at cannot be combined");
+    }
+    parseDryRun(flags.dryRun);
+  },
+  run,
+});
 
 async function run(session: Session, words: readonly string[], flags: UndoFlags): Promise<void> {
   const { io } = session;
@@ -81,10 +77,10 @@ async function run(session: Session, words: readonly string[], flags: UndoFlags)
   const dryRun = parseDryRun(flags.dryRun);
   if (dryRun !== "client") await undo(session, plan, { dryRun: dryRun === "server" });
   io.out(`${shown} ${plan.isNew ? "created" : "configured"}${dryRunSuffix(dryRun)}\n`);
-  if (plan.contentsAt !== undefined) await runContents(session, plan, dryRun !== "none");
+  if (plan.contentsAt !== undefined) await restoreContents(session, plan, dryRun !== "none");
 }
 
-async function runContents(session: Session, plan: Undoing, dryRun: boolean): Promise<void> {
+async function restoreContents(session: Session, plan: Undoing, dryRun: boolean): Promise<void> {
   const { io } = session;
   const { objects, notes } = await undoContents(session, plan, { dryRun });
   let faults = 0;

@@ -2,7 +2,7 @@
 import { isApiError, type KubeObject } from "@sagong/api";
 import { delay, backoffMs } from "@sagong/base";
 import type { ListCall, RawEvent, ServerResource, Table } from "@sagong/client/objects";
-import type { OutputFormat } from "./output/output-format.js";
+import type { ObjectFormat, OutputFormat } from "./output/output-format.js";
 import { printObjects } from "./output/print-objects.js";
 import { StreamedTable, tableLines, type TableView } from "./output/print-table.js";
 import type { Session } from "./session/session.js";
@@ -72,7 +72,7 @@ async function watchTables(
     }
     return version;
   };
-  await resumed<Table>(session, {
+  await listAndWatch<Table>(session, {
     list,
     open: (resourceVersion) =>
       calls.watchTables(resource, { ...options.selection, resourceVersion }),
@@ -84,7 +84,7 @@ async function watchTables(
 async function watchObjects(
   session: Session,
   resource: ServerResource,
-  options: WatchView & { readonly format: Exclude<OutputFormat, { readonly kind: "table" }> },
+  options: WatchView & { readonly format: ObjectFormat },
 ): Promise<void> {
   const { calls, io } = session;
   const { format, showManagedFields } = options;
@@ -104,7 +104,7 @@ async function watchObjects(
     }
     return metadata.resourceVersion;
   };
-  await resumed<KubeObject>(session, {
+  await listAndWatch<KubeObject>(session, {
     list,
     open: (resourceVersion) => calls.watch(resource, { ...options.selection, resourceVersion }),
     versionOf: (object) => object.metadata.resourceVersion,
@@ -128,7 +128,7 @@ const MAX_FAILURES = 5;
  * server no longer has that version, a new list shows the changes in between. Only deletions in
  * that time are not reported.
  */
-async function resumed<T>({ clock, signal }: Session, stream: Stream<T>): Promise<never> {
+async function listAndWatch<T>({ clock, signal }: Session, stream: Stream<T>): Promise<never> {
   let version = await stream.list(undefined);
   let failures = 0;
   for (;;) {

@@ -15,17 +15,17 @@ import {
   removeNode,
   scale,
 } from "@sagong/insight/fork";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { parseResultFormat } from "./output/output-format.js";
 import { CommandError, unexpectedWords } from "./session/errors.js";
-import { collect, collectWhole } from "./session/kubectl-flags.js";
+import { collect, collectWhole, option } from "./session/kubectl-flags.js";
 import { parseTargets } from "./session/resource-arguments.js";
 import {
-  addSchedulerConfig,
+  SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
   withScheduler,
 } from "./session/scheduler-settings.js";
-import { runObjectCommand, type Session } from "./session/session.js";
+import { objectCommand, type Session } from "./session/session.js";
 import { outcomeText } from "./what-if/outcome-text.js";
 import { parseNewNode, parseScale } from "./what-if/parse-changes.js";
 
@@ -37,61 +37,51 @@ interface WhatIfFlags extends SchedulerFlags {
   readonly output?: string;
 }
 
-export function whatIfCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<WhatIfFlags>(
-    {
-      name: "what-if",
-      description:
-        "Show what would happen to pods if nodes were added or removed, or workloads were scaled. The changes are simulated on a copy in memory, and the cluster is not changed.",
-      usage: "(--add-node SIZE | --drain NODE | --remove-node NODE | --scale TYPE/NAME=N)… [flags]",
-      examples: [
-        "sagong what-if --drain node-2",
-        "sagong what-if --add-node 4cpu,16Gi --scale deployment/web=10",
-        "sagong what-if --remove-node node-1 -o json",
-      ],
-      declare: (program) =>
-        addSchedulerConfig(program)
-          .option(
-            "--add-node <size>",
-            "add a node of this size, such as 4cpu,16Gi or, with a label, 4cpu,16Gi,zone=a",
-            collectWhole,
-            [],
-          )
-          .option(
-            "--scale <size>",
-            "change the number of replicas, such as deployment/web=10",
-            collect,
-            [],
-          )
-          .option(
-            "--drain <node>",
-            "cordon this node, and evict its pods as their disruption budgets allow",
-            collect,
-            [],
-          )
-          .option(
-            "--remove-node <node>",
-            "remove this node immediately, with its pods",
-            collect,
-            [],
-          )
-          .option("-o, --output <format>", "output format: json or yaml"),
-      check: (words, flags) => {
-        if (words.length > 0) throw unexpectedWords(words, "sagong plan -f");
-        const { addNode: added, drain: drained, removeNode: removed, scale: scaled } = flags;
-        added.forEach(parseNewNode);
-        scaled.forEach(parseScale);
-        if (added.length + drained.length + removed.length + scaled.length === 0) {
-          throw new CommandError("expected --add-node, --drain, --remove-node or --scale");
-        }
-        checkOutcomeFormat(flags.output);
-      },
-      run: whatIf,
-    },
-    args,
-    io,
-  );
-}
+export const whatIfCommand: Command = objectCommand<WhatIfFlags>({
+  name: "what-if",
+  description:
+    "Show what would happen to pods if nodes were added or removed, or workloads were scaled. The changes are simulated on a copy in memory, and the cluster is not changed.",
+  usage: "(--add-node SIZE | --drain NODE | --remove-node NODE | --scale TYPE/NAME=N)… [flags]",
+  examples: [
+    "sagong what-if --drain node-2",
+    "sagong what-if --add-node 4cpu,16Gi --scale deployment/web=10",
+    "sagong what-if --remove-node node-1 -o json",
+  ],
+  options: [
+    SCHEDULER_CONFIG_OPTION,
+    option(
+      "--add-node <size>",
+      "add a node of this size, such as 4cpu,16Gi or, with a label, 4cpu,16Gi,zone=a",
+      collectWhole,
+      [],
+    ),
+    option(
+      "--scale <size>",
+      "change the number of replicas, such as deployment/web=10",
+      collect,
+      [],
+    ),
+    option(
+      "--drain <node>",
+      "cordon this node, and evict its pods as their disruption budgets allow",
+      collect,
+      [],
+    ),
+    option("--remove-node <node>", "remove this node immediately, with its pods", collect, []),
+    option("-o, --output <format>", "output format: json or yaml"),
+  ],
+  check: (words, flags) => {
+    if (words.length > 0) throw unexpectedWords(words, "sagong plan -f");
+    const { addNode: added, drain: drained, removeNode: removed, scale: scaled } = flags;
+    added.forEach(parseNewNode);
+    scaled.forEach(parseScale);
+    if (added.length + drained.length + removed.length + scaled.length === 0) {
+      throw new CommandError("expected --add-node, --drain, --remove-node or --scale");
+    }
+    checkOutcomeFormat(flags.output);
+  },
+  run: whatIf,
+});
 
 export function checkOutcomeFormat(output: string | undefined): void {
   const format = parseResultFormat(output);
@@ -99,7 +89,11 @@ export function checkOutcomeFormat(output: string | undefined): void {
   throw new CommandError(`output format "${output}" is none of json, yaml`);
 }
 
-export function outcomeIn(output: string | undefined, value: unknown, text: () => string): string {
+export function formatOutcome(
+  output: string | undefined,
+  value: unknown,
+  text: () => string,
+): string {
   if (output === undefined) return text();
   return output === "yaml" ? yamlText(value) : prettyJson(value);
 }
@@ -118,7 +112,7 @@ async function whatIf(
   const copy = await copyCluster(withScheduler(session, flags));
   for (const name of [...flags.drain, ...flags.removeNode]) await checkNode(session, copy, name);
   const outcome = await predictChange(copy, inOrder(changes));
-  session.io.out(outcomeIn(flags.output, outcome, () => outcomeText(outcome)));
+  session.io.out(formatOutcome(flags.output, outcome, () => outcomeText(outcome)));
 }
 
 async function scaled(session: Session, text: string): Promise<Change> {

@@ -8,18 +8,19 @@ import { addToGroup } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { type Answer, together } from "@sagong/insight/why";
-import type { Io } from "../terminal.js";
+import type { Command } from "../terminal.js";
 import { checkChoice, type ChoiceFlags, chooseObjects, forEachObject } from "./choose-objects.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { printFormatted } from "./output/print-objects.js";
+import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
-import { addSwitch, collect } from "./session/kubectl-flags.js";
+import { option, switchOption } from "./session/kubectl-flags.js";
 import {
-  addSchedulerConfig,
+  SCHEDULER_CONFIG_OPTION,
   type SchedulerFlags,
   withScheduler,
 } from "./session/scheduler-settings.js";
-import { type ConnectionFlags, runObjectCommand, type Session } from "./session/session.js";
+import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
 import { explanationText } from "./why/explanation-text.js";
 import { overviewObjects, withoutEffects } from "./why/overview-objects.js";
 import { withHelpToFind } from "./why/with-help-to-find.js";
@@ -29,49 +30,38 @@ interface WhyFlags extends ChoiceFlags, SchedulerFlags {
   readonly output?: string;
 }
 
-export function whyCommand(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<WhyFlags>(
-    {
-      name: "why",
-      description:
-        "Explain why an object is pending, not ready, restarting or not deleted: the deciding rule, its causes, and what helps. Without an object: everything that is wrong in the cluster.",
-      usage: "[TYPE [NAME…] | TYPE/NAME… | TYPE -l LABELS | -f FILE] [flags]",
-      examples: [
-        "sagong why",
-        "sagong why deployment/web",
-        "sagong why pod/web-1 --nodes",
-        "sagong why pods -A",
-        "sagong why deployment/web --at 2h",
-        "sagong why namespace/old -o json",
-      ],
-      declare: (program) => {
-        program
-          .option(
-            "-o, --output <format>",
-            "output format: wide (same as --nodes), json, yaml or jsonpath=<template>",
-          )
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          );
-        addSchedulerConfig(program);
-        addSwitch(program, "--nodes", "show for each node why a pending pod cannot run there");
-        addSwitch(program, "-A, --all-namespaces", "include all namespaces");
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      hasPast: true,
-      check: (words, flags) => {
-        if (words.length > 0 || flags.filename) checkChoice({ words, flags, verb: "why" });
-        formatOf(flags);
-      },
-      run: why,
-    },
-    args,
-    io,
-  );
-}
+export const whyCommand: Command = objectCommand<WhyFlags>({
+  name: "why",
+  description:
+    "Explain why an object is pending, not ready, restarting or not deleted: the deciding rule, its causes, and what helps. Without an object: everything that is wrong in the cluster.",
+  usage: "[TYPE [NAME…] | TYPE/NAME… | TYPE -l LABELS | -f FILE] [flags]",
+  examples: [
+    "sagong why",
+    "sagong why deployment/web",
+    "sagong why pod/web-1 --nodes",
+    "sagong why pods -A",
+    "sagong why deployment/web --at 2h",
+    "sagong why namespace/old -o json",
+  ],
+  options: [
+    option(
+      "-o, --output <format>",
+      "output format: wide (same as --nodes), json, yaml or jsonpath=<template>",
+    ),
+    common.selector,
+    common.objectFiles,
+    SCHEDULER_CONFIG_OPTION,
+    switchOption("--nodes", "show for each node why a pending pod cannot run there"),
+    common.allNamespaces,
+    common.recursive,
+  ],
+  hasPast: true,
+  check: (words, flags) => {
+    if (words.length > 0 || flags.filename) checkChoice({ words, flags, verb: "why" });
+    formatOf(flags);
+  },
+  run: why,
+});
 
 function formatOf({ output }: WhyFlags): OutputFormat {
   const format = parseOutputFormat(output);

@@ -1,10 +1,9 @@
 /** `sagong operator`: installs operators that were written with `sagong/operator`. */
-import { errorText } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { manifests } from "@sagong/operator/parts";
 import { Argument } from "commander";
-import { createProgram, parseArguments } from "../command-line.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import type { Io } from "../terminal.js";
 import { loadControllers } from "./load-controllers.js";
 
 interface OperatorFlags {
@@ -38,12 +37,8 @@ export async function operatorCommand(args: readonly string[], io: Io): Promise<
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
   const [action = "", file = ""] = program.args;
-  try {
+  return reportFailure(`sagong operator ${action}`, io, async () => {
     const objects = manifests(await loadControllers(file), program.opts<OperatorFlags>());
     io.out(objects.map(yamlText).join("---\n"));
-    return EXIT_OK;
-  } catch (error) {
-    io.err(`sagong operator ${action}: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
+  });
 }

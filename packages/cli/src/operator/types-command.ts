@@ -1,10 +1,9 @@
 /** `sagong types`: writes the TypeScript types of custom resources. */
 import { readFileSync } from "node:fs";
-import { errorText } from "@sagong/base";
 import { parseManifests } from "@sagong/client/objects";
 import { writeTypes } from "@sagong/operator/parts";
-import { createProgram, parseArguments } from "../command-line.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../terminal.js";
+import { createProgram, parseArguments, reportFailure } from "../command-line.js";
+import type { Io } from "../terminal.js";
 
 const ABOUT = `
 Each kind gets an interface for its objects, and a constant for \`owns\`, \`read()\` and \`resource()\`.
@@ -20,17 +19,13 @@ export async function typesCommand(args: readonly string[], io: Io): Promise<num
     .addHelpText("after", ABOUT);
   const exit = parseArguments(program, args);
   if (exit !== undefined) return exit;
-  try {
+  return reportFailure("sagong types", io, () => {
     const definitions = program.args.flatMap((file) => definitionsOf(file));
     if (definitions.length === 0) {
       throw new Error(`${program.args.join(", ")}: expected a CustomResourceDefinition`);
     }
     io.out(writeTypes(definitions));
-    return EXIT_OK;
-  } catch (error) {
-    io.err(`sagong types: ${errorText(error)}\n`);
-    return EXIT_FAILURE;
-  }
+  });
 }
 
 function definitionsOf(file: string): Parameters<typeof writeTypes>[0] {

@@ -10,7 +10,6 @@ import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { resolve } from "node:path";
 import { syncFolder } from "@sagong/base/real";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { lockDataDir } from "../layout/data-dir-lock.js";
 import { lastPortOffset } from "../layout/environment-file.js";
 import type { OwnVolumes } from "./own-volumes.js";
@@ -61,13 +60,12 @@ export async function replaceMemberData(folder: string, fill: Fill): Promise<Rep
       members: record.members,
       nodes: 0,
       portOffset: lastPortOffset(dataDir),
-      single: false,
       network: record.network,
-      transport: DEFAULT_TRANSPORT,
     });
     const folders = layout.members.map((member) => member.dataDir);
     const clear = async (): Promise<void> => {
-      for (const folder of folders) await rm(madeFor(folder), { recursive: true, force: true });
+      for (const folder of folders)
+        await rm(restoredFolder(folder), { recursive: true, force: true });
     };
     await clear();
     const { OwnVolumes } = await import("./own-volumes.js"); // Only needed here.
@@ -77,7 +75,7 @@ export async function replaceMemberData(folder: string, fill: Fill): Promise<Rep
     try {
       network = await fill(
         layout.members.map((member) =>
-          storeArgs(layout, { ...member, dataDir: madeFor(member.dataDir) }),
+          storeArgs(layout, { ...member, dataDir: restoredFolder(member.dataDir) }),
         ),
         ownVolumes,
       );
@@ -86,10 +84,10 @@ export async function replaceMemberData(folder: string, fill: Fill): Promise<Rep
       await clear();
       throw error;
     }
-    const moved = asides(folders);
+    const moved = planMoves(folders);
     for (const { from, to } of moved) await rename(from, to);
     await syncFolder(dataDir);
-    for (const folder of folders) await rename(madeFor(folder), folder);
+    for (const folder of folders) await rename(restoredFolder(folder), folder);
     await syncFolder(dataDir);
     writeRecord(dataDir, {
       ...record,
@@ -102,12 +100,12 @@ export async function replaceMemberData(folder: string, fill: Fill): Promise<Rep
   }
 }
 
-function madeFor(folder: string): string {
+function restoredFolder(folder: string): string {
   return `${folder}.restored`;
 }
 
 /** Backup names for the old folders. All get the same suffix, which none of them uses yet. */
-function asides(folders: readonly string[]): readonly MovedFolder[] {
+function planMoves(folders: readonly string[]): readonly MovedFolder[] {
   for (let count = 1; ; count++) {
     const ending = count === 1 ? ".before-restore" : `.before-restore-${count}`;
     if (folders.some((folder) => existsSync(`${folder}${ending}`))) continue;

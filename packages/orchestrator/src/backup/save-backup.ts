@@ -1,17 +1,12 @@
 /** Saves a backup of the control plane to which the machine in a data folder belongs. */
 import { rm } from "node:fs/promises";
-import type { Clock } from "@sagong/base";
 import { readSharedKeys } from "@sagong/client/pki";
 import { readRecord } from "../layout/cluster-record.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
-import { connectGroup } from "../layout/store-administrator.js";
+import { connectStoreAdmin } from "../layout/store-administrator.js";
+import type { WaitDependencies } from "../step-dependencies.js";
 import { writeArchive } from "./backup-archive.js";
-
-export interface BackupDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
 
 /** Timeouts for this machine's store member. No other can replace it, and a busy one answers late. */
 const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
@@ -22,7 +17,7 @@ const PATIENCE = { connectMs: 30_000, silenceMs: 30_000, answerMs: 30_000 };
  */
 export async function saveBackup(
   { dataDir, path }: { readonly dataDir: string; readonly path: string },
-  { clock, signal }: BackupDependencies,
+  { clock, signal }: WaitDependencies,
 ): Promise<number> {
   const record = readRecord(dataDir);
   const { machine, network } = record ?? {};
@@ -34,7 +29,7 @@ export async function saveBackup(
   }
   const { members, pkiDir, storePkiDir } = machineLayout(dataDir, { machine, network });
   const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
-  const store = connectGroup(endpoints, { storePkiDir, clock, patience: PATIENCE });
+  const store = connectStoreAdmin(endpoints, { storePkiDir, clock, patience: PATIENCE });
   const snapshotPath = `${path}.part.db`;
   try {
     const { saveSnapshot } = await import("@sagong/kv/backup"); // Only needed for backups.

@@ -4,7 +4,8 @@ import { removeNodeCommand } from "@sagong/api/meta";
 import type { ObjectClient } from "@sagong/client";
 import { deadline } from "@sagong/client/objects";
 import { type BootstrapToken, parseBootstrapToken } from "@sagong/client/pki";
-import { type Kubeconfig, RestConnection } from "@sagong/client/rest";
+import { type Kubeconfig, RestConnection, RestObjectClient } from "@sagong/client/rest";
+import type { WaitDependencies } from "../step-dependencies.js";
 import type { ClusterInfo } from "./cluster-info.js";
 import {
   type ClusterSettings,
@@ -13,20 +14,63 @@ import {
   KUBELET_CONFIG,
   readSettings,
 } from "./cluster-settings.js";
-import type { DiscoveryDependencies } from "./discover-cluster.js";
+import { discoverCluster } from "./discover-cluster.js";
 import { JoinError } from "./join-error.js";
+import { ownAddress } from "./own-address.js";
 
 const ANSWER_MS = 5_000;
+
+export interface BootstrapOptions {
+  /** host:port */
+  readonly endpoint: string;
+  readonly token?: string | undefined;
+  readonly hashes?: readonly string[] | undefined;
+  readonly nodeName: string;
+  /** Address at which other machines reach this one. Default: the address with which it reaches the API server. */
+  readonly address?: string | undefined;
+}
+
+interface Bootstrap {
+  readonly info: ClusterInfo;
+  readonly settings: ClusterSettings;
+  /** Address of this machine. */
+  readonly address: string;
+  readonly connection: RestConnection;
+  readonly client: ObjectClient;
+}
+
+/** Finds the cluster, checks that this machine can join it, and runs `work` with the token's rights. */
+export async function withBootstrapToken<T>(
+  { endpoint, hashes, nodeName, ...options }: BootstrapOptions,
+  dependencies: WaitDependencies,
+  work: (bootstrap: Bootstrap) => Promise<T>,
+): Promise<T> {
+  const token = tokenOf(options.token);
+  const { signal } = dependencies;
+  const found = await discoverCluster({ endpoint, token, hashes }, dependencies);
+  const info = { ...found, server: await serverAt(endpoint, found, dependencies) };
+  const text = `${token.id}.${token.secret}`;
+  const connection = new RestConnection({ ...connectionTo(info), token: text });
+  const client = new RestObjectClient(connection);
+  try {
+    const settings = await fetchSettings(endpoint, { client, signal });
+    const address = options.address ?? (await ownAddress(info.server, dependencies));
+    await checkName({ nodeName, address, endpoint }, { client, signal });
+    return await work({ info, settings, address, connection, client });
+  } finally {
+    await client.close();
+  }
+}
 
 /**
  * The URL of the API server: the given endpoint if the server's certificate is valid for it, else
  * the address that the cluster publishes. The published address may belong to a machine that is
  * lost.
  */
-export async function serverAt(
+async function serverAt(
   endpoint: string,
   info: ClusterInfo,
-  { clock, signal }: DiscoveryDependencies,
+  { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const server = `https://${endpoint}`;
   const limit = deadline(clock, { ms: ANSWER_MS, signal });
@@ -43,22 +87,22 @@ export async function serverAt(
   }
 }
 
-export function tokenOf(text: string | undefined): BootstrapToken {
+function tokenOf(text: string | undefined): BootstrapToken {
   const token = text === undefined ? undefined : parseBootstrapToken(text);
   if (token) return token;
   const found = text === undefined ? "none" : `"${text}"`;
   throw new JoinError(`--token: expected one such as abcdef.0123456789abcdef, found ${found}`);
 }
 
-export interface Asking {
+interface RequestContext {
   readonly client: ObjectClient;
   readonly signal: AbortSignal;
 }
 
 /** Rejects if the cluster's pods and those of this machine could not reach each other. */
-export async function fetchSettings(
+async function fetchSettings(
   endpoint: string,
-  { client, signal }: Asking,
+  { client, signal }: RequestContext,
 ): Promise<ClusterSettings> {
   const [kubeadm, kubelet] = await Promise.all([
     ifFound(client.get(CONFIG_MAPS, KUBEADM_CONFIG, { signal })),
@@ -78,9 +122,9 @@ export async function fetchSettings(
  * Rejects if another machine has this node name. A machine that has lost its folder may use its
  * name again; it is recognized by its address.
  */
-export async function checkName(
+async function checkName(
   { nodeName, address, endpoint }: Record<"nodeName" | "address" | "endpoint", string>,
-  { client, signal }: Asking,
+  { client, signal }: RequestContext,
 ): Promise<void> {
   const node = await ifFound(client.get(NODES, { name: nodeName }, { signal }));
   const known = node?.status?.addresses?.find(({ type }) => type === "InternalIP")?.address;
@@ -90,7 +134,7 @@ export async function checkName(
   );
 }
 
-export function connectionTo({ server, ca: caData }: ClusterInfo): Kubeconfig {
+function connectionTo({ server, ca: caData }: ClusterInfo): Kubeconfig {
   return {
     server,
     caData,

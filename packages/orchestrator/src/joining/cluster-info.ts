@@ -5,6 +5,7 @@
 import { createHash, timingSafeEqual, X509Certificate } from "node:crypto";
 import { parseKubernetesYaml } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
+import { isRecord } from "@sagong/base";
 import { type BootstrapToken, clusterInfoSignature } from "@sagong/client/pki";
 import { stringify } from "yaml";
 
@@ -53,8 +54,7 @@ export function readClusterInfo({ data = {} }: ConfigMap): ClusterInfo | undefin
 }
 
 function field(value: unknown, name: string): unknown {
-  if (typeof value !== "object" || value === null || !Object.hasOwn(value, name)) return undefined;
-  return (value as Readonly<Record<string, unknown>>)[name]; // The line before has checked that it is an object.
+  return isRecord(value) ? value[name] : undefined;
 }
 
 /** Verifies the signature. `unsigned` if there is none for the id of this token. */

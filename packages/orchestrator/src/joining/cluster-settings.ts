@@ -4,7 +4,7 @@
  */
 import { KUBERNETES_YAML, parseKubernetesYaml } from "@sagong/api/codec";
 import type { ConfigMap } from "@sagong/api/gen/core-v1";
-import { KUBERNETES_VERSION } from "@sagong/base";
+import { isRecord, KUBERNETES_VERSION } from "@sagong/base";
 import { stringify } from "yaml";
 
 export interface ClusterSettings {
@@ -108,6 +108,5 @@ function namesOf(
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  // The fields of an object may have any type.
-  return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
+  return isRecord(value) ? value : {};
 }

@@ -11,6 +11,7 @@ import { type Clock, delay, errorText, hasCode } from "@sagong/base";
 import { deadline } from "@sagong/client/objects";
 import type { BootstrapToken } from "@sagong/client/pki";
 import { resourcePath } from "@sagong/client/rest";
+import type { WaitDependencies } from "../step-dependencies.js";
 import {
   authorityHash,
   checkSignature,
@@ -29,11 +30,6 @@ export interface DiscoveryOptions {
   readonly hashes?: readonly string[] | undefined;
 }
 
-export interface DiscoveryDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
-
 const ANSWER_MS = 5_000;
 const MAX_ANSWER_BYTES = 1024 * 1024;
 /** Maximum wait for the signature of a new token. */
@@ -47,7 +43,7 @@ const NEW_TOKEN =
 /** Rejects with `JoinError`, or with `UnreachableError` if the server does not answer. */
 export async function discoverCluster(
   { endpoint, token, hashes }: DiscoveryOptions,
-  { clock, signal }: DiscoveryDependencies,
+  { clock, signal }: WaitDependencies,
 ): Promise<ClusterInfo> {
   const endMs = clock.monotonicMs() + SIGNING_MS;
   for (;;) {
@@ -78,7 +74,7 @@ export async function discoverCluster(
 
 async function fetchInfo(
   endpoint: string,
-  { clock, signal }: DiscoveryDependencies,
+  { clock, signal }: WaitDependencies,
 ): Promise<ConfigMap> {
   const limit = deadline(clock, { ms: ANSWER_MS, signal });
   const url = `https://${endpoint}${resourcePath(CONFIG_MAPS, CLUSTER_INFO)}`;

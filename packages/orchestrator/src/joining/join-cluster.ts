@@ -5,15 +5,10 @@
  */
 import { randomUUID, X509Certificate } from "node:crypto";
 import { readFileSync, rmSync } from "node:fs";
-import type { Clock } from "@sagong/base";
 import { type KeyPair, writeKubeconfig } from "@sagong/client/pki";
-import {
-  type Kubeconfig,
-  loadKubeconfig,
-  RestConnection,
-  RestObjectClient,
-} from "@sagong/client/rest";
-import { checkName, connectionTo, fetchSettings, serverAt, tokenOf } from "./bootstrap-client.js";
+import { type Kubeconfig, loadKubeconfig } from "@sagong/client/rest";
+import type { StepDependencies, WaitDependencies } from "../step-dependencies.js";
+import { withBootstrapToken } from "./bootstrap-client.js";
 import { authorityHash, type ClusterInfo } from "./cluster-info.js";
 import { discoverCluster } from "./discover-cluster.js";
 import { JoinError, UnreachableError } from "./join-error.js";
@@ -43,12 +38,6 @@ export interface JoinOptions {
   readonly dataDir: string;
 }
 
-export interface JoinDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  readonly say: (sentence: string) => void;
-}
-
 export interface JoinedNode extends JoinedCluster {
   readonly config: Kubeconfig;
 }
@@ -56,11 +45,11 @@ export interface JoinedNode extends JoinedCluster {
 /** Continues with the certificate in the folder if there is one. Rejects with `JoinError`. */
 export async function joinCluster(
   options: JoinOptions,
-  dependencies: JoinDependencies,
+  dependencies: StepDependencies,
 ): Promise<JoinedNode> {
   const { dataDir, nodeName } = options;
   const known = readJoinedCluster(dataDir);
-  if (!known) return joinAnew(options, dependencies);
+  if (!known) return joinWithToken(options, dependencies);
   if (nodeName !== undefined && nodeName !== known.nodeName) {
     throw new JoinError(
       `Cannot join as ${nodeName}: ${dataDir} and its certificate belong to node ${known.nodeName}; omit --node-name, or join with a token and another --data-dir`,
@@ -72,10 +61,10 @@ export async function joinCluster(
   const config = readConfig(dataDir);
   const endMs = Date.parse(new X509Certificate(config.certData ?? "").validTo);
   if (endMs > dependencies.clock.wallMs()) {
-    return goOn(options, { ...known, endpoint, config }, dependencies);
+    return resume(options, { ...known, endpoint, config }, dependencies);
   }
   if (options.token !== undefined) {
-    return joinAnew({ ...options, endpoint, nodeName: known.nodeName }, dependencies);
+    return joinWithToken({ ...options, endpoint, nodeName: known.nodeName }, dependencies);
   }
   throw new JoinError(
     `Cannot continue as node ${known.nodeName}: its certificate expired on ${new Date(endMs).toISOString()}; join again with --token`,
@@ -86,10 +75,10 @@ export async function joinCluster(
  * Continues an existing membership. It does not wait for the cluster, so that the node's pods can
  * run while that is unavailable.
  */
-async function goOn(
+async function resume(
   { dataDir, address: wanted }: JoinOptions,
   known: JoinedNode,
-  dependencies: JoinDependencies,
+  dependencies: StepDependencies,
 ): Promise<JoinedNode> {
   const { config, endpoint, nodeName } = known;
   const { caData: ca = "", certData: cert = "", keyData: key = "" } = config;
@@ -114,47 +103,33 @@ async function goOn(
  */
 export async function findRenewedCa(
   { endpoint, ca }: { readonly endpoint: string; readonly ca: string },
-  dependencies: Pick<JoinDependencies, "clock" | "signal">,
+  dependencies: WaitDependencies,
 ): Promise<ClusterInfo> {
   const found = await discoverCluster({ endpoint, hashes: [authorityHash(ca)] }, dependencies);
   const endMs = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
   return endMs(found.ca) > endMs(ca) ? found : { ...found, ca };
 }
 
-async function joinAnew(options: JoinOptions, dependencies: JoinDependencies): Promise<JoinedNode> {
-  const { dataDir, endpoint, hashes, nodeName = options.hostname } = options;
+async function joinWithToken(
+  options: JoinOptions,
+  dependencies: StepDependencies,
+): Promise<JoinedNode> {
+  const { dataDir, endpoint, nodeName = options.hostname } = options;
   if (endpoint === undefined) {
     throw new JoinError(
       `Cannot join: ${dataDir} has not joined a cluster yet, expected HOST:PORT and --token; \`sagong token create --print-join-command\` on a machine of the cluster prints both`,
     );
   }
-  const token = tokenOf(options.token);
-  const { signal } = dependencies;
-  const found = await discoverCluster({ endpoint, token, hashes }, dependencies);
-  const info = { ...found, server: await serverAt(endpoint, found, dependencies) };
-  const text = `${token.id}.${token.secret}`;
-  const client = new RestObjectClient(new RestConnection({ ...connectionTo(info), token: text }));
-  try {
-    const settings = await fetchSettings(endpoint, { client, signal });
-    const address = options.address ?? (await ownAddress(info.server, dependencies));
-    await checkName({ nodeName, address, endpoint }, { client, signal });
+  const wanted = { ...options, endpoint, nodeName };
+  return withBootstrapToken(wanted, dependencies, async ({ info, settings, address, client }) => {
     const pair = await requestCertificate({ nodeName }, { ...dependencies, client });
     prepareFolder(dataDir);
     writeAccess(dataDir, nodeName, { ...info, pair });
     const machineId = randomUUID();
-    const membership: JoinedCluster = {
-      format: 1,
-      nodeName,
-      endpoint,
-      address,
-      settings,
-      machineId,
-    };
+    const membership = { format: 1, nodeName, endpoint, address, settings, machineId } as const;
     writeJoinedCluster(dataDir, membership);
     return { ...membership, config: readConfig(dataDir) };
-  } finally {
-    await client.close();
-  }
+  });
 }
 
 /** The folder must have joined a cluster. */

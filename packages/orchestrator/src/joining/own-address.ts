@@ -4,8 +4,9 @@
  */
 import { once } from "node:events";
 import { connect } from "node:net";
-import { type Clock, errorText } from "@sagong/base";
+import { errorText } from "@sagong/base";
 import { deadline } from "@sagong/client/objects";
+import type { WaitDependencies } from "../step-dependencies.js";
 import { UnreachableError } from "./join-error.js";
 
 const CONNECT_MS = 5_000;
@@ -13,7 +14,7 @@ const CONNECT_MS = 5_000;
 /** `server` is a URL: https://host:port. Rejects with `UnreachableError`. */
 export async function ownAddress(
   server: string,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+  { clock, signal }: WaitDependencies,
 ): Promise<string> {
   const { hostname, port } = new URL(server);
   const limit = deadline(clock, { ms: CONNECT_MS, signal });

@@ -20,7 +20,7 @@ export async function publishCluster(
   client: ObjectClient,
 ): Promise<void> {
   const maps = [writeClusterInfo(info), ...writeSettings(settings, endpointOf(info))];
-  await Promise.all(maps.map((map) => publish(map, client)));
+  await Promise.all(maps.map((map) => mergeConfigMap(map, client)));
 }
 
 /** Replaces the published CA certificate by a later one of the same CA. Nodes look for it here. */
@@ -29,10 +29,11 @@ export async function publishAuthority(ca: string, client: ObjectClient): Promis
   const info = map && readClusterInfo(map);
   if (!info || authorityHash(info.ca) !== authorityHash(ca)) return;
   const endMs = (pem: string): number => Date.parse(new X509Certificate(pem).validTo);
-  if (endMs(info.ca) < endMs(ca)) await publish(writeClusterInfo({ ...info, ca }), client);
+  if (endMs(info.ca) < endMs(ca)) await mergeConfigMap(writeClusterInfo({ ...info, ca }), client);
 }
 
-async function publish(map: ConfigMap, client: ObjectClient): Promise<void> {
+/** Creates the config map, or adds its data to the existing one. */
+export async function mergeConfigMap(map: ConfigMap, client: ObjectClient): Promise<void> {
   try {
     await client.patch(CONFIG_MAPS, keyOf(map), { data: map.data }, { type: "merge" });
   } catch (error) {

@@ -2,9 +2,10 @@
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { CERTIFICATE_SIGNING_REQUESTS } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
-import { type Clock, delay } from "@sagong/base";
+import { delay } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type KeyPair, writeCertificateRequest } from "@sagong/client/pki";
+import type { StepDependencies } from "../step-dependencies.js";
 import { JoinError } from "./join-error.js";
 
 export interface AskedCertificate {
@@ -13,22 +14,14 @@ export interface AskedCertificate {
   readonly addresses?: readonly string[];
 }
 
-export interface RequestDependencies {
-  readonly client: ObjectClient;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  /** Prints one sentence for the user, who may have to approve the request. */
-  readonly say: (sentence: string) => void;
-}
-
 const POLL_MS = 100;
 /** Time after which the user is asked. Automatic approval takes less than a second. */
-const PATIENCE_MS = 5_000;
+const ASK_USER_AFTER_MS = 5_000;
 
 /** Rejects with `JoinError` if the request is denied. */
 export async function requestCertificate(
   { nodeName, addresses }: AskedCertificate,
-  { client, clock, signal, say }: RequestDependencies,
+  { client, clock, signal, say }: StepDependencies & { readonly client: ObjectClient },
 ): Promise<KeyPair> {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const subject = { commonName: `system:node:${nodeName}`, organization: "system:nodes" };
@@ -45,7 +38,7 @@ export async function requestCertificate(
   };
   await client.create(CERTIFICATE_SIGNING_REQUESTS, object, { signal });
   const startMs = clock.monotonicMs();
-  let isTold = false;
+  let hasAsked = false;
   for (;;) {
     const { status } = await client.get(CERTIFICATE_SIGNING_REQUESTS, { name }, { signal });
     if (status?.certificate) {
@@ -58,9 +51,9 @@ export async function requestCertificate(
         `The certificate of node ${nodeName} was refused: ${refused.message || refused.reason || refused.type}`,
       );
     }
-    if (!isTold && clock.monotonicMs() - startMs > PATIENCE_MS) {
+    if (!hasAsked && clock.monotonicMs() - startMs > ASK_USER_AFTER_MS) {
       say(`waiting for a certificate; to approve it: kubectl certificate approve ${name}`);
-      isTold = true;
+      hasAsked = true;
     }
     await delay(clock, POLL_MS, signal);
   }

@@ -1,4 +1,5 @@
 /** The schedule of a machine's automatic backups, and the names of their files. Pure. */
+import { isRecord } from "@sagong/base";
 
 export interface BackupSchedule {
   /** Absolute path of the folder for backups. Undefined: `backups` in the data folder. */
@@ -13,10 +14,9 @@ export interface BackupSchedule {
 
 /** Parses the schedule in a record. Returns undefined if the value has another format. */
 export function readSchedule(value: unknown): BackupSchedule | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const fields = new Map<string, unknown>(Object.entries(value));
-  const [dir, command] = [fields.get("dir"), fields.get("command")];
-  const [everyMs, keep] = [Number(fields.get("everyMs")), Number(fields.get("keep"))];
+  if (!isRecord(value)) return undefined;
+  const { dir, command } = value;
+  const [everyMs, keep] = [Number(value["everyMs"]), Number(value["keep"])];
   if (!(everyMs >= 0) || !(keep > 0)) return undefined;
   return {
     dir: typeof dir === "string" ? dir : undefined,

@@ -5,9 +5,9 @@
  */
 import { counted } from "@sagong/base";
 import type { ClusterRecord } from "./cluster-record.js";
-import { describeLoss, introduceLostMembers, lostMembers } from "./lost-members.js";
+import { describeLoss, lostMembers, restoreIdentities } from "./lost-members.js";
 import type { MachineRecord } from "./machine-record.js";
-import { type NetworkKind, olderNetwork } from "./network.js";
+import { legacyNetwork, type NetworkKind } from "./network.js";
 import { ClusterError, type ClusterOptions } from "./options.js";
 
 /** The properties with which a cluster claims a folder. */
@@ -24,7 +24,7 @@ export type DataDirClaim = Pick<ClusterOptions, "dataDir" | "members" | "refillM
 export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim): void {
   const { dataDir, members, refillMembers = false } = options;
   checkMachine(record, options);
-  const { kind } = record.network ?? olderNetwork(0);
+  const { kind } = record.network ?? legacyNetwork(0);
   if ((options.networkKind ?? kind) !== kind) {
     throw new ClusterError(
       `Cannot start with --network ${options.networkKind} on ${dataDir}: it contains a cluster with --network ${kind}; ` +
@@ -39,7 +39,7 @@ export function checkClusterRecord(record: ClusterRecord, options: DataDirClaim)
   }
   const lost = lostMembers(dataDir);
   if (lost.length === 0) return;
-  if (refillMembers && lost.length < members / 2) return introduceLostMembers(dataDir, lost);
+  if (refillMembers && lost.length < members / 2) return restoreIdentities(dataDir, lost);
   throw new ClusterError(`Cannot start the cluster: ${describeLoss(options, lost)}`);
 }
 

@@ -2,7 +2,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { expect, it } from "vitest";
 import { checkPorts } from "./check-ports.js";
-import { HOST, passingLayout } from "./layout.js";
+import { HOST, temporaryLayout } from "./layout.js";
 
 it("checkPorts() detects a port that is in use only for UDP", async () => {
   const socket = createSocket("udp4");
@@ -10,7 +10,7 @@ it("checkPorts() detects a port that is in use only for UDP", async () => {
     socket.bind(0, HOST);
     await once(socket, "listening");
     const { port } = socket.address();
-    const layout = { ...passingLayout("/d", { podCidrs: [] }), dnsPort: port };
+    const layout = { ...temporaryLayout("/d", { podCidrs: [] }), dnsPort: port };
     await expect(checkPorts(layout)).rejects.toThrow(`port ${port} (for DNS) is in use`);
     await expect(checkPorts(layout)).rejects.toThrow("or move all ports with --port-offset");
     // The ports of a control plane's machines are fixed.

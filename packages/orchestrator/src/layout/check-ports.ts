@@ -2,7 +2,6 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import { hasCode } from "@sagong/base";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { addressOnMachine, type ClusterLayout, clusterLayout, HOST } from "./layout.js";
 import { portsOf, type PortUse } from "./ports.js";
 import { hostNetwork } from "./network.js";
@@ -43,7 +42,7 @@ const MAX_TRIES = 30;
 
 /** The smallest `--port-offset` with which a new cluster with one member and one node can start. */
 export async function freePortOffset(dataDir: string): Promise<number> {
-  const options = { dataDir, members: 1, nodes: 1, single: true, transport: DEFAULT_TRANSPORT };
+  const options = { dataDir, members: 1, nodes: 1 };
   for (let tries = 0; ; tries++) {
     const portOffset = tries * OFFSET_STEP;
     const network = hostNetwork(portOffset);

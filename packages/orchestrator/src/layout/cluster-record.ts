@@ -1,6 +1,7 @@
 /** Reads and writes `cluster.json`, the record of a cluster in its data folder. */
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isRecord } from "@sagong/base";
 import { type MachineRecord, readMachine } from "./machine-record.js";
 import { type NetworkRecord, readNetwork } from "./network.js";
 import { ClusterError, isNodeCount } from "./options.js";
@@ -52,17 +53,16 @@ export function parseRecord(text: string): ClusterRecord | undefined {
   } catch {
     return undefined; // The caller refuses every invalid record, whatever the reason.
   }
-  if (typeof value !== "object" || value === null) return undefined;
-  if (!("format" in value) || value.format !== 1) return undefined;
-  if (!("members" in value) || typeof value.members !== "number") return undefined;
-  const nodes = "nodes" in value ? value.nodes : undefined;
+  if (!isRecord(value)) return undefined;
+  const { format, members, nodes } = value;
+  if (format !== 1 || typeof members !== "number") return undefined;
   if (nodes !== undefined && !isNodeCount(nodes)) return undefined;
-  const hasRun = "hasRun" in value ? value.hasRun === true : undefined;
-  const network = "network" in value ? readNetwork(value.network) : undefined;
+  const hasRun = "hasRun" in value ? value["hasRun"] === true : undefined;
+  const network = "network" in value ? readNetwork(value["network"]) : undefined;
   if ("network" in value && network === undefined) return undefined;
-  const machine = "machine" in value ? readMachine(value.machine) : undefined;
+  const machine = "machine" in value ? readMachine(value["machine"]) : undefined;
   if ("machine" in value && machine === undefined) return undefined;
-  return { format: 1, members: value.members, nodes, hasRun, network, machine };
+  return { format, members, nodes, hasRun, network, machine };
 }
 
 /** Records a successful start. Call it only when all members serve, so that a refused start changes nothing. */

@@ -6,11 +6,11 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
   clusterProcess,
   isInUse,
-  leavingProcess,
   lockDataDir,
-  noteReady,
-  noteStop,
-  othersLeft,
+  markReady,
+  markStopping,
+  stoppingProcess,
+  waitForRelease,
 } from "./data-dir-lock.js";
 
 let dataDir: string;
@@ -32,7 +32,7 @@ describe("lockDataDir()", () => {
 
   it("takes over the lock of a process that is gone", () => {
     writeFileSync(`${dataDir}/lock`, '{"pid":999999999,"startTime":"1","isStopping":true}');
-    expect(leavingProcess(dataDir)).toBeUndefined();
+    expect(stoppingProcess(dataDir)).toBeUndefined();
     lockDataDir(dataDir)();
   });
 
@@ -56,13 +56,13 @@ describe("lockDataDir()", () => {
 
   it("reports that the lock's holder is stopping", () => {
     const release = lockDataDir(dataDir);
-    expect(leavingProcess(dataDir)).toBeUndefined();
+    expect(stoppingProcess(dataDir)).toBeUndefined();
     expect(isInUse(dataDir)).toBe(true);
-    noteStop(dataDir);
-    expect(leavingProcess(dataDir)).toBe(process.pid);
+    markStopping(dataDir);
+    expect(stoppingProcess(dataDir)).toBe(process.pid);
     expect(() => lockDataDir(dataDir)).toThrow("is stopping the cluster on it; wait until");
     release();
-    expect(leavingProcess(dataDir)).toBeUndefined();
+    expect(stoppingProcess(dataDir)).toBeUndefined();
     expect(isInUse(dataDir)).toBe(false);
   });
 });
@@ -74,23 +74,23 @@ describe("clusterProcess()", () => {
     const release = lockDataDir(dataDir);
     const { pid } = process;
     expect(clusterProcess(dataDir)).toEqual({ pid, isReady: false, isStopping: false });
-    noteReady(dataDir);
+    markReady(dataDir);
     expect(clusterProcess(dataDir)).toEqual({ pid, isReady: true, isStopping: false });
-    noteStop(dataDir);
+    markStopping(dataDir);
     expect(clusterProcess(dataDir)).toEqual({ pid, isReady: false, isStopping: true });
     release();
     expect(clusterProcess(dataDir)).toBeUndefined();
   });
 });
 
-describe("noteStop()", () => {
+describe("markStopping()", () => {
   it("does not change a folder that this process has not locked", () => {
-    noteStop(dataDir);
+    markStopping(dataDir);
     expect(readdirSync(dataDir)).toEqual([]);
   });
 });
 
-describe("othersLeft()", () => {
+describe("waitForRelease()", () => {
   const { signal } = new AbortController();
   const pass = async (clock: VirtualClock, seconds: number) => {
     for (let i = 0; i < seconds * 10; i++) {
@@ -102,9 +102,9 @@ describe("othersLeft()", () => {
   it("waits until a stopping process has exited", async () => {
     const clock = new VirtualClock();
     const release = lockDataDir(dataDir);
-    noteStop(dataDir);
+    markStopping(dataDir);
     let isFree = false;
-    const free = othersLeft(dataDir, { clock, signal }).then(() => (isFree = true));
+    const free = waitForRelease(dataDir, { clock, signal }).then(() => (isFree = true));
     await pass(clock, 5);
     expect(isFree).toBe(false);
     release();
@@ -115,9 +115,9 @@ describe("othersLeft()", () => {
   it("times out, and does not wait for a process that is not stopping", async () => {
     const clock = new VirtualClock();
     const release = lockDataDir(dataDir);
-    await othersLeft(dataDir, { clock, signal });
-    noteStop(dataDir);
-    const given = othersLeft(dataDir, { clock, signal });
+    await waitForRelease(dataDir, { clock, signal });
+    markStopping(dataDir);
+    const given = waitForRelease(dataDir, { clock, signal });
     await pass(clock, 61);
     await given;
     release();

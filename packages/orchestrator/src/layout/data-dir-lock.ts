@@ -4,8 +4,9 @@
  */
 import { linkSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Clock, delay, hasCode } from "@sagong/base";
+import { delay, hasCode, isRecord } from "@sagong/base";
 import { identifyProcess, isSameProcess } from "@sagong/base/real";
+import type { WaitDependencies } from "../step-dependencies.js";
 import { ClusterError } from "./options.js";
 
 /** Name of the lock file. The names of its temporary files begin with it, too. */
@@ -70,16 +71,16 @@ export function lockDataDir(dataDir: string): () => void {
 }
 
 /** Marks the cluster of this process as ready, for processes that wait for it. */
-export function noteReady(dataDir: string, flags?: ClusterProcess["flags"]): void {
-  note(dataDir, { isReady: true, flags });
+export function markReady(dataDir: string, flags?: ClusterProcess["flags"]): void {
+  updateLock(dataDir, { isReady: true, flags });
 }
 
 /** Marks the lock as "stopping", so that another start knows that this process will soon release it. */
-export function noteStop(dataDir: string): void {
-  note(dataDir, { isStopping: true });
+export function markStopping(dataDir: string): void {
+  updateLock(dataDir, { isStopping: true });
 }
 
-function note(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>): void {
+function updateLock(dataDir: string, state: Partial<Omit<ClusterProcess, "pid">>): void {
   const path = `${dataDir}/${LOCK}`;
   if (clusterProcess(dataDir)?.pid !== process.pid) return;
   const own = `${path}.${process.pid}`;
@@ -96,31 +97,31 @@ export function isInUse(dataDir: string): boolean {
  * The process that is about to release the folder. Undefined if the folder is free or its process
  * keeps running.
  */
-export function leavingProcess(dataDir: string): number | undefined {
+export function stoppingProcess(dataDir: string): number | undefined {
   const holder = clusterProcess(dataDir);
   return holder?.isStopping ? holder.pid : undefined;
 }
 
 /** Waits until no process is about to release the folder, at most one minute. Rejects with the signal's reason. */
-export async function othersLeft(
+export async function waitForRelease(
   dataDir: string,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+  { clock, signal }: WaitDependencies,
 ): Promise<void> {
   const untilMs = clock.monotonicMs() + LEAVE_LIMIT_MS;
-  while (leavingProcess(dataDir) !== undefined && clock.monotonicMs() < untilMs)
+  while (stoppingProcess(dataDir) !== undefined && clock.monotonicMs() < untilMs)
     await delay(clock, POLL_MS, signal);
 }
 
 /** The process that runs a cluster on the folder, and not on another one from which the lock was copied. */
 export function clusterProcess(dataDir: string): ClusterProcess | undefined {
   const lock = readLock(dataDir);
-  return lock && isOf(lock, dataDir) ? lock.process : undefined;
+  return lock && belongsTo(lock, dataDir) ? lock.process : undefined;
 }
 
 /** The folder from which this one was copied, if the process that used it then still runs. */
 function copiedFrom(dataDir: string): string | undefined {
   const lock = readLock(dataDir);
-  return lock && !isOf(lock, dataDir) ? lock.folder : undefined;
+  return lock && !belongsTo(lock, dataDir) ? lock.folder : undefined;
 }
 
 interface Lock {
@@ -130,7 +131,7 @@ interface Lock {
   readonly inode?: string | undefined;
 }
 
-function isOf({ inode }: Lock, dataDir: string): boolean {
+function belongsTo({ inode }: Lock, dataDir: string): boolean {
   return inode === undefined || inode === inodeOf(dataDir);
 }
 
@@ -153,16 +154,14 @@ function readLock(dataDir: string): Lock | undefined {
       return undefined;
     throw error;
   }
-  if (typeof value !== "object" || value === null) return undefined;
-  if (!("pid" in value) || typeof value.pid !== "number") return undefined;
-  if (!("startTime" in value) || typeof value.startTime !== "string") return undefined;
+  if (!isRecord(value)) return undefined;
   const { pid, startTime } = value;
-  const isReady = "isReady" in value && value.isReady === true;
-  const isStopping = "isStopping" in value && value.isStopping === true;
-  const flags = "flags" in value ? textsOf(value.flags) : undefined;
+  if (typeof pid !== "number" || typeof startTime !== "string") return undefined;
   if (!isSameProcess({ pid, startTime })) return undefined;
-  const folder = "folder" in value ? String(value.folder) : undefined;
-  const inode = "inode" in value ? String(value.inode) : undefined;
+  const [isReady, isStopping] = [value["isReady"] === true, value["isStopping"] === true];
+  const flags = textsOf(value["flags"]);
+  const folder = "folder" in value ? String(value["folder"]) : undefined;
+  const inode = "inode" in value ? String(value["inode"]) : undefined;
   return { process: { pid, isReady, isStopping, flags }, folder, inode };
 }
 

@@ -21,7 +21,6 @@ describe("writeEnvironmentFile()", () => {
       members: 3,
       nodes: 1,
       portOffset: 7,
-      single: false,
       transport: "http2",
       schedulerConfig: "/etc/scheduler.yaml",
     });

@@ -9,7 +9,6 @@ const options = {
   members: 3,
   nodes: 2,
   portOffset: 0,
-  single: false,
   transport: "http2" as const,
 };
 

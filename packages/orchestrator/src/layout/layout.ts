@@ -14,7 +14,7 @@
 import { join } from "node:path";
 import type { WantedRuntime } from "@sagong/node/runtime";
 import { DEFAULT_TRANSPORT, type Transport } from "@sagong/rpc";
-import { dnsServiceIp, isReached, loopbackOctet, olderNetwork } from "./network.js";
+import { dnsServiceIp, legacyNetwork, loopbackOctet, podsReachServices } from "./network.js";
 import type { ClusterOptions, ProxyMode } from "./options.js";
 import { componentPorts, memberPorts, nodePort } from "./ports.js";
 
@@ -121,7 +121,7 @@ export interface ClusterLayout {
 export const HOST = "127.0.0.1";
 
 export function clusterLayout(options: ClusterOptions): ClusterLayout {
-  const { dataDir, portOffset, transport, runtimeConfig, schedulerConfig } = options;
+  const { dataDir, portOffset, runtimeConfig, schedulerConfig } = options;
   const members = Array.from({ length: options.members }, (_, i): MemberLayout => {
     const { clientPort, peerPort } = memberPorts(i, portOffset);
     return {
@@ -134,7 +134,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
       peerUrl: `https://${HOST}:${peerPort}`,
     };
   });
-  const network = options.network ?? olderNetwork(portOffset);
+  const network = options.network ?? legacyNetwork(portOffset);
   const { isSpread = false } = network;
   const ports = componentPorts({ portOffset, isSpread });
   const { apiPort, objectPort } = ports;
@@ -144,7 +144,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     dataDir,
     isKept: true,
     hasRun: options.hasRun === true,
-    transport,
+    transport: options.transport ?? DEFAULT_TRANSPORT,
     runtimeConfig,
     apiServerArgs: options.apiServerArgs ?? [],
     certSans: [],
@@ -160,7 +160,7 @@ export function clusterLayout(options: ClusterOptions): ClusterLayout {
     ...ports,
     metricsHost: HOST,
     dnsServiceIp: dnsIp,
-    podDns: isReached(network) ? dnsIp : undefined,
+    podDns: podsReachServices(network) ? dnsIp : undefined,
     apiUrl: `https://${HOST}:${apiPort}`,
     objectUrl: `https://${HOST}:${objectPort}`,
     nodes: Array.from({ length: options.nodes }, (_, i) => ({
@@ -185,7 +185,7 @@ export function nodeFolder(dataDir: string, nodeName: string): string | undefine
   return /^node-\d+$/.test(nodeName) ? join(dataDir, nodeName) : undefined;
 }
 
-export interface PassingOptions extends Pick<
+export interface TemporaryOptions extends Pick<
   ClusterOptions,
   "runtimeConfig" | "network" | "containerRuntime"
 > {
@@ -197,19 +197,16 @@ export interface PassingOptions extends Pick<
  * Layout of a temporary cluster with one member, which ends with its process. Services have
  * addresses and DNS names only if `network` is given.
  */
-export function passingLayout(
+export function temporaryLayout(
   dataDir: string,
-  { podCidrs, runtimeConfig, network, containerRuntime = { kind: "process" } }: PassingOptions,
+  { podCidrs, runtimeConfig, network, containerRuntime = { kind: "process" } }: TemporaryOptions,
 ): ClusterLayout {
   const nodes = podCidrs.length;
-  const transport = DEFAULT_TRANSPORT;
   const settled = clusterLayout({
     dataDir,
     members: 1,
     nodes,
     portOffset: 0,
-    single: true,
-    transport,
     runtimeConfig,
     network,
     proxyMode: network ? "userspace" : "none",

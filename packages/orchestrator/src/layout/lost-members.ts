@@ -40,19 +40,19 @@ export function lostMembers(dataDir: string): readonly string[] {
  * are those of the first start, even if the ports have changed since. The identity file of any
  * remaining member contains them (kv/src/cluster/data-dir.ts).
  */
-export function introduceLostMembers(dataDir: string, lost: readonly string[]): void {
-  const fellow = namesOf(dataDir).find((name) => !lost.includes(name)) ?? "";
-  const text = readFileSync(identityOf(dataDir, fellow), "utf8");
+export function restoreIdentities(dataDir: string, lost: readonly string[]): void {
+  const survivor = namesOf(dataDir).find((name) => !lost.includes(name)) ?? "";
+  const text = readFileSync(identityOf(dataDir, survivor), "utf8");
   for (const name of lost) {
-    const record = recordFrom(text, name);
+    const record = identityFrom(text, name);
     if (record === undefined) continue; // The member itself reports that it is not part of the cluster.
     mkdirSync(join(dataDir, name, "member"), { recursive: true, mode: 0o700 });
     writeFileSync(identityOf(dataDir, name), record, { mode: 0o600 });
   }
 }
 
-function recordFrom(fellows: string, name: string): string | undefined {
-  const value: unknown = JSON.parse(fellows);
+function identityFrom(survivorIdentity: string, name: string): string | undefined {
+  const value: unknown = JSON.parse(survivorIdentity);
   if (typeof value !== "object" || value === null) return undefined;
   if (!("members" in value) || !Array.isArray(value.members)) return undefined;
   const members: readonly { readonly name?: unknown; readonly id?: unknown }[] = value.members;

@@ -4,7 +4,6 @@
  */
 import { join } from "node:path";
 import { hostAndPort } from "@sagong/base";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import { type ClusterLayout, clusterLayout } from "./layout.js";
 import { CLIENT_PORT, PEER_PORT, STORE_METRICS_PORT } from "./ports.js";
 import type { MachineRecord } from "./machine-record.js";
@@ -21,10 +20,8 @@ export function machineLayout(
     members: 1,
     nodes: 1,
     portOffset: 0,
-    single: false,
     network,
     advertiseAddress: address,
-    transport: DEFAULT_TRANSPORT,
     apiServerArgs: machine.apiServerArgs,
   });
   return {

@@ -1,4 +1,5 @@
 /** The machine's entry in the folder's record, if the control plane spans several machines. */
+import { isRecord } from "@sagong/base";
 import { type BackupSchedule, readSchedule } from "./backup-schedule.js";
 
 /** Settings of a machine that later starts keep. */
@@ -39,17 +40,13 @@ const STANDINGS = ["joining", "restoring", "learner", "member"] as const;
 
 /** Parses a machine record. Returns undefined if the value does not have this version's format. */
 export function readMachine(value: unknown): MachineRecord | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  const fields = new Map(Object.entries(value));
-  const [name, id, address, initialCluster] = ["name", "id", "address", "initialCluster"].map(
-    (field) => fields.get(field),
-  );
-  const standing = STANDINGS.find((one) => one === fields.get("standing"));
-  const endpoints: unknown = fields.get("storeEndpoints");
+  if (!isRecord(value)) return undefined;
+  const { name, id, address, initialCluster, storeEndpoints: endpoints } = value;
+  const standing = STANDINGS.find((one) => one === value["standing"]);
   if (typeof name !== "string" || typeof id !== "string") return undefined;
   if (typeof address !== "string" || !standing) return undefined;
   if (typeof initialCluster !== "string" || !Array.isArray(endpoints)) return undefined;
-  const endpoint: unknown = fields.get("controlPlaneEndpoint");
+  const endpoint: unknown = value["controlPlaneEndpoint"];
   return {
     name,
     id,
@@ -57,12 +54,12 @@ export function readMachine(value: unknown): MachineRecord | undefined {
     standing,
     initialCluster,
     storeEndpoints: endpoints.map(String),
-    apiServerArgs: textsOf(fields.get("apiServerArgs")),
-    certSans: textsOf(fields.get("certSans")),
+    apiServerArgs: textsOf(value["apiServerArgs"]),
+    certSans: textsOf(value["certSans"]),
     controlPlaneEndpoint: typeof endpoint === "string" ? endpoint : undefined,
-    backups: readSchedule(fields.get("backups")),
-    isAlone: fields.get("isAlone") === true ? true : undefined,
-    hasMoved: fields.get("hasMoved") === true ? true : undefined,
+    backups: readSchedule(value["backups"]),
+    isAlone: value["isAlone"] === true ? true : undefined,
+    hasMoved: value["hasMoved"] === true ? true : undefined,
   };
 }
 

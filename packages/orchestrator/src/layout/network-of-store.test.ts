@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostNetwork, olderNetwork, podNetwork } from "./network.js";
+import { hostNetwork, legacyNetwork, podNetwork } from "./network.js";
 import { networkOfStore, restoredNetwork } from "./network-of-store.js";
 
 const reserved = (...ips: readonly string[]): readonly string[] =>
@@ -18,8 +18,8 @@ describe("networkOfStore()", () => {
       `/registry/masterleases/${port}/127.0.0.1`,
       ...reserved("10.96.0.1"),
     ];
-    expect(networkOfStore(older(6443))).toEqual(olderNetwork(0));
-    expect(networkOfStore(older(6448))).toEqual(olderNetwork(5));
+    expect(networkOfStore(older(6443))).toEqual(legacyNetwork(0));
+    expect(networkOfStore(older(6448))).toEqual(legacyNetwork(5));
     const ownNetworks = ["/registry/masterleases/6443/192.0.2.1", ...reserved("10.96.0.1")];
     expect(networkOfStore(ownNetworks)).toEqual(podNetwork(0));
   });
@@ -34,5 +34,5 @@ it("restoredNetwork() replaces a folder's network only if services have other ad
   expect(restoredNetwork(hostNetwork(0), undefined)).toEqual(hostNetwork(0));
   // A folder of version 0.1.0, with and without a network in its record.
   expect(restoredNetwork(undefined, podNetwork(0))).toBeUndefined();
-  expect(restoredNetwork(olderNetwork(5), podNetwork(0))).toEqual(olderNetwork(5));
+  expect(restoredNetwork(legacyNetwork(5), podNetwork(0))).toEqual(legacyNetwork(5));
 });

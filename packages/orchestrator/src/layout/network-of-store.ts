@@ -6,9 +6,9 @@ import { parseServiceIps, serviceIpAt } from "@sagong/api";
 import {
   dnsServiceIp,
   hostNetwork,
+  legacyNetwork,
   type NetworkRecord,
   OCTETS,
-  olderNetwork,
   podNetwork,
 } from "./network.js";
 import { API_PORT } from "./ports.js";
@@ -41,7 +41,7 @@ export function networkOfStore(keys: Iterable<string>): NetworkRecord | undefine
   }
   // Version 0.1.0 gave services the same addresses as the networks of pods.
   if (found?.kind !== "pods" || localPort === undefined) return found;
-  return olderNetwork(localPort - API_PORT);
+  return legacyNetwork(localPort - API_PORT);
 }
 
 /**
@@ -52,7 +52,7 @@ export function restoredNetwork(
   own: NetworkRecord | undefined,
   found: NetworkRecord | undefined,
 ): NetworkRecord | undefined {
-  const { serviceIps } = own ?? olderNetwork(0);
+  const { serviceIps } = own ?? legacyNetwork(0);
   const isSame = !found || dnsServiceIp(found.serviceIps) === dnsServiceIp(serviceIps);
   return isSame ? own : found;
 }

@@ -15,6 +15,7 @@
  * never change.
  */
 import { DEFAULT_SERVICE_IPS, parseServiceIps, serviceIpAt, ServiceRangeError } from "@sagong/api";
+import { isRecord } from "@sagong/base";
 
 export const NETWORK_KINDS = ["host", "pods"] as const;
 export type NetworkKind = (typeof NETWORK_KINDS)[number];
@@ -36,7 +37,7 @@ export interface NetworkRecord {
 }
 
 /** The network of a folder whose record does not name one. */
-export function olderNetwork(portOffset: number): NetworkRecord {
+export function legacyNetwork(portOffset: number): NetworkRecord {
   const range = `127.${loopbackOctet(portOffset, false)}`;
   return { kind: "host", serviceIps: DEFAULT_SERVICE_IPS, loadBalancerIps: `${range}.64.0/18` };
 }
@@ -87,21 +88,19 @@ export function dnsServiceIp(serviceIps: string): string | undefined {
  * Whether pods reach service addresses without a route on this machine. Folders of version 0.1.0
  * have private service addresses, which need one.
  */
-export function isReached({ kind, serviceIps }: NetworkRecord): boolean {
+export function podsReachServices({ kind, serviceIps }: NetworkRecord): boolean {
   return kind === "pods" || serviceIps.startsWith("127.");
 }
 
 /** Parses a network record. Returns undefined if the value does not have this version's format. */
 export function readNetwork(value: unknown): NetworkRecord | undefined {
-  if (typeof value !== "object" || value === null) return undefined;
-  if (!("kind" in value) || (value.kind !== "host" && value.kind !== "pods")) return undefined;
-  if (!("serviceIps" in value) || !isRange(value.serviceIps)) return undefined;
-  if (!("loadBalancerIps" in value) || !isRange(value.loadBalancerIps)) return undefined;
-  const { kind, serviceIps, loadBalancerIps } = value;
-  const isSpread = "isSpread" in value && value.isSpread === true;
+  if (!isRecord(value)) return undefined;
+  const { kind, podIps, serviceIps, loadBalancerIps } = value;
+  if (!isRange(serviceIps) || !isRange(loadBalancerIps)) return undefined;
+  const isSpread = value["isSpread"] === true;
   if (kind === "host") return { kind, serviceIps, loadBalancerIps, isSpread };
-  if (!("podIps" in value) || typeof value.podIps !== "string") return undefined;
-  return { kind, podIps: value.podIps, serviceIps, loadBalancerIps, isSpread };
+  if (kind !== "pods" || typeof podIps !== "string") return undefined;
+  return { kind, podIps, serviceIps, loadBalancerIps, isSpread };
 }
 
 function isRange(value: unknown): value is string {

@@ -22,8 +22,6 @@ export interface ClusterOptions {
   readonly nodes: number;
   /** Added to every default port. */
   readonly portOffset: number;
-  /** Whether everything runs in one process. */
-  readonly single: boolean;
   /** Whether store members that have lost their folder get their data back from the other members. */
   readonly refillMembers?: boolean | undefined;
   /** Whether the folder contains the data of every member. False for a new cluster. */
@@ -48,8 +46,8 @@ export interface ClusterOptions {
   readonly historyMs?: number | undefined;
   /** Default: depends on what the machine supports. */
   readonly containerRuntime?: WantedRuntime | undefined;
-  /** Transport for gRPC and HTTP/2, between the components and to clients. */
-  readonly transport: Transport;
+  /** Transport for gRPC and HTTP/2, between the components and to clients. Default: Sagong's own. */
+  readonly transport?: Transport | undefined;
 }
 
 /** An error that the user can fix. The message is one sentence that says what to do; no stack trace is printed. */

@@ -16,21 +16,33 @@ export function storeAdministrator(storePkiDir: string): {
 }
 
 /** Timeouts per endpoint. A machine that is off does not refuse connections, so the next one is tried soon. */
-const PATIENCE = { connectMs: 2_000, silenceMs: 2_000, answerMs: 2_000 };
+const TIMEOUTS = { connectMs: 2_000, silenceMs: 2_000, answerMs: 2_000 };
+
+export interface StoreAccess {
+  readonly storePkiDir: string;
+  readonly clock: Clock;
+  readonly patience?: typeof TIMEOUTS;
+}
 
 /** Connects as the store's administrator, with the certificates in `storePkiDir`. */
-export function connectGroup(
+export function connectStoreAdmin(
   endpoints: readonly string[],
-  {
-    storePkiDir,
-    clock,
-    patience = PATIENCE,
-  }: {
-    readonly storePkiDir: string;
-    readonly clock: Clock;
-    readonly patience?: typeof PATIENCE;
-  },
+  { storePkiDir, clock, patience = TIMEOUTS }: StoreAccess,
 ): EtcdClient {
   const tls = storeAdministrator(storePkiDir);
   return createEtcdClient({ endpoints, tls, patience }, { clock });
+}
+
+/** Runs `work` with such a connection, and closes it. */
+export async function withStoreAdmin<T>(
+  endpoints: readonly string[],
+  access: StoreAccess,
+  work: (store: EtcdClient) => Promise<T>,
+): Promise<T> {
+  const store = connectStoreAdmin(endpoints, access);
+  try {
+    return await work(store);
+  } finally {
+    await store.close();
+  }
 }

@@ -3,8 +3,10 @@
  * happens before any component starts, so that no component waits for files of another.
  */
 import type { Clock } from "@sagong/base";
+import { type ConnectedClient, connectWithKubeconfig } from "@sagong/client";
 import {
   type ClusterPki,
+  KUBECONFIG_CONTEXT,
   openPki,
   openServiceAccountKey,
   renewKubeconfig,
@@ -19,7 +21,7 @@ const CONTROL_PLANE = ["controller-manager", "scheduler", "dns", "ingress", "pro
  * Components with leader election. On several machines, each stays with its own API server, because
  * another machine's instance takes over if that server fails.
  */
-const LED: ReadonlySet<string> = new Set(["controller-manager", "scheduler"]);
+const WITH_LEADER_ELECTION: ReadonlySet<string> = new Set(["controller-manager", "scheduler"]);
 
 export async function writeKubeconfigs(
   layout: ClusterLayout,
@@ -31,7 +33,7 @@ export async function writeKubeconfigs(
   const writeComponent = (name: string, user: string, pair: ClusterPki["apiServer"]): void =>
     writeKubeconfig(componentKubeconfig(layout, name), {
       server,
-      ...(layout.machine === undefined || LED.has(name) ? { objectServer } : {}),
+      ...(layout.machine === undefined || WITH_LEADER_ELECTION.has(name) ? { objectServer } : {}),
       ca: pki.ca,
       user,
       pair,
@@ -55,4 +57,9 @@ export async function writeKubeconfigs(
     writeComponent(name, `system:node:${name}`, pair);
   }
   return pki;
+}
+
+/** Connects with the administrator's context: the user may have made another one the current context. */
+export function connectAsAdmin(kubeconfig: string, clock: Clock): ConnectedClient {
+  return connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
 }

@@ -2,8 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Clock, delay } from "@sagong/base";
-import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
-import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { ObjectClient } from "@sagong/client";
 import type { Member, StatusResponse, EtcdClient } from "@sagong/kv/client";
 import { readServers } from "@sagong/network/balancer";
 import { recordedMachine, recordedNetwork } from "../layout/cluster-record.js";
@@ -11,7 +10,9 @@ import type { ClusterLayout } from "../layout/layout.js";
 import { machineLayout } from "../layout/machine-layout.js";
 import { ClusterError } from "../layout/options.js";
 import { CLIENT_PORT } from "../layout/ports.js";
-import { connectGroup } from "../layout/store-administrator.js";
+import { connectStoreAdmin, type StoreAccess } from "../layout/store-administrator.js";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
+import type { WaitDependencies } from "../step-dependencies.js";
 
 export interface ControlPlaneAdmin {
   /** Name of this machine. */
@@ -20,13 +21,6 @@ export interface ControlPlaneAdmin {
   readonly store: EtcdClient;
   readonly storePkiDir: string;
   close(): Promise<void>;
-}
-
-export interface ControlPlaneAdminDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  /** Prints one sentence for the user. */
-  readonly say: (sentence: string) => void;
 }
 
 /** Time for which a machine may be silent before it counts as lost. A busy one is for a moment. */
@@ -51,8 +45,8 @@ export function openControlPlaneAdmin(
   }
   const layout = machineLayout(dataDir, { machine, network });
   const { kubeconfig, storePkiDir } = layout;
-  const { client } = connectWithKubeconfig(kubeconfig, { clock, context: KUBECONFIG_CONTEXT });
-  const store = connectGroup(storeEndpoints(layout), { storePkiDir, clock });
+  const { client } = connectAsAdmin(kubeconfig, clock);
+  const store = connectStoreAdmin(storeEndpoints(layout), { storePkiDir, clock });
   return {
     name: machine.name,
     client,
@@ -77,15 +71,10 @@ export function storeEndpoints({
   return [...own, ...others];
 }
 
-interface MemberAccess {
-  readonly storePkiDir: string;
-  readonly clock: Clock;
-}
-
 /** The members that do not answer or have no leader. */
 export async function silentMembers(
   members: readonly Member[],
-  access: MemberAccess,
+  access: StoreAccess,
 ): Promise<readonly Member[]> {
   const statuses = await statusesOf(members, access);
   return members.filter((_, i) => (statuses[i]?.leader ?? 0n) === 0n);
@@ -94,7 +83,7 @@ export async function silentMembers(
 /** The members that answer, whether they have a leader or not. */
 export async function answeringMembers<T extends Pick<Member, "clientUrls">>(
   members: readonly T[],
-  access: MemberAccess,
+  access: StoreAccess,
 ): Promise<readonly T[]> {
   const statuses = await statusesOf(members, access);
   return members.filter((_, i) => statuses[i] !== undefined);
@@ -102,12 +91,12 @@ export async function answeringMembers<T extends Pick<Member, "clientUrls">>(
 
 function statusesOf(
   members: readonly Pick<Member, "clientUrls">[],
-  access: MemberAccess,
+  access: StoreAccess,
 ): Promise<readonly (StatusResponse | undefined)[]> {
   return Promise.all(
     members.map(async ({ clientUrls }) => {
       if (clientUrls.length === 0) return undefined;
-      const client = connectGroup(clientUrls, access);
+      const client = connectStoreAdmin(clientUrls, access);
       try {
         return await client.status({ timeoutMs: ANSWER_MS });
       } catch {
@@ -127,7 +116,7 @@ function statusesOf(
 export async function waitUntil(
   isMet: () => Promise<boolean>,
   ms: number,
-  { clock, signal }: Pick<ControlPlaneAdminDependencies, "clock" | "signal">,
+  { clock, signal }: WaitDependencies,
 ): Promise<boolean> {
   const endMs = clock.monotonicMs() + ms;
   for (;;) {

@@ -4,7 +4,8 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, isReady } from "@sagong/api/types";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterError } from "../layout/options.js";
-import { type ControlPlaneAdminDependencies, waitUntil } from "./control-plane-admin.js";
+import type { StepDependencies } from "../step-dependencies.js";
+import { waitUntil } from "./control-plane-admin.js";
 
 export interface DrainOptions {
   /** Name of the node. */
@@ -15,7 +16,7 @@ export interface DrainOptions {
 /** Rejects with `ClusterError` if pods remain. Even then the node stays unschedulable. */
 export async function drainNode(
   { name, timeoutMs }: DrainOptions,
-  { client, ...around }: ControlPlaneAdminDependencies & { readonly client: ObjectClient },
+  { client, ...around }: StepDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   await client.patch(NODES, { name }, { spec: { unschedulable: true } }, { type: "merge" });
   let left: readonly Pod[] = [];
@@ -28,7 +29,7 @@ export async function drainNode(
     }
     const fieldSelector = `spec.nodeName=${name}`;
     const { items } = await client.list(PODS, { fieldSelector, signal: around.signal });
-    left = items.filter((pod) => !isDaemons(pod) && !hasEnded(pod));
+    left = items.filter((pod) => !isOfDaemonSet(pod) && !hasEnded(pod));
     await Promise.all(left.map((pod) => (isAlive ? evict(pod, client) : deletePod(pod, client))));
     return left.length === 0;
   };
@@ -53,13 +54,9 @@ async function evict(pod: Pod, client: ObjectClient): Promise<void> {
 
 /** Deletes the pod of a lost machine without a grace period, because no agent will confirm its end. */
 export async function deletePod(pod: Pod, client: ObjectClient): Promise<void> {
-  try {
-    await client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
-  } catch (error) {
-    if (!isApiError(error, "NotFound")) throw error;
-  }
+  await ifFound(client.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 }));
 }
 
-function isDaemons({ metadata }: Pod): boolean {
+function isOfDaemonSet({ metadata }: Pod): boolean {
   return metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") ?? false;
 }

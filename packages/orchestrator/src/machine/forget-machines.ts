@@ -4,7 +4,7 @@
  */
 import { NODES, PODS } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
-import type { ControlPlaneAdminDependencies } from "./control-plane-admin.js";
+import type { StepDependencies } from "../step-dependencies.js";
 import { deletePod } from "./drain-node.js";
 import { leftClaims } from "./left-claims.js";
 import { CONTROL_PLANE_LABEL } from "./machine-messages.js";
@@ -16,7 +16,7 @@ import { forgetMachine } from "./remove-machine.js";
  */
 export async function forgetMachines(
   own: string,
-  { client, say }: Pick<ControlPlaneAdminDependencies, "say"> & { readonly client: ObjectClient },
+  { client, say }: Pick<StepDependencies, "say"> & { readonly client: ObjectClient },
 ): Promise<void> {
   const { items } = await client.list(NODES);
   const lost = new Set<string>();

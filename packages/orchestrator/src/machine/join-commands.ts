@@ -1,12 +1,11 @@
 /** The commands with which other machines join the cluster. Each contains its own token, which expires. */
 import { SECRETS } from "@sagong/api";
-import type { Clock } from "@sagong/base";
-import { connectWithKubeconfig } from "@sagong/client";
-import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
 import type { ClusterInfo } from "../joining/cluster-info.js";
 import { joinCommand, newBootstrapToken, tokenSecret } from "../joining/new-token.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { joinServerOf } from "../layout/machine-layout.js";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
+import type { WaitDependencies } from "../step-dependencies.js";
 import { waitUntil } from "./control-plane-admin.js";
 
 export interface JoinCommands {
@@ -18,12 +17,9 @@ const TOKEN_MS = 60_000;
 
 export async function joinCommands(
   layout: ClusterLayout,
-  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+  { clock, signal }: WaitDependencies,
 ): Promise<JoinCommands> {
-  const { client, config } = connectWithKubeconfig(layout.kubeconfig, {
-    clock,
-    context: KUBECONFIG_CONTEXT,
-  });
+  const { client, config } = connectAsAdmin(layout.kubeconfig, clock);
   const info: ClusterInfo = { server: joinServerOf(layout), ca: config.caData ?? "" };
   const commandFor = async (isForControlPlane: boolean): Promise<string> => {
     const kind = { isForControlPlane, description: "made by a start" };

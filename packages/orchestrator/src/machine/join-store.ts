@@ -3,7 +3,7 @@
  * learner without a vote, receives the data and is then promoted to a voter. Thus an empty member
  * never endangers the majority.
  */
-import { type Clock, delay, errorText } from "@sagong/base";
+import { delay, errorText } from "@sagong/base";
 import {
   ClusterService,
   type Member,
@@ -13,13 +13,7 @@ import {
   type EtcdClient,
 } from "@sagong/kv/client";
 import { ClusterError } from "../layout/options.js";
-
-export interface GroupDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  /** Prints one sentence for the waiting user. */
-  readonly say: (sentence: string) => void;
-}
+import type { StepDependencies } from "../step-dependencies.js";
 
 const { memberAdd, memberPromote, memberUpdate } = ClusterService.methods;
 const RETRY_MS = 200;
@@ -27,17 +21,17 @@ const RETRY_MS = 200;
  * Timeout for retries of refused membership changes. Members count as healthy after five seconds of
  * connection, and another machine may be joining.
  */
-const PATIENCE_MS = 60_000;
-const TELL_MS = 8_000;
+const RETRY_LIMIT_MS = 60_000;
+const REPORT_AFTER_MS = 8_000;
 /** Errors that are worth a retry: etcd's temporary refusals and connection problems. */
-const PASSING =
+const TEMPORARY_ERRORS =
   /unhealthy cluster|too many learner|not enough started|in sync with leader|no leader|leader changed|timed out|deadline|connection/i;
 
 /** Adds the member as a learner, and resolves with its --initial-cluster. Rejects with `ClusterError`. */
 export async function addMember(
   client: EtcdClient,
   { name, peerUrl }: { readonly name: string; readonly peerUrl: string },
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<string> {
   const { members } = await client.memberList();
   const own = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
@@ -50,7 +44,7 @@ export async function addMember(
   }
   if (own) return initialCluster(members, { name, peerUrl });
   const request = MemberAddRequest.create({ peerUrls: [peerUrl], isLearner: true });
-  const added = await persistently(
+  const added = await retryRefusals(
     { action: "join", obstacle: "the store does not accept the new member" },
     () => client.call(memberAdd, request),
     dependencies,
@@ -62,9 +56,9 @@ export async function addMember(
 export async function promoteMember(
   client: EtcdClient,
   peerUrl: string,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
-  await persistently(
+  await retryRefusals(
     { action: "join", obstacle: "the new store member cannot vote yet" },
     async () => {
       const { members } = await client.memberList();
@@ -86,9 +80,9 @@ export async function promoteMember(
 export async function moveMember(
   client: EtcdClient,
   { name, peerUrl }: { readonly name: string; readonly peerUrl: string },
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
-  await persistently(
+  await retryRefusals(
     { action: "start", obstacle: `the store does not accept the new address of ${name}` },
     async () => {
       const { members } = await client.memberList();
@@ -114,28 +108,28 @@ function initialCluster(
 }
 
 /** Retries `attempt` while the store refuses for a temporary reason. */
-async function persistently<T>(
+async function retryRefusals<T>(
   { action, obstacle }: { readonly action: string; readonly obstacle: string },
   attempt: () => Promise<T>,
-  { clock, signal, say }: GroupDependencies,
+  { clock, signal, say }: StepDependencies,
 ): Promise<T> {
   const startMs = clock.monotonicMs();
-  let isTold = false;
+  let isReported = false;
   for (;;) {
     try {
       return await attempt();
     } catch (error) {
       signal.throwIfAborted();
       const waitedMs = clock.monotonicMs() - startMs;
-      if (!PASSING.test(errorText(error)) || waitedMs > PATIENCE_MS) {
+      if (!TEMPORARY_ERRORS.test(errorText(error)) || waitedMs > RETRY_LIMIT_MS) {
         if (error instanceof ClusterError) throw error;
         throw new ClusterError(`Cannot ${action}: ${obstacle}: ${errorText(error)}`, {
           cause: error,
         });
       }
-      if (!isTold && waitedMs > TELL_MS) {
+      if (!isReported && waitedMs > REPORT_AFTER_MS) {
         say(`Waiting: ${obstacle} (${errorText(error)})`);
-        isTold = true;
+        isReported = true;
       }
     }
     await delay(clock, RETRY_MS, signal);

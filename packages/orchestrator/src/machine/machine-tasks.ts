@@ -42,7 +42,7 @@ export interface MachineTasksDependencies {
   readonly leave: () => Promise<void>;
 }
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 /** Interval of the notes that say that a restart is still running. */
 const RESTARTING_MS = 10_000;
 
@@ -57,8 +57,8 @@ export class MachineTasks {
   /** Rejects with `MachineRemovedError` after the machine was removed from the cluster. */
   readonly removed: Promise<never>;
   /** Resolves after the first answer from the cluster. */
-  readonly looked: Promise<void>;
-  #resolveLooked: () => void = () => {};
+  readonly checked: Promise<void>;
+  #resolveChecked: () => void = () => {};
   #remove: (error: MachineRemovedError) => void = () => {};
 
   constructor(options: MachineTasksOptions, dependencies: MachineTasksDependencies) {
@@ -68,10 +68,10 @@ export class MachineTasks {
       this.#remove = reject;
     });
     this.removed.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
-    this.looked = new Promise((resolve) => {
-      this.#resolveLooked = resolve;
+    this.checked = new Promise((resolve) => {
+      this.#resolveChecked = resolve;
     });
-    this.#done = this.#attend();
+    this.#done = this.#poll();
   }
 
   async close(): Promise<void> {
@@ -79,24 +79,24 @@ export class MachineTasks {
     await this.#done;
   }
 
-  async #attend(): Promise<void> {
+  async #poll(): Promise<void> {
     const { clock, logger } = this.#dependencies;
     const { signal } = this.#closing;
     while (!signal.aborted) {
       try {
-        const isRemoved = await this.#look();
-        this.#resolveLooked();
+        const isRemoved = await this.#check();
+        this.#resolveChecked();
         if (isRemoved) return;
       } catch (error) {
         if (isCertificateRevoked(error)) return this.#endRemoved();
         logger.debug("cannot reach the cluster", { error: errorText(error) });
       }
-      await sleep(clock, LOOK_MS, signal);
+      await sleep(clock, POLL_MS, signal);
     }
   }
 
   /** Checks once. Returns whether it was the last check. */
-  async #look(): Promise<boolean> {
+  async #check(): Promise<boolean> {
     const { client } = this.#dependencies;
     const { nodeName: name, machineId } = this.#options;
     const { signal } = this.#closing;
@@ -108,13 +108,14 @@ export class MachineTasks {
         this.#endRemoved();
         return true;
       }
-      if (node) await this.#introduce();
+      if (node) await this.#register();
       return false;
     }
     const known = certificatesOf(node);
     const added = this.#options.certificates().filter((serial) => !known.includes(serial));
-    if (added.length > 0) await this.#tell(node, { certificates: [...known, ...added].join(",") });
-    await this.#answer(node);
+    if (added.length > 0)
+      await this.#annotate(node, { certificates: [...known, ...added].join(",") });
+    await this.#handleRequests(node);
     return false;
   }
 
@@ -134,10 +135,10 @@ export class MachineTasks {
         `machine ${name} was removed from the cluster; to join again, delete ${dataDir} and run \`sagong ${again}\` with a new token`,
       ),
     );
-    this.#resolveLooked();
+    this.#resolveChecked();
   }
 
-  async #introduce(): Promise<void> {
+  async #register(): Promise<void> {
     const { nodeName: name, machineId, isControlPlane } = this.#options;
     const annotations = { [NOTES.machine]: machineId };
     const labels = isControlPlane ? { [CONTROL_PLANE_LABEL]: "" } : {};
@@ -145,54 +146,54 @@ export class MachineTasks {
     await this.#dependencies.client.patch(NODES, { name }, patch, { type: "merge" });
   }
 
-  async #answer(node: Node): Promise<void> {
+  async #handleRequests(node: Node): Promise<void> {
     const { restart, leave, logger } = this.#dependencies;
     const [leaves, restarts] = [noteOf(node, "leave"), noteOf(node, "restart")];
     if (leaves !== undefined && noteOf(node, "left") !== leaves) {
       logger.info("leaving the cluster");
       await leave();
-      await this.#tell(node, { left: leaves });
+      await this.#annotate(node, { left: leaves });
     }
     const isDone = noteOf(node, "restarted") === restarts;
-    if (restarts === undefined || isDone || isAbout(node, restarts)) return;
+    if (restarts === undefined || isDone || hasReportedFailure(node, restarts)) return;
     try {
       if (!restart)
         throw new Error("it runs in one process (--single): stop it, and start it again");
       logger.info("restarting all components");
-      await this.#whileTelling(node, { restarts, work: restart });
-      await this.#tell(node, { restarted: restarts });
+      await this.#withHeartbeat(node, { restarts, work: restart });
+      await this.#annotate(node, { restarted: restarts });
     } catch (error) {
       if (this.#closing.signal.aborted) return;
-      await this.#tell(node, { restartFailed: `${restarts} ${errorText(error)}` });
+      await this.#annotate(node, { restartFailed: `${restarts} ${errorText(error)}` });
     }
   }
 
   /** Lets the operator see that a long restart goes on. */
-  async #whileTelling(
+  async #withHeartbeat(
     node: Node,
     { restarts, work }: { readonly restarts: string; readonly work: () => Promise<void> },
   ): Promise<void> {
     const { clock, logger } = this.#dependencies;
     const done = new AbortController();
     const { signal } = done;
-    const tell = async (): Promise<void> => {
+    const sendHeartbeats = async (): Promise<void> => {
       for (let count = 1; !signal.aborted; count++) {
-        await this.#tell(node, { restarting: `${restarts} ${count}` }, signal).catch(
+        await this.#annotate(node, { restarting: `${restarts} ${count}` }, signal).catch(
           (error: unknown) => logger.debug("cannot reach the cluster", { error: errorText(error) }),
         );
         await sleep(clock, RESTARTING_MS, signal);
       }
     };
-    const telling = tell();
+    const heartbeats = sendHeartbeats();
     try {
       await work();
     } finally {
       done.abort(new Error("done"));
-      await telling;
+      await heartbeats;
     }
   }
 
-  async #tell(
+  async #annotate(
     { metadata: { name = "" } }: Node,
     changed: Readonly<Partial<Record<Note, string>>>,
     signal?: AbortSignal,
@@ -203,6 +204,6 @@ export class MachineTasks {
 }
 
 /** Whether the machine has already reported that this restart failed. */
-function isAbout(node: Node, restart: string): boolean {
+function hasReportedFailure(node: Node, restart: string): boolean {
   return noteOf(node, "restartFailed")?.startsWith(`${restart} `) ?? false;
 }

@@ -2,7 +2,7 @@
 import { type Clock, errorText, type Logger, sleep } from "@sagong/base";
 import { ClusterService, type Member, MemberListRequest } from "@sagong/kv/client";
 import type { ClusterLayout } from "../layout/layout.js";
-import { connectGroup } from "../layout/store-administrator.js";
+import { connectStoreAdmin } from "../layout/store-administrator.js";
 import { answeringMembers } from "./control-plane-admin.js";
 
 export interface MajorityWatchDependencies {
@@ -11,7 +11,7 @@ export interface MajorityWatchDependencies {
   readonly say: (sentence: string) => void;
 }
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 const ANSWER_MS = 2_000;
 
 /** Starts to watch this machine's store member. Returns the function that ends it. */
@@ -21,7 +21,7 @@ export function watchMajority(
 ): () => Promise<void> {
   const closing = new AbortController();
   const { signal } = closing;
-  const store = connectGroup(own ? [own.secureClientUrl] : [], { storePkiDir, clock });
+  const store = connectStoreAdmin(own ? [own.secureClientUrl] : [], { storePkiDir, clock });
   /** Undefined while there is a leader, none of the others is missing, or this machine still joins. */
   const obstacle = async (): Promise<string | undefined> => {
     const { leader, isLearner } = await store.status({ timeoutMs: ANSWER_MS, signal });
@@ -36,21 +36,21 @@ export function watchMajority(
   };
   const watch = async (): Promise<void> => {
     let last: string | undefined;
-    let told: string | undefined;
+    let reported: string | undefined;
     while (!signal.aborted) {
       try {
         const now = await obstacle();
-        // Two looks must agree, because a busy machine may answer late once.
-        if (now === last && now !== told) {
+        // Two polls must agree, because a busy machine may answer late once.
+        if (now === last && now !== reported) {
           say(now ?? "The store has a leader again");
-          told = now;
+          reported = now;
         }
         last = now;
       } catch (error) {
         // Usually the member does not run, which its supervisor reports.
         logger.debug("cannot ask the store for its leader", { error: errorText(error) });
       }
-      await sleep(clock, LOOK_MS, signal);
+      await sleep(clock, POLL_MS, signal);
     }
   };
   const done = watch();

@@ -10,22 +10,23 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Clock } from "@sagong/base";
-import { makeStoreCertificates, writeSharedKeys } from "@sagong/client/pki";
+import { makeStoreCertificates, type SharedKeys, writeSharedKeys } from "@sagong/client/pki";
 import type { FoundControlPlane } from "../joining/join-control-plane.js";
 import { checkPorts } from "../layout/check-ports.js";
 import { claimDataDir } from "../layout/claim-data-dir.js";
 import { recordedMachine, recordedNetwork, recordMachine } from "../layout/cluster-record.js";
-import { isInUse, leavingProcess } from "../layout/data-dir-lock.js";
+import { isInUse, stoppingProcess } from "../layout/data-dir-lock.js";
 import { type ClusterLayout, storeAddresses } from "../layout/layout.js";
 import { availableAddresses, hasAddress, machineAddress } from "../layout/machine-address.js";
 import { machineLayout, peerUrlOf } from "../layout/machine-layout.js";
 import type { MachineRecord, MachineSettings } from "../layout/machine-record.js";
 import { type NetworkRecord, podNetwork } from "../layout/network.js";
 import { ClusterError } from "../layout/options.js";
-import { connectGroup } from "../layout/store-administrator.js";
+import { withStoreAdmin } from "../layout/store-administrator.js";
 import type { MemberChange } from "../run/running-cluster.js";
+import type { StepDependencies } from "../step-dependencies.js";
 import { storeEndpoints } from "./control-plane-admin.js";
-import { addMember, type GroupDependencies, moveMember, promoteMember } from "./join-store.js";
+import { addMember, moveMember, promoteMember } from "./join-store.js";
 
 export interface MachineOptions extends MachineSettings {
   /** Absolute path. */
@@ -60,7 +61,7 @@ export interface OpenedMachine {
 /** Opens the first machine of a control plane, or any machine that already joined. Rejects with `ClusterError`. */
 export async function openMachine(
   { dataDir, hostname, forceNewCluster = false, ...wanted }: FirstMachineOptions,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<OpenedMachine> {
   const known = recordedMachine(dataDir);
   const { name = known?.name ?? hostname } = wanted;
@@ -74,7 +75,7 @@ export async function openMachine(
       const { continueAlone } = await import("./continue-alone.js"); // Rarely needed.
       await continueAlone(dataDir, dependencies);
     }
-    return opened(dataDir, release, dependencies);
+    return readOpenedMachine(dataDir, release, dependencies);
   } catch (error) {
     release();
     throw error;
@@ -88,7 +89,7 @@ export async function openMachine(
 export async function joinMachine(
   { dataDir, name, ...wanted }: Omit<MachineOptions, "address">,
   { address, settings, keys, storeEndpoints }: FoundControlPlane,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<OpenedMachine> {
   const { clock } = dependencies;
   const joining: MachineRecord = {
@@ -103,24 +104,42 @@ export async function joinMachine(
   const network: NetworkRecord = { kind: "pods", podIps, serviceIps, loadBalancerIps };
   const release = await claim(dataDir, joining);
   try {
-    recordMachine(dataDir, { machine: joining, network });
-    const layout = machineLayout(dataDir, { machine: joining, network });
-    await checkPorts(layout);
-    writeSharedKeys(layout.pkiDir, keys);
-    makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
-    const group = connectGroup(storeEndpoints, { storePkiDir: layout.storePkiDir, clock });
-    try {
+    const { storePkiDir } = await prepareMachine(
+      dataDir,
+      { machine: joining, network, keys },
+      clock,
+    );
+    await withStoreAdmin(storeEndpoints, { storePkiDir, clock }, async (store) => {
       const member = { name, peerUrl: peerUrlOf(address) };
-      const initialCluster = await addMember(group, member, dependencies);
+      const initialCluster = await addMember(store, member, dependencies);
       recordMachine(dataDir, { machine: { ...joining, standing: "learner", initialCluster } });
-    } finally {
-      await group.close();
-    }
-    return opened(dataDir, release, dependencies);
+    });
+    return readOpenedMachine(dataDir, release, dependencies);
   } catch (error) {
     release();
     throw error;
   }
+}
+
+/** Records the machine, checks its ports, and writes the cluster's keys and the store's certificates. */
+export async function prepareMachine(
+  dataDir: string,
+  {
+    keys,
+    ...record
+  }: {
+    readonly machine: MachineRecord;
+    readonly network: NetworkRecord;
+    readonly keys: SharedKeys;
+  },
+  clock: Clock,
+): Promise<ClusterLayout> {
+  recordMachine(dataDir, record);
+  const layout = machineLayout(dataDir, record);
+  await checkPorts(layout);
+  writeSharedKeys(layout.pkiDir, keys);
+  makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
+  return layout;
 }
 
 /**
@@ -129,7 +148,7 @@ export async function joinMachine(
  */
 export function storeArgsOfRunning(dataDir: string, apiServerArgs: readonly string[]): boolean {
   const machine = recordedMachine(dataDir);
-  if (!machine || !isInUse(dataDir) || leavingProcess(dataDir) !== undefined) return false;
+  if (!machine || !isInUse(dataDir) || stoppingProcess(dataDir) !== undefined) return false;
   recordMachine(dataDir, { machine: { ...machine, apiServerArgs } });
   return true;
 }
@@ -200,10 +219,10 @@ export function claim(dataDir: string, machine: MachineRecord): Promise<() => vo
   return claimDataDir({ dataDir, members: 1, networkKind: "pods", machine });
 }
 
-function opened(
+function readOpenedMachine(
   dataDir: string,
   release: () => void,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): OpenedMachine {
   const machine = recordedMachine(dataDir);
   const network = recordedNetwork(dataDir);
@@ -226,45 +245,39 @@ function opened(
 function memberChangeOf(
   layout: ClusterLayout,
   machine: MachineRecord,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): MemberChange | undefined {
   if (machine.standing === "learner") {
-    const apply = (): Promise<void> => admit(layout, machine, dependencies);
+    const apply = (): Promise<void> => promote(layout, machine, dependencies);
     return { what: "copying data to this machine's member", apply };
   }
   if (machine.hasMoved !== true) return undefined;
-  const apply = (): Promise<void> => move(layout, machine, dependencies);
+  const apply = (): Promise<void> => announceAddress(layout, machine, dependencies);
   return { what: `announcing the new address ${machine.address}`, apply };
 }
 
-/** The other machines answer first, if there are any: without them, this member has no leader. */
-async function move(
+/** Asks the other machines first, if there are any: without them, this member has no leader. */
+async function announceAddress(
   layout: ClusterLayout,
   machine: MachineRecord,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
   const { storePkiDir, dataDir } = layout;
   const endpoints = storeEndpoints(layout).toReversed();
-  const group = connectGroup(endpoints, { ...dependencies, storePkiDir });
-  try {
-    const { name, address } = machine;
-    await moveMember(group, { name, peerUrl: peerUrlOf(address) }, dependencies);
-  } finally {
-    await group.close();
-  }
+  const member = { name: machine.name, peerUrl: peerUrlOf(machine.address) };
+  await withStoreAdmin(endpoints, { ...dependencies, storePkiDir }, (store) =>
+    moveMember(store, member, dependencies),
+  );
   recordMachine(dataDir, { machine: { ...machine, hasMoved: undefined } });
 }
 
-async function admit(
+async function promote(
   { dataDir, storePkiDir }: ClusterLayout,
   machine: MachineRecord,
-  dependencies: GroupDependencies & { readonly clock: Clock },
+  dependencies: StepDependencies,
 ): Promise<void> {
-  const group = connectGroup(machine.storeEndpoints, { ...dependencies, storePkiDir });
-  try {
-    await promoteMember(group, peerUrlOf(machine.address), dependencies);
-  } finally {
-    await group.close();
-  }
+  await withStoreAdmin(machine.storeEndpoints, { ...dependencies, storePkiDir }, (store) =>
+    promoteMember(store, peerUrlOf(machine.address), dependencies),
+  );
   recordMachine(dataDir, { machine: { ...machine, standing: "member" } });
 }

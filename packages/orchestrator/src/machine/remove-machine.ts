@@ -5,17 +5,18 @@
  *   remove the store member ▶ list it as removed ▶ revoke its certificates ▶ delete the node
  */
 import { randomUUID } from "node:crypto";
-import { CONFIG_MAPS, ifFound, isApiError, NODES } from "@sagong/api";
+import { ifFound, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { ClusterService, type Member, MemberRemoveRequest } from "@sagong/kv/client";
 import { publishLiveServer } from "../joining/live-server.js";
+import { mergeConfigMap } from "../joining/publish-cluster.js";
 import { ClusterError } from "../layout/options.js";
+import type { StepDependencies } from "../step-dependencies.js";
 import {
   type ControlPlaneAdmin,
-  type ControlPlaneAdminDependencies,
   silentMembers,
   SLOW_MOMENT_MS,
   waitUntil,
@@ -47,7 +48,7 @@ const STORE_MS = 30_000;
 export async function removeMachine(
   { name, timeoutMs }: RemovalOptions,
   operator: ControlPlaneAdmin,
-  dependencies: ControlPlaneAdminDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
   const { client, store } = operator;
   const { say } = dependencies;
@@ -80,12 +81,14 @@ export async function removeMachine(
 /** Lists a machine as removed, revokes its certificates and deletes its node, if it has one. */
 export async function forgetMachine(
   { name, node }: { readonly name: string; readonly node: Node | undefined },
-  { client, say }: Pick<ControlPlaneAdminDependencies, "say"> & { readonly client: ObjectClient },
+  { client, say }: Pick<StepDependencies, "say"> & { readonly client: ObjectClient },
 ): Promise<void> {
   const machineId = noteOf(node, "machine");
-  if (machineId !== undefined) await addTo(REMOVED_MACHINES, { [machineId]: name }, client);
+  if (machineId !== undefined)
+    await mergeConfigMap({ metadata: REMOVED_MACHINES, data: { [machineId]: name } }, client);
   const revoked = certificatesOf(node).map((serial) => [serial, name]);
-  if (revoked.length > 0) await addTo(REVOKED_CERTIFICATES, Object.fromEntries(revoked), client);
+  const data = Object.fromEntries(revoked);
+  if (revoked.length > 0) await mergeConfigMap({ metadata: REVOKED_CERTIFICATES, data }, client);
   else
     say(
       `The certificates of ${name} are not known to the cluster, so they remain valid until they expire`,
@@ -100,7 +103,7 @@ export async function forgetMachine(
 async function checkMajority(
   member: Member,
   members: readonly Member[],
-  operator: Pick<ControlPlaneAdmin, "storePkiDir"> & ControlPlaneAdminDependencies,
+  operator: Pick<ControlPlaneAdmin, "storePkiDir"> & StepDependencies,
 ): Promise<void> {
   const others = members.filter(({ id, isLearner }) => id !== member.id && !isLearner);
   if (others.length === 0) {
@@ -123,7 +126,7 @@ async function checkMajority(
 /** Asks a running machine to stop its components in order, and waits for that. */
 async function askToLeave(
   node: Node,
-  { client, say, ...around }: ControlPlaneAdminDependencies & { readonly client: ObjectClient },
+  { client, say, ...around }: StepDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   const { name = "" } = node.metadata;
   if (noteOf(node, "machine") === undefined || !isReady(node)) return;
@@ -138,7 +141,7 @@ async function askToLeave(
 async function removeMember(
   { id, name }: Member,
   { store }: ControlPlaneAdmin,
-  around: ControlPlaneAdminDependencies,
+  around: StepDependencies,
 ): Promise<void> {
   let why = "";
   const isRemoved = async (): Promise<boolean> => {
@@ -152,17 +155,4 @@ async function removeMember(
   };
   if (await waitUntil(isRemoved, STORE_MS, around)) return;
   throw new ClusterError(`Cannot remove ${name} from the store: ${why}`);
-}
-
-async function addTo(
-  map: typeof REMOVED_MACHINES | typeof REVOKED_CERTIFICATES,
-  data: Readonly<Record<string, string>>,
-  client: ObjectClient,
-): Promise<void> {
-  try {
-    await client.patch(CONFIG_MAPS, map, { data }, { type: "merge" });
-  } catch (error) {
-    if (!isApiError(error, "NotFound")) throw error;
-    await client.create(CONFIG_MAPS, { metadata: map, data });
-  }
 }

@@ -6,22 +6,19 @@
  *
  * An interrupted restore can be repeated.
  */
-import { makeStoreCertificates, writeSharedKeys } from "@sagong/client/pki";
 import { readArchive } from "../backup/backup-archive.js";
-import { checkPorts } from "../layout/check-ports.js";
 import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
-import { storeAddresses } from "../layout/layout.js";
 import { machineAddress } from "../layout/machine-address.js";
-import { machineLayout } from "../layout/machine-layout.js";
 import type { MachineRecord } from "../layout/machine-record.js";
 import { ClusterError } from "../layout/options.js";
-import type { GroupDependencies } from "./join-store.js";
+import type { StepDependencies } from "../step-dependencies.js";
 import {
   claim,
   firstMachine,
   type FirstMachineOptions,
   type OpenedMachine,
   openMachine,
+  prepareMachine,
   settingsOf,
 } from "./open-machine.js";
 
@@ -29,7 +26,7 @@ import {
 export async function restoreMachine(
   path: string,
   { dataDir, hostname, name = hostname, address, ...wanted }: FirstMachineOptions,
-  dependencies: GroupDependencies,
+  dependencies: StepDependencies,
 ): Promise<OpenedMachine> {
   const { record, keys } = await readArchive(path);
   const { network, machine: old } = record;
@@ -48,14 +45,7 @@ export async function restoreMachine(
   };
   const release = await claim(dataDir, machine);
   try {
-    recordMachine(dataDir, { machine, network });
-    const layout = machineLayout(dataDir, { machine, network });
-    await checkPorts(layout);
-    writeSharedKeys(layout.pkiDir, keys);
-    makeStoreCertificates(layout.storePkiDir, {
-      clock: dependencies.clock,
-      addresses: storeAddresses(layout),
-    });
+    const layout = await prepareMachine(dataDir, { machine, network, keys }, dependencies.clock);
     const { restoreStore } = await import("./restore-store.js"); // Only needed here.
     await restoreStore(path, layout, dependencies);
     recordMachine(dataDir, { machine: { ...machine, standing: "member", isAlone: true } });

@@ -15,13 +15,13 @@ import { OwnVolumes } from "../backup/own-volumes.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
 import { storeArgs } from "../layout/component-commands.js";
-import type { GroupDependencies } from "./join-store.js";
+import type { StepDependencies } from "../step-dependencies.js";
 
 /** Data of an earlier attempt is replaced. */
 export async function restoreStore(
   path: string,
   layout: ClusterLayout,
-  { clock, say }: GroupDependencies,
+  { clock, say }: StepDependencies,
 ): Promise<void> {
   const [member] = layout.members;
   const loaded = loadStoreConfig(member ? storeArgs(layout, member) : [], {});

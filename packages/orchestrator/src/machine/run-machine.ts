@@ -6,19 +6,14 @@
 import { join } from "node:path";
 import { delay, seededRandom } from "@sagong/base";
 import { randomSeed, streamLogger } from "@sagong/base/real";
-import { connectWithKubeconfig } from "@sagong/client";
-import {
-  certificateSerials,
-  type ClusterPki,
-  KUBECONFIG_CONTEXT,
-  revokeCertificates,
-} from "@sagong/client/pki";
+import { certificateSerials, type ClusterPki, revokeCertificates } from "@sagong/client/pki";
 import { ApiBalancer, followServers, readServers } from "@sagong/network/balancer";
 import { saveBackup } from "../backup/save-backup.js";
 import { startBackups } from "../backup/scheduled-backups.js";
 import { recordedMachine, recordMachine } from "../layout/cluster-record.js";
 import { type ClusterLayout, HOST } from "../layout/layout.js";
 import { ownServerOf } from "../layout/machine-layout.js";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
 import { LogFile } from "../run/log-file.js";
 import { runProcesses } from "../run/run-processes.js";
 import type {
@@ -38,7 +33,7 @@ import { restartParts } from "./restart-parts.js";
  * Maximum wait for the first answer from the cluster. Long enough to notice that a machine is off;
  * the others may be off, too.
  */
-const FIRST_LOOK_MS = 4_000;
+const FIRST_CHECK_MS = 4_000;
 
 /** Runs the components as `runProcesses()` or `runSingle()` does. */
 export async function runMachine(
@@ -54,8 +49,8 @@ export async function runMachine(
     signal: AbortSignal.any([dependencies.signal, removal.signal]),
     memberChange,
     companion: async (parts, pki) => {
-      const companion = await accompany(layout, { ...dependencies, parts, pki, id });
-      lost = companion.attendance.removed;
+      const companion = await startCompanion(layout, { ...dependencies, parts, pki, id });
+      lost = companion.tasks.removed;
       lost.catch((error: unknown) => removal.abort(error));
       return companion;
     },
@@ -88,7 +83,7 @@ async function backUp(
     {
       clock,
       env,
-      say: (sentence) => progress.say(sentence),
+      say: progress.say,
       save: (path, signal) => saveBackup({ dataDir, path }, { clock, signal }),
     },
   );
@@ -101,12 +96,9 @@ async function removeOthers(
   layout: ClusterLayout,
   { clock, progress, signal }: Pick<ClusterDependencies, "clock" | "progress" | "signal">,
 ): Promise<void> {
-  const { client } = connectWithKubeconfig(layout.kubeconfig, {
-    clock,
-    context: KUBECONFIG_CONTEXT,
-  });
+  const { client } = connectAsAdmin(layout.kubeconfig, clock);
   try {
-    const say = (sentence: string): void => progress.say(sentence);
+    const { say } = progress;
     const areForgotten = async (): Promise<boolean> => {
       await forgetMachines(layout.machine ?? "", { client, say });
       return true;
@@ -126,27 +118,24 @@ interface Surroundings extends ClusterDependencies {
   readonly id: string;
 }
 
-async function accompany(
+async function startCompanion(
   layout: ClusterLayout,
   { clock, progress, parts, pki, id }: Surroundings,
-): Promise<Companion & { readonly attendance: MachineTasks }> {
+): Promise<Companion & { readonly tasks: MachineTasks }> {
   const log = new LogFile(join(layout.logDir, "machine.log"), progress);
   const logger = streamLogger({ level: "info", clock, write: (text) => log.write(text) });
   const around = { clock, logger, random: seededRandom(randomSeed()) };
   const own = ownServerOf(layout);
   const file = join(layout.dataDir, "servers.json");
   const others = readServers(file).filter((url) => url !== own);
-  const { client, currentCertificate } = connectWithKubeconfig(layout.kubeconfig, {
-    clock,
-    context: KUBECONFIG_CONTEXT,
-  });
+  const { client, currentCertificate } = connectAsAdmin(layout.kubeconfig, clock);
   const ca = (): string => currentCertificate?.().ca ?? pki.ca;
   const balancer = await ApiBalancer.listen(
     { host: HOST, port: layout.apiPort, servers: [own, ...others], ca },
     around,
   );
   const stopFollowing = followServers({ file, preferred: own }, { ...around, balancer, client });
-  const say = (sentence: string): void => progress.say(sentence);
+  const { say } = progress;
   const endWatch = watchMajority(layout, { clock, logger, say });
   const closing = new AbortController();
   const ready = { clock, signal: closing.signal };
@@ -156,7 +145,7 @@ async function accompany(
     for (const dir of authorities) revokeCertificates(dir, serials, { clock });
   };
   revoke([]); // The store requires that the revocation list exists at its start.
-  const attendance = new MachineTasks(
+  const tasks = new MachineTasks(
     {
       nodeName: layout.machine ?? "",
       machineId: id,
@@ -173,13 +162,13 @@ async function accompany(
     },
   );
   // The machine may have been removed while it was off. Check that before it announces itself to the others.
-  if (others.length > 0) await Promise.race([attendance.looked, delay(clock, FIRST_LOOK_MS)]);
+  if (others.length > 0) await Promise.race([tasks.checked, delay(clock, FIRST_CHECK_MS)]);
   return {
-    attendance,
+    tasks,
     close: async () => {
       closing.abort(new Error("closed"));
       await endWatch();
-      await attendance.close();
+      await tasks.close();
       await stopFollowing();
       await client.close();
       await balancer.close();

@@ -8,9 +8,9 @@ import { ifFound, NODES } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { ClusterError } from "../layout/options.js";
+import type { StepDependencies } from "../step-dependencies.js";
 import {
   type ControlPlaneAdmin,
-  type ControlPlaneAdminDependencies,
   silentMembers,
   SLOW_MOMENT_MS,
   waitUntil,
@@ -28,7 +28,7 @@ const HEALTHY_MS = 60_000;
 /** Rejects with `ClusterError` at the first error. */
 export async function upgradeMachines(
   operator: ControlPlaneAdmin,
-  dependencies: ControlPlaneAdminDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
   const { say, clock } = dependencies;
   const { items } = await operator.client.list(NODES);
@@ -78,7 +78,7 @@ async function inOrder(
 /** The reason why no machine may be restarted now; undefined if all are healthy. */
 async function obstacleOf(
   machines: readonly string[],
-  { client, store, ...around }: ControlPlaneAdmin & Pick<ControlPlaneAdminDependencies, "clock">,
+  { client, store, ...around }: ControlPlaneAdmin & Pick<StepDependencies, "clock">,
 ): Promise<string | undefined> {
   const { items } = await client.list(NODES);
   const isWell = (name: string): boolean =>
@@ -94,7 +94,7 @@ async function obstacleOf(
 async function restart(
   name: string,
   { client }: ControlPlaneAdmin,
-  dependencies: ControlPlaneAdminDependencies,
+  dependencies: StepDependencies,
 ): Promise<void> {
   const { clock } = dependencies;
   const id = randomUUID();

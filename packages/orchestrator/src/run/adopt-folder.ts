@@ -34,16 +34,13 @@ export async function adoptFolder(
   const { dataDir: to, members, storePkiDir, machine: node } = layout;
   const from = layout.isKept ? formerFolder(to) : undefined;
   if (from === undefined) return;
-  const { connectGroup } = await import("../layout/store-administrator.js"); // Folders rarely move.
+  const { withStoreAdmin } = await import("../layout/store-administrator.js"); // Folders rarely move.
   const empty = await progress.step(`Volumes (their folder was ${from})`, async () => {
     await storeReady(layout, { clock, signal });
     const endpoints = members.map(({ secureClientUrl }) => secureClientUrl);
-    const client = connectGroup(endpoints, { storePkiDir, clock });
-    try {
-      return await moveVolumes(client, { from, to, node });
-    } finally {
-      await client.close();
-    }
+    return withStoreAdmin(endpoints, { storePkiDir, clock }, (store) =>
+      moveVolumes(store, { from, to, node }),
+    );
   });
   if (empty.length === 0) return;
   progress.say(

@@ -1,23 +1,18 @@
 /** Waits for a cluster that another process runs, and stops it. The data folder tells which process it is. */
-import { type Clock, delay } from "@sagong/base";
+import { delay } from "@sagong/base";
 import { identifyProcess, isSameProcess, signalProcess } from "@sagong/base/real";
 import { type ClusterProcess, clusterProcess } from "../layout/data-dir-lock.js";
 import { ClusterError } from "../layout/options.js";
+import type { WaitDependencies } from "../step-dependencies.js";
 
 const POLL_MS = 50;
 /** Maximum time of an orderly stop. Each component has 15 seconds before it is killed. */
 const STOP_LIMIT_MS = 120_000;
 
-interface Waiting {
-  readonly clock: Clock;
-  /** Ends the waiting with its reason. */
-  readonly signal: AbortSignal;
-}
-
 /** Resolves when the cluster of the folder is ready. Its process may not have started yet. */
 export async function clusterReady(
   dataDir: string,
-  { clock, signal }: Waiting,
+  { clock, signal }: WaitDependencies,
 ): Promise<ClusterProcess> {
   for (;;) {
     const found = clusterProcess(dataDir);
@@ -30,7 +25,10 @@ export async function clusterReady(
  * Asks the process that runs the folder's cluster to stop, and waits for its end. Resolves with
  * false if no process runs it.
  */
-export async function stopCluster(dataDir: string, { clock, signal }: Waiting): Promise<boolean> {
+export async function stopCluster(
+  dataDir: string,
+  { clock, signal }: WaitDependencies,
+): Promise<boolean> {
   const found = clusterProcess(dataDir);
   const identity = found && identifyProcess(found.pid);
   if (!identity) return false;

@@ -26,25 +26,22 @@ export interface DiskWatchOptions extends ClusterFolder {
   readonly diskSpace?: (path: string) => Promise<DiskReserve>;
 }
 
-const LOOK_MS = 2_000;
-/**
- * Number of looks per question to the store members while everything is in order. A question costs
- * more than a look.
- */
-const LOOKS_A_QUESTION = 5;
+const CHECK_MS = 2_000;
+/** The alarm is polled only at every fifth check while all is in order, because that costs more. */
+const CHECKS_PER_ALARM_POLL = 5;
 const MEBIBYTE = 1024 * 1024;
 
-type Standing = "in order" | "disk full" | "quota reached";
+type DiskState = "in order" | "disk full" | "quota reached";
 
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
   /** Rejects with `ClusterError` when the data that the cluster needs is gone. */
   readonly lost: Promise<never>;
   #lose: (error: ClusterError) => void = () => {};
-  #room: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
-  #looks = 0;
-  #seen: Standing | undefined;
-  #told: Standing = "in order";
+  #space: DiskReserve = { freeBytes: Infinity, totalBytes: Infinity };
+  #checks = 0;
+  #seen: DiskState | undefined;
+  #reported: DiskState = "in order";
   #timer: Timer | undefined;
   #isClosed = false;
 
@@ -56,9 +53,9 @@ export class DiskWatch {
     this.lost.catch(() => {}); // Prevents an unhandled rejection while no caller awaits it.
   }
 
-  /** Resolves after the first look. Then it looks every two seconds until `close`. */
+  /** Resolves after the first check. Further checks follow every two seconds until `close`. */
   async start(): Promise<void> {
-    await this.#look();
+    await this.#check();
   }
 
   close(): void {
@@ -78,29 +75,29 @@ export class DiskWatch {
       return `${dataDir} is not writable (${errorText(error)})`;
     }
     // With less than half of the reserve, the component would soon stop again.
-    if (this.#room.freeBytes >= reserveBytesOf(this.#room) / 2) return undefined;
-    return `the disk of ${dataDir} is full (${mebibytes(this.#room.freeBytes)} free)`;
+    if (this.#space.freeBytes >= reserveBytesOf(this.#space) / 2) return undefined;
+    return `the disk of ${dataDir} is full (${mebibytes(this.#space.freeBytes)} free)`;
   }
 
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { dataDir, clock, say, diskSpace = systemRoomOf } = this.#options;
     if (isLost(this.#options)) return this.#end();
     try {
-      this.#room = await diskSpace(dataDir);
-      const standing = await this.#standingNow();
+      this.#space = await diskSpace(dataDir);
+      const state = await this.#readState();
       if (this.#isClosed) return;
       // Except at first, a state must be seen twice: the store's own view is up to a second older.
-      const isSettled = standing === (this.#seen ?? standing);
-      this.#seen = standing;
-      if (isSettled && standing !== this.#told) {
-        const before = this.#told;
-        this.#told = standing;
-        say(this.#sentenceOf(standing, before));
+      const isSettled = state === (this.#seen ?? state);
+      this.#seen = state;
+      if (isSettled && state !== this.#reported) {
+        const before = this.#reported;
+        this.#reported = state;
+        say(this.#sentenceOf(state, before));
       }
     } catch (error) {
       say(`Cannot check the disk of ${dataDir}: ${errorText(error)}`);
     }
-    this.#timer = clock.schedule(LOOK_MS, () => void this.#look());
+    this.#timer = clock.schedule(CHECK_MS, () => void this.#check());
   }
 
   #end(): void {
@@ -115,25 +112,25 @@ export class DiskWatch {
     );
   }
 
-  async #standingNow(): Promise<Standing> {
-    const { freeBytes } = this.#room;
-    if (freeBytes < reserveBytesOf(this.#room)) return "disk full";
-    const isQuiet = this.#seen === "in order" && this.#told === "in order";
-    if (isQuiet && ++this.#looks % LOOKS_A_QUESTION !== 0) return "in order";
+  async #readState(): Promise<DiskState> {
+    const { freeBytes } = this.#space;
+    if (freeBytes < reserveBytesOf(this.#space)) return "disk full";
+    const isQuiet = this.#seen === "in order" && this.#reported === "in order";
+    if (isQuiet && ++this.#checks % CHECKS_PER_ALARM_POLL !== 0) return "in order";
     if (!(await this.#options.hasSpaceAlarm())) return "in order";
     // The alarm of a full disk lasts until the members that have stopped run again.
-    if (this.#told === "disk full") return "disk full";
-    return freeBytes < neededBytesOf(this.#room) ? "disk full" : "quota reached";
+    if (this.#reported === "disk full") return "disk full";
+    return freeBytes < neededBytesOf(this.#space) ? "disk full" : "quota reached";
   }
 
-  #sentenceOf(standing: Standing, before: Standing): string {
+  #sentenceOf(state: DiskState, before: DiskState): string {
     const { dataDir } = this.#options;
-    const free = `${mebibytes(this.#room.freeBytes)} free`;
-    switch (standing) {
+    const free = `${mebibytes(this.#space.freeBytes)} free`;
+    switch (state) {
       case "disk full":
         return (
           `The disk of ${dataDir} is nearly full (${free}): the store refuses writes, but reads still work. ` +
-          `It accepts writes again when ${mebibytes(neededBytesOf(this.#room))} are free.`
+          `It accepts writes again when ${mebibytes(neededBytesOf(this.#space))} are free.`
         );
       case "quota reached":
         return (

@@ -74,7 +74,7 @@ export async function runApiServer(
   { store, progress, options, clock, random, logger }: ApiServerContext,
 ): Promise<RunningApiServer> {
   // Components in other processes join with these kubeconfigs.
-  const say = (sentence: string): void => progress.say(sentence);
+  const { say } = progress;
   if (layout.isKept) await writeKubeconfigs(layout, { clock, say });
   return startApiServer(
     {

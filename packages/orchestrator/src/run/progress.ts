@@ -39,8 +39,8 @@ export class Progress {
   }
 
   /** Prints a sentence on its own line. */
-  say(message: string): void {
+  readonly say = (message: string): void => {
     this.#io.err(this.#isLineOpen ? `\n${message}\n` : `${message}\n`);
     this.#isLineOpen = false;
-  }
+  };
 }

@@ -1,12 +1,12 @@
 /** Publishes in the cluster what other machines need to join: its address, its CA and its network settings. */
 import type { Clock } from "@sagong/base";
-import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
-import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { ObjectClient } from "@sagong/client";
 import { publishLiveServer } from "../joining/live-server.js";
 import { publishAuthority, publishCluster } from "../joining/publish-cluster.js";
 import { ownKubeconfig } from "../layout/component-commands.js";
 import type { ClusterLayout } from "../layout/layout.js";
 import { joinServerOf } from "../layout/machine-layout.js";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
 
 const DNS_DOMAIN = "cluster.local";
 
@@ -30,8 +30,7 @@ export async function publishCa(
   layout: ClusterLayout,
   { clock, ca }: { readonly clock: Clock; readonly ca: string },
 ): Promise<void> {
-  const context = KUBECONFIG_CONTEXT;
-  const { client } = connectWithKubeconfig(ownKubeconfig(layout), { clock, context });
+  const { client } = connectAsAdmin(ownKubeconfig(layout), clock);
   try {
     await publishAuthority(ca, client);
   } finally {

@@ -6,18 +6,14 @@ import { NODES, SERVICES } from "@sagong/api";
 import { isReady } from "@sagong/api/types";
 import type { RunningApiServer } from "@sagong/apiserver";
 import { type Clock, delay, errorText, urlHost } from "@sagong/base";
-import { connectWithKubeconfig, type ObjectClient } from "@sagong/client";
-import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import type { ObjectClient } from "@sagong/client";
 import { awaitListener } from "../await-listener.js";
 import { ownKubeconfig } from "../layout/component-commands.js";
 import { addressOnMachine, type ClusterLayout, type MemberLayout } from "../layout/layout.js";
 import { ClusterError } from "../layout/options.js";
+import { connectAsAdmin } from "../layout/write-kubeconfigs.js";
+import type { WaitDependencies } from "../step-dependencies.js";
 import { startTimeout } from "./start-timeout.js";
-
-export interface ReadinessDependencies {
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-}
 
 const POLL_MS = 50;
 const REQUEST_LIMIT_MS = 2_000;
@@ -27,7 +23,7 @@ const LEADER_LIMIT_MS = 2_000;
 /** Resolves when the first store member answers, with or without a leader. */
 export async function storeAnswers(
   { members: [first] }: ClusterLayout,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<void> {
   await until("the store", dependencies, async () => {
     if (first) await isHealthy(first);
@@ -42,7 +38,7 @@ export async function storeAnswers(
  */
 export async function storeReady(
   { members, machine }: ClusterLayout,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<void> {
   const { clock, signal } = dependencies;
   const areHealthy = async (): Promise<boolean> => {
@@ -67,7 +63,7 @@ export async function storeReady(
  */
 export async function bootstrapped(
   api: Pick<RunningApiServer, "bootstrapped">,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<void> {
   await until("the API server", dependencies, async (signal) => {
     const aborted = new Promise<never>((_, reject) => {
@@ -80,7 +76,7 @@ export async function bootstrapped(
 
 export async function nodesReady(
   layout: ClusterLayout,
-  dependencies: ReadinessDependencies & { readonly client: ObjectClient },
+  dependencies: WaitDependencies & { readonly client: ObjectClient },
 ): Promise<void> {
   const waiting = new Set(layout.nodes.map(({ name }) => name));
   await until("the nodes", dependencies, async (signal) => {
@@ -98,7 +94,7 @@ export async function nodesReady(
 /** After a crash, a node's status says Ready before its new agent runs. */
 export async function agentsListen(
   layout: ClusterLayout,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<void> {
   for (const { name, port } of layout.nodes) {
     const address = `${urlHost(addressOnMachine(layout))}:${port}`;
@@ -111,7 +107,7 @@ export async function agentsListen(
 /** Resolves when DNS answers for the cluster's domain. */
 export async function dnsReady(
   layout: ClusterLayout,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<void> {
   const [address, dnsPort] = [addressOnMachine(layout), layout.dnsPort];
   const resolver = new Resolver({ timeout: REQUEST_LIMIT_MS, tries: 1 });
@@ -124,13 +120,9 @@ export async function dnsReady(
 
 export async function apiServerReady(
   layout: ClusterLayout,
-  dependencies: ReadinessDependencies,
+  dependencies: WaitDependencies,
 ): Promise<ObjectClient> {
-  // The user may have changed the current context of the file to another cluster.
-  const { client } = connectWithKubeconfig(ownKubeconfig(layout), {
-    ...dependencies,
-    context: KUBECONFIG_CONTEXT,
-  });
+  const { client } = connectAsAdmin(ownKubeconfig(layout), dependencies.clock);
   await until("the API server", dependencies, async () => {
     // This service is the last object that every cluster gets. Before it exists, first writes might
     // not find their namespace.
@@ -143,7 +135,7 @@ export async function apiServerReady(
 /** Polls `check` until it returns true. `check` may take as long as its signal allows. */
 export async function until(
   what: string,
-  { clock, signal }: ReadinessDependencies,
+  { clock, signal }: WaitDependencies,
   check: (signal: AbortSignal) => Promise<boolean>,
 ): Promise<void> {
   const startedMs = clock.monotonicMs();

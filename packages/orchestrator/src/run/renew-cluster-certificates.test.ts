@@ -31,7 +31,6 @@ it("renewClusterCertificates() keeps an in-process cluster valid for years", asy
     members: 1,
     nodes: 1,
     portOffset: 0,
-    single: true,
     transport: "http2",
   });
   const say = (): void => {};

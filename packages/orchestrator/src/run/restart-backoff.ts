@@ -20,7 +20,7 @@ export interface RestartBackoffOptions {
 const STABLE_MS = 30_000;
 const RESTART: BackoffPolicy = { firstMs: 500, maxMs: 10_000 };
 /** Interval of checks whether an obstacle is gone. They are cheap. */
-const LOOK_MS = 2_000;
+const OBSTACLE_POLL_MS = 2_000;
 /** Timestamps in log lines. They are ignored when messages are compared. */
 const LOG_TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
@@ -59,7 +59,7 @@ export class RestartBackoff {
       why === undefined
         ? `restarting it in ${delayMs / 1000} s`
         : `restarting it as soon as this is resolved: ${why}`;
-    this.#isSilent = !this.#tell(`${how}; ${next}${details}`);
+    this.#isSilent = !this.#reportOnce(`${how}; ${next}${details}`);
     this.#isWaiting = why !== undefined;
     this.#after(delayMs);
   }
@@ -78,14 +78,14 @@ export class RestartBackoff {
     if (why !== undefined) {
       if (!this.#isWaiting) report(`${name} cannot restart yet: ${why}`);
       this.#isWaiting = true;
-      return this.#after(LOOK_MS);
+      return this.#after(OBSTACLE_POLL_MS);
     }
     if (!this.#isSilent) report(`${name} restarted`);
     start();
   }
 
   /** Reports the message, and returns false if it equals the last one. */
-  #tell(message: string): boolean {
+  #reportOnce(message: string): boolean {
     const text = message.replaceAll(LOG_TIME, "");
     if (text === this.#reported) return false;
     this.#reported = text;

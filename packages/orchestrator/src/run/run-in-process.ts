@@ -59,7 +59,7 @@ export async function runSingle(
     logger: streamLogger({ level: "info", clock, write: (text) => log.write(text) }),
   };
   const parts: Closable[] = [log];
-  const say = (sentence: string): void => progress.say(sentence);
+  const { say } = progress;
   // Components stop in the reverse order of their start: node agents end their pods while the API
   // server can still store their status.
   const close = async (): Promise<void> => {

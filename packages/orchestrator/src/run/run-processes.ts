@@ -40,13 +40,13 @@ export async function runProcesses(
   for (const sentence of await takenIngressPorts(layout)) progress.say(sentence);
   await endRemovedNodes(layout, dependencies);
   makeStoreCertificates(layout.storePkiDir, { clock, addresses: storeAddresses(layout) });
-  const pki = await writeKubeconfigs(layout, { clock, say: (sentence) => progress.say(sentence) });
-  const say = (sentence: string): void => progress.say(sentence);
+  const { say } = progress;
+  const pki = await writeKubeconfigs(layout, { clock, say });
   const namespace = await openNamespace(layout, { clock, say, signal });
   const supervisor = new Supervisor({
     clock,
     program,
-    report: (message) => progress.say(message),
+    report: say,
     obstacle: dependencies.obstacle,
     entrance: (part) => namespace?.entrance(part) ?? nodeNamespaces(layout, part),
     argsOf: (part) => currentArgs(layout, part),

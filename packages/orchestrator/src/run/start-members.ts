@@ -36,10 +36,10 @@ export async function startMembers(
   layout: ClusterLayout,
   dependencies: MemberDependencies,
 ): Promise<StartedMembers> {
-  return layout.isKept ? startKept(layout, dependencies) : startPassing(layout, dependencies);
+  return layout.isKept ? startOnDisk(layout, dependencies) : startInMemory(layout, dependencies);
 }
 
-async function startKept(
+async function startOnDisk(
   layout: ClusterLayout,
   { clock, logger, progress, signal, ...around }: MemberDependencies,
 ): Promise<StartedMembers> {
@@ -51,7 +51,7 @@ async function startKept(
       RestartingStore.start({
         name: member.name,
         clock,
-        report: (message) => progress.say(message),
+        report: progress.say,
         obstacle,
         start: () =>
           startStore(storeConfig(layout, member), {
@@ -85,7 +85,7 @@ async function startKept(
  * The member has no certificates and therefore no peer port. Only this process can access the
  * control plane's keys.
  */
-async function startPassing(
+async function startInMemory(
   layout: ClusterLayout,
   { clock, logger, progress }: MemberDependencies,
 ): Promise<StartedMembers> {

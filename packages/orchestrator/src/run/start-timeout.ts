@@ -22,7 +22,7 @@ export interface StartTimeoutOptions {
 const IDLE_LIMIT_MS = 60_000;
 /** Maximum total time, because other programs may keep the machine busy forever. */
 const LIMIT_MS = 10 * 60_000;
-const LOOK_MS = 1_000;
+const CHECK_MS = 1_000;
 /**
  * Share of one processor above which the machine counts as busy. A component reads its log with one
  * processor at most.
@@ -38,7 +38,7 @@ export function startTimeout(
   let last = { atMs: startedMs, workedMs: workedMs(startedMs) };
   let idleMs = 0;
   let timer: Timer;
-  const look = (): void => {
+  const check = (): void => {
     const atMs = clock.monotonicMs();
     const now = { atMs, workedMs: workedMs(atMs) };
     const passedMs = atMs - last.atMs;
@@ -46,9 +46,9 @@ export function startTimeout(
     last = now;
     if (idleMs >= IDLE_LIMIT_MS || atMs - startedMs >= LIMIT_MS) {
       controller.abort(new TimeoutError());
-    } else timer = clock.schedule(LOOK_MS, look);
+    } else timer = clock.schedule(CHECK_MS, check);
   };
-  timer = clock.schedule(LOOK_MS, look);
+  timer = clock.schedule(CHECK_MS, check);
   return {
     signal: AbortSignal.any([signal, controller.signal]),
     hasPassed: () => controller.signal.aborted,

@@ -61,7 +61,7 @@ describe("Supervisor", () => {
 
   it("start() runs the component, and logs its output", async () => {
     start("a");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\n"));
     await supervisor.stop([["a"]]);
     expect(readFileSync(`${folder}/log/a.log`, "utf8")).toBe("I am a\n");
   });
@@ -69,7 +69,7 @@ describe("Supervisor", () => {
   it("runs a component with the Node.js flags that it requests", async () => {
     const [name, flag] = ["flagged", "--max-semi-space-size=64"];
     supervisor.start({ name, args: [name], nodeFlags: [flag], logFile: `${folder}/log/a.log` });
-    await vi.waitFor(() => expect(supervisor.lastWords(name)).toBe(`I am ${name}\n${flag}\n`));
+    await vi.waitFor(() => expect(supervisor.lastOutput(name)).toBe(`I am ${name}\n${flag}\n`));
     await supervisor.stop([[name]]);
   });
 
@@ -81,14 +81,14 @@ describe("Supervisor", () => {
     start("allocating");
     vi.unstubAllEnvs();
     await vi.waitFor(() =>
-      expect(supervisor.lastWords("allocating")).toBe(`I am allocating\n${expected}\n`),
+      expect(supervisor.lastOutput("allocating")).toBe(`I am allocating\n${expected}\n`),
     );
     await supervisor.stop([["allocating"]]);
   });
 
   it("runs several components in one process, with a log for each", async () => {
     supervisor.start({ ...part("both"), beside: [part("second"), part("third")] });
-    await vi.waitFor(() => expect(supervisor.lastWords("both")).toContain("3: second + third"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("both")).toContain("3: second + third"));
     const pids = supervisor.pids();
     expect([...pids.keys()]).toEqual(["both", "second", "third"]);
     expect(new Set(pids.values()).size).toBe(1);
@@ -101,8 +101,8 @@ describe("Supervisor", () => {
 
   it("runs components separately if the program does not support shared processes", async () => {
     supervisor.start({ ...part("older"), beside: [part("second")] });
-    await vi.waitFor(() => expect(supervisor.lastWords("second")).toBe("I am second\n"));
-    await vi.waitFor(() => expect(supervisor.lastWords("older")).toBe("I am older\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("second")).toBe("I am second\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("older")).toBe("I am older\n"));
     expect(new Set(supervisor.pids().values()).size).toBe(2);
     await supervisor.stop([["older", "second"]]);
     expect(reports).toEqual([]);
@@ -119,7 +119,7 @@ describe("Supervisor", () => {
     const entrance = (part: string): readonly string[] => ["env", `NODE_OPTIONS=--title=${part}`];
     supervisor = new Supervisor({ clock, program, entrance, report: () => {} });
     start("titled");
-    await vi.waitFor(() => expect(supervisor.lastWords("titled")).toBe("I am titled\ntitled\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("titled")).toBe("I am titled\ntitled\n"));
     await supervisor.stop([["titled"]]);
   });
 
@@ -128,10 +128,10 @@ describe("Supervisor", () => {
     let name = "old";
     supervisor = new Supervisor({ clock, program, argsOf: () => [name], report: () => {} });
     start("a");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am old\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am old\n"));
     name = "new";
     await supervisor.restart("a", "stopped");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am old\nI am new\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am old\nI am new\n"));
     await supervisor.stop([["a"]]);
   });
 
@@ -153,21 +153,21 @@ describe("Supervisor", () => {
 
   it("restart() starts a component again after its callback, even if that fails", async () => {
     start("a");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;
     const restarted = supervisor.restart("a", "stopped", async () => {
       expect([isAlive(first), supervisor.pids().has("a")]).toEqual([false, false]);
       throw new Error("the store does not start");
     });
     await expect(restarted).rejects.toThrow("the store does not start");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\nI am a\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\nI am a\n"));
     await supervisor.stop([["a"]]);
     expect(reports).toEqual([]);
   });
 
   it("restarts a killed component as a new process", async () => {
     start("a");
-    await vi.waitFor(() => expect(supervisor.lastWords("a")).toBe("I am a\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("a")).toBe("I am a\n"));
     const first = supervisor.pids().get("a") ?? 0;
     process.kill(first, "SIGKILL");
     await vi.waitFor(() => expect(reports.join()).toContain("a ended (SIGKILL)"));
@@ -182,7 +182,7 @@ describe("Supervisor", () => {
   it("stop() stops the groups in order", async () => {
     start("first");
     start("second");
-    await vi.waitFor(() => expect(supervisor.lastWords("second")).toBe("I am second\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("second")).toBe("I am second\n"));
     const pids = supervisor.pids();
     await supervisor.stop([["first"], ["second"]]);
     for (const pid of pids.values()) expect(isAlive(pid)).toBe(false);
@@ -191,9 +191,9 @@ describe("Supervisor", () => {
 
   it("stop() kills a component that does not stop within 15 s", async () => {
     start("stubborn");
-    await vi.waitFor(() => expect(supervisor.lastWords("stubborn")).toBe("I am stubborn\n"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("stubborn")).toBe("I am stubborn\n"));
     const stopped = supervisor.stop([["stubborn"]]);
-    await vi.waitFor(() => expect(supervisor.lastWords("stubborn")).toContain("no"));
+    await vi.waitFor(() => expect(supervisor.lastOutput("stubborn")).toContain("no"));
     clock.advance(15_000);
     await stopped;
     expect(reports).toEqual(["stubborn does not stop: killing it"]);

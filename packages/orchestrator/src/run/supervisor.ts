@@ -1,6 +1,6 @@
 /**
  * Runs the components of a local cluster as child processes: starts them, writes their output to
- * log files, restarts them after a failure (restarts.ts) and stops them in order. A component never
+ * log files, restarts them after a failure (restart-backoff.ts) and stops them in order. A component never
  * outlives the supervisor. The supervisor holds the other end of its standard input, and the
  * component stops when that closes, even if the supervisor was killed.
  */
@@ -33,7 +33,7 @@ export interface SupervisorDependencies {
  */
 const STOP_LIMIT_MS = 15_000;
 /** Amount of a component's last output that is shown when it dies. */
-const LAST_WORDS_BYTES = 2_048;
+const LAST_OUTPUT_BYTES = 2_048;
 /** Exit code of a program that does not understand its command line. */
 const EXIT_USAGE = 2;
 
@@ -43,7 +43,7 @@ interface Running {
   readonly logs: readonly [LogFile, ...LogFile[]];
   child: ChildProcess | undefined;
   readonly restarts: RestartBackoff;
-  lastWords: string;
+  lastOutput: string;
   exited: Promise<void>;
   /** Whether the supervisor ends the component itself, so that it is not restarted. */
   isEnding: boolean;
@@ -74,7 +74,7 @@ export class Supervisor {
         obstacle: () => obstacle?.(part.name),
         start: () => this.#spawn(running),
       }),
-      lastWords: "",
+      lastOutput: "",
       exited: Promise.resolve(),
       isEnding: false,
     };
@@ -93,8 +93,8 @@ export class Supervisor {
   }
 
   /** The end of a component's output. */
-  lastWords(name: string): string {
-    return this.#parts.get(name)?.lastWords ?? "";
+  lastOutput(name: string): string {
+    return this.#parts.get(name)?.lastOutput ?? "";
   }
 
   /** Stops one group after the other. Components of the same group stop at the same time. */
@@ -191,7 +191,9 @@ export class Supervisor {
     for (const [index, stream] of child.stdio.slice(1).entries()) {
       stream?.on("data", (chunk: Buffer) => {
         outputs[index]?.write(chunk);
-        running.lastWords = (running.lastWords + chunk.toString("utf8")).slice(-LAST_WORDS_BYTES);
+        running.lastOutput = (running.lastOutput + chunk.toString("utf8")).slice(
+          -LAST_OUTPUT_BYTES,
+        );
       });
     }
     running.exited = new Promise((resolve) => {
@@ -219,7 +221,7 @@ export class Supervisor {
   }
 
   #exited(running: Running, how: string): void {
-    const last = running.lastWords.trimEnd().split("\n").at(-1) ?? "";
+    const last = running.lastOutput.trimEnd().split("\n").at(-1) ?? "";
     running.restarts.ended(
       `${titleOf(running.part)} ended (${how})`,
       last === "" ? "" : `\n  last output: ${last}`,

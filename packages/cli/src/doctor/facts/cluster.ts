@@ -1,7 +1,8 @@
 /** Asks a running cluster about its components and nodes, and lets the nodes check their pods. */
 import type { Node } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { type ApiWaiting, askPodCheck, readFromCluster } from "../cluster-api.js";
+import type { WaitDependencies } from "@sagong/orchestrator/parts";
+import { askPodCheck, readFromCluster } from "../cluster-api.js";
 import type { ClusterFacts, NodeCheck } from "../rules/cluster.js";
 import { ownNode, type Target } from "../target.js";
 
@@ -13,7 +14,10 @@ interface ObjectList {
   readonly items: readonly (Node & Pick<NonNullable<Node["status"]>, "conditions">)[];
 }
 
-export async function readClusterFacts(target: Target, waiting: ApiWaiting): Promise<ClusterFacts> {
+export async function readClusterFacts(
+  target: Target,
+  waiting: WaitDependencies,
+): Promise<ClusterFacts> {
   const list = async (resource: string): Promise<ObjectList["items"]> => {
     const request = { path: `/api/v1/${resource}`, limitMs: API_LIMIT_MS };
     return ((await readFromCluster(target.dataDir, request, waiting)) as ObjectList).items; // The API defines it.
@@ -71,7 +75,7 @@ function stateOf(
 function checkNode(
   { dataDir }: Target,
   place: Pick<NodeCheck, "node" | "isOwn">,
-  waiting: ApiWaiting,
+  waiting: WaitDependencies,
 ): Promise<NodeCheck> {
   return askPodCheck(dataDir, { node: place.node, isFresh: true }, waiting).then(
     (result) => ({ ...place, result }),

@@ -12,7 +12,6 @@ import {
   takenIngressPorts,
   takenPorts,
 } from "@sagong/orchestrator/parts";
-import { DEFAULT_TRANSPORT } from "@sagong/rpc";
 import type { MachineFacts } from "../rules/machine-facts.js";
 import type { FirewallFacts, PodNetworkFacts, PortFacts } from "../rules/network.js";
 import type { Target } from "../target.js";
@@ -66,6 +65,5 @@ async function findFreeOffset(target: Target): Promise<number | undefined> {
 
 function layoutOf({ dataDir, members, nodes, exists }: Target, portOffset: number): ClusterLayout {
   const network = exists ? recordedNetwork(dataDir) : hostNetwork(portOffset);
-  const transport = DEFAULT_TRANSPORT;
-  return clusterLayout({ dataDir, members, nodes, portOffset, network, transport, single: false });
+  return clusterLayout({ dataDir, members, nodes, portOffset, network });
 }

@@ -2,7 +2,7 @@
 import { ETCD_API_VERSION } from "@sagong/base";
 import type { Command as Program } from "commander";
 import { SHELLS } from "../../completion/shell-scripts.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KvError, refuseArguments } from "../kv-error.js";
 import { runProgram } from "../run-program.js";
 import type { WithSession } from "../session.js";
 import { addCommand } from "./add-command.js";
@@ -29,8 +29,7 @@ export function addAboutCommands(program: Program, withSession: WithSession): vo
       const [shell] = words;
       if (shell === undefined || words.length > 1 || !SHELLS.some((known) => known === shell)) {
         const given = JSON.stringify(words.join(" "));
-        const message = `unknown shell ${given}, expected ${SHELLS.join(", ")}`;
-        throw new KvError(KV_EXIT.badArguments, message);
+        refuseArguments(`unknown shell ${given}, expected ${SHELLS.join(", ")}`);
       }
       // A shell can have only one completion script per program, so it must also contain the other commands.
       const failure = await runProgram(session, [...session.io.program, "completion", shell], {});

@@ -1,5 +1,6 @@
+/** Declares the commands of `sagong kv`, and checks the number of their arguments. */
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { asGroup } from "./group.js";
 
@@ -37,11 +38,7 @@ export function addCommand<Flags = unknown>(
 /** Adds a group of commands with the same first word. */
 export function addGroup(
   program: Program,
-  {
-    name,
-    description,
-    examples,
-  }: { readonly name: string; readonly description: string; readonly examples: readonly string[] },
+  { name, description, examples }: Pick<CommandSpec<never>, "name" | "description" | "examples">,
 ): Program {
   return asGroup(program.command(name), `sagong kv ${name}`)
     .description(description)
@@ -55,5 +52,11 @@ function examplesText(examples: readonly string[]): string {
 
 /** Throws `KvError` with the message `otherwise` if the number of words is wrong. */
 export function expectWords(words: readonly string[], count: number, otherwise: string): void {
-  if (words.length !== count) throw new KvError(KV_EXIT.badArguments, otherwise);
+  if (words.length !== count) refuseArguments(otherwise);
+}
+
+/** Returns the only word. Throws `KvError` with the message `otherwise` if there are more or none. */
+export function onlyWord(words: readonly string[], otherwise: string): string {
+  expectWords(words, 1, otherwise);
+  return words[0] ?? "";
 }

@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { errorText, hasCode } from "@sagong/base";
 import type { SnapshotFile, StoreContents, Wanted } from "@sagong/kv/backup";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { parseSafeInteger } from "../text/integer.js";
 import { parseMomentMs } from "../text/period.js";
 
@@ -15,19 +15,18 @@ export interface SourceFlags {
 /** The wanted moment. Throws `KvError` before any reading if the flags are invalid. */
 export function wantedOf({ at, revision }: SourceFlags): Wanted {
   if (at !== undefined && revision !== undefined) {
-    throw new KvError(KV_EXIT.badArguments, "--at and --revision cannot be combined");
+    refuseArguments("--at and --revision cannot be combined");
   }
   if (at !== undefined) {
     const atMs = parseMomentMs(at);
     if (atMs !== undefined) return { atMs };
     const why = `--at is "${at}", expected a time with its time zone, such as 2026-12-20T10:00:00Z`;
-    throw new KvError(KV_EXIT.badArguments, why);
+    refuseArguments(why);
   }
   if (revision === undefined) return {};
   const parsed = parseSafeInteger(revision);
   if (parsed.kind !== "error" && parsed.value > 0) return { revision: parsed.value };
-  const why = `--revision is "${revision}", expected a whole number of at least 1`;
-  throw new KvError(KV_EXIT.badArguments, why);
+  refuseArguments(`--revision is "${revision}", expected a whole number of at least 1`);
 }
 
 /** Whether `path` is a folder. A missing path counts as a file, whose absence is reported later. */
@@ -56,7 +55,7 @@ export async function withContents(
   }
   if (flags.at !== undefined || flags.revision !== undefined) {
     const why = `--at and --revision require a folder of "sagong kv backup", which ${path} is not`;
-    throw new KvError(KV_EXIT.badArguments, why);
+    refuseArguments(why);
   }
   await withFile(path, async (file) => {
     if (file.hasHash && !flags.skipHashCheck) await file.checkHash();

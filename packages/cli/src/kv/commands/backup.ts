@@ -2,10 +2,10 @@
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { parsePeriodMs } from "../text/period.js";
-import { addCommand, expectWords } from "./add-command.js";
+import { addCommand, onlyWord } from "./add-command.js";
 
 interface BackupFlags {
   readonly keep: string;
@@ -47,13 +47,11 @@ async function backup(
   words: readonly string[],
   flags: BackupFlags,
 ): Promise<void> {
-  expectWords(words, 1, "backup requires exactly one argument");
-  const [dir = ""] = words;
+  const dir = onlyWord(words, "backup requires exactly one argument");
   const keepMs = periodFlag("keep", flags.keep);
   const snapshotMs = periodFlag("snapshot-every", flags.snapshotEvery);
   if (snapshotMs < SNAPSHOT_EVERY_MIN_MS) {
-    const why = `--snapshot-every is ${flags.snapshotEvery}, expected at least 1m`;
-    throw new KvError(KV_EXIT.badArguments, why);
+    refuseArguments(`--snapshot-every is ${flags.snapshotEvery}, expected at least 1m`);
   }
   const { continuousBackup } = await import("@sagong/kv/backup");
   const { clock, io } = session;
@@ -73,8 +71,5 @@ async function backup(
 function periodFlag(name: string, text: string): number {
   const periodMs = parsePeriodMs(text);
   if (periodMs !== undefined && periodMs >= 0) return periodMs;
-  throw new KvError(
-    KV_EXIT.badArguments,
-    `--${name} is "${text}", expected a duration such as 7d, 12h or 30m`,
-  );
+  refuseArguments(`--${name} is "${text}", expected a duration such as 7d, 12h or 30m`);
 }

@@ -2,8 +2,9 @@
 import { decodeUtf8, EMPTY_BYTES, encodeUtf8 } from "@sagong/base";
 import { Queue, RangeResponse } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
+import { aborted } from "../../aborted.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
-import { untilAborted, withFirstPlace } from "../queue-place.js";
+import { withFirstPlace } from "../queue-place.js";
 import { runProgram } from "../run-program.js";
 import type { Session, WithSession } from "../session.js";
 import { integerFlag } from "../text/integer.js";
@@ -66,7 +67,7 @@ async function lock(
       return;
     }
     print({ response });
-    await untilAborted(ended);
+    await aborted(ended);
     if (!session.io.signal.aborted) throw new KvError(KV_EXIT.failure, "session expired");
   });
 }
@@ -86,7 +87,7 @@ async function elect(
   const spec = { name: encodeUtf8(name), value: encodeUtf8(value), ttl: ELECTION_TTL };
   await withFirstPlace(session, spec, async ({ response, ended }) => {
     print({ response });
-    await untilAborted(ended);
+    await aborted(ended);
     if (!session.io.signal.aborted) {
       throw new KvError(KV_EXIT.failure, "elect: session expired");
     }

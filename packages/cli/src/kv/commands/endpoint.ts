@@ -12,6 +12,7 @@ import { alarmName } from "../printers/enum-names.js";
 import type { EndpointHash, EndpointHealth, EndpointStatus } from "../printers/results.js";
 import type { Session, WithSession } from "../session.js";
 import { integerFlag } from "../text/integer.js";
+import { expectWords } from "./add-command.js";
 import { asGroup } from "./group.js";
 
 export interface EndpointFlags {
@@ -33,10 +34,7 @@ export function addEndpointCommands(program: Program, withSession: WithSession):
       .addHelpText("after", EXAMPLES)
       .action((words: readonly string[], flags: EndpointFlags) =>
         withSession(async (session) => {
-          if (words.length > 0) {
-            const message = `endpoint ${command.name()} command does not accept argument`;
-            throw new KvError(KV_EXIT.badArguments, message);
-          }
+          expectWords(words, 0, `endpoint ${command.name()} command does not accept argument`);
           const isCluster = flags.cluster ?? group.opts<EndpointFlags>().cluster ?? false;
           await run(session, await endpointsOf(session, isCluster), command);
         }),
@@ -161,13 +159,13 @@ const HEALTH_KEY = "health";
 
 async function healthOf(session: Session, endpoint: string): Promise<EndpointHealth> {
   const startMs = session.clock.monotonicMs();
-  const error = await unhealthiness(session, endpoint);
+  const error = await findHealthError(session, endpoint);
   const tookMs = session.clock.monotonicMs() - startMs;
   return { endpoint, isHealthy: error === "", tookMs, error };
 }
 
 /** The reason why the member is unhealthy; "" if it is healthy. */
-async function unhealthiness(session: Session, endpoint: string): Promise<string> {
+async function findHealthError(session: Session, endpoint: string): Promise<string> {
   const client = await session.memberClient(endpoint);
   try {
     await client.range({ key: encodeUtf8(HEALTH_KEY) }, session.callOptions);

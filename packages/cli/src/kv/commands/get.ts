@@ -1,6 +1,6 @@
 import { encodeUtf8 } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import { addRangeFlags, type RangeFlags, rangeRequest } from "../requests/range-request.js";
 import type { WithSession } from "../session.js";
 
@@ -15,8 +15,7 @@ export function addGetCommand(program: Program, withSession: WithSession): void 
       withSession(async (session) => {
         const request = rangeRequest(words.map(encodeUtf8), flags);
         if (flags.printValueOnly && session.format !== "simple") {
-          const message = "print-value-only is only for `--write-out=simple`";
-          throw new KvError(KV_EXIT.badArguments, message);
+          refuseArguments("print-value-only is only for `--write-out=simple`");
         }
         const print = session.printer("get");
         const client = await session.client();

@@ -6,6 +6,7 @@ import { errorMessage } from "../error-message.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { hexId, leaseId, parseSafeInteger } from "../text/integer.js";
+import { onlyWord } from "./add-command.js";
 import { asGroup } from "./group.js";
 
 /** Renewals per TTL, as in clientv3. */
@@ -14,56 +15,41 @@ const RENEWALS_PER_TTL = 3;
 export function addLeaseCommands(program: Program, withSession: WithSession): void {
   const lease = asGroup(program.command("lease"), "sagong kv lease")
     .description("Manage leases. When a lease ends, the keys that are attached to it are deleted.")
-    .usage("<command>");
-  lease
-    .command("grant")
-    .description("Create a lease that ends after <ttl> seconds unless it is renewed.")
-    .usage("<ttl>")
-    .argument("[words...]")
-    .action((words: readonly string[]) => withSession((session) => grant(session, words)));
-  lease
-    .command("revoke")
-    .description("End a lease, and delete its keys.")
-    .usage("<lease id>")
-    .argument("[words...]")
-    .action((words: readonly string[]) => withSession((session) => revoke(session, words)));
-  lease
-    .command("timetolive")
+    .usage("<command>")
+    .addHelpText("after", EXAMPLES);
+  const add = <Flags>(
+    name: string,
+    usage: string,
+    run: (session: Session, words: readonly string[], flags: Flags) => Promise<void>,
+  ): Program =>
+    lease
+      .command(name)
+      .usage(usage)
+      .argument("[words...]")
+      .addHelpText("after", EXAMPLES)
+      .action((words: readonly string[], flags: Flags) =>
+        withSession((session) => run(session, words, flags)),
+      );
+  add("grant", "<ttl>", grant).description(
+    "Create a lease that ends after <ttl> seconds unless it is renewed.",
+  );
+  add("revoke", "<lease id>", revoke).description("End a lease, and delete its keys.");
+  add("timetolive", "[flags] <lease id>", timeToLive)
     .description("Show the remaining time of a lease.")
-    .usage("[flags] <lease id>")
-    .option("--keys", "also print the keys that are attached to the lease")
-    .argument("[words...]")
-    .action((words: readonly string[], { keys = false }: { keys?: boolean }) =>
-      withSession((session) => timeToLive(session, words, { keys })),
-    );
-  lease
-    .command("list")
-    .description("List the active leases.")
-    .usage("")
-    .argument("[words...]")
-    .action((words: readonly string[]) => withSession((session) => list(session, words)));
-  lease
-    .command("keep-alive")
+    .option("--keys", "also print the keys that are attached to the lease");
+  add("list", "", list).description("List the active leases.");
+  add("keep-alive", "[flags] <lease id>", keepAlive)
     .description("Renew a lease repeatedly, until it ends or the command is interrupted.")
-    .usage("[flags] <lease id>")
-    .option("--once", "renew the lease only once")
-    .argument("[words...]")
-    .action((words: readonly string[], { once = false }: { once?: boolean }) =>
-      withSession((session) => keepAlive(session, words, { once })),
-    );
-  for (const command of [lease, ...lease.commands]) command.addHelpText("after", EXAMPLES);
+    .option("--once", "renew the lease only once");
 }
 
 async function grant(session: Session, words: readonly string[]): Promise<void> {
-  const [word] = words;
-  if (word === undefined || words.length > 1)
-    refuseArguments("lease grant command needs TTL argument");
-  const ttl = parseSafeInteger(word);
+  const ttl = parseSafeInteger(onlyWord(words, "lease grant command needs TTL argument"));
   if (ttl.kind === "error") refuseArguments(`bad TTL (${ttl.error})`);
   const print = session.printer("lease grant");
   const client = await session.client();
   print(
-    await naming("failed to grant lease", () =>
+    await withErrorPrefix("failed to grant lease", () =>
       client.leaseGrant({ ttl: ttl.value }, session.callOptions),
     ),
   );
@@ -73,7 +59,7 @@ async function revoke(session: Session, words: readonly string[]): Promise<void>
   const id = oneLease(words, "lease revoke command needs 1 argument");
   const print = session.printer("lease revoke");
   const client = await session.client();
-  const response = await naming("failed to revoke lease", () =>
+  const response = await withErrorPrefix("failed to revoke lease", () =>
     client.leaseRevoke(id, session.callOptions),
   );
   print({ id, response });
@@ -82,7 +68,7 @@ async function revoke(session: Session, words: readonly string[]): Promise<void>
 async function timeToLive(
   session: Session,
   words: readonly string[],
-  { keys }: { readonly keys: boolean },
+  { keys = false }: { readonly keys?: boolean },
 ): Promise<void> {
   const id = oneLease(words, "lease timetolive command needs lease ID as argument");
   const print = session.printer("lease timetolive");
@@ -101,7 +87,7 @@ async function list(session: Session, words: readonly string[]): Promise<void> {
 async function keepAlive(
   session: Session,
   words: readonly string[],
-  { once }: { readonly once: boolean },
+  { once }: { readonly once?: boolean },
 ): Promise<void> {
   const id = oneLease(words, "lease keep-alive command needs lease ID as argument");
   const print = session.printer("lease keep-alive");
@@ -130,13 +116,11 @@ async function keepAlive(
 }
 
 function oneLease(words: readonly string[], otherwise: string): bigint {
-  const [word] = words;
-  if (word === undefined || words.length > 1) refuseArguments(otherwise);
-  return leaseId(word, "lease ID arg");
+  return leaseId(onlyWord(words, otherwise), "lease ID arg");
 }
 
 /** Converts errors of `call` to the form `what (why)`. */
-async function naming<T>(what: string, call: () => Promise<T>): Promise<T> {
+async function withErrorPrefix<T>(what: string, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (error) {

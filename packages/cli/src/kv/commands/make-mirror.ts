@@ -4,7 +4,7 @@ import { CompactedError } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { addTrueFlag } from "../global-flags.js";
 import { credentialsOf } from "../connection.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { mirror } from "../mirror.js";
 import { askPassword } from "../password-prompt.js";
 import type { Session, WithSession } from "../session.js";
@@ -71,10 +71,7 @@ async function makeMirror(
   expectWords(words, 1, "make-mirror takes one destination argument");
   const fromRevision = integerFlag("rev", flags.rev);
   const operationsMax = integerFlag("max-txn-ops", flags.maxTxnOps);
-  if (operationsMax < 1) {
-    const message = `--max-txn-ops is ${operationsMax}, expected at least 1`;
-    throw new KvError(KV_EXIT.badArguments, message);
-  }
+  if (operationsMax < 1) refuseArguments(`--max-txn-ops is ${operationsMax}, expected at least 1`);
   const { prefix, destPrefix = prefix } = flags;
   const { signal } = session.io;
   let copied = 0;

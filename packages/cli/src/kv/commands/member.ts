@@ -10,13 +10,13 @@ import {
   MemberUpdateRequest,
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import type { MemberChange } from "../printers/results.js";
 import { isSerializable } from "../requests/range-request.js";
 import type { Session, WithSession } from "../session.js";
 import { memberId } from "../text/integer.js";
 import { quote } from "../text/quote.js";
-import { addCommand, addGroup, expectWords } from "./add-command.js";
+import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
 
 const EXAMPLES: readonly string[] = [
   "member list -w table",
@@ -112,16 +112,16 @@ function addPeerUrls(command: Program): Program {
 
 function peerUrls({ peerUrls: text = "" }: PeerFlags): readonly string[] {
   if (text !== "") return text.split(",");
-  throw new KvError(KV_EXIT.badArguments, "member peer urls not provided");
+  refuseArguments("member peer urls not provided");
 }
 
 async function add(session: Session, words: readonly string[], flags: AddFlags): Promise<void> {
   const [name] = words;
-  if (name === undefined) throw new KvError(KV_EXIT.badArguments, "member name not provided");
+  if (name === undefined) refuseArguments("member name not provided");
   if (words.length > 1) {
     const urls = words.filter((word) => word.toLowerCase().startsWith("http"));
     const hints = urls.map((url) => `, did you mean --peer-urls=${url}`).join("");
-    throw new KvError(KV_EXIT.badArguments, `too many arguments${hints}`);
+    refuseArguments(`too many arguments${hints}`);
   }
   const isLearner = flags.learner ?? false;
   const request = MemberAddRequest.create({ peerUrls: peerUrls(flags), isLearner });
@@ -159,8 +159,7 @@ async function change(
   what: string,
   call: (id: bigint) => Promise<MemberChange["response"]>,
 ): Promise<void> {
-  expectWords(words, 1, "member ID is not provided");
-  const id = memberId(words[0] ?? "");
+  const id = memberId(onlyWord(words, "member ID is not provided"));
   const print = session.printer("member change");
   print({ id, change: what, response: await call(id) });
 }

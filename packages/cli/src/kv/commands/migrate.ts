@@ -2,11 +2,11 @@
 import type { Command as Program } from "commander";
 import { errorText } from "@sagong/base";
 import { RpcError } from "@sagong/rpc";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { type CopyProgress, copyStore } from "../copy-store.js";
 import type { Session, WithSession } from "../session.js";
 
-const TELL_MS = 2_000;
+const REPORT_MS = 2_000;
 
 export function addMigrateCommand(program: Program, withSession: WithSession): void {
   program
@@ -27,10 +27,7 @@ export function addMigrateCommand(program: Program, withSession: WithSession): v
     .action((words: readonly string[], { from }: { readonly from?: string }) =>
       withSession(async (session) => {
         if (from === undefined || words.length > 0) {
-          throw new KvError(
-            KV_EXIT.badArguments,
-            "migrate requires --from <url> and accepts no arguments",
-          );
+          refuseArguments("migrate requires --from <url> and accepts no arguments");
         }
         await migrate(session, from);
       }),
@@ -39,11 +36,11 @@ export function addMigrateCommand(program: Program, withSession: WithSession): v
 
 async function migrate(session: Session, source: string): Promise<void> {
   const [from, to] = [await session.clientOf(source.split(",")), await session.client()];
-  let toldMs = session.clock.monotonicMs();
+  let reportedMs = session.clock.monotonicMs();
   const onProgress = ({ keys, ofKeys }: CopyProgress): void => {
     const nowMs = session.clock.monotonicMs();
-    if (nowMs - toldMs < TELL_MS) return;
-    toldMs = nowMs;
+    if (nowMs - reportedMs < REPORT_MS) return;
+    reportedMs = nowMs;
     session.io.err(`${keys} of ${ofKeys} keys\n`);
   };
   try {

@@ -9,7 +9,7 @@ import { errorText, hasCode } from "@sagong/base";
 import type { StoreConfig } from "@sagong/kv";
 import type { Restored, StoreContents } from "@sagong/kv/backup";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session } from "../session.js";
 import { parseSafeInteger } from "../text/integer.js";
 import { type SourceFlags, wantedOf, withContents } from "./backup-source.js";
@@ -93,7 +93,7 @@ export async function restore(
   const isCluster = await holdsCluster(dataDir);
   const isBumpLeftOut = isCluster && !isGiven("bumpRevision");
   if (!isBumpLeftOut && bump > 0 !== (flags.markCompacted ?? false)) {
-    throw new KvError(KV_EXIT.badArguments, "--mark-compacted required if --revision-bump > 0");
+    refuseArguments("--mark-compacted required if --revision-bump > 0");
   }
   const wanted = wantedOf(flags);
   if (!isCluster) {
@@ -116,7 +116,7 @@ export async function restore(
   for (const [flag, name] of MEMBER_FLAGS) {
     if (!isGiven(flag)) continue;
     const why = `${name} is only for a single member, but ${dataDir} contains a whole cluster: omit the flag`;
-    throw new KvError(KV_EXIT.badArguments, why);
+    refuseArguments(why);
   }
   // Raises the revision by the current time in milliseconds. The result is higher than any revision
   // that clients have seen, even if the same backup was restored before.
@@ -177,8 +177,7 @@ async function configOf(args: readonly string[]): Promise<StoreConfig> {
   const { loadStoreConfig } = await import("@sagong/kv/backup");
   const loaded = loadStoreConfig(args, {});
   if (loaded.kind === "config") return loaded.config;
-  const why = loaded.kind === "error" ? loaded.error : `${loaded.kind} is no setting`;
-  throw new KvError(KV_EXIT.badArguments, why);
+  refuseArguments(loaded.kind === "error" ? loaded.error : `${loaded.kind} is no setting`);
 }
 
 /** Whether the folder holds a cluster. The check for an empty folder avoids loading the cluster's modules. */

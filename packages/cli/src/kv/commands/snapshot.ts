@@ -4,22 +4,19 @@
  */
 import { errorText } from "@sagong/base";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import type { Session, WithSession } from "../session.js";
 import { humanBytes } from "../text/human-bytes.js";
+import { onlyWord } from "./add-command.js";
 import { asGroup } from "./group.js";
 import { isFolder, withFile } from "./backup-source.js";
 import { addRestoreFlags, restore, type RestoreFlags } from "./restore.js";
 
-export interface SnapshotHabits {
-  /** Whether the user gave endpoints, as opposed to a variable or the cluster's folder. */
-  readonly namesEndpoints: boolean;
-}
-
+/** `namesEndpoints`: the user gave the endpoints, as opposed to a variable or the cluster's folder. */
 export function addSnapshotCommands(
   program: Program,
   withSession: WithSession,
-  { namesEndpoints }: SnapshotHabits,
+  { namesEndpoints }: { readonly namesEndpoints: boolean },
 ): void {
   const group = asGroup(program.command("snapshot"), "sagong kv snapshot")
     .description("Manage backup files of the store. etcd can restore them, too.")
@@ -74,8 +71,7 @@ export function addSnapshotCommands(
 async function save(session: Session, path: string, namesEndpoints: boolean): Promise<void> {
   const endpoints = await session.endpoints();
   if (endpoints.length !== 1 && namesEndpoints) {
-    throw new KvError(
-      KV_EXIT.badArguments,
+    refuseArguments(
       `snapshot must be requested to one selected node, not multiple [${endpoints.join(" ")}]; ` +
         `choose with --endpoints`,
     );
@@ -100,12 +96,6 @@ async function showBackup(session: Session, dir: string): Promise<void> {
   } catch (error) {
     throw new KvError(KV_EXIT.failure, errorText(error));
   }
-}
-
-function onlyWord(words: readonly string[], refusal: string): string {
-  const [word] = words;
-  if (word !== undefined && words.length === 1) return word;
-  throw new KvError(KV_EXIT.badArguments, refusal);
 }
 
 const EXAMPLES = `

@@ -1,7 +1,7 @@
 import type { Command as Program } from "commander";
 import { readTransaction } from "../grammar/read-transaction.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
 import type { WithSession } from "../session.js";
+import { expectWords } from "./add-command.js";
 
 interface TxnFlags {
   readonly interactive?: true;
@@ -25,9 +25,7 @@ export function addTxnCommand(program: Program, withSession: WithSession): void 
     .addHelpText("after", EXAMPLES)
     .action((words: readonly string[], { interactive }: TxnFlags) =>
       withSession(async (session) => {
-        if (words.length > 0) {
-          throw new KvError(KV_EXIT.badArguments, "txn command does not accept argument");
-        }
+        expectWords(words, 0, "txn command does not accept argument");
         const print = session.printer("txn");
         const request = await readTransaction({
           readLine: () => session.input.readLine(),

@@ -12,11 +12,11 @@ import {
 } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
 import { addTrueFlag } from "../global-flags.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { refuseArguments } from "../kv-error.js";
 import { askNewPassword } from "../password-prompt.js";
 import type { Session, WithSession } from "../session.js";
 import { byteStringText } from "../text/byte-string.js";
-import { addCommand, addGroup, expectWords } from "./add-command.js";
+import { addCommand, addGroup, expectWords, onlyWord } from "./add-command.js";
 
 const EXAMPLES: readonly string[] = [
   "user add alice",
@@ -57,7 +57,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     usage: "<name>",
     examples: ["user delete alice"],
     run: async (session, words) => {
-      const name = nameOf(words, "user delete command requires user name as its argument");
+      const name = onlyWord(words, "user delete command requires user name as its argument");
       const request = AuthUserDeleteRequest.create({ name });
       await session.do(`User ${name} deleted`, methods.userDelete, request);
     },
@@ -87,7 +87,7 @@ export function addUserCommands(program: Program, withSession: WithSession): voi
     examples,
     addFlags: addInteractive,
     run: async (session, words, flags) => {
-      const name = nameOf(words, "user passwd command requires user name as its argument");
+      const name = onlyWord(words, "user passwd command requires user name as its argument");
       const password = await newPassword(session, name, flags);
       const request = AuthUserChangePasswordRequest.create({ name, password });
       await session.do("Password updated", methods.userChangePassword, request);
@@ -143,18 +143,13 @@ function addInteractive(command: Program): Program {
   );
 }
 
-function nameOf(words: readonly string[], otherwise: string): string {
-  expectWords(words, 1, otherwise);
-  return words[0] ?? "";
-}
-
 async function add(session: Session, words: readonly string[], flags: AddFlags): Promise<void> {
-  const word = nameOf(words, "user add command requires user name as its argument");
+  const word = onlyWord(words, "user add command requires user name as its argument");
   const { newUserPassword = "" } = flags;
   const colon = word.indexOf(":");
   const isSplit = flags.password && newUserPassword === "" && colon >= 0;
   const name = isSplit ? word.slice(0, colon) : word;
-  if (name === "") throw new KvError(KV_EXIT.badArguments, "empty user name is not allowed");
+  if (name === "") refuseArguments("empty user name is not allowed");
   let password = isSplit ? word.slice(colon + 1) : newUserPassword;
   if (flags.password && !isSplit && password === "") {
     password = await newPassword(session, name, flags);
@@ -180,7 +175,7 @@ async function get(
   words: readonly string[],
   { detail = false }: { readonly detail?: boolean },
 ): Promise<void> {
-  const name = nameOf(words, "user get command requires user name as its argument");
+  const name = onlyWord(words, "user get command requires user name as its argument");
   const print = detail ? undefined : session.printer("user get");
   const printRole = session.printer("role get");
   const response = await session.call(methods.userGet, AuthUserGetRequest.create({ name }));

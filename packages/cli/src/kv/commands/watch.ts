@@ -9,7 +9,7 @@ import type { Command as Program } from "commander";
 import { normalizeArguments } from "../global-flags.js";
 import { errorMessage } from "../error-message.js";
 import { splitWords } from "../grammar/split-words.js";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { createProgram, parseProgram } from "../command-parser.js";
 import { addWatchFlags, type WatchFlags, watchRequest } from "../requests/watch-request.js";
 import { runWatchCommand } from "../run-watch-command.js";
@@ -163,7 +163,7 @@ function parseLine(session: Session, line: string): LineRequest {
     parseProgram(program, normalizeArguments(program, own, {}));
   } catch (error) {
     if (!(error instanceof KvError)) throw error;
-    throw new KvError(KV_EXIT.badArguments, error.message);
+    refuseArguments(error.message);
   }
   return spec ? { spec, command } : undefined;
 }

@@ -1,7 +1,7 @@
 /** Flags of `get`, and their conversion to a request. */
 import { type RangeRequest, SortOrder, SortTarget } from "@sagong/kv/client";
 import type { Command as Program } from "commander";
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { integerFlag } from "../text/integer.js";
 import { keyRange } from "./key-range.js";
 
@@ -84,10 +84,7 @@ export function rangeRequest(
   const revision = integerFlag("rev", flags.rev);
   const range = keyRange("get", operands, flags);
   if (flags.keysOnly && flags.countOnly) {
-    throw new KvError(
-      KV_EXIT.badArguments,
-      "`--keys-only` and `--count-only` cannot be set at the same time, choose one",
-    );
+    refuseArguments("`--keys-only` and `--count-only` cannot be set at the same time, choose one");
   }
   const serializable = isSerializable(flags.consistency);
   const { order: orderName = "", sortBy = "" } = flags;

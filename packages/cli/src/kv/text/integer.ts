@@ -1,5 +1,5 @@
 /** Parses integers with the rules and errors of etcdctl (Go's `strconv.ParseInt`). */
-import { KV_EXIT, KvError } from "../kv-error.js";
+import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;
@@ -53,7 +53,7 @@ export function integerFlag(name: string, text: string): number {
 export function leaseId(text: string, what: string): bigint {
   const parsed = parseInt64(text, 16);
   if (parsed.kind === "value") return parsed.value;
-  throw new KvError(KV_EXIT.badArguments, `bad ${what} (${parsed.error}), expecting ID in Hex`);
+  refuseArguments(`bad ${what} (${parsed.error}), expecting ID in Hex`);
 }
 
 /** Formats a lease id like etcdctl: 16 hexadecimal digits. */
@@ -70,10 +70,7 @@ export function unpaddedHex(id: bigint): string {
 export function memberId(text: string): bigint {
   const parsed = parseUint64Hex(text);
   if (parsed.kind === "value") return parsed.value;
-  throw new KvError(
-    KV_EXIT.badArguments,
-    `bad member ID arg (${parsed.error}), expecting ID in Hex`,
-  );
+  refuseArguments(`bad member ID arg (${parsed.error}), expecting ID in Hex`);
 }
 
 /** Parses an unsigned 64-bit number in hexadecimal. The error is that of Go. */

@@ -95,17 +95,10 @@ export function unquoteAt(text: string, start: number): Unquoted | undefined {
   return undefined;
 }
 
-const UNESCAPED: ReadonlyMap<string, string> = new Map([
-  ["a", "\x07"],
-  ["b", "\b"],
-  ["f", "\f"],
-  ["n", "\n"],
-  ["r", "\r"],
-  ["t", "\t"],
-  ["v", "\v"],
-  ["\\", "\\"],
-  ['"', '"'],
-]);
+/** Characters by the letter of their escape. */
+const UNESCAPED: ReadonlyMap<string, string> = new Map(
+  [...SHORT_ESCAPES].map(([code, escape]) => [escape.charAt(1), String.fromCharCode(code)]),
+);
 
 function escapeAt(text: string, at: number): Unquoted | undefined {
   const short = UNESCAPED.get(text.charAt(at + 1));

@@ -1,10 +1,8 @@
 /** Generators for roles, role bindings and service accounts. */
-import { apiVersionOf } from "@sagong/api";
 import { addToGroup } from "@sagong/base";
 import type { ResourceMap } from "@sagong/client/objects";
-import type { Command as Program } from "commander";
 import { CommandError } from "../session/errors.js";
-import { collect } from "../session/kubectl-flags.js";
+import { collect, option } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues } from "./key-values.js";
 
@@ -18,12 +16,30 @@ interface RoleFlags {
   readonly aggregationRule?: string;
 }
 
+const ROLE_OPTIONS = [
+  option(
+    "--verb <verbs>",
+    "allowed verbs: get, list, watch, create, update, patch, delete or *",
+    collect,
+  ),
+  option(
+    "--resource <types>",
+    "resource types, such as pods, deployments.apps or pods/log",
+    collect,
+  ),
+  option(
+    "--resource-name <names>",
+    "restrict the permissions to objects with these names",
+    collect,
+  ),
+];
+
 export const ROLE: Generator<RoleFlags> = {
   name: "role",
   about: "a role: permissions in one namespace",
   usage: "--verb=VERB,… --resource=TYPE,… [--resource-name=NAME]",
   example: "sagong create role reader --verb=get,list,watch --resource=pods,deployments.apps",
-  declare: declareRole,
+  options: ROLE_OPTIONS,
   make: ({ name, flags, resources }) =>
     objectOf(`${RBAC}/v1`, "Role", { name, rules: rulesOf(flags, resources) }),
 };
@@ -33,17 +49,18 @@ export const CLUSTER_ROLE: Generator<RoleFlags> = {
   about: "a cluster role: permissions in all namespaces",
   usage: "--verb=VERB,… (--resource=TYPE,… | --non-resource-url=PATH) | --aggregation-rule=LABELS",
   example: "sagong create clusterrole reader --verb=get,list,watch --resource=nodes",
-  declare: (program) =>
-    declareRole(program)
-      .option(
-        "--non-resource-url <path>",
-        "path of the API server, such as /metrics; may be repeated",
-        collect,
-      )
-      .option(
-        "--aggregation-rule <labels>",
-        "include the permissions of all cluster roles with these labels",
-      ),
+  options: [
+    ...ROLE_OPTIONS,
+    option(
+      "--non-resource-url <path>",
+      "path of the API server, such as /metrics; may be repeated",
+      collect,
+    ),
+    option(
+      "--aggregation-rule <labels>",
+      "include the permissions of all cluster roles with these labels",
+    ),
+  ],
   make: ({ name, flags, resources }) => {
     const { aggregationRule } = flags;
     if (aggregationRule !== undefined) {
@@ -56,25 +73,6 @@ export const CLUSTER_ROLE: Generator<RoleFlags> = {
     return objectOf(`${RBAC}/v1`, "ClusterRole", { name, rules: rulesOf(flags, resources) });
   },
 };
-
-function declareRole(program: Program): Program {
-  return program
-    .option(
-      "--verb <verbs>",
-      "allowed verbs: get, list, watch, create, update, patch, delete or *",
-      collect,
-    )
-    .option(
-      "--resource <types>",
-      "resource types, such as pods, deployments.apps or pods/log",
-      collect,
-    )
-    .option(
-      "--resource-name <names>",
-      "restrict the permissions to objects with these names",
-      collect,
-    );
-}
 
 function rulesOf(flags: RoleFlags, resources: ResourceMap): readonly object[] {
   const { verb: verbs = [], resource: words = [], resourceName: resourceNames } = flags;
@@ -104,14 +102,20 @@ interface BindingFlags {
   readonly serviceaccount?: readonly string[];
 }
 
+const SUBJECT_OPTIONS = [
+  option("--clusterrole <name>", "name of a cluster role"),
+  option("--user <names>", "names of users", collect),
+  option("--group <names>", "names of groups", collect),
+  option("--serviceaccount <names>", "service accounts, as namespace:name", collect),
+];
+
 export const ROLE_BINDING: Generator<BindingFlags> = {
   name: "rolebinding",
   about: "a role binding: users with a role in one namespace",
   usage:
     "(--role=NAME | --clusterrole=NAME) [--user=NAME] [--group=NAME] [--serviceaccount=NAMESPACE:NAME]",
   example: "sagong create rolebinding readers --role=reader --serviceaccount=default:builder",
-  declare: (program) =>
-    declareSubjects(program.option("--role <name>", "name of a role in the namespace")),
+  options: [option("--role <name>", "name of a role in the namespace"), ...SUBJECT_OPTIONS],
   make: ({ name, flags }) => bindingOf("RoleBinding", name, flags),
 };
 
@@ -120,17 +124,9 @@ export const CLUSTER_ROLE_BINDING: Generator<BindingFlags> = {
   about: "a cluster role binding: users with a role in all namespaces",
   usage: "--clusterrole=NAME [--user=NAME] [--group=NAME] [--serviceaccount=NAMESPACE:NAME]",
   example: "sagong create clusterrolebinding readers --clusterrole=reader --group=staff",
-  declare: declareSubjects,
+  options: SUBJECT_OPTIONS,
   make: ({ name, flags }) => bindingOf("ClusterRoleBinding", name, flags),
 };
-
-function declareSubjects(program: Program): Program {
-  return program
-    .option("--clusterrole <name>", "name of a cluster role")
-    .option("--user <names>", "names of users", collect)
-    .option("--group <names>", "names of groups", collect)
-    .option("--serviceaccount <names>", "service accounts, as namespace:name", collect);
-}
 
 function bindingOf(kind: string, name: string, flags: BindingFlags): ReturnType<typeof objectOf> {
   const { role, clusterrole, user = [], group = [], serviceaccount = [] } = flags;
@@ -144,7 +140,7 @@ function bindingOf(kind: string, name: string, flags: BindingFlags): ReturnType<
       return { kind: "ServiceAccount", name: account, namespace };
     throw new CommandError(`serviceaccount must be <namespace>:<name>, found ${text}`);
   });
-  return objectOf(apiVersionOf({ group: RBAC, version: "v1" }), kind, {
+  return objectOf(`${RBAC}/v1`, kind, {
     name,
     subjects: [...named("User", user), ...named("Group", group), ...accounts],
     roleRef: {

@@ -1,11 +1,24 @@
 /** Generators for config maps, secrets and other small objects. */
 import { isUtf8 } from "node:buffer";
-import type { Command as Program } from "commander";
-import { collect, collectWhole } from "../session/kubectl-flags.js";
+import { collect, collectWhole, option } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues } from "./key-values.js";
 import { type DataFlags, readData, readFile } from "./read-data.js";
+
+const DATA_OPTIONS = [
+  option(
+    "--from-literal <pair>",
+    "key and value, such as color=blue; may be repeated",
+    collectWhole,
+  ),
+  option(
+    "--from-file <path>",
+    "file, KEY=FILE, or folder of which all files are read; may be repeated",
+    collect,
+  ),
+  option("--from-env-file <path>", "file with lines of KEY=value", collect),
+];
 
 export const CONFIG_MAP: Generator<DataFlags> = {
   name: "configmap",
@@ -13,7 +26,7 @@ export const CONFIG_MAP: Generator<DataFlags> = {
   about: "a config map from values, files and folders",
   usage: "[--from-literal=KEY=VALUE] [--from-file=[KEY=]PATH] [--from-env-file=PATH]",
   example: "sagong create configmap settings --from-literal=color=blue --from-file=app.conf",
-  declare: declareData,
+  options: DATA_OPTIONS,
   make: ({ name, flags, env }) => {
     const entries = [...readData({ flags, env, of: `ConfigMap "${name}"` })];
     const [texts, others] = [true, false].map((wanted) =>
@@ -33,7 +46,7 @@ export const SECRET: Generator<DataFlags & { readonly type?: string }> = {
   about: "a secret from values, files and folders",
   usage: "[--from-literal=KEY=VALUE] [--from-file=[KEY=]PATH] [--from-env-file=PATH]",
   example: "sagong create secret generic login --from-literal=password=s3cret",
-  declare: (program) => declareData(program).option("--type <type>", "type of the secret"),
+  options: [...DATA_OPTIONS, option("--type <type>", "type of the secret")],
   make: ({ name, flags, env }) => {
     const data = readData({ flags, env, of: `Secret "${name}"` });
     return objectOf("v1", "Secret", {
@@ -49,10 +62,10 @@ export const TLS_SECRET: Generator<{ readonly cert?: string; readonly key?: stri
   about: "a secret with a certificate and its private key",
   usage: "--cert=FILE --key=FILE",
   example: "sagong create secret tls web --cert=web.crt --key=web.key",
-  declare: (program) =>
-    program
-      .option("--cert <file>", "file with the certificate, in PEM format")
-      .option("--key <file>", "file with the private key, in PEM format"),
+  options: [
+    option("--cert <file>", "file with the certificate, in PEM format"),
+    option("--key <file>", "file with the private key, in PEM format"),
+  ],
   make: ({ name, flags: { cert, key } }) => {
     if (cert === undefined || key === undefined)
       throw new CommandError("key and cert must be specified");
@@ -74,12 +87,12 @@ export const REGISTRY_SECRET: Generator<RegistryFlags> = {
   usage: "--docker-username=NAME --docker-password=WORD",
   example:
     "sagong create secret docker-registry images --docker-server=registry.example.com --docker-username=me --docker-password=s3cret",
-  declare: (program) =>
-    program
-      .option("--docker-server <host>", "host of the registry", "https://index.docker.io/v1/")
-      .option("--docker-username <name>", "user name for the registry")
-      .option("--docker-password <word>", "password for the registry")
-      .option("--docker-email <address>", "email address of the user"),
+  options: [
+    option("--docker-server <host>", "host of the registry", "https://index.docker.io/v1/"),
+    option("--docker-username <name>", "user name for the registry"),
+    option("--docker-password <word>", "password for the registry"),
+    option("--docker-email <address>", "email address of the user"),
+  ],
   make: ({ name, flags }) => {
     const { dockerServer, dockerUsername: username, dockerPassword: password } = flags;
     if (username === undefined || password === undefined)
@@ -123,14 +136,14 @@ export const QUOTA: Generator<QuotaFlags> = {
   about: "a quota: limits for the resources of a namespace",
   usage: "[--hard=RESOURCE=AMOUNT,…] [--scopes=SCOPE,…]",
   example: "sagong create quota small --hard=cpu=1,memory=1Gi,pods=10",
-  declare: (program) =>
-    program
-      .option("--hard <amounts>", "maximum amount of each resource: cpu=1,pods=10")
-      .option(
-        "--scopes <names>",
-        "scopes that select the counted pods, such as BestEffort or NotTerminating",
-        collect,
-      ),
+  options: [
+    option("--hard <amounts>", "maximum amount of each resource: cpu=1,pods=10"),
+    option(
+      "--scopes <names>",
+      "scopes that select the counted pods, such as BestEffort or NotTerminating",
+      collect,
+    ),
+  ],
   make: ({ name, flags: { hard = "", scopes } }) =>
     objectOf("v1", "ResourceQuota", {
       name,
@@ -140,21 +153,6 @@ export const QUOTA: Generator<QuotaFlags> = {
       },
     }),
 };
-
-function declareData(program: Program): Program {
-  return program
-    .option(
-      "--from-literal <pair>",
-      "key and value, such as color=blue; may be repeated",
-      collectWhole,
-    )
-    .option(
-      "--from-file <path>",
-      "file, KEY=FILE, or folder of which all files are read; may be repeated",
-      collect,
-    )
-    .option("--from-env-file <path>", "file with lines of KEY=value", collect);
-}
 
 function inBase64([key, bytes]: readonly [string, Uint8Array]): readonly [string, string] {
   return [key, Buffer.from(bytes).toString("base64")];

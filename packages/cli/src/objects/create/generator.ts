@@ -1,7 +1,7 @@
 /** Interface of the generators for `sagong create KIND NAME`. */
 import type { KubeObject } from "@sagong/api";
 import type { ResourceMap } from "@sagong/client/objects";
-import type { Command as Program } from "commander";
+import type { Option } from "commander";
 import type { Io } from "../../terminal.js";
 
 export interface Generator<F = never> {
@@ -13,7 +13,7 @@ export interface Generator<F = never> {
   /** Usage after the object's name. */
   readonly usage: string;
   readonly example: string;
-  readonly declare?: (program: Program) => Program;
+  readonly options?: readonly Option[];
   /** Creates the object. Throws `CommandError` if the command line is invalid. */
   make(given: Given<F>): KubeObject | Promise<KubeObject>;
 }

@@ -1,6 +1,6 @@
 /** Generators for services and ingresses. */
-import type { Command as Program } from "commander";
-import { collect, collectWhole, integer } from "../session/kubectl-flags.js";
+import type { Option } from "commander";
+import { collect, collectWhole, integer, option } from "../session/kubectl-flags.js";
 import { CommandError } from "../session/errors.js";
 import { type Generator, objectOf } from "./generator.js";
 import { numberOrText, pairsOf } from "./key-values.js";
@@ -17,7 +17,7 @@ type ServiceType = "ClusterIP" | "ExternalName" | "LoadBalancer" | "NodePort";
 function serviceGenerator(
   type: ServiceType,
   about: string,
-  declare: (program: Program) => Program = (program) => program,
+  ...options: readonly Option[]
 ): Generator<ServiceFlags> {
   const word = type.toLowerCase();
   const isName = type === "ExternalName";
@@ -26,14 +26,10 @@ function serviceGenerator(
     about,
     usage: isName ? "--external-name=HOST" : "--tcp=PORT[:TARGET]",
     example: `sagong create service ${word} web ${isName ? "--external-name=example.com" : "--tcp=80:8080"}`,
-    declare: (program) =>
-      declare(
-        program.option(
-          "--tcp <ports>",
-          "port of the service and of the pods, such as 80:8080",
-          collect,
-        ),
-      ),
+    options: [
+      option("--tcp <ports>", "port of the service and of the pods, such as 80:8080", collect),
+      ...options,
+    ],
     make: ({ name, flags: { tcp = [], nodePort, clusterip, externalName } }) => {
       if (isName && externalName === undefined)
         throw new CommandError('required flag(s) "external-name" not set');
@@ -57,17 +53,21 @@ function serviceGenerator(
 }
 
 export const SERVICES: readonly Generator<ServiceFlags>[] = [
-  serviceGenerator("ClusterIP", "a service with an address inside the cluster", (program) =>
-    program.option("--clusterip <address>", "address of the service; None: a headless service"),
+  serviceGenerator(
+    "ClusterIP",
+    "a service with an address inside the cluster",
+    option("--clusterip <address>", "address of the service; None: a headless service"),
   ),
-  serviceGenerator("NodePort", "a service with a port on every node", (program) =>
-    program.option("--node-port <port>", "port on the nodes", integer),
+  serviceGenerator(
+    "NodePort",
+    "a service with a port on every node",
+    option("--node-port <port>", "port on the nodes", integer),
   ),
   serviceGenerator("LoadBalancer", "a service with an address outside the cluster"),
   serviceGenerator(
     "ExternalName",
     "a service that is an alias for an external host name",
-    (program) => program.option("--external-name <host>", "external host name"),
+    option("--external-name <host>", "external host name"),
   ),
 ];
 
@@ -94,16 +94,16 @@ export const INGRESS: Generator<IngressFlags> = {
   about: "an ingress, which forwards HTTP requests to services by host and path",
   usage: "--rule=HOST/PATH=SERVICE:PORT[,tls[=SECRET]]",
   example: "sagong create ingress shop --class=main --rule='shop.example.com/*=web:80'",
-  declare: (program) =>
-    program
-      .option(
-        "--rule <rule>",
-        "rule as host/path=service:port[,tls=secret]; a path that ends in * is a prefix",
-        collectWhole,
-      )
-      .option("--class <name>", "name of the ingress class")
-      .option("--default-backend <service:port>", "service for requests that match no rule")
-      .option("--annotation <pair>", "key=value", collectWhole),
+  options: [
+    option(
+      "--rule <rule>",
+      "rule as host/path=service:port[,tls=secret]; a path that ends in * is a prefix",
+      collectWhole,
+    ),
+    option("--class <name>", "name of the ingress class"),
+    option("--default-backend <service:port>", "service for requests that match no rule"),
+    option("--annotation <pair>", "key=value", collectWhole),
+  ],
   make: ({ name, flags }) => {
     const { rule: texts = [], defaultBackend } = flags;
     if (texts.length === 0 && defaultBackend === undefined)

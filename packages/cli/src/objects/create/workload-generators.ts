@@ -1,9 +1,8 @@
 /** Generators for workloads, disruption budgets and similar objects. */
 import type { KubeObject } from "@sagong/api";
 import type { CronJob } from "@sagong/api/gen/batch-v1";
-import type { Command as Program } from "commander";
 import { CommandError } from "../session/errors.js";
-import { addSwitch, collect, integer } from "../session/kubectl-flags.js";
+import { collect, integer, option, switchOption } from "../session/kubectl-flags.js";
 import { type Generator, objectOf } from "./generator.js";
 import { keyValues, numberOrText } from "./key-values.js";
 
@@ -19,11 +18,11 @@ export const DEPLOYMENT: Generator<DeploymentFlags> = {
   about: "a deployment: identical pods that are kept running",
   usage: "--image=IMAGE [--replicas=N] [--port=PORT] [-- COMMAND [args...]]",
   example: "sagong create deployment web --image=node:20 --replicas=2 -- node server.js",
-  declare: (program) =>
-    program
-      .option("--image <image>", "container image; repeat the flag for several containers", collect)
-      .option("-r, --replicas <n>", "number of pods", integer, 1)
-      .option("--port <port>", "port on which the container listens", integer),
+  options: [
+    option("--image <image>", "container image; repeat the flag for several containers", collect),
+    option("-r, --replicas <n>", "number of pods", integer, 1),
+    option("--port <port>", "port on which the container listens", integer),
+  ],
   make: ({ name, flags: { image: images = [], replicas, port }, command }) => {
     if (images.length === 0) throw new CommandError('required flag(s) "image" not set');
     if (images.length > 1 && command.length > 0)
@@ -60,13 +59,17 @@ interface JobFlags {
   readonly from?: string;
 }
 
+const JOB_OPTIONS = [
+  option("--image <image>", "container image"),
+  option("--restart <policy>", "restart policy: Never or OnFailure"),
+];
+
 export const JOB: Generator<JobFlags> = {
   name: "job",
   about: "a job: a pod that runs until it completes",
   usage: "(--image=IMAGE | --from=cronjob/NAME) [-- COMMAND [args...]]",
   example: "sagong create job backup --image=busybox -- sh -c 'echo done'",
-  declare: (program) =>
-    declareJob(program).option("--from <cronjob/name>", "create the job from this cron job"),
+  options: [...JOB_OPTIONS, option("--from <cronjob/name>", "create the job from this cron job")],
   make: async ({ name, flags, command, read }) => {
     const { from, image } = flags;
     if (from === undefined)
@@ -104,7 +107,7 @@ export const CRON_JOB: Generator<JobFlags> = {
   about: "a cron job, which starts jobs on a schedule",
   usage: "--image=IMAGE --schedule='MINUTE HOUR DAY MONTH WEEKDAY' [-- COMMAND [args...]]",
   example: "sagong create cronjob nightly --image=busybox --schedule='0 3 * * *' -- date",
-  declare: (program) => declareJob(program).option("--schedule <cron>", "when: '*/5 * * * *'"),
+  options: [...JOB_OPTIONS, option("--schedule <cron>", "when: '*/5 * * * *'")],
   make: ({ name, flags, command }) => {
     if (flags.schedule === undefined) throw new CommandError('required flag(s) "schedule" not set');
     const jobTemplate = {
@@ -117,12 +120,6 @@ export const CRON_JOB: Generator<JobFlags> = {
     });
   },
 };
-
-function declareJob(program: Program): Program {
-  return program
-    .option("--image <image>", "container image")
-    .option("--restart <policy>", "restart policy: Never or OnFailure");
-}
 
 function jobSpec(
   name: string,
@@ -146,11 +143,11 @@ export const BUDGET: Generator<BudgetFlags> = {
   about: "a pod disruption budget: how many pods may be unavailable at the same time",
   usage: "--selector=LABELS (--min-available=N | --max-unavailable=N)",
   example: "sagong create poddisruptionbudget web --selector=app=web --min-available=50%",
-  declare: (program) =>
-    program
-      .option("--selector <labels>", "labels of the pods, such as app=web")
-      .option("--min-available <count>", "minimum number or percentage of available pods")
-      .option("--max-unavailable <count>", "maximum number or percentage of unavailable pods"),
+  options: [
+    option("--selector <labels>", "labels of the pods, such as app=web"),
+    option("--min-available <count>", "minimum number or percentage of available pods"),
+    option("--max-unavailable <count>", "maximum number or percentage of unavailable pods"),
+  ],
   make: ({ name, flags: { selector, minAvailable, maxUnavailable } }) => {
     if (selector === undefined) throw new CommandError("a selector must be specified");
     if ((minAvailable === undefined) === (maxUnavailable === undefined))
@@ -177,21 +174,16 @@ export const PRIORITY_CLASS: Generator<PriorityFlags> = {
   about: "a priority class: how important pods are",
   usage: "--value=N [--global-default] [--description=TEXT]",
   example: "sagong create priorityclass high --value=1000 --description='placed first'",
-  declare: (program) => {
-    program
-      .option("--value <n>", "priority; pods with a higher value are more important", integer, 0)
-      .option("--description <text>", "description of when to use this class")
-      .option(
-        "--preemption-policy <policy>",
-        "whether pods may preempt less important ones: PreemptLowerPriority or Never",
-        "PreemptLowerPriority",
-      );
-    return addSwitch(
-      program,
-      "--global-default",
-      "use this class for pods without a priority class",
-    );
-  },
+  options: [
+    option("--value <n>", "priority; pods with a higher value are more important", integer, 0),
+    option("--description <text>", "description of when to use this class"),
+    option(
+      "--preemption-policy <policy>",
+      "whether pods may preempt less important ones: PreemptLowerPriority or Never",
+      "PreemptLowerPriority",
+    ),
+    switchOption("--global-default", "use this class for pods without a priority class"),
+  ],
   make: ({ name, flags }): KubeObject => {
     const { value, description, globalDefault, preemptionPolicy } = flags;
     return objectOf("scheduling.k8s.io/v1", "PriorityClass", {

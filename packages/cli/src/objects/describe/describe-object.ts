@@ -12,8 +12,6 @@ import {
 } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Lease } from "@sagong/api/gen/coordination-v1";
-import type { Pod } from "@sagong/api/gen/core-v1";
-import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { type ListCall, objectEvents, type ServerResource } from "@sagong/client/objects";
 import type { Session } from "../session/session.js";
@@ -47,32 +45,23 @@ function entry<T extends KubeObject>(
 
 const ENTRIES: Readonly<Record<string, Entry>> = {
   pods: entry(describePod),
-  "deployments.apps": entry<Deployment>(describeDeployment, async (session, { metadata, spec }) => {
-    const labelSelector = selectorText(spec?.selector ?? {});
-    const call = { namespace: metadata.namespace, labelSelector };
-    return { replicaSets: (await listed(session, REPLICA_SETS, call)) as readonly ReplicaSet[] };
-  }),
-  "replicasets.apps": entry<ReplicaSet>(describeReplicaSet, async (session, { metadata, spec }) => {
-    const labelSelector = selectorText(spec?.selector ?? {});
-    const call = { namespace: metadata.namespace, labelSelector };
-    return { pods: (await listed(session, PODS, call)) as readonly Pod[] };
-  }),
+  "deployments.apps": entry<Deployment>(describeDeployment, async (session, owner) => ({
+    replicaSets: await listed(session, REPLICA_SETS, selectedBy(owner)),
+  })),
+  "replicasets.apps": entry<ReplicaSet>(describeReplicaSet, async (session, owner) => ({
+    pods: await listed(session, PODS, selectedBy(owner)),
+  })),
   services: entry(describeService, async (session, { metadata }) => {
     const labelSelector = `kubernetes.io/service-name=${metadata.name ?? ""}`;
     const call = { namespace: metadata.namespace, labelSelector };
-    return {
-      endpointSlices: (await listed(session, ENDPOINT_SLICES, call)) as readonly EndpointSlice[],
-    };
+    return { endpointSlices: await listed(session, ENDPOINT_SLICES, call) };
   }),
   endpoints: entry(describeEndpoints),
   "endpointslices.discovery.k8s.io": entry(describeEndpointSlice),
   nodes: entry(describeNode, async (session, { metadata }) => {
     const { name = "" } = metadata;
     const call = { fieldSelector: `spec.nodeName=${name}` };
-    return {
-      pods: (await listed(session, PODS, call)) as readonly Pod[],
-      lease: await leaseOf(session, name),
-    };
+    return { pods: await listed(session, PODS, call), lease: await leaseOf(session, name) };
   }),
   namespaces: entry(describeNamespace),
   configmaps: entry(describeConfigMap),
@@ -101,12 +90,16 @@ export async function describeObject(
   return text.toString();
 }
 
-async function listed(
+async function listed<T extends KubeObject>(
   { calls }: Session,
-  resource: Resource,
+  resource: Resource<T>,
   call: ListCall,
-): Promise<readonly KubeObject[]> {
-  return (await calls.list(resource, call)).items;
+): Promise<readonly T[]> {
+  return (await calls.list(resource, call)).items as readonly T[]; // The resource determines the type.
+}
+
+function selectedBy({ metadata, spec }: Deployment | ReplicaSet): ListCall {
+  return { namespace: metadata.namespace, labelSelector: selectorText(spec?.selector ?? {}) };
 }
 
 /** The lease of a node. Undefined if the node has never connected; then the fields stay unset. */

@@ -8,6 +8,8 @@ import { ageOf } from "@sagong/api/meta";
 import { compareText } from "@sagong/base";
 import { alignTabs, DESCRIBE_STYLE } from "../output/align-tabs.js";
 
+type Labels = Readonly<Record<string, string>> | undefined;
+
 export class DescribeText {
   #text = "";
 
@@ -30,12 +32,12 @@ export class DescribeText {
   }
 
   /** Writes one `key=value` per line, sorted by key, or `<none>`. */
-  labels(level: number, label: string, values: Readonly<Record<string, string>> | undefined): void {
+  labels(level: number, label: string, values: Labels): void {
     this.#pairs(level, label, { values, separator: "=" });
   }
 
   /** Writes one `key: value` per line, without the annotation in which `apply` stores its manifest. */
-  annotations(level: number, values: Readonly<Record<string, string>> | undefined): void {
+  annotations(level: number, values: Labels): void {
     const shown = Object.entries(values ?? {}).filter(
       ([key]) => key !== "kubectl.kubernetes.io/last-applied-configuration",
     );
@@ -79,15 +81,9 @@ export class DescribeText {
   #pairs(
     level: number,
     label: string,
-    {
-      values,
-      separator,
-    }: {
-      readonly values: Readonly<Record<string, string>> | undefined;
-      readonly separator: string;
-    },
+    { values, separator }: { readonly values: Labels; readonly separator: string },
   ): void {
-    const entries = Object.entries(values ?? {}).toSorted(([a], [b]) => compareText(a, b));
+    const entries = sortedEntries(values);
     if (entries.length === 0) return this.field(level, label, "<none>");
     for (const [at, [key, value]] of entries.entries()) {
       const text = valueLines(key, value, separator);

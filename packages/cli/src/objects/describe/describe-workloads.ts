@@ -1,6 +1,6 @@
 /** Deployments and replica sets in the output of `describe`. Pure. */
 import { equalTrees } from "@sagong/api/codec";
-import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
+import type { Deployment, ReplicaSet, ReplicaSetCondition } from "@sagong/api/gen/apps-v1";
 import type { LabelSelector } from "@sagong/api/gen/meta-v1";
 import { selectorText } from "@sagong/api/selectors";
 import { type DescribeText, orNone, timeText } from "./describe-text.js";
@@ -36,12 +36,7 @@ export const describeDeployment: Describer<Deployment> = (text, deployment, cont
     text.field(0, "RollingUpdateStrategy", bounds);
   }
   describePodTemplate(text, spec?.template);
-  const conditions = status?.conditions ?? [];
-  if (conditions.length > 0) {
-    text.block("Conditions:\n  Type\tStatus\tReason");
-    text.line(1, "----\t------\t------");
-    for (const one of conditions) text.line(1, `${one.type} \t${one.status}\t${one.reason ?? ""}`);
-  }
+  describeConditions(text, status?.conditions);
   describeReplicaSets(text, deployment, context.related.replicaSets ?? []);
   text.events(context.events, context.nowMs);
 };
@@ -54,11 +49,11 @@ function describeReplicaSets(
   const owned = all.filter((replicaSet) =>
     (replicaSet.metadata.ownerReferences ?? []).some(({ uid }) => uid === metadata.uid),
   );
-  const fresh = owned.find((replicaSet) =>
-    equalTrees(bare(replicaSet.spec?.template), bare(spec?.template)),
+  const current = owned.find((replicaSet) =>
+    equalTrees(withoutHashLabel(replicaSet.spec?.template), withoutHashLabel(spec?.template)),
   );
   const old = owned
-    .filter((one) => one !== fresh)
+    .filter((one) => one !== current)
     .toSorted((a, b) => (createdAt(a) < createdAt(b) ? -1 : 1));
   const shown = (replicaSets: readonly ReplicaSet[]): string =>
     orNone(
@@ -70,14 +65,15 @@ function describeReplicaSets(
         .join(", "),
     );
   text.field(0, "OldReplicaSets", shown(old));
-  text.field(0, "NewReplicaSet", shown(fresh ? [fresh] : []));
+  text.field(0, "NewReplicaSet", shown(current ? [current] : []));
 }
 
 function createdAt({ metadata }: ReplicaSet): string {
   return `${metadata.creationTimestamp ?? ""} ${metadata.name ?? ""}`;
 }
 
-function bare(template: NonNullable<ReplicaSet["spec"]>["template"]): unknown {
+/** The template without the label that the controller adds, so that revisions can be compared. */
+export function withoutHashLabel(template: NonNullable<ReplicaSet["spec"]>["template"]): unknown {
   if (!template) return undefined;
   const { [HASH_LABEL]: _hash, ...labels } = template.metadata?.labels ?? {};
   return { ...template, metadata: { ...template.metadata, labels } };
@@ -103,15 +99,20 @@ export const describeReplicaSet: Describer<ReplicaSet> = (text, replicaSet, cont
     `${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${count("Failed")} Failed`,
   );
   describePodTemplate(text, spec?.template);
-  const conditions = status?.conditions ?? [];
-  if (conditions.length > 0) {
-    text.block("Conditions:\n  Type\tStatus\tReason");
-    text.line(1, "----\t------\t------");
-    for (const one of conditions) text.line(1, `${one.type} \t${one.status}\t${one.reason ?? ""}`);
-  }
+  describeConditions(text, status?.conditions);
   text.events(context.events, context.nowMs);
 };
 
 function selectorOf(selector: LabelSelector | undefined): string {
   return orNone(selector && selectorText(selector));
+}
+
+function describeConditions(
+  text: DescribeText,
+  conditions: readonly Pick<ReplicaSetCondition, "type" | "status" | "reason">[] = [],
+): void {
+  if (conditions.length === 0) return;
+  text.block("Conditions:\n  Type\tStatus\tReason");
+  text.line(1, "----\t------\t------");
+  for (const one of conditions) text.line(1, `${one.type} \t${one.status}\t${one.reason ?? ""}`);
 }

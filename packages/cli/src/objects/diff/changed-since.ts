@@ -2,29 +2,17 @@
  * `sagong diff --at`: compares current objects with their past state, without the fields that the
  * server manages.
  */
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { type ApiError, ifFound, isApiError, type KubeObject } from "@sagong/api";
-import {
-  type ApiCalls,
-  keyIn,
-  manifestTarget,
-  pastSession,
-  type ServerResource,
-} from "@sagong/client/objects";
-import { readManifests } from "../manifests/read-manifests.js";
-import { throwAll } from "../session/errors.js";
+import { type ApiCalls, keyIn, pastSession, type ServerResource } from "@sagong/client/objects";
+import { type FileFlags, readTargets } from "../manifests/read-manifests.js";
 import { parseTargets } from "../session/resource-arguments.js";
 import type { Session } from "../session/session.js";
-import { compareFolders } from "./compare-folders.js";
+import { compareTexts, type Sides } from "./compare-folders.js";
 import { comparedTexts } from "./compared-texts.js";
 import { fileName } from "./file-name.js";
 
-export interface SinceFlags {
+export interface SinceFlags extends FileFlags {
   readonly at: string;
-  readonly filename?: readonly string[];
-  readonly recursive: boolean;
   readonly showManagedFields: boolean;
 }
 
@@ -42,10 +30,7 @@ export async function changedSince(
   flags: SinceFlags,
 ): Promise<number> {
   const past = await pastSession(session, flags.at);
-  const folder = await mkdtemp(join(tmpdir(), "sagong-diff-"));
-  const [then, now] = [join(folder, "THEN"), join(folder, "NOW")];
-  try {
-    await Promise.all([mkdir(then), mkdir(now)]);
+  return compareTexts(session.io, ["THEN", "NOW"], async (write) => {
     const places = await placesOf(session, words, flags);
     const refusals: ApiError[] = [];
     // Types that the user did not name are skipped if they cannot be read.
@@ -60,16 +45,11 @@ export async function changedSince(
         some.map((place) => sidesOf({ session, past }, place).catch(skip)),
       );
       for (const { file, before, after } of states.flat()) {
-        const texts = bothTexts({ before, after }, flags.showManagedFields);
-        if (texts.before !== undefined) await writeFile(join(then, file), texts.before);
-        if (texts.after !== undefined) await writeFile(join(now, file), texts.after);
+        await write(file, bothTexts({ before, after }, flags.showManagedFields));
       }
     }
     reportRefusals(session, refusals, places.length);
-    return await compareFolders(session.io, { live: then, merged: now });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  });
 }
 
 /** Throws if nothing could be read, because an empty comparison would mean "no differences". */
@@ -96,11 +76,6 @@ async function sidesOf(
   return [...all].map((file) => ({ file, before: before.get(file), after: after.get(file) }));
 }
 
-interface Sides<T> {
-  readonly before: T | undefined;
-  readonly after: T | undefined;
-}
-
 function bothTexts(
   { before, after }: Sides<KubeObject>,
   showManagedFields: boolean,
@@ -116,14 +91,10 @@ function bothTexts(
 async function placesOf(
   session: Session,
   words: readonly string[],
-  { filename: files, recursive }: SinceFlags,
+  flags: SinceFlags,
 ): Promise<readonly Place[]> {
   const { resources, namespace } = session;
-  if (files) {
-    const { manifests, errors } = await readManifests({ files, recursive }, session.io);
-    throwAll(errors);
-    return manifests.map((manifest) => manifestTarget(manifest, session));
-  }
+  if (flags.filename) return readTargets(session, flags);
   if (words.length > 0) {
     return parseTargets(words, resources, "diff").map((target) => ({ ...target, namespace }));
   }
@@ -131,13 +102,13 @@ async function placesOf(
     .listed()
     .filter(
       ({ namespaced, verbs, resource }) =>
-        namespaced && verbs.includes("create") && !FOLLOWING.has(resource),
+        namespaced && verbs.includes("create") && !DERIVED_RESOURCES.has(resource),
     )
     .map((resource) => ({ resource, namespace }));
 }
 
 /** Resources that follow from other objects or change constantly. */
-const FOLLOWING: ReadonlySet<string> = new Set([
+const DERIVED_RESOURCES: ReadonlySet<string> = new Set([
   "controllerrevisions",
   "endpoints",
   "endpointslices",

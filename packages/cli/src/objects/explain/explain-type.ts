@@ -1,4 +1,5 @@
 /** The output of `explain` for a type or one of its fields, with kubectl's layout. Pure. */
+import { apiVersionOf } from "@sagong/api";
 import {
   elementOf,
   type GroupVersionKind,
@@ -20,7 +21,7 @@ export interface Explained {
 
 const LINE_CHARACTERS = 80;
 const INDENT = "    ";
-const NOTHING = "<no description>";
+const NO_DESCRIPTION = "<no description>";
 /** Maximum depth, because types may contain themselves (JSONSchemaProps). */
 const MAX_DEPTH = 24;
 
@@ -30,7 +31,7 @@ export function explainType(
   { kind, path, isRecursive }: Explained,
 ): string {
   const root = schemaOfKind(document, kind);
-  if (!root) throw new CommandError(`GVR (${apiVersionText(kind)}) not found in OpenAPI schema`);
+  if (!root) throw new CommandError(`GVR (${apiVersionOf(kind)}) not found in OpenAPI schema`);
   const found = fieldAt(document, root, path);
   const { description } = resolved(document, found);
   const fields = Object.entries(elementOf(document, found).properties ?? {});
@@ -52,16 +53,12 @@ export function explainType(
       : fields.flatMap(([field, schema]) => [
           fieldLine(document, { field, schema, required, depth: 1 }),
           ...enumLine(resolved(document, schema)),
-          ...wrapped(resolved(document, schema).description ?? NOTHING),
+          ...wrapped(resolved(document, schema).description ?? NO_DESCRIPTION),
           "",
         ])),
     "",
     "",
   ].join("\n");
-}
-
-function apiVersionText({ group, version }: GroupVersionKind): string {
-  return group === "" ? version : `${group}/${version}`;
 }
 
 function fieldAt(document: TypeDocument, root: TypeSchema, path: readonly string[]): TypeSchema {

@@ -28,7 +28,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const names = async (files: readonly string[], recursive = false, text = "") => {
-  const { manifests, errors } = await readManifests({ files, recursive }, stdin(text));
+  const { manifests, errors } = await readManifests({ filename: files, recursive }, stdin(text));
   return {
     names: manifests.map(({ object }) => object.metadata.name),
     errors: errors.map(({ message }) => message),
@@ -43,7 +43,7 @@ describe("readManifests()", () => {
 
   it("reads standard input, with characters split across chunks", async () => {
     const { manifests } = await readManifests(
-      { files: ["-"], recursive: false },
+      { filename: ["-"] },
       stdin(`${map("s")}data: {k: 뗏목}\n`),
     );
     expect(manifests).toMatchObject([{ source: "STDIN", object: { data: { k: "뗏목" } } }]);

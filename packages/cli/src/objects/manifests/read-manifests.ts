@@ -3,15 +3,23 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { extname, join } from "node:path";
 import { errorText } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { decodeManifest, type Manifest, ObjectError, parseManifests } from "@sagong/client/objects";
+import {
+  decodeManifest,
+  type Manifest,
+  type ManifestTarget,
+  manifestTarget,
+  ObjectError,
+  parseManifests,
+} from "@sagong/client/objects";
 import type { Io } from "../../terminal.js";
-import { CommandError } from "../session/errors.js";
+import { CommandError, throwAll, unexpectedWords } from "../session/errors.js";
+import type { Session } from "../session/session.js";
 
-export interface ManifestChoice {
+export interface FileFlags {
   /** Files, folders, patterns for either (`apps/*.yaml`), or `-` for standard input. */
-  readonly files: readonly string[];
+  readonly filename?: readonly string[];
   /** Whether to include subfolders. */
-  readonly recursive: boolean;
+  readonly recursive?: boolean;
 }
 
 export interface ReadManifests {
@@ -24,13 +32,29 @@ const EXTENSIONS = [".yaml", ".yml", ".json"];
 /** Maximum size of a file. A server accepts only objects of a few megabytes. */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 
+/** Checks the command line of a command that takes only files. Throws `CommandError`. */
+export function requireFiles(words: readonly string[], { filename }: FileFlags): void {
+  if (words.length > 0) throw unexpectedWords(words);
+  if (!filename) throw new CommandError("must specify -f with a file, a folder or -");
+}
+
+/** The objects that the files name. Rejects if a file is invalid. */
+export async function readTargets(
+  session: Session,
+  flags: FileFlags,
+): Promise<readonly ManifestTarget[]> {
+  const { manifests, errors } = await readManifests(flags, session.io);
+  throwAll(errors);
+  return manifests.map((manifest) => manifestTarget(manifest, session));
+}
+
 export async function readManifests(
-  choice: ManifestChoice,
+  flags: FileFlags,
   io: Pick<Io, "stdin">,
 ): Promise<ReadManifests> {
   const manifests: Manifest[] = [];
   const errors: ObjectError[] = [];
-  for (const { source, path, fault } of await filesOf(choice)) {
+  for (const { source, path, fault } of await filesOf(flags)) {
     if (fault) {
       errors.push(fault);
       continue;
@@ -62,7 +86,10 @@ interface SourceFile {
   readonly fault?: CommandError;
 }
 
-async function filesOf({ files, recursive }: ManifestChoice): Promise<readonly SourceFile[]> {
+async function filesOf({
+  filename: files = [],
+  recursive = false,
+}: FileFlags): Promise<readonly SourceFile[]> {
   const found: SourceFile[] = [];
   for (const path of files) {
     if (path === "-") found.push({ source: "STDIN" });

@@ -3,7 +3,7 @@ import { hideSecretValues, type KubeObject } from "@sagong/api";
 import { mergePatch } from "@sagong/api/patch";
 import { escapeLine } from "@sagong/base";
 import { keyIn, shownName } from "@sagong/client/objects";
-import type { Io } from "../../terminal.js";
+import type { Command } from "../../terminal.js";
 import {
   checkChoice,
   type ChoiceFlags,
@@ -13,10 +13,11 @@ import {
 } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
+import * as common from "../session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
-import { addSwitch, collect } from "../session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "../session/session.js";
+import { option, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand, type Session } from "../session/session.js";
 import { type PairChanges, parsePairs } from "./pair-arguments.js";
 
 export interface MetadataCommand {
@@ -38,64 +39,47 @@ interface MetadataFlags extends ChoiceFlags {
   readonly fieldManager?: string;
 }
 
-export function runMetadataCommand(
-  command: MetadataCommand,
-  args: readonly string[],
-  io: Io,
-): Promise<number> {
+export function metadataCommand(command: MetadataCommand): Command {
   const { name, noun, description, examples } = command;
-  return runObjectCommand<MetadataFlags>(
-    {
-      name,
-      description,
-      usage:
-        "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) KEY=VALUE… KEY-… [flags]",
-      examples,
-      optionals: { "--dry-run": "client" },
-      declare: (program) => {
-        program
-          .option(
-            "--resource-version <version>",
-            "change the object only if it has this resource version",
-          )
-          .option("-l, --selector <query>", "select objects by labels, such as app=web")
-          .option("--field-selector <query>", "select objects by fields, such as metadata.name=web")
-          .option(
-            "-f, --filename <file>",
-            "read the objects from these files or folders; -: standard input",
-            collect,
-          )
-          .option("-o, --output <format>", "output format: json, yaml, name or jsonpath=<template>")
-          .option("--dry-run <where>", "dry-run mode: none, client or server", "none")
-          .option("--field-manager <name>", "name of the manager that owns the changed fields");
-        addSwitch(program, "--overwrite", `replace existing values of ${noun}s`);
-        addSwitch(program, "--list", `list the ${noun}s of the objects`);
-        addSwitch(program, "--all", "select all objects of the type");
-        addSwitch(program, "-A, --all-namespaces", "include all namespaces");
-        return addSwitch(program, "-R, --recursive", "also read the subfolders of -f");
-      },
-      check: (words, flags) => {
-        const { objects, changes } = parsePairs(words, noun);
-        if (!flags.list && isEmpty(changes))
-          throw new CommandError(`at least one ${noun} update is required`);
-        checkChoice({ words: objects, flags, verb: name });
-        parseResultFormat(flags.output);
-        parseDryRun(flags.dryRun);
-      },
-      run: async (session, words, flags) => {
-        const { objects, changes } = parsePairs(words, noun);
-        const chosen = await chooseObjects(session, { words: objects, flags, verb: name });
-        if (chosen.length > 1 && flags.resourceVersion !== undefined)
-          throw new CommandError("--resource-version may only be used with a single resource");
-        await forEachObject(chosen, async (object) => {
-          if (!isEmpty(changes)) await change(session, object, { command, changes, flags });
-          if (flags.list) await list(session, object, { command, isOne: chosen.length === 1 });
-        });
-      },
+  return objectCommand<MetadataFlags>({
+    name,
+    description,
+    usage: "(TYPE NAME | TYPE/NAME… | TYPE (-l LABELS | --all) | -f FILE) KEY=VALUE… KEY-… [flags]",
+    examples,
+    optionals: { "--dry-run": "client" },
+    options: [
+      common.resourceVersion,
+      common.selector,
+      common.fieldSelector,
+      common.objectFiles,
+      common.output,
+      common.dryRun,
+      option("--field-manager <name>", "name of the manager that owns the changed fields"),
+      switchOption("--overwrite", `replace existing values of ${noun}s`),
+      switchOption("--list", `list the ${noun}s of the objects`),
+      common.all,
+      common.allNamespaces,
+      common.recursive,
+    ],
+    check: (words, flags) => {
+      const { objects, changes } = parsePairs(words, noun);
+      if (!flags.list && isEmpty(changes))
+        throw new CommandError(`at least one ${noun} update is required`);
+      checkChoice({ words: objects, flags, verb: name });
+      parseResultFormat(flags.output);
+      parseDryRun(flags.dryRun);
     },
-    args,
-    io,
-  );
+    run: async (session, words, flags) => {
+      const { objects, changes } = parsePairs(words, noun);
+      const chosen = await chooseObjects(session, { words: objects, flags, verb: name });
+      if (chosen.length > 1 && flags.resourceVersion !== undefined)
+        throw new CommandError("--resource-version may only be used with a single resource");
+      await forEachObject(chosen, async (object) => {
+        if (!isEmpty(changes)) await change(session, object, { command, changes, flags });
+        if (flags.list) await list(session, object, { command, isOne: chosen.length === 1 });
+      });
+    },
+  });
 }
 
 function isEmpty({ set, removed }: PairChanges): boolean {
@@ -136,7 +120,7 @@ async function change(
   const format = parseResultFormat(flags.output);
   const removesOnly = Object.values(patch).every((value) => value === null);
   const outcome = command.outcome({ isSame, removesOnly });
-  if (format && format.kind !== "table") {
+  if (format) {
     printObjects(io, [{ resource, object: after }], {
       format,
       isSingle: true,

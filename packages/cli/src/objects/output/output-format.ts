@@ -20,6 +20,9 @@ export type OutputFormat =
   | { readonly kind: "jsonpath"; readonly template: readonly TemplateNode[] }
   | { readonly kind: "columns"; readonly columns: readonly CustomColumn[] };
 
+/** A format that prints objects, not the server's tables. */
+export type ObjectFormat = Exclude<OutputFormat, { readonly kind: "table" }>;
+
 const KNOWN = ["custom-columns", "json", "jsonpath", "name", "wide", "yaml"];
 
 /** Throws `CommandError`, or `JsonPathError` if a template is invalid. */
@@ -49,7 +52,7 @@ export function parseOutputFormat(text: string | undefined): OutputFormat {
 }
 
 /** Parses `-o` for commands that print no tables. Throws `CommandError` for table formats. */
-export function parseResultFormat(text: string | undefined): OutputFormat | undefined {
+export function parseResultFormat(text: string | undefined): ObjectFormat | undefined {
   if (text === undefined || text === "") return undefined;
   const format = parseOutputFormat(text);
   if (format.kind !== "table" && format.kind !== "columns") return format;

@@ -11,7 +11,7 @@ import {
 import { EXEMPT } from "../../escaped-output.js";
 import type { Io } from "../../terminal.js";
 import { alignedTable } from "./align-tabs.js";
-import type { CustomColumn, OutputFormat } from "./output-format.js";
+import type { CustomColumn, ObjectFormat, OutputFormat } from "./output-format.js";
 
 export interface FoundObject {
   readonly resource: ServerResource;
@@ -19,7 +19,7 @@ export interface FoundObject {
 }
 
 export interface PrintOptions {
-  readonly format: Exclude<OutputFormat, { readonly kind: "table" }>;
+  readonly format: ObjectFormat;
   /** Whether one object was requested by name. It is printed alone, everything else as a List. */
   readonly isSingle: boolean;
   readonly showManagedFields?: boolean;

@@ -3,6 +3,7 @@ import { equalTrees, type Integer } from "@sagong/api/codec";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { REVISION_ANNOTATION, revisionOf } from "@sagong/api/types";
 import { LAST_APPLIED } from "@sagong/client/objects";
+import { withoutHashLabel } from "../describe/describe-workloads.js";
 import { CommandError } from "../session/errors.js";
 import { revisionAt } from "./revisions.js";
 
@@ -12,7 +13,6 @@ export interface RestorePlan {
   readonly patch: readonly object[] | undefined;
 }
 
-const HASH_LABEL = "pod-template-hash";
 /** Annotations that belong to the deployment itself and not to a revision. */
 const OWN_ANNOTATIONS = [
   LAST_APPLIED,
@@ -40,8 +40,8 @@ export function planRestore(
       `no rollout history found for deployment "${deployment.metadata.name ?? ""}"`,
     );
   }
-  const template = bare(replicaSet.spec?.template);
-  if (equalTrees(template, bare(deployment.spec?.template))) {
+  const template = withoutHashLabel(replicaSet.spec?.template);
+  if (equalTrees(template, withoutHashLabel(deployment.spec?.template))) {
     return { replicaSet, patch: undefined };
   }
   const replace = [
@@ -54,14 +54,6 @@ export function planRestore(
 
 export function skippedText(replicaSet: ReplicaSet): string {
   return `skipped rollback (current template already matches revision ${revisionOf(replicaSet)})`;
-}
-
-type Template = NonNullable<ReplicaSet["spec"]>["template"];
-
-function bare(template: Template | undefined): Template | undefined {
-  if (!template) return undefined;
-  const { [HASH_LABEL]: _hash, ...labels } = template.metadata?.labels ?? {};
-  return { ...template, metadata: { ...template.metadata, labels } };
 }
 
 function annotationsOf(deployment: Deployment, replicaSet: ReplicaSet): Record<string, string> {

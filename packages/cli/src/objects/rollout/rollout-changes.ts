@@ -1,12 +1,12 @@
 /** `sagong rollout restart`, `pause` and `resume`: each sends one small patch. */
 import { isTree } from "@sagong/api/codec";
 import { keyIn, shownName } from "@sagong/client/objects";
-import type { Io } from "../../terminal.js";
+import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
-import { runObjectCommand, type Session } from "../session/session.js";
+import { objectCommand, type Session } from "../session/session.js";
 import {
-  declareChoice,
+  CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   quoted,
@@ -43,32 +43,29 @@ const RESTARTABLE = ["deployments", "daemonsets", "statefulsets"];
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 const FIELD_MANAGER = "kubectl-rollout";
 
-export function rolloutChanges(
-  change: RolloutChange,
-): (args: readonly string[], io: Io) => Promise<number> {
-  return (args, io) =>
-    runObjectCommand<ChoiceFlags>(
-      {
-        name: `rollout ${change}`,
-        description: WORDS[change].description,
-        usage: "(TYPE NAME | TYPE/NAME…) [flags]",
-        examples: [
-          `sagong rollout ${change} deployment/web`,
-          `sagong rollout ${change} deployment -l app=web`,
-        ],
-        declare: declareChoice,
-        check: (words, flags) => checkChoice({ words, flags, verb: change }),
-        run: (session, words, flags) =>
-          forEachRollout(session, { words, flags, verb: `rollout ${change}` }, (rolled) =>
-            make(session, rolled, change),
-          ),
-      },
-      args,
-      io,
-    );
+export function rolloutChanges(change: RolloutChange): Command {
+  return objectCommand<ChoiceFlags>({
+    name: `rollout ${change}`,
+    description: WORDS[change].description,
+    usage: "(TYPE NAME | TYPE/NAME…) [flags]",
+    examples: [
+      `sagong rollout ${change} deployment/web`,
+      `sagong rollout ${change} deployment -l app=web`,
+    ],
+    options: CHOICE_OPTIONS,
+    check: (words, flags) => checkChoice({ words, flags, verb: change }),
+    run: (session, words, flags) =>
+      forEachRollout(session, { words, flags, verb: `rollout ${change}` }, (rolled) =>
+        sendChange(session, rolled, change),
+      ),
+  });
 }
 
-async function make(session: Session, rolled: RolledObject, change: RolloutChange): Promise<void> {
+async function sendChange(
+  session: Session,
+  rolled: RolledObject,
+  change: RolloutChange,
+): Promise<void> {
   const { resource, namespace, name } = rolled;
   const { calls, clock, io } = session;
   checkPossible(rolled, change);

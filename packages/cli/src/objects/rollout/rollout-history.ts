@@ -2,16 +2,17 @@
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { shownName } from "@sagong/client/objects";
-import type { Io } from "../../terminal.js";
+import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { parseResultFormat } from "../output/output-format.js";
 import { printObjects } from "../output/print-objects.js";
+import * as common from "../session/common-options.js";
 import { CommandError } from "../session/errors.js";
-import { revisionNumber } from "../session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "../session/session.js";
+import { option, revisionNumber } from "../session/kubectl-flags.js";
+import { objectCommand, type Session } from "../session/session.js";
 import { historyText, revisionAt, revisionsOf, revisionText } from "./revisions.js";
 import {
-  declareChoice,
+  CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolledObject,
@@ -22,41 +23,31 @@ interface HistoryFlags extends ChoiceFlags {
   readonly output?: string;
 }
 
-export function rolloutHistory(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<HistoryFlags>(
-    {
-      name: "rollout history",
-      description: "List the revisions of a deployment, or show the pod template of one.",
-      usage: "(TYPE NAME | TYPE/NAME…) [flags]",
-      examples: [
-        "sagong rollout history deployment/web",
-        "sagong rollout history deploy/web --revision=2",
-      ],
-      declare: (program) =>
-        declareChoice(
-          program
-            .option("--revision <n>", "revision to show; 0: list all", revisionNumber, 0)
-            .option(
-              "-o, --output <format>",
-              "output format: json, yaml, name or jsonpath=<template>",
-            ),
-        ),
-      check: (words, flags) => {
-        checkChoice({ words, flags, verb: "show" });
-        if (flags.revision < 0) {
-          throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
-        }
-        parseResultFormat(flags.output);
-      },
-      run: (session, words, flags) =>
-        forEachRollout(session, { words, flags, verb: "rollout history" }, (rolled) =>
-          showHistory(session, rolled, flags),
-        ),
-    },
-    args,
-    io,
-  );
-}
+export const rolloutHistory: Command = objectCommand<HistoryFlags>({
+  name: "rollout history",
+  description: "List the revisions of a deployment, or show the pod template of one.",
+  usage: "(TYPE NAME | TYPE/NAME…) [flags]",
+  examples: [
+    "sagong rollout history deployment/web",
+    "sagong rollout history deploy/web --revision=2",
+  ],
+  options: [
+    option("--revision <n>", "revision to show; 0: list all", revisionNumber, 0),
+    common.output,
+    ...CHOICE_OPTIONS,
+  ],
+  check: (words, flags) => {
+    checkChoice({ words, flags, verb: "show" });
+    if (flags.revision < 0) {
+      throw new CommandError(`revision must be a positive integer: ${flags.revision}`);
+    }
+    parseResultFormat(flags.output);
+  },
+  run: (session, words, flags) =>
+    forEachRollout(session, { words, flags, verb: "rollout history" }, (rolled) =>
+      showHistory(session, rolled, flags),
+    ),
+});
 
 async function showHistory(
   session: Session,
@@ -71,7 +62,7 @@ async function showHistory(
   }
   const revisions = await revisionsOf(session, object as Deployment); // The resource determines the type.
   const format = parseResultFormat(output);
-  if (format && format.kind !== "table") {
+  if (format) {
     const shown =
       revision === 0 ? revisions.map(([, one]) => one) : [revisionAt(revisions, revision)];
     const replicaSets = resources.find("replicasets.apps");

@@ -5,7 +5,6 @@ import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1
 import { revisionOf } from "@sagong/api/types";
 import {
   daemonSetStatus,
-  deadline,
   deploymentStatus,
   followObject,
   keyIn,
@@ -13,13 +12,14 @@ import {
   type ServerResource,
   statefulSetStatus,
 } from "@sagong/client/objects";
-import type { Io } from "../../terminal.js";
+import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
 import { CommandError } from "../session/errors.js";
-import { addSwitch, goDurationMs, revisionNumber } from "../session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "../session/session.js";
+import { goDurationMs, option, revisionNumber, switchOption } from "../session/kubectl-flags.js";
+import { objectCommand, type Session } from "../session/session.js";
+import { withTimeout } from "../session/with-timeout.js";
 import {
-  declareChoice,
+  CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolledObject,
@@ -31,34 +31,27 @@ interface StatusFlags extends ChoiceFlags {
   readonly revision: Integer;
 }
 
-export function rolloutStatus(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<StatusFlags>(
-    {
-      name: "rollout status",
-      description: "Watch a rollout until it is complete. Fails if the rollout fails.",
-      usage: "(TYPE NAME | TYPE/NAME…) [flags]",
-      examples: [
-        "sagong rollout status deployment/web",
-        "sagong rollout status deploy/web --timeout=2m",
-        "sagong rollout status deploy/web --watch=false",
-      ],
-      declare: (program) => {
-        program
-          .option("--timeout <duration>", "maximum time to watch; 0: no limit", goDurationMs, 0)
-          .option("--revision <n>", "revision to watch; 0: the latest", revisionNumber, 0);
-        addSwitch(program, "-w, --watch", "watch the rollout until it is complete", true);
-        return declareChoice(program);
-      },
-      check: (words, flags) => checkChoice({ words, flags, verb: "watch" }),
-      run: (session, words, flags) =>
-        forEachRollout(session, { words, flags, verb: "rollout status" }, (rolled) =>
-          watchRollout(session, rolled, flags),
-        ),
-    },
-    args,
-    io,
-  );
-}
+export const rolloutStatus: Command = objectCommand<StatusFlags>({
+  name: "rollout status",
+  description: "Watch a rollout until it is complete. Fails if the rollout fails.",
+  usage: "(TYPE NAME | TYPE/NAME…) [flags]",
+  examples: [
+    "sagong rollout status deployment/web",
+    "sagong rollout status deploy/web --timeout=2m",
+    "sagong rollout status deploy/web --watch=false",
+  ],
+  options: [
+    option("--timeout <duration>", "maximum time to watch; 0: no limit", goDurationMs, 0),
+    option("--revision <n>", "revision to watch; 0: the latest", revisionNumber, 0),
+    switchOption("-w, --watch", "watch the rollout until it is complete", true),
+    ...CHOICE_OPTIONS,
+  ],
+  check: (words, flags) => checkChoice({ words, flags, verb: "watch" }),
+  run: (session, words, flags) =>
+    forEachRollout(session, { words, flags, verb: "rollout status" }, (rolled) =>
+      watchRollout(session, rolled, flags),
+    ),
+});
 
 async function watchRollout(
   session: Session,
@@ -66,10 +59,10 @@ async function watchRollout(
   { watch, timeout, revision }: StatusFlags,
 ): Promise<void> {
   const statusOf = viewerOf(resource);
-  const limit = deadline(session.clock, { ms: timeout, signal: session.signal });
-  const key = { ...keyIn(namespace, { resource, name }), signal: limit.signal };
-  let printed = "";
-  try {
+  const message = (): string => "timed out waiting for the condition";
+  await withTimeout(session, { ms: timeout, message }, async (signal) => {
+    const key = { ...keyIn(namespace, { resource, name }), signal };
+    let printed = "";
     for await (const object of followObject(session, resource, key)) {
       if (!object) throw new CommandError("object has been deleted");
       if (isDeployment(resource)) checkRevision(object, revision);
@@ -79,12 +72,7 @@ async function watchRollout(
       printed = text;
       if (isDone || !watch) return;
     }
-  } catch (error) {
-    if (!limit.hasPassed()) throw error;
-    throw new CommandError("timed out waiting for the condition");
-  } finally {
-    limit.cancel();
-  }
+  });
 }
 
 function viewerOf(resource: ServerResource): (object: KubeObject) => RolloutStatus {

@@ -2,16 +2,17 @@
 import type { Integer } from "@sagong/api/codec";
 import type { Deployment } from "@sagong/api/gen/apps-v1";
 import { keyIn, shownName } from "@sagong/client/objects";
-import type { Io } from "../../terminal.js";
+import type { Command } from "../../terminal.js";
 import { checkChoice, type ChoiceFlags } from "../choose-objects.js";
+import * as common from "../session/common-options.js";
 import { dryRunSuffix, parseDryRun } from "../session/dry-run.js";
 import { CommandError } from "../session/errors.js";
-import { revisionNumber } from "../session/kubectl-flags.js";
-import { runObjectCommand, type Session } from "../session/session.js";
+import { option, revisionNumber } from "../session/kubectl-flags.js";
+import { objectCommand, type Session } from "../session/session.js";
 import { planRestore, skippedText } from "./restore-revision.js";
 import { revisionsOf, revisionText } from "./revisions.js";
 import {
-  declareChoice,
+  CHOICE_OPTIONS,
   forEachRollout,
   isDeployment,
   type RolledObject,
@@ -22,45 +23,33 @@ interface UndoFlags extends ChoiceFlags {
   readonly dryRun: string;
 }
 
-export function rolloutUndo(args: readonly string[], io: Io): Promise<number> {
-  return runObjectCommand<UndoFlags>(
-    {
-      name: "rollout undo",
-      description: "Restore the pod template of an earlier revision of a deployment.",
-      usage: "(TYPE NAME | TYPE/NAME…) [flags]",
-      examples: [
-        "sagong rollout undo deployment/web",
-        "sagong rollout undo deploy/web --to-revision=3",
-        "sagong rollout undo deploy/web --dry-run=client",
-      ],
-      optionals: { "--dry-run": "client" },
-      declare: (program) =>
-        declareChoice(
-          program
-            .option(
-              "--to-revision <n>",
-              "revision to restore; 0: the previous one",
-              revisionNumber,
-              0,
-            )
-            .option("--dry-run <where>", "dry-run mode: none, client or server", "none"),
-        ),
-      check: (words, flags) => {
-        checkChoice({ words, flags, verb: "undo" });
-        if (flags.toRevision < 0) {
-          throw new CommandError(`revision must be a positive integer: ${flags.toRevision}`);
-        }
-        parseDryRun(flags.dryRun);
-      },
-      run: (session, words, flags) =>
-        forEachRollout(session, { words, flags, verb: "rollout undo" }, (rolled) =>
-          undo(session, rolled, flags),
-        ),
-    },
-    args,
-    io,
-  );
-}
+export const rolloutUndo: Command = objectCommand<UndoFlags>({
+  name: "rollout undo",
+  description: "Restore the pod template of an earlier revision of a deployment.",
+  usage: "(TYPE NAME | TYPE/NAME…) [flags]",
+  examples: [
+    "sagong rollout undo deployment/web",
+    "sagong rollout undo deploy/web --to-revision=3",
+    "sagong rollout undo deploy/web --dry-run=client",
+  ],
+  optionals: { "--dry-run": "client" },
+  options: [
+    option("--to-revision <n>", "revision to restore; 0: the previous one", revisionNumber, 0),
+    common.dryRun,
+    ...CHOICE_OPTIONS,
+  ],
+  check: (words, flags) => {
+    checkChoice({ words, flags, verb: "undo" });
+    if (flags.toRevision < 0) {
+      throw new CommandError(`revision must be a positive integer: ${flags.toRevision}`);
+    }
+    parseDryRun(flags.dryRun);
+  },
+  run: (session, words, flags) =>
+    forEachRollout(session, { words, flags, verb: "rollout undo" }, (rolled) =>
+      undo(session, rolled, flags),
+    ),
+});
 
 async function undo(
   session: Session,

@@ -1,6 +1,12 @@
 import { Command } from "commander";
 import { describe, expect, it } from "vitest";
-import { addSwitch, collect, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
+import {
+  addOptions,
+  collect,
+  goDurationMs,
+  kubectlArguments,
+  switchOption,
+} from "./kubectl-flags.js";
 
 describe("kubectlArguments()", () => {
   it.each([
@@ -34,9 +40,9 @@ describe("kubectlArguments()", () => {
   });
 });
 
-it("addSwitch() declares a switch that can be given as true and as false", () => {
+it("switchOption() declares a switch that can be given as true and as false", () => {
   const watching = (...args: string[]): unknown => {
-    const program = addSwitch(new Command(), "-w, --watch", "…", true);
+    const program = addOptions(new Command(), [switchOption("-w, --watch", "…", true)]);
     return program.parse(kubectlArguments(args), { from: "user" }).opts()["watch"];
   };
   expect([watching(), watching("-w"), watching("--watch=false"), watching("--watch=true")]).toEqual(

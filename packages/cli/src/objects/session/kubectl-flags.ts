@@ -5,18 +5,32 @@
 import { type Integer, parseInteger } from "@sagong/api/codec";
 import { type Command as Program, InvalidArgumentError, Option } from "commander";
 
-/** Declares a boolean flag that also accepts `--name=true` and `--name=false`. */
-export function addSwitch(
-  program: Program,
+/** A flag of a command, with the arguments of commander's `option()`: a default, or a parser and a default. */
+export function option<T>(
   flags: string,
   description: string,
-  initially = false,
-): Program {
-  const option = new Option(flags, description);
-  const negated = (option.long ?? "").replace(/^--/, "--no-");
-  program.addOption(option).addOption(new Option(negated, description).hideHelp());
-  // Not the option's own default, because the help would print it for every flag.
-  return program.setOptionValueWithSource(option.attributeName(), initially, "default");
+  parse?: string | ((text: string, previous: T) => T),
+  initially?: T,
+): Option {
+  const declared = new Option(flags, description);
+  if (typeof parse === "function") return declared.argParser(parse).default(initially);
+  return declared.default(parse);
+}
+
+/** A boolean flag that also accepts `--name=true` and `--name=false`. */
+export function switchOption(flags: string, description: string, initially = false): Option {
+  return Object.assign(new Option(flags, description), { initially });
+}
+
+export function addOptions(program: Program, options: readonly Option[]): Program {
+  for (const one of options) {
+    program.addOption(one);
+    if (!("initially" in one)) continue;
+    program.addOption(new Option(`--no-${one.name()}`, one.description).hideHelp());
+    // Not the option's own default, because the help would print it for every flag.
+    program.setOptionValueWithSource(one.attributeName(), one.initially, "default");
+  }
+  return program;
 }
 
 /**

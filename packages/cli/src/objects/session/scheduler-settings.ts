@@ -7,19 +7,18 @@ import { errorText } from "@sagong/base";
 import type { InquirySession } from "@sagong/insight/inquiry";
 import { readEnvironmentFile, SCHEDULER_CONFIG } from "@sagong/orchestrator/parts";
 import { loadSchedulerConfiguration, type SchedulerSettings } from "@sagong/scheduler/config";
-import type { Command as Program } from "commander";
+import type { Option } from "commander";
+import { option } from "./kubectl-flags.js";
 import type { Session } from "./session.js";
 
 export interface SchedulerFlags {
   readonly schedulerConfig?: string;
 }
 
-export function addSchedulerConfig(program: Program): Program {
-  return program.option(
-    "--scheduler-config <file>",
-    "KubeSchedulerConfiguration of the cluster (default: that of sagong start)",
-  );
-}
+export const SCHEDULER_CONFIG_OPTION: Option = option(
+  "--scheduler-config <file>",
+  "KubeSchedulerConfiguration of the cluster (default: that of sagong start)",
+);
 
 /** Throws `ObjectError` if the flag's file is invalid. */
 export function withScheduler(

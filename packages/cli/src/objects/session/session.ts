@@ -16,11 +16,11 @@ import {
   type Kubeconfig,
   RestConnection,
 } from "@sagong/client/rest";
-import type { Command as Program } from "commander";
+import type { Command as Program, Option } from "commander";
 import { createProgram, parseArguments } from "../../command-line.js";
-import { EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
+import { type Command, EXIT_FAILURE, EXIT_OK, type Io } from "../../terminal.js";
 import { CommandError, errorLine, ExitCodeError } from "./errors.js";
-import { collectWhole, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
+import { addOptions, collectWhole, goDurationMs, kubectlArguments } from "./kubectl-flags.js";
 
 export interface ConnectionFlags {
   readonly kubeconfig?: string;
@@ -50,7 +50,7 @@ export interface ObjectCommand<F> {
   readonly description: string;
   readonly usage: string;
   readonly examples: readonly string[];
-  readonly declare: (program: Program) => Program;
+  readonly options?: readonly Option[];
   /** Flags with an optional value after `=`; see `kubectlArguments`. */
   readonly optionals?: Readonly<Record<string, string>>;
   /** Whether the command only reads, and can also show a past state. */
@@ -71,13 +71,17 @@ export interface ObjectCommand<F> {
 /** Exit code of shells for a program that SIGINT ended. */
 const EXIT_INTERRUPTED = 130;
 
-export async function runObjectCommand<F>(
+export function objectCommand<F>(command: ObjectCommand<F>): Command {
+  return (args, io) => runObjectCommand(command, args, io);
+}
+
+async function runObjectCommand<F>(
   command: ObjectCommand<F>,
   args: readonly string[],
   io: Io,
 ): Promise<number> {
   const program = declareConnection(
-    command.declare(createProgram(`sagong ${command.name}`, io)),
+    addOptions(createProgram(`sagong ${command.name}`, io), command.options ?? []),
     command,
   );
   const exit = parseArguments(program, kubectlArguments(args, command.optionals));
@@ -87,7 +91,7 @@ export async function runObjectCommand<F>(
     const offline = command.runOffline?.(flags, io);
     if (offline) return await offline;
     command.check?.(program.args, flags);
-    return await connected(command, program.args, { flags, io });
+    return await connectAndRun(command, program.args, { flags, io });
   } catch (error) {
     if (io.signal.aborted) return EXIT_INTERRUPTED;
     const line = errorLine(error);
@@ -129,7 +133,7 @@ function declareConnection<F>(program: Program, command: ObjectCommand<F>): Prog
 }
 
 /** Applies the impersonation flags. They replace those of the kubeconfig completely. */
-function inAnothersName(config: Kubeconfig, flags: ConnectionFlags): Kubeconfig {
+function withImpersonation(config: Kubeconfig, flags: ConnectionFlags): Kubeconfig {
   const { as: name, asUid: uid, asGroup: groups = [] } = flags;
   if (name !== undefined)
     return { ...config, impersonated: { name, groups, ...(uid === undefined ? {} : { uid }) } };
@@ -137,13 +141,13 @@ function inAnothersName(config: Kubeconfig, flags: ConnectionFlags): Kubeconfig 
   throw new CommandError("--as-group and --as-uid: expected --as with a user as well");
 }
 
-async function connected<F>(
+async function connectAndRun<F>(
   command: ObjectCommand<F>,
   words: readonly string[],
   { flags, io }: { readonly flags: F & ConnectionFlags; readonly io: Io },
 ): Promise<number> {
   const { kubeconfig, context } = flags;
-  const config = inAnothersName(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
+  const config = withImpersonation(findKubeconfig({ kubeconfig, context, env: io.env }), flags);
   const limit = deadline(realClock(), { ms: flags.requestTimeout, signal: io.signal });
   const connection = new RestConnection(config);
   try {

@@ -1,8 +1,6 @@
-/**
- * Converts the data of the metrics API to table rows. Cells are separated by tabs, and headers come
- * first. Pure.
- */
+/** Converts the data of the metrics API to table rows. The headers come first. Pure. */
 import { parseQuantity } from "@sagong/api/meta";
+import { compareText } from "@sagong/base";
 
 /** Amounts as Kubernetes quantities. */
 export interface Usage {
@@ -96,12 +94,8 @@ function sum(parts: readonly Amounts[]): Amounts {
 
 function sorted(rows: readonly Row[], order: Order): readonly Row[] {
   return rows.toSorted((a, b) =>
-    order === undefined ? compare(a.names.join("/"), b.names.join("/")) : b[order] - a[order],
+    order === undefined ? compareText(a.names.join("/"), b.names.join("/")) : b[order] - a[order],
   );
-}
-
-function compare(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 function cpu(row: Amounts): string {

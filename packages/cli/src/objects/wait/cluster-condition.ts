@@ -2,11 +2,10 @@
 import { resolve } from "node:path";
 import { type Clock, delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { deadline } from "@sagong/client/objects";
 import { clusterProcess, Progress } from "@sagong/orchestrator/parts";
 import { readContainerRecord } from "../../in-container/container-record.js";
 import type { Io } from "../../terminal.js";
-import { CommandError } from "../session/errors.js";
+import { withTimeout } from "../session/with-timeout.js";
 
 const POLL_MS = 50;
 
@@ -17,24 +16,17 @@ export async function clusterCondition(
 ): Promise<void> {
   const folder = resolve(dataDir);
   const clock = realClock();
-  const limit = deadline(clock, { ms: Math.max(1, timeoutMs), signal: io.signal });
-  try {
-    const waiting = { clock, signal: limit.signal };
-    while (
-      !clusterProcess(folder)?.isReady &&
-      !(await isReadyInContainer(folder, { ...io, ...waiting }))
-    )
-      await delay(clock, POLL_MS, limit.signal);
-    io.out("cluster condition met\n");
-  } catch (error) {
-    if (!limit.hasPassed()) throw error;
+  const message = (): string => {
     const state = clusterProcess(folder) ? "is not ready yet" : "does not run (sagong start)";
-    throw new CommandError(
-      `timed out waiting for the condition on cluster: the cluster in ${folder} ${state}`,
-    );
-  } finally {
-    limit.cancel();
-  }
+    return `timed out waiting for the condition on cluster: the cluster in ${folder} ${state}`;
+  };
+  const limit = { ms: Math.max(1, timeoutMs), message };
+  await withTimeout({ clock, signal: io.signal }, limit, async (signal) => {
+    const context = { ...io, clock, signal };
+    while (!clusterProcess(folder)?.isReady && !(await isReadyInContainer(folder, context)))
+      await delay(clock, POLL_MS, signal);
+    io.out("cluster condition met\n");
+  });
 }
 
 async function isReadyInContainer(

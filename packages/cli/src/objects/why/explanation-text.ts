@@ -7,7 +7,7 @@ import { alignedTable } from "../output/align-tabs.js";
 const INDENT = "  ";
 
 export interface ExplanationView {
-  /** Whether to judge each node. */
+  /** Whether to show for each node if a pending pod fits. */
   readonly nodes: boolean;
   /** The environment decides how the user can type commands. */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -15,10 +15,10 @@ export interface ExplanationView {
 
 export function explanationText(answer: Answer, { nodes, env = {} }: ExplanationView): string {
   const help = allHelp(answer).map((one) => typedCommands(one, env));
-  const judged = nodes ? judgementsOf(answer) : undefined;
+  const fits = nodes ? findNodeFits(answer) : undefined;
   return [
     ...linesOf(answer, ""),
-    ...(judged ? ["", nodesText(judged).trimEnd()] : []),
+    ...(fits ? ["", nodesText(fits).trimEnd()] : []),
     ...(help.length > 0
       ? ["What helps:", ...help.map((one) => `${INDENT}${escapeLine(one)}`)]
       : []),
@@ -44,10 +44,10 @@ function shortField(field: string): string {
   return field.replaceAll(/\.(?:required|preferred)DuringSchedulingIgnoredDuringExecution/g, "…");
 }
 
-function judgementsOf({ nodes, causes = [] }: Answer): readonly NodeFit[] | undefined {
+function findNodeFits({ nodes, causes = [] }: Answer): readonly NodeFit[] | undefined {
   if (nodes) return nodes;
   for (const cause of causes) {
-    const found = judgementsOf(cause);
+    const found = findNodeFits(cause);
     if (found) return found;
   }
   return undefined;

@@ -29,7 +29,7 @@ export interface Overview {
   readonly unseen: readonly string[];
 }
 
-/** `namespace`: default is all, and the control plane. Without rights for all, it is the session's. */
+/** Without `namespace`: the control plane and all namespaces, or only the session's if the user may not read all. */
 export async function overviewObjects(
   session: Session,
   { namespace, selector }: { readonly namespace?: string; readonly selector?: string },
@@ -102,12 +102,12 @@ function isExplainedByOwner({ metadata }: KubeObject): boolean {
 
 /** Leaves out answers whose object or causes are in earlier answers. */
 export function withoutEffects(answers: readonly Answer[]): readonly Answer[] {
-  const told = new Set<string>();
+  const explained = new Set<string>();
   return answers.filter((answer) => {
     const { about, causes = [] } = answer;
-    const isEffect = causes.length > 0 && causes.every((one) => told.has(one.about));
-    if (told.has(about) || isEffect) return false;
-    for (const object of objectsOf(answer)) told.add(object);
+    const isEffect = causes.length > 0 && causes.every((one) => explained.has(one.about));
+    if (explained.has(about) || isEffect) return false;
+    for (const object of objectsOf(answer)) explained.add(object);
     return true;
   });
 }

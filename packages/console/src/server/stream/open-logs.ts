@@ -3,14 +3,14 @@
  * on during a rollout, and begins with the end of the previous run.
  */
 import { isApiError, PODS } from "@sagong/api";
-import { delay, errorText } from "@sagong/base";
+import { delay } from "@sagong/base";
 import { type ObjectSession, splitLines } from "@sagong/client/objects";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import { type ContainerRun, containerRuns } from "../../logs/container-runs.js";
 import type { LogLine } from "../../protocol/logs.js";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import { findPods } from "../find-pods.js";
-import type { PartOptions } from "./part-options.js";
+import type { FollowOptions } from "./part-options.js";
 
 interface LogsRequest {
   readonly id: number;
@@ -27,84 +27,61 @@ const MAX_WAITING = 2_000;
 /** Maximum number of containers that are followed at a time. */
 const MAX_RUNS = 200;
 
-export class OpenLogs {
-  readonly #closing = new AbortController();
-  readonly #options: PartOptions;
-  readonly #id: number;
-  /** Runs whose logs were opened, by their keys. */
-  readonly #opened = new Set<string>();
-  #waiting: LogLine[] = [];
+export async function followLogs(
+  { id, place }: LogsRequest,
+  options: FollowOptions,
+): Promise<void> {
+  const { cluster, send, signal, fail } = options;
+  const waiting: LogLine[] = [];
   /** Resolves when the page has taken the waiting lines. */
-  #sent: Promise<void> | undefined;
-
-  constructor({ id, place }: LogsRequest, options: PartOptions) {
-    this.#id = id;
-    this.#options = options;
-    this.#search(place).catch((error: unknown) => this.#fail(error));
-  }
-
-  /** Another object is another part. */
-  change(): void {}
-
-  close(): void {
-    this.#closing.abort(new Error("closed"));
-  }
-
-  async #search(place: ObjectPlace): Promise<void> {
-    const { cluster } = this.#options;
-    const { signal } = this.#closing;
-    while (!signal.aborted) {
-      const { session } = cluster;
-      const { pods } = await findPods(place, cluster);
-      for (const run of pods.flatMap(containerRuns)) {
-        if (this.#opened.has(run.key) || this.#opened.size >= MAX_RUNS) continue;
-        this.#opened.add(run.key);
-        this.#read(run, session, place.namespace).catch((error: unknown) => this.#fail(error));
-      }
-      await delay(session.clock, SEARCH_MS, signal);
+  let sent: Promise<void> | undefined;
+  const sendWaiting = async (): Promise<void> => {
+    await delay(cluster.session.clock, SEND_MS, signal);
+    sent = undefined;
+    await send({ kind: "logs", id, lines: waiting.splice(0) });
+  };
+  const add = async (line: LogLine): Promise<void> => {
+    waiting.push(line);
+    sent ??= sendWaiting().catch(fail);
+    if (waiting.length >= MAX_WAITING) await sent;
+  };
+  /** Keys of the runs whose logs were opened. */
+  const opened = new Set<string>();
+  while (!signal.aborted) {
+    const { session } = cluster;
+    const { pods } = await findPods(place, cluster);
+    for (const run of pods.flatMap(containerRuns)) {
+      if (opened.has(run.key) || opened.size >= MAX_RUNS) continue;
+      opened.add(run.key);
+      readLog(run, { ...session, namespace: place.namespace, signal }, add).catch(fail);
     }
+    await delay(session.clock, SEARCH_MS, signal);
   }
+}
 
-  async #read(
-    { pod, container, isPrevious }: ContainerRun,
-    { calls }: ObjectSession,
-    namespace: string | undefined,
-  ): Promise<void> {
-    const query = queryText({
-      container,
-      timestamps: true,
-      tailLines: TAIL_LINES,
-      ...(isPrevious ? { previous: true } : { follow: true }),
-    });
-    const path = resourcePath(PODS, { namespace, name: pod, subresource: "log" });
-    const { signal } = this.#closing;
-    try {
-      for await (const line of splitLines(await calls.stream(`${path}${query}`, signal))) {
-        const end = line.indexOf(" ");
-        await this.#add({ time: line.slice(0, end), pod, container, text: line.slice(end + 1) });
-      }
-    } catch (error) {
-      if (!isApiError(error, "BadRequest", "NotFound")) throw error; // Otherwise the log is gone.
+async function readLog(
+  { pod, container, isPrevious }: ContainerRun,
+  {
+    calls,
+    namespace,
+    signal,
+  }: Pick<ObjectSession, "calls"> &
+    Pick<ObjectPlace, "namespace"> & { readonly signal: AbortSignal },
+  add: (line: LogLine) => Promise<void>,
+): Promise<void> {
+  const query = queryText({
+    container,
+    timestamps: true,
+    tailLines: TAIL_LINES,
+    ...(isPrevious ? { previous: true } : { follow: true }),
+  });
+  const path = resourcePath(PODS, { namespace, name: pod, subresource: "log" });
+  try {
+    for await (const line of splitLines(await calls.stream(`${path}${query}`, signal))) {
+      const end = line.indexOf(" ");
+      await add({ time: line.slice(0, end), pod, container, text: line.slice(end + 1) });
     }
-  }
-
-  async #add(line: LogLine): Promise<void> {
-    this.#waiting.push(line);
-    this.#sent ??= this.#send().catch((error: unknown) => this.#fail(error));
-    if (this.#waiting.length >= MAX_WAITING) await this.#sent;
-  }
-
-  async #send(): Promise<void> {
-    const { cluster, send } = this.#options;
-    await delay(cluster.session.clock, SEND_MS, this.#closing.signal);
-    const lines = this.#waiting;
-    this.#waiting = [];
-    this.#sent = undefined;
-    await send({ kind: "logs", id: this.#id, lines });
-  }
-
-  async #fail(error: unknown): Promise<void> {
-    if (this.#closing.signal.aborted) return;
-    await this.#options.send({ kind: "failed", id: this.#id, message: errorText(error) });
+  } catch (error) {
+    if (!isApiError(error, "BadRequest", "NotFound")) throw error; // Otherwise the log is gone.
   }
 }

@@ -6,3 +6,10 @@ export interface PartOptions {
   /** Resolves when the page can take more. */
   readonly send: (update: StreamUpdate) => Promise<void>;
 }
+
+/** Options of a part that only sends updates, until the page closes it. */
+export interface FollowOptions extends PartOptions {
+  readonly signal: AbortSignal;
+  /** Shows an error on the page, unless the part is closed. */
+  readonly fail: (error: unknown) => Promise<void>;
+}

@@ -4,12 +4,12 @@ import { ObjectError } from "@sagong/client/objects";
 import type { AcceptedSocket } from "@sagong/client/streaming";
 import type { OpeningRequest, StreamRequest, StreamUpdate } from "../../protocol/stream.js";
 import type { ClusterAccess } from "../cluster-access.js";
-import { OpenKeys } from "./open-keys.js";
-import { OpenLogs } from "./open-logs.js";
-import { OpenObject } from "./open-object.js";
+import { followKeys } from "./open-keys.js";
+import { followLogs } from "./open-logs.js";
+import { followShownObject } from "./open-object.js";
 import { OpenTable } from "./open-table.js";
 import { OpenTerminal } from "./open-terminal.js";
-import type { PartOptions } from "./part-options.js";
+import type { FollowOptions, PartOptions } from "./part-options.js";
 
 /** A part of a page that gets updates. */
 interface OpenPart {
@@ -63,12 +63,28 @@ function openPart(request: OpeningRequest, options: PartOptions): OpenPart {
     case "table":
       return new OpenTable(request, options);
     case "object":
-      return new OpenObject(request, options);
+      return followedPart(request, options, followShownObject);
     case "logs":
-      return new OpenLogs(request, options);
+      return followedPart(request, options, followLogs);
     case "keys":
-      return new OpenKeys(request, options);
+      return followedPart(request, options, followKeys);
     case "terminal":
       return new OpenTerminal(request, options);
   }
+}
+
+/** A part that cannot change: another object or range is another part. */
+function followedPart<Request extends { readonly id: number }>(
+  request: Request,
+  options: PartOptions,
+  follow: (request: Request, options: FollowOptions) => Promise<void>,
+): OpenPart {
+  const closing = new AbortController();
+  const { signal } = closing;
+  const fail = async (error: unknown): Promise<void> => {
+    if (!signal.aborted)
+      await options.send({ kind: "failed", id: request.id, message: errorText(error) });
+  };
+  follow(request, { ...options, signal, fail }).catch(fail);
+  return { change: () => {}, close: () => closing.abort(new Error("closed")) };
 }

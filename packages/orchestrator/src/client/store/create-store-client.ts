@@ -21,7 +21,7 @@ import { type Entry, entryOf } from "./entry.js";
 import { boundsOf, type KeyRange } from "./key-range.js";
 import { HeldLease, type Lease } from "./lease.js";
 import { HeldLock, type Lock } from "./lock.js";
-import { type PlaceDependencies, type HoldOptions, takePlace } from "./queue-place.js";
+import { claimLocation, type HoldOptions, type PlaceDependencies } from "./queue-place.js";
 import {
   type SoftwareTransaction,
   transact,
@@ -265,7 +265,7 @@ class ProgramStoreClient<Value> implements StoreClient<Value> {
     options: HoldOptions & { readonly waits: boolean },
   ): Promise<Lock | undefined> {
     const request = { ...options, name, value: NO_VALUE };
-    return takePlace((parts) => new HeldLock(parts), this.#places(), request);
+    return claimLocation((parts) => new HeldLock(parts), this.#places(), request);
   }
 }
 

@@ -4,12 +4,12 @@ import { Queue, setValue } from "@sagong/kv/client";
 import { type Codec, encodeWith } from "./codec.js";
 import { type Entry, entryOf } from "./entry.js";
 import {
+  claimLocation,
   type Held,
   HeldPlace,
-  type PlaceDependencies,
   type HoldOptions,
+  type PlaceDependencies,
   type PlaceParts,
-  takePlace,
 } from "./queue-place.js";
 
 /** Options of calls that only observe an election. */
@@ -60,7 +60,7 @@ export class QueueElection<Value> implements Election<Value> {
   async campaign(value: Value | Uint8Array, options: HoldOptions = {}): Promise<Leadership<Value>> {
     const encoded = encodeWith(this.#codec, value);
     const request = { ...options, name: this.#name, value: encoded, waits: true };
-    const place = await takePlace(
+    const place = await claimLocation(
       (parts) => new HeldLeadership(parts, this.#codec),
       this.#dependencies,
       request,

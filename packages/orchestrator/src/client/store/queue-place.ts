@@ -94,7 +94,7 @@ interface PlaceRequest extends HoldOptions {
 const DEFAULT_TTL = 10;
 
 /** Joins the queue `name`, and resolves when first. */
-export async function takePlace<Kind extends HeldPlace>(
+export async function claimLocation<Kind extends HeldPlace>(
   make: (parts: PlaceParts) => Kind,
   { client, lease: grant }: PlaceDependencies,
   { name, value, waits, lease: given = DEFAULT_TTL, signal }: PlaceRequest,

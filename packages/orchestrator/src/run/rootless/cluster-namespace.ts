@@ -12,12 +12,13 @@ import {
 } from "@sagong/node/runtime";
 import type { ClusterLayout } from "../../layout/layout.js";
 import { ClusterError } from "../../layout/options.js";
-import { type ReadinessDependencies, until } from "../readiness.js";
+import type { WaitDependencies } from "../../step-dependencies.js";
+import { until } from "../readiness.js";
 import { NamespaceHolder } from "./namespace-holder.js";
 import { type LocalhostDependencies, SharedLocalhost } from "./shared-localhost.js";
 import { Uplink } from "./uplink.js";
 
-export type NamespaceDependencies = LocalhostDependencies & ReadinessDependencies;
+export type NamespaceDependencies = LocalhostDependencies & WaitDependencies;
 
 export interface ClusterNamespace {
   /** Returns the command prefix of a component. */

@@ -1,0 +1,16 @@
+import type { Clock } from "@sagong/base";
+import { realClock } from "@sagong/base/real";
+import { Progress } from "@sagong/orchestrator/parts";
+import type { Io } from "./terminal.js";
+
+/** The surroundings of a command that shows the progress of its steps. */
+export interface CommandContext {
+  readonly io: Io;
+  readonly clock: Clock;
+  readonly progress: Progress;
+}
+
+export function commandContext(io: Io): CommandContext {
+  const clock = realClock();
+  return { io, clock, progress: new Progress(io, clock) };
+}

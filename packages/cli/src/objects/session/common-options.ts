@@ -1,0 +1,46 @@
+/** Flags that several commands about objects share. */
+import type { Option } from "commander";
+import { collect, option, switchOption } from "./kubectl-flags.js";
+
+export const selector: Option = option(
+  "-l, --selector <query>",
+  "select objects by labels, such as app=web",
+);
+export const fieldSelector: Option = option(
+  "--field-selector <query>",
+  "select objects by fields, such as metadata.name=web",
+);
+export const all: Option = switchOption("--all", "select all objects of the type");
+export const allNamespaces: Option = switchOption("-A, --all-namespaces", "include all namespaces");
+export const objectFiles: Option = option(
+  "-f, --filename <file>",
+  "read the objects from these files or folders; -: standard input",
+  collect,
+);
+export const manifestFiles: Option = option(
+  "-f, --filename <file>",
+  "read manifests from these files or folders; -: standard input",
+  collect,
+);
+export const recursive: Option = switchOption("-R, --recursive", "also read the subfolders of -f");
+export const output: Option = option(
+  "-o, --output <format>",
+  "output format: json, yaml, name or jsonpath=<template>",
+);
+export const dryRun: Option = option(
+  "--dry-run <where>",
+  "dry-run mode: none, client or server",
+  "none",
+);
+export const container: Option = option(
+  "-c, --container <name>",
+  "name of the container (default: the annotation kubectl.kubernetes.io/default-container, then the first container)",
+);
+export const resourceVersion: Option = option(
+  "--resource-version <version>",
+  "change the object only if it has this resource version",
+);
+export const forceConflicts: Option = switchOption(
+  "--force-conflicts",
+  "with --server-side: take over fields that other managers own",
+);
