@@ -84,7 +84,7 @@ async function day(row, client, cluster) {
     logger: silentLogger,
     server: "one",
     read: (kv) => storage.read(kv),
-    tellsTrueProgress: () => storage.tellsTrueProgress(),
+    supportsProgressRequests: () => storage.supportsProgressRequests(),
   });
   /** @type {Map<string, number>} */
   const versions = new Map();
@@ -159,7 +159,7 @@ async function day(row, client, cluster) {
       else versions.delete(key);
       const folder = key.split("/")[1] ?? "";
       const kind = /** @type {Parameters<typeof history.noted>[0]} */ ({ storage: { folder } });
-      history.noted(kind, version, { user: { name: "system:node:node-1", groups: [] } });
+      history.recordAuthor(kind, version, { user: { name: "system:node:node-1", groups: [] } });
     }
   }
 

@@ -18,7 +18,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { crc32c, defined, seededRandom, encodeUtf8 } from "@sagong/base";
+import { crc32c, defined, encodeUtf8, seededRandom } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { createEtcdClient, type EtcdClient } from "@sagong/kv/client";
 import { HashKVRequest, MaintenanceService } from "@sagong/kv/testing";
@@ -56,7 +56,7 @@ const seed = Number(process.env["SAGONG_CHAOS_SEED"] ?? Date.now() % 1_000_000);
 
 describe("a store whose leader is killed repeatedly", () => {
   const dir = mkdtempSync(join(tmpdir(), "sagong-chaos-"));
-  let imageCount = 0;
+  let snapshotCount = 0;
   let members: readonly StoreProcess[];
   let stores: readonly EtcdClient[];
 
@@ -106,7 +106,7 @@ describe("a store whose leader is killed repeatedly", () => {
   async function killLeader(traffic: Traffic): Promise<number> {
     const leader = await leaderOf(members, stores);
     await progress(traffic);
-    imageCount += imagesInstalledBy(leader);
+    snapshotCount += snapshotsInstalledBy(leader);
     const killedMs = realClock().monotonicMs();
     expect(await leader.end("SIGKILL")).toBe("SIGKILL");
     await progress(traffic);
@@ -120,18 +120,18 @@ describe("a store whose leader is killed repeatedly", () => {
   }
 
   function report({ operations }: History, waitsMs: readonly number[]): void {
-    for (const member of members) imageCount += imagesInstalledBy(member);
+    for (const member of members) snapshotCount += snapshotsInstalledBy(member);
     const lostCount = operations.filter(({ outcome }) => outcome.kind === "unknown").length;
     console.log(
       `chaos: ${operations.length} operations, ${lostCount} of unknown outcome; ` +
-        `${imageCount} images installed; from each kill to the next acknowledged write ` +
+        `${snapshotCount} images installed; from each kill to the next acknowledged write ` +
         `${waitsMs.map(Math.round).join(", ")} ms, at most ${Math.round(Math.max(...waitsMs))}`,
     );
   }
 });
 
 /** Number of snapshots that the member installed since its last start. */
-function imagesInstalledBy({ output }: StoreProcess): number {
+function snapshotsInstalledBy({ output }: StoreProcess): number {
   return output.split("installing an image").length - 1;
 }
 

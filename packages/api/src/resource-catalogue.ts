@@ -42,14 +42,14 @@ export class ResourceCatalogue {
   add(definition: ServedDefinition): void {
     const before = this.find(definition);
     this.#byName.set(nameOf(definition), definition);
-    this.#tell({ added: [definition], removed: before ? [before] : [] });
+    this.#notify({ added: [definition], removed: before ? [before] : [] });
   }
 
   remove(identity: ResourceIdentity): void {
     const removed = this.find(identity);
     if (!removed) return;
     this.#byName.delete(nameOf(identity));
-    this.#tell({ added: [], removed: [removed] });
+    this.#notify({ added: [], removed: [removed] });
   }
 
   /**
@@ -74,7 +74,7 @@ export class ResourceCatalogue {
     return () => this.#listeners.delete(listener);
   }
 
-  #tell(change: CatalogueChange): void {
+  #notify(change: CatalogueChange): void {
     for (const listener of this.#listeners) listener(change);
   }
 }

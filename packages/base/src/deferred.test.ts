@@ -38,8 +38,8 @@ describe("Deferred", () => {
   it("tap() sees the result before the consumer and can replace the error", () => {
     const seen: string[] = [];
     const tap = {
-      resolved: (context: number) => void seen.push(`resolved ${context}`),
-      rejected: (error: unknown, context: number) => {
+      recordSuccess: (context: number) => void seen.push(`resolved ${context}`),
+      recordError: (error: unknown, context: number) => {
         seen.push(`rejected ${context}`);
         return `mapped ${String(error)}`;
       },

@@ -16,9 +16,9 @@ export interface Consumer<T> {
 
 /** Sees the result before the consumer does. `context` is the value that was passed to `tap`. */
 export interface Tap {
-  resolved(context: number): void;
+  recordSuccess(context: number): void;
   /** Returns the error that the consumer gets. */
-  rejected(error: unknown, context: number): unknown;
+  recordError(error: unknown, context: number): unknown;
 }
 
 const PENDING = 0;
@@ -41,7 +41,7 @@ export class Deferred<T> implements PromiseLike<T> {
     if (this.#state !== PENDING) return;
     this.#state = RESOLVED;
     this.#outcome = value;
-    this.#tap?.resolved(this.#context);
+    this.#tap?.recordSuccess(this.#context);
     this.#consumer?.resolved(value);
   }
 
@@ -49,15 +49,15 @@ export class Deferred<T> implements PromiseLike<T> {
   reject(error: unknown): void {
     if (this.#state !== PENDING) return;
     this.#state = REJECTED;
-    this.#outcome = this.#tap ? this.#tap.rejected(error, this.#context) : error;
+    this.#outcome = this.#tap ? this.#tap.recordError(error, this.#context) : error;
     this.#consumer?.rejected(this.#outcome);
   }
 
   /** Adds the tap. Must be called before the value is consumed, and at most once. */
   tap(tap: Tap, context: number): void {
     assert(this.#tap === undefined, "a deferred is tapped twice");
-    if (this.#state === RESOLVED) tap.resolved(context);
-    else if (this.#state === REJECTED) this.#outcome = tap.rejected(this.#outcome, context);
+    if (this.#state === RESOLVED) tap.recordSuccess(context);
+    else if (this.#state === REJECTED) this.#outcome = tap.recordError(this.#outcome, context);
     this.#tap = tap;
     this.#context = context;
   }

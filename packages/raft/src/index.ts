@@ -4,9 +4,9 @@ export type { RaftRole, RaftView } from "./node/raft-view.js";
 export { matchLogWithState } from "./node/match-log-with-state.js";
 export { startRaftNode } from "./node/start-raft-node.js";
 export {
-  ImageRefusedError,
+  SnapshotRefusedError,
   type StateMachine,
-  type StateMachineImage,
+  type StateMachineSnapshot,
 } from "./node/state-machine.js";
 // Its log
 export { nodeLogFiles } from "./disk/node-log-files.js";

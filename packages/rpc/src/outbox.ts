@@ -97,7 +97,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
       this.#waiting.push(message);
       this.#waitingBytes += bytesOf(message);
     }
-    this.#handOver();
+    this.#drain();
   }
 
   /** Ends the call with ok, after the waiting messages. */
@@ -134,7 +134,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   resume(): void {
     if (!this.#port || this.#isClosed) return;
     this.#isBlocked = false;
-    this.#handOver();
+    this.#drain();
     if (this.#isBlocked) return;
     if (this.#ending === undefined) this.#listeners.onRoom?.();
     else this.#settle();
@@ -144,7 +144,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   close(error: unknown): void {
     if (this.#isClosed) return;
     this.#observer?.failed(error);
-    this.#over();
+    this.#markClosed();
   }
 
   [Symbol.asyncIterator](): AsyncIterator<T | EncodedMessage> {
@@ -152,7 +152,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
   }
 
   /** Passes on waiting messages in portions, until the port is full. */
-  #handOver(): void {
+  #drain(): void {
     while (this.#port && !this.#isBlocked && this.#head < this.#waiting.length) {
       const begin = this.#head;
       let bytes = 0;
@@ -189,7 +189,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
     const ending = this.#ending;
     const port = this.#port;
     if (!port || this.#isClosed || ending === undefined) return;
-    this.#over();
+    this.#markClosed();
     if (ending === "ended") {
       this.#observer?.ended();
       port.end();
@@ -198,7 +198,7 @@ export class Outbox<T> implements AsyncIterable<T | EncodedMessage> {
     }
   }
 
-  #over(): void {
+  #markClosed(): void {
     this.#isClosed = true;
     this.#forgetWaiting();
     this.#listeners.onClosed?.();

@@ -37,7 +37,7 @@ const CLOSE_GRACE_MS = 2_000;
 
 export class Binder {
   readonly #dependencies: BinderDependencies;
-  readonly #underWay = new Map<AbortController, Promise<BindOutcome>>();
+  readonly #inFlight = new Map<AbortController, Promise<BindOutcome>>();
   #onEnded: (() => void) | undefined;
 
   constructor(dependencies: BinderDependencies) {
@@ -45,19 +45,19 @@ export class Binder {
   }
 
   get count(): number {
-    return this.#underWay.size;
+    return this.#inFlight.size;
   }
 
   get isBusy(): boolean {
-    return this.#underWay.size >= MAX_BINDINGS;
+    return this.#inFlight.size >= MAX_BINDINGS;
   }
 
   /**
    * Resolves when at most half of the maximum number of bindings are running. The next decisions
    * are then made together, and their bindings are sent and committed together.
    */
-  async room(): Promise<void> {
-    while (this.#underWay.size > MAX_BINDINGS / 2) {
+  async waitForCapacity(): Promise<void> {
+    while (this.#inFlight.size > MAX_BINDINGS / 2) {
       await new Promise<void>((resolve) => {
         this.#onEnded = resolve;
       });
@@ -67,19 +67,19 @@ export class Binder {
   bind(pod: Pod, nodeName: string): Promise<BindOutcome> {
     const abort = new AbortController();
     const outcome = this.#bind(pod, nodeName, abort).finally(() => {
-      this.#underWay.delete(abort);
-      if (this.#underWay.size <= MAX_BINDINGS / 2) this.#onEnded?.();
+      this.#inFlight.delete(abort);
+      if (this.#inFlight.size <= MAX_BINDINGS / 2) this.#onEnded?.();
     });
-    this.#underWay.set(abort, outcome);
+    this.#inFlight.set(abort, outcome);
     return outcome;
   }
 
   /** Waits for the running bindings and aborts them after the grace period. */
   async close(): Promise<void> {
     const timer = this.#dependencies.clock.schedule(CLOSE_GRACE_MS, () => {
-      for (const abort of this.#underWay.keys()) abort.abort(new Error("the scheduler is closing"));
+      for (const abort of this.#inFlight.keys()) abort.abort(new Error("the scheduler is closing"));
     });
-    await Promise.all(this.#underWay.values());
+    await Promise.all(this.#inFlight.values());
     timer.cancel();
   }
 

@@ -123,7 +123,7 @@ export class ClusterInformers {
    * Passes namespaces, disruption budgets and the selectors of services and controllers to the
    * cache. No pod waits for a change of these objects.
    */
-  feed(cache: ClusterCache): void {
+  syncToCache(cache: ClusterCache): void {
     cache.storage = this.storage;
     cache.devices = this.devices;
     this.#budgets.onChange((now, before) => {

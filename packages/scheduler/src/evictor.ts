@@ -1,6 +1,6 @@
 /**
- * Evicts pods that must make room for a more important one. Each victim gets the condition
- * DisruptionTarget with the reason, is deleted with its own grace period, and gets an event.
+ * Evicts the victims of a preemption. Each victim gets the condition DisruptionTarget with the
+ * reason, is deleted with its own grace period, and gets an event.
  */
 import { isApiError, keyOf, PODS } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
@@ -32,7 +32,7 @@ const EVICT_TIMEOUT_MS = 30_000;
 
 export class Evictor {
   readonly #dependencies: EvictorDependencies;
-  readonly #underWay = new Map<AbortController, Promise<void>>();
+  readonly #inFlight = new Map<AbortController, Promise<void>>();
   #onEnded: (() => void) | undefined;
 
   constructor(dependencies: EvictorDependencies) {
@@ -40,15 +40,15 @@ export class Evictor {
   }
 
   get isBusy(): boolean {
-    return this.#underWay.size >= MAX_EVICTIONS;
+    return this.#inFlight.size >= MAX_EVICTIONS;
   }
 
   /**
    * Resolves when at most half of the maximum number of evictions are running, so that the next
    * ones are sent together.
    */
-  async room(): Promise<void> {
-    while (this.#underWay.size > MAX_EVICTIONS / 2) {
+  async waitForCapacity(): Promise<void> {
+    while (this.#inFlight.size > MAX_EVICTIONS / 2) {
       await new Promise<void>((resolve) => {
         this.#onEnded = resolve;
       });
@@ -61,25 +61,25 @@ export class Evictor {
   async evict(pod: Pod, eviction: Eviction): Promise<void> {
     const abort = new AbortController();
     const outcome = this.#evictAll(pod, eviction, abort);
-    // `room` and `close` only wait for the end and ignore errors.
+    // `waitForCapacity` and `close` only wait for the end and ignore errors.
     const ended = outcome.then(
       () => {},
       () => {},
     );
-    this.#underWay.set(abort, ended);
+    this.#inFlight.set(abort, ended);
     try {
       await outcome;
     } finally {
-      this.#underWay.delete(abort);
-      if (this.#underWay.size <= MAX_EVICTIONS / 2) this.#onEnded?.();
+      this.#inFlight.delete(abort);
+      if (this.#inFlight.size <= MAX_EVICTIONS / 2) this.#onEnded?.();
     }
   }
 
   /** Aborts the running evictions. The next leader selects the same victims again. */
   async close(): Promise<void> {
     const closed = new Error("the scheduler is closing");
-    for (const abort of this.#underWay.keys()) abort.abort(closed);
-    await Promise.all(this.#underWay.values());
+    for (const abort of this.#inFlight.keys()) abort.abort(closed);
+    await Promise.all(this.#inFlight.values());
   }
 
   async #evictAll(

@@ -51,9 +51,9 @@ describe("PodConditionWriter", () => {
       return condition;
     });
 
-  it("want() writes the condition", async () => {
+  it("enqueue() writes the condition", async () => {
     const pod = await create("web");
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     expect(await written(pod, NO_ROOM.message)).toEqual({
       type: "PodScheduled",
       status: "False",
@@ -62,38 +62,38 @@ describe("PodConditionWriter", () => {
     });
   });
 
-  it("want() keeps the transition time if only the message changes", async () => {
+  it("enqueue() keeps the transition time if only the message changes", async () => {
     const pod = await create("web");
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     await written(pod, NO_ROOM.message);
     await vi.waitFor(() => expect(conditionOf(pods.get("default/web") ?? pod)).toBeDefined());
     clock.advance(60_000);
     const condition2 = { ...NO_ROOM, message: "0/2 nodes are available: …" };
-    writer.want(pod, { condition: condition2 });
+    writer.enqueue(pod, { condition: condition2 });
     const condition = await written(pod, "0/2 nodes are available: …");
     expect(condition.lastTransitionTime).toBe("2026-01-01T00:00:00Z");
   });
 
-  it("want() sets and clears the nominated node", async () => {
+  it("enqueue() sets and clears the nominated node", async () => {
     const pod = await create("web");
     const nominated = async (): Promise<string | undefined> =>
       (await read(pod)).status?.nominatedNodeName;
-    writer.want(pod, { condition: NO_ROOM });
-    writer.want(pod, { nominatedNodeName: "node-1" });
+    writer.enqueue(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { nominatedNodeName: "node-1" });
     await vi.waitFor(async () => expect(await nominated()).toBe("node-1"));
     await written(pod, NO_ROOM.message);
     await vi.waitFor(() =>
       expect(pods.get("default/web")?.status?.nominatedNodeName).toBe("node-1"),
     );
-    writer.want(pod, { nominatedNodeName: "" });
+    writer.enqueue(pod, { nominatedNodeName: "" });
     await vi.waitFor(async () => expect(await nominated()).toBeUndefined());
   });
 
-  it("want() writes a delayed status only if it still applies after the delay", async () => {
+  it("enqueue() writes a delayed status only if it still applies after the delay", async () => {
     const [brief, long] = [await create("brief"), await create("long")];
     for (const pod of [brief, long]) {
-      writer.want(pod, { condition: NO_ROOM });
-      writer.want(pod, { nominatedNodeName: "node-1" }, 1_000);
+      writer.enqueue(pod, { condition: NO_ROOM });
+      writer.enqueue(pod, { nominatedNodeName: "node-1" }, 1_000);
     }
     const binder = new Binder({ client: cluster.client, clock });
     expect(await binder.bind(brief, "node-1")).toEqual({ kind: "bound" });
@@ -106,11 +106,11 @@ describe("PodConditionWriter", () => {
     expect((await read(brief)).metadata.resourceVersion).toBe(resourceVersion);
   });
 
-  it("want() defers the write while the pod is being bound, and writes if binding fails", async () => {
+  it("enqueue() defers the write while the pod is being bound, and writes if binding fails", async () => {
     const pod = await create("web");
     const { resourceVersion } = pod.metadata;
     bound.add("web");
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     // The writer's timer for the next check comes before the watch's timer for the next bookmark.
     await vi.waitFor(() => expect(clock.nextAtMs()).toBe(1_000));
     expect((await read(pod)).metadata.resourceVersion).toBe(resourceVersion);
@@ -119,20 +119,20 @@ describe("PodConditionWriter", () => {
     await written(pod, NO_ROOM.message);
   });
 
-  it("want() writes nothing if the condition is already set", async () => {
+  it("enqueue() writes nothing if the condition is already set", async () => {
     const pod = await create("web");
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     await written(pod, NO_ROOM.message);
     await vi.waitFor(() => expect(conditionOf(pods.get("default/web") ?? pod)).toBeDefined());
     const { resourceVersion } = (await read(pod)).metadata;
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     const other = await create("other");
-    writer.want(other, { condition: NO_ROOM });
+    writer.enqueue(other, { condition: NO_ROOM });
     await written(other, NO_ROOM.message);
     expect((await read(pod)).metadata.resourceVersion).toBe(resourceVersion);
   });
 
-  it("want() does not mark a pod unschedulable that is bound in the meantime (PC1)", async () => {
+  it("enqueue() does not mark a pod unschedulable that is bound in the meantime (PC1)", async () => {
     const pod = await create("web");
     const binder = new Binder({ client: cluster.client, clock });
     let patches = 0;
@@ -154,7 +154,7 @@ describe("PodConditionWriter", () => {
       pods,
       isBeingBound,
     });
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     await vi.waitFor(() => expect(pods.get("default/web")?.spec?.nodeName).toBe("node-1"));
     // The write was refused. The retry comes before the watch's timer for the next bookmark.
     await vi.waitFor(() => expect(clock.nextAtMs()).toBeLessThan(1_000));
@@ -188,7 +188,7 @@ describe("PodConditionWriter", () => {
       isBeingBound,
     });
     const bookmarkMs = clock.nextAtMs();
-    writer.want(pod, { condition: NO_ROOM });
+    writer.enqueue(pod, { condition: NO_ROOM });
     await vi.waitFor(() => expect(called).toHaveBeenCalledOnce());
     await writer.close();
     expect(clock.nextAtMs()).toBe(bookmarkMs);

@@ -51,7 +51,7 @@ const BINDING_MS = 1_000;
 export class PodConditionWriter {
   readonly #dependencies: PodConditionWriterDependencies;
   /** Pending changes by `namespace/name`. At most one per pod of the scheduler. */
-  readonly #wanted = new Map<string, Wanted>();
+  readonly #pending = new Map<string, Wanted>();
   readonly #queue: WorkQueue;
   readonly #closing = new AbortController();
 
@@ -66,12 +66,12 @@ export class PodConditionWriter {
    * Schedules a change of the pod's status. `delayMs` delays all pending changes of the pod,
    * because they may no longer be needed by then.
    */
-  want(pod: Pod, status: WaitingStatus, delayMs = 0): void {
+  enqueue(pod: Pod, status: WaitingStatus, delayMs = 0): void {
     const key = keyText(keyOf(pod));
     const { uid } = pod.metadata;
-    const before = this.#wanted.get(key);
+    const before = this.#pending.get(key);
     const fromMs = this.#dependencies.clock.monotonicMs() + delayMs;
-    this.#wanted.set(key, { ...(before?.uid === uid ? before : {}), ...status, uid, fromMs });
+    this.#pending.set(key, { ...(before?.uid === uid ? before : {}), ...status, uid, fromMs });
     this.#queue.add(key);
   }
 
@@ -83,7 +83,7 @@ export class PodConditionWriter {
 
   async #write(key: string): Promise<void> {
     const { client, clock, pods, isBeingBound } = this.#dependencies;
-    const wanted = this.#wanted.get(key);
+    const wanted = this.#pending.get(key);
     const pod = pods.get(key);
     if (!wanted) return;
     const waitMs = wanted.fromMs - clock.monotonicMs();
@@ -101,7 +101,7 @@ export class PodConditionWriter {
         if (!isApiError(error, "NotFound")) throw error; // After a Conflict the queue retries with the new version.
       }
     }
-    if (this.#wanted.get(key) === wanted) this.#wanted.delete(key);
+    if (this.#pending.get(key) === wanted) this.#pending.delete(key);
   }
 }
 

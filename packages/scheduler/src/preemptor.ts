@@ -52,8 +52,8 @@ export class Preemptor {
     return this.#evictor.isBusy;
   }
 
-  room(): Promise<void> {
-    return this.#evictor.room();
+  waitForCapacity(): Promise<void> {
+    return this.#evictor.waitForCapacity();
   }
 
   /** Aborts the running evictions and waits for their end. */
@@ -63,10 +63,10 @@ export class Preemptor {
   }
 
   /**
-   * Handles a nomination in the status of a pod without a node. Another scheduler may have written
-   * it before this one started.
+   * Handles `status.nominatedNodeName` of a pending pod. Another scheduler may have written it
+   * before this one started.
    */
-  seen(now: Pod, before: Pod | undefined): void {
+  onNominatedPod(now: Pod, before: Pod | undefined): void {
     const nodeName = now.status?.nominatedNodeName ?? "";
     if (nodeName === (before?.status?.nominatedNodeName ?? "")) return;
     const { nominations } = this.#dependencies.cache;
@@ -81,42 +81,42 @@ export class Preemptor {
    * Retries the pods that waited for another pod to leave the node. Their room is free when the
    * last victim is gone. If an unrelated pod leaves or the victims are unknown, it may be free.
    */
-  left(key: string, nodeName: string): void {
+  onPodLeftNode(key: string, nodeName: string): void {
     const { cache, queue } = this.#dependencies;
-    for (const { pod, victims } of cache.nominations.on(nodeName)) {
+    for (const { pod, victims } of cache.nominations.forNode(nodeName)) {
       const isOneOfMany = victims.has(key) && [...victims].some((one) => cache.hasPod(one));
       if (!isOneOfMany) queue.resume(pod.key);
     }
   }
 
   /** Returns the pod to the queue, and starts the evictions if the plan contains any. */
-  settle(pod: PodInfo, { preemption, refusedBy }: NoNode): void {
+  handleUnschedulable(pod: PodInfo, { preemption, refusedBy }: NoNode): void {
     const { cache, queue, conditions } = this.#dependencies;
     if (preemption?.kind === "not-helpful") {
       cache.nominations.delete(pod.key);
-      conditions.want(pod.pod, { nominatedNodeName: "" });
+      conditions.enqueue(pod.pod, { nominatedNodeName: "" });
     }
-    queue.giveBackUnschedulable(pod.key, refusedBy);
+    queue.addUnschedulable(pod.key, refusedBy);
     if (preemption?.kind === "evict")
-      this.#tasks.run("evict", () => this.#makeRoom(pod, preemption));
+      this.#tasks.run("evict", () => this.#evictVictims(pod, preemption));
   }
 
-  async #makeRoom(
+  async #evictVictims(
     pod: PodInfo,
     { nodeName, victims }: Extract<PreemptionPlan, { kind: "evict" }>,
   ): Promise<void> {
     const { cache, queue, conditions, logger, informers } = this.#dependencies;
     const names = { pod: keyText(keyOf(pod.pod)), node: nodeName };
     const nomination = { pod, nodeName, victims: new Set(victims.map(({ key }) => key)) };
-    this.#sendAway(cache.nominations.after(pod, nodeName));
+    this.#clearLowerNominations(cache.nominations.lowerPriority(pod, nodeName));
     cache.nominations.set(nomination);
     for (const victim of victims) cache.budgets.sendAway(victim.pod);
-    const goAtOnce = victims.every((victim) => goesAtOnce(victim.pod));
-    conditions.want(pod.pod, { nominatedNodeName: nodeName }, goAtOnce ? EVICTED_MS : 0);
+    const goAtOnce = victims.every((victim) => terminatesImmediately(victim.pod));
+    conditions.enqueue(pod.pod, { nominatedNodeName: nodeName }, goAtOnce ? EVICTED_MS : 0);
     try {
       await this.#evictor.evict(pod.pod, { nodeName, victims: victims.map((one) => one.pod) });
       if (goAtOnce && cache.nominations.of(pod.key) === nomination)
-        conditions.want(pod.pod, { nominatedNodeName: nodeName }, AT_ONCE_MS);
+        conditions.enqueue(pod.pod, { nominatedNodeName: nodeName }, AT_ONCE_MS);
       logger.info("evicted pods to make room for another pod", {
         ...names,
         victims: victims.length,
@@ -130,20 +130,19 @@ export class Preemptor {
       // The pod may have found another node in the meantime.
       if (cache.nominations.of(pod.key) !== nomination) return;
       cache.nominations.delete(pod.key);
-      conditions.want(pod.pod, { nominatedNodeName: "" });
+      conditions.enqueue(pod.pod, { nominatedNodeName: "" });
       queue.fail(pod.key);
     }
   }
 
   /**
-   * Sends pods of lower priority that waited for the same room back to the queue, so that they look
-   * for another node immediately.
+   * Clears the nominations of lower-priority pods on the node, and requeues these pods immediately.
    */
-  #sendAway(pods: readonly PodInfo[]): void {
+  #clearLowerNominations(pods: readonly PodInfo[]): void {
     const { cache, queue, conditions, informers } = this.#dependencies;
     for (const { key, pod } of pods) {
       cache.nominations.delete(key);
-      conditions.want(pod, { nominatedNodeName: "" });
+      conditions.enqueue(pod, { nominatedNodeName: "" });
       const known = informers.pods.get(keyText(keyOf(pod)));
       if (!known || queue.placeOf(key) !== "unschedulable") continue;
       queue.remove(key);
@@ -153,6 +152,6 @@ export class Preemptor {
 }
 
 /** Whether the pod ends immediately: it has no finalizers and no grace period. */
-function goesAtOnce({ metadata, spec }: Pod): boolean {
+function terminatesImmediately({ metadata, spec }: Pod): boolean {
   return spec?.terminationGracePeriodSeconds === 0 && !metadata.finalizers?.length;
 }

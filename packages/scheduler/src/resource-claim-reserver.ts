@@ -47,7 +47,7 @@ export class ResourceClaimReserver {
   /**
    * Reserves the devices in memory after the pod got its node. Other pods can no longer get them.
    */
-  note(pod: Pod, node: Stored<Node> | undefined): void {
+  reserve(pod: Pod, node: Stored<Node> | undefined): void {
     if (!usesClaims(pod) || !node) return;
     const { ledger } = this.#dependencies;
     const placed = placedClaims(pod, node, ledger) ?? [];
@@ -56,19 +56,19 @@ export class ResourceClaimReserver {
     this.#placed.set(podKey(pod), placed);
   }
 
-  /** Writes the allocations and reservations. Rejects if another writer was faster. */
-  async write(pod: Pod, signal: AbortSignal): Promise<void> {
+  /** Writes the allocations and reservations. Rejects after a conflict. */
+  async preBind(pod: Pod, signal: AbortSignal): Promise<void> {
     for (const placed of this.#placed.get(podKey(pod)) ?? [])
-      await this.#reserve(pod, placed, signal);
+      await this.#writeReservation(pod, placed, signal);
   }
 
   /** Forgets the reservations of a bound pod, because its claims now contain them. */
-  bound(pod: Pod): void {
+  postBind(pod: Pod): void {
     this.#placed.delete(podKey(pod));
   }
 
   /** Releases the devices of a pod that was not bound. */
-  async takeBack(pod: Pod): Promise<void> {
+  async unreserve(pod: Pod): Promise<void> {
     const placed = this.#placed.get(podKey(pod)) ?? [];
     this.#placed.delete(podKey(pod));
     for (const { claim } of placed) await this.#release(pod, claim);
@@ -80,12 +80,16 @@ export class ResourceClaimReserver {
    * Releases devices of a pod that fits on no node. Its claims may have devices on a node that
    * cannot run it, which excludes all other nodes.
    */
-  async makeWay(pod: Pod): Promise<void> {
+  async deallocateBlockingClaims(pod: Pod): Promise<void> {
     for (const claim of claimsInTheWay(pod, this.#dependencies.ledger))
       await this.#release(pod, claim);
   }
 
-  async #reserve(pod: Pod, { claim, allocation }: PlacedClaim, signal: AbortSignal): Promise<void> {
+  async #writeReservation(
+    pod: Pod,
+    { claim, allocation }: PlacedClaim,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { client } = this.#dependencies;
     let latest = claim;
     for (let attempt = 1; ; attempt++) {

@@ -105,7 +105,7 @@ export class Scheduler {
   readonly #tasks: TaskGroup;
   readonly #metrics: SchedulerMetrics | undefined;
   /** Index of the node at which the next search starts. */
-  #start = 0;
+  #nextStartIndex = 0;
   #closed = false;
 
   constructor(dependencies: SchedulerDependencies) {
@@ -124,7 +124,7 @@ export class Scheduler {
         const node = informers.nodes.get(nodeName);
         const { storage } = informers;
         if (node && !(await bindVolumes(pod, node, { client, storage, signal }))) return false;
-        await this.#reserver.write(pod, signal);
+        await this.#reserver.preBind(pod, signal);
         return true;
       },
     });
@@ -141,7 +141,7 @@ export class Scheduler {
       conditions: this.#conditions,
     });
     this.#cache.onRoomLeft = ({ pod, nodeName }) =>
-      this.#happenedTo(pod, this.#cache.node(nodeName), { event: "pod-removed" });
+      this.#emitPodEvents(pod, this.#cache.node(nodeName), { event: "pod-removed" });
     this.#tasks = new TaskGroup((error, task) =>
       dependencies.logger.error("scheduling stopped unexpectedly", {
         task,
@@ -153,12 +153,12 @@ export class Scheduler {
   /** Starts the loop. Call it after the informers have synced. */
   start(): void {
     const { nodes, pods } = this.#dependencies.informers;
-    this.#dependencies.informers.feed(this.#cache);
+    this.#dependencies.informers.syncToCache(this.#cache);
     this.#dependencies.informers.onStorage((claim) =>
-      this.#queue.happened({ event: "storage-changed", claim }),
+      this.#queue.onClusterEvent({ event: "storage-changed", claim }),
     );
     this.#dependencies.informers.devices.onChange(() =>
-      this.#queue.happened({ event: "devices-changed" }),
+      this.#queue.onClusterEvent({ event: "devices-changed" }),
     );
     nodes.onChange((now, before, latest) => this.#onNode(latest.metadata.name, now, before));
     pods.onChange((now, before) => this.#onPod(now, before));
@@ -179,7 +179,7 @@ export class Scheduler {
     if (this.#closed) return;
     this.#cache.setNode(name, now);
     for (const event of nodeEvents(now, before))
-      this.#queue.happened({ event, node: this.#cache.node(name), nodeBefore: before });
+      this.#queue.onClusterEvent({ event, node: this.#cache.node(name), nodeBefore: before });
   }
 
   #onPod(now: Pod | undefined, before: Pod | undefined): void {
@@ -193,15 +193,16 @@ export class Scheduler {
       const podBefore = this.#cache.pod(key);
       this.#cache.setPod(now, now.spec.nodeName);
       const [pod, node] = [this.#cache.pod(key), this.#cache.nodeOf(key)];
-      for (const event of podEvents(now, before)) this.#happenedTo(pod, node, { event, podBefore });
+      for (const event of podEvents(now, before))
+        this.#emitPodEvents(pod, node, { event, podBefore });
     } else if (now.metadata.deletionTimestamp !== undefined || !this.#profileOf(now)) {
       this.#queue.remove(key);
     } else if (!this.#cache.hasPod(key) || this.#queue.placeOf(key) !== undefined) {
       // The pod is ignored if it was just bound, because this version is older than the binding.
-      this.#preemptor.seen(now, before);
+      this.#preemptor.onNominatedPod(now, before);
       this.#queue.set(now);
       if (this.#queue.placeOf(key) === "gated" && hasGates(now)) {
-        this.#explain(now, "SchedulingGated", GATED);
+        this.#recordFailure(now, "SchedulingGated", GATED);
       }
     }
   }
@@ -209,28 +210,29 @@ export class Scheduler {
   #forgetPod(key: string): void {
     this.#queue.remove(key);
     this.#cache.nominations.delete(key);
-    this.#leaveNode(key);
+    this.#removeFromNode(key);
   }
 
   /** Removes the pod from its node, because it is gone or its binding failed. */
-  #leaveNode(key: string): void {
+  #removeFromNode(key: string): void {
     const pod = this.#cache.pod(key);
     if (!pod) return;
     const node = this.#cache.nodeOf(key);
     this.#cache.removePod(key);
-    this.#happenedTo(pod, node, { event: "pod-removed" });
-    if (node) this.#preemptor.left(key, node.node.metadata.name);
+    this.#emitPodEvents(pod, node, { event: "pod-removed" });
+    if (node) this.#preemptor.onPodLeftNode(key, node.node.metadata.name);
   }
 
-  #happenedTo(
+  #emitPodEvents(
     pod: PodInfo | undefined,
     node: CandidateNode | undefined,
     change: Pick<ClusterChange, "event" | "podBefore">,
   ): void {
     const { namespaceLabels, nominations } = this.#cache;
     const name = node?.node.metadata.name ?? "";
-    const waiting = (other: PodInfo): readonly PodInfo[] => nominations.noLess(other, name);
-    this.#queue.happened({ ...change, pod, node, namespaceLabels, waiting });
+    const waiting = (other: PodInfo): readonly PodInfo[] =>
+      nominations.atLeastPriorityOf(other, name);
+    this.#queue.onClusterEvent({ ...change, pod, node, namespaceLabels, waiting });
   }
 
   async #run(): Promise<void> {
@@ -240,10 +242,10 @@ export class Scheduler {
       const pod = await this.#queue.next();
       if (!pod) return;
       if (usesClaims(pod)) await loadDeviceSelectors();
-      if (extenders?.areInterested(pod)) await this.#tryWith(extenders, pod);
-      else this.#try(pod);
-      if (this.#binder.isBusy) await this.#binder.room();
-      else if (this.#preemptor.isBusy) await this.#preemptor.room();
+      if (extenders?.areInterested(pod)) await this.#scheduleWithExtenders(extenders, pod);
+      else this.#scheduleOne(pod);
+      if (this.#binder.isBusy) await this.#binder.waitForCapacity();
+      else if (this.#preemptor.isBusy) await this.#preemptor.waitForCapacity();
       else if (clock.monotonicMs() >= turnEndsMs) {
         await nextTurn();
         turnEndsMs = clock.monotonicMs() + TURN_MS;
@@ -251,74 +253,74 @@ export class Scheduler {
     }
   }
 
-  #try(pod: Pod): void {
+  #scheduleOne(pod: Pod): void {
     const beganMs = this.#dependencies.clock.monotonicMs();
-    const search = this.#search(pod);
+    const search = this.#searchOptions(pod);
     if (!search) return;
     const info = podInfoOf(pod);
-    this.#settle(info, chooseNode(info, this.#cache, search), beganMs);
+    this.#handleResult(info, chooseNode(info, this.#cache, search), beganMs);
   }
 
   /** Tries the pod with the extenders. While they respond, the pod may be deleted or get a node. */
-  async #tryWith(extenders: Extenders, pod: Pod): Promise<void> {
+  async #scheduleWithExtenders(extenders: Extenders, pod: Pod): Promise<void> {
     const beganMs = this.#dependencies.clock.monotonicMs();
-    const search = this.#search(pod);
+    const search = this.#searchOptions(pod);
     if (!search) return;
     const info = podInfoOf(pod);
     const isWaiting = (): boolean => !this.#closed && this.#queue.placeOf(info.key) === "trying";
     try {
       const choice = await extenders.choose(info, this.#cache, search);
-      if (isWaiting()) this.#settle(info, choice, beganMs);
+      if (isWaiting()) this.#handleResult(info, choice, beganMs);
     } catch (error) {
       if (!isWaiting()) return;
-      this.#tellSince(beganMs, "error", pod);
-      this.#queue.giveBackFailed(info.key);
+      this.#observeAttempt(beganMs, "error", pod);
+      this.#queue.addFailed(info.key);
       this.#reportFailure(pod, "SchedulerError", errorText(error));
     }
   }
 
   /** Settings for the search. Undefined if this scheduler is not responsible for the pod. */
-  #search(pod: Pod): ChooseOptions | undefined {
+  #searchOptions(pod: Pod): ChooseOptions | undefined {
     const { random } = this.#dependencies;
     const plugins = this.#profileOf(pod)?.plugins;
-    return plugins && { plugins, random, start: this.#start, memory: this.#cache.memory };
+    return plugins && { plugins, random, start: this.#nextStartIndex, memory: this.#cache.memory };
   }
 
-  #settle(info: PodInfo, choice: Choice, beganMs: number): void {
+  #handleResult(info: PodInfo, choice: Choice, beganMs: number): void {
     const { logger, clock, onDecision } = this.#dependencies;
     const { pod } = info;
     const { length } = this.#cache.nodes();
-    this.#start = length === 0 ? 0 : (this.#start + choice.examined) % length;
+    this.#nextStartIndex = length === 0 ? 0 : (this.#nextStartIndex + choice.examined) % length;
     const result = choice.kind === "node" ? "scheduled" : "unschedulable";
     const tookMs = clock.monotonicMs() - beganMs;
     this.#metrics?.searched(tookMs / 1_000);
     onDecision?.({ result, tookMs });
     if (choice.kind === "none") {
-      this.#tellSince(beganMs, "unschedulable", pod);
+      this.#observeAttempt(beganMs, "unschedulable", pod);
       logger.debug("no node fits", { pod: keyText(keyOf(pod)), reason: choice.message });
       this.#reportFailure(pod, "Unschedulable", choice.message);
-      this.#preemptor.settle(info, choice);
+      this.#preemptor.handleUnschedulable(info, choice);
       if (choice.refusedBy.includes(dynamicResources))
-        this.#tasks.run("make way", () => this.#reserver.makeWay(pod));
+        this.#tasks.run("make way", () => this.#reserver.deallocateBlockingClaims(pod));
       return;
     }
-    this.#reserver.note(pod, this.#cache.node(choice.nodeName)?.node);
+    this.#reserver.reserve(pod, this.#cache.node(choice.nodeName)?.node);
     this.#cache.setPod(pod, choice.nodeName, info);
     // A bound pod has left the queue.
-    const effort = this.#queue.effortOf(info.key);
+    const effort = this.#queue.attemptsOf(info.key);
     this.#tasks.run("bind", async () => {
       const outcome = await this.#bind(pod, choice.nodeName);
-      if (outcome === "bound") this.#tellSince(beganMs, "scheduled", pod, effort);
-      if (outcome === "failed") this.#tellSince(beganMs, "error", pod);
+      if (outcome === "bound") this.#observeAttempt(beganMs, "scheduled", pod, effort);
+      if (outcome === "failed") this.#observeAttempt(beganMs, "error", pod);
     });
   }
 
   /** `effort` is only given for a pod that was bound. */
-  #tellSince(
+  #observeAttempt(
     beganMs: number,
     result: AttemptResult,
     { spec }: Pod,
-    effort?: ReturnType<SchedulingQueue["effortOf"]>,
+    effort?: ReturnType<SchedulingQueue["attemptsOf"]>,
   ): void {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const pod = effort && { ...effort, seconds: (nowMs - effort.queuedMs) / 1_000 };
@@ -331,14 +333,14 @@ export class Scheduler {
     const key = podKey(pod);
     const name = keyText(keyOf(pod));
     const outcome = await this.#binder.bind(pod, nodeName);
-    if (outcome.kind === "bound") this.#reserver.bound(pod);
-    else await this.#reserver.takeBack(pod);
+    if (outcome.kind === "bound") this.#reserver.postBind(pod);
+    else await this.#reserver.unreserve(pod);
     switch (outcome.kind) {
       case "bound": {
         this.#queue.remove(key);
         logger.debug("pod bound", { pod: name, node: nodeName });
         const message = `Successfully assigned ${name} to ${nodeName}`;
-        this.#record(pod, { type: "Normal", reason: "Scheduled", message });
+        this.#recordEvent(pod, { type: "Normal", reason: "Scheduled", message });
         return outcome.kind;
       }
       case "gone":
@@ -346,18 +348,18 @@ export class Scheduler {
         return outcome.kind;
       case "waiting":
         this.#cache.removePod(key);
-        this.#queue.giveBackUnschedulable(key, [VOLUMES_BEING_BOUND]);
-        this.#want(pod, NOT_NOMINATED);
+        this.#queue.addUnschedulable(key, [VOLUMES_BEING_BOUND]);
+        this.#updateStatus(pod, NOT_NOMINATED);
         return outcome.kind;
       case "failed": {
         const known = informers.pods.get(name);
-        // The pod has a node after all. Another program has bound it, or our own binding succeeded
-        // and the response was lost.
+        // The pod is bound despite the error. Another program has bound it, or our own binding
+        // succeeded and the response was lost.
         if (known?.spec?.nodeName && podKey(known) === key) return outcome.kind;
         logger.warn("binding failed", { pod: name, node: nodeName, error: outcome.message });
-        this.#queue.giveBackFailed(key);
-        this.#leaveNode(key);
-        this.#want(pod, NOT_NOMINATED);
+        this.#queue.addFailed(key);
+        this.#removeFromNode(key);
+        this.#updateStatus(pod, NOT_NOMINATED);
         this.#reportFailure(pod, "SchedulerError", `binding rejected: ${outcome.message}`);
         return outcome.kind;
       }
@@ -365,12 +367,12 @@ export class Scheduler {
   }
 
   #reportFailure(pod: Pod, reason: Unscheduled, message: string): void {
-    const note = cutTo(message, MAX_NOTE_LENGTH);
-    this.#record(pod, { type: "Warning", reason: "FailedScheduling", message: note });
-    this.#explain(pod, reason, message);
+    const note = truncate(message, MAX_NOTE_LENGTH);
+    this.#recordEvent(pod, { type: "Warning", reason: "FailedScheduling", message: note });
+    this.#recordFailure(pod, reason, message);
   }
 
-  #record(pod: Pod, event: Omit<RecordedEvent, "about">): void {
+  #recordEvent(pod: Pod, event: Omit<RecordedEvent, "about">): void {
     this.#profileOf(pod)?.recorder.record({ about: referenceTo(pod), ...event });
   }
 
@@ -378,16 +380,16 @@ export class Scheduler {
     return this.#dependencies.profiles.get(spec?.schedulerName || DEFAULT_SCHEDULER_NAME);
   }
 
-  #explain(pod: Pod, reason: Unscheduled, message: string): void {
-    this.#want(pod, { condition: { reason, message } });
+  #recordFailure(pod: Pod, reason: Unscheduled, message: string): void {
+    this.#updateStatus(pod, { condition: { reason, message } });
   }
 
-  #want(pod: Pod, status: WaitingStatus): void {
-    if (!this.#closed) this.#conditions.want(pod, status);
+  #updateStatus(pod: Pod, status: WaitingStatus): void {
+    if (!this.#closed) this.#conditions.enqueue(pod, status);
   }
 }
 
-function cutTo(text: string, maxLength: number): string {
+function truncate(text: string, maxLength: number): string {
   const mark = " ...";
   return text.length <= maxLength ? text : `${text.slice(0, maxLength - mark.length)}${mark}`;
 }

@@ -17,7 +17,7 @@ import type { SchedulerSettings } from "./config/read-configuration.js";
 import { Extenders } from "./extenders/extenders.js";
 import type { Plugins } from "./framework/plugin.js";
 import { DEFAULT_PLUGINS } from "./plugins/default-plugins.js";
-import { DEFAULT_SCHEDULER_NAME, type Decision, type Profile, Scheduler } from "./scheduler.js";
+import { type Decision, DEFAULT_SCHEDULER_NAME, type Profile, Scheduler } from "./scheduler.js";
 
 const DEFAULT_PROFILES: ReadonlyMap<string, Plugins> = new Map([
   [DEFAULT_SCHEDULER_NAME, DEFAULT_PLUGINS],
@@ -43,7 +43,7 @@ export function startScheduler(
 ): RunningComponent {
   const { identity, settings } = options;
   const { elects, leaseName, leaseNamespace } = settings?.leader ?? DEFAULT_LEADER;
-  if (!elects) return startAlone(options, dependencies);
+  if (!elects) return startWithoutElection(options, dependencies);
   return startElectedComponent(
     {
       name: leaseName,
@@ -55,7 +55,7 @@ export function startScheduler(
   );
 }
 
-function startAlone(
+function startWithoutElection(
   options: SchedulerOptions,
   dependencies: ComponentDependencies,
 ): RunningComponent {

@@ -123,12 +123,12 @@ export class FieldShapes {
   ofType(name: string): FieldShape {
     const facts = this.#schema.typeOf(name);
     if (!facts) return WHOLE;
-    const shape = this.#known.get(facts) ?? this.#made(facts);
+    const shape = this.#known.get(facts) ?? this.#buildShape(facts);
     this.#known.set(facts, shape);
     return shape;
   }
 
-  #made(facts: TypeFacts): FieldShape {
+  #buildShape(facts: TypeFacts): FieldShape {
     if (facts.type === "object" || facts.type === "any") return ANY;
     if (!facts.fields || facts.mapType === "atomic") return WHOLE;
     // Types can refer to themselves, so the fields are read on demand.

@@ -205,7 +205,7 @@ class Evaluation {
     if (!compiled.usesOldSelf && known && equalTrees(known.now, known.before)) return undefined;
     const message =
       this.#message(compiled, inputs) ?? ((rule.message ?? "").trim() || `failed rule: ${name}`);
-    return this.#tell(value, compiled, { path: place.path, message });
+    return this.#reportViolation(value, compiled, { path: place.path, message });
   }
 
   #evaluate(program: Program, inputs: Inputs): Value {
@@ -229,7 +229,7 @@ class Evaluation {
     }
   }
 
-  #tell(
+  #reportViolation(
     value: unknown,
     { rule, fieldPath }: CompiledRule,
     { path, message }: { readonly path: string; readonly message: string },

@@ -41,7 +41,7 @@ describe("AdmissionChain.admit()", () => {
     const restless = signing("b", {
       admit: ({ object, rounds }) => {
         seen.push(rounds?.isSecond ?? false);
-        rounds?.again();
+        rounds?.requestReinvocation();
         return object;
       },
     });

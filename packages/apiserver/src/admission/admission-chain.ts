@@ -12,7 +12,7 @@ import type {
 import { isHostProcessCheck } from "./pod-security/host-processes.js";
 import { POD_SECURITY } from "./pod-security/pod-security.js";
 import { BINDING_ESCALATION, ROLE_ESCALATION } from "./role-escalation.js";
-import { WriteKindCache, type KindOfWrite } from "./write-kind-cache.js";
+import { type KindOfWrite, WriteKindCache } from "./write-kind-cache.js";
 
 interface Concerned {
   readonly admitting: readonly Required<Pick<AdmissionPlugin, "admit">>[];
@@ -20,7 +20,7 @@ interface Concerned {
 }
 
 export class AdmissionChain {
-  readonly #concerned: WriteKindCache<Concerned>;
+  readonly #pluginsByWrite: WriteKindCache<Concerned>;
   readonly #names: readonly string[];
   readonly #podSecurity: AdmissionPlugin | undefined;
 
@@ -34,9 +34,9 @@ export class AdmissionChain {
   ) {
     this.#names = names;
     this.#podSecurity = plugins.find(({ name }) => name === POD_SECURITY);
-    this.#concerned = new WriteKindCache((write) => {
+    this.#pluginsByWrite = new WriteKindCache((write) => {
       const all = [...plugins, ROLE_ESCALATION, BINDING_ESCALATION];
-      const concerned = all.filter((plugin) => concerns(plugin, write));
+      const concerned = all.filter((plugin) => handles(plugin, write));
       return {
         admitting: concerned.filter((plugin) => "admit" in plugin) as Concerned["admitting"],
         validating: concerned.filter((plugin) => "validate" in plugin) as Concerned["validating"],
@@ -50,11 +50,11 @@ export class AdmissionChain {
 
   /** Resolves with the object after all changes by plug-ins. Rejects with the first refusal. */
   async admit(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
-    const { admitting } = this.#concerned.of(writeOf(request));
+    const { admitting } = this.#pluginsByWrite.of(writeOf(request));
     if (admitting.length === 0 || isHostProcessCheck(request)) return request.object;
     const kept = new Map<string, unknown>();
     let isAgain = false;
-    const again = (): void => {
+    const requestReinvocation = (): void => {
       isAgain = true;
     };
     const round = async (object: KubeObject, rounds: AdmissionRounds): Promise<KubeObject> => {
@@ -65,14 +65,14 @@ export class AdmissionChain {
       }
       return now;
     };
-    const first = await round(request.object, { isSecond: false, again, kept });
-    return isAgain ? round(first, { isSecond: true, again, kept }) : first;
+    const first = await round(request.object, { isSecond: false, requestReinvocation, kept });
+    return isAgain ? round(first, { isSecond: true, requestReinvocation, kept }) : first;
   }
 
   /** Validates the object to be stored or deleted. Rejects with the first refusal. */
   async validate(request: AdmissionRequest, reader: AdmissionReader): Promise<void> {
     if (isHostProcessCheck(request)) return this.#podSecurity?.validate?.(request, reader);
-    for (const plugin of this.#concerned.of(writeOf(request)).validating) {
+    for (const plugin of this.#pluginsByWrite.of(writeOf(request)).validating) {
       const judged = plugin.validate(request, reader);
       if (judged instanceof Promise) await judged;
     }
@@ -83,7 +83,7 @@ function writeOf({ kind, operation, context }: AdmissionRequest): KindOfWrite {
   return { kind, operation, subresource: context.subresource };
 }
 
-function concerns(
+function handles(
   { operations, resources, subresources = [] }: AdmissionPlugin,
   { operation, kind, subresource }: KindOfWrite,
 ): boolean {

@@ -47,13 +47,13 @@ export interface AdmissionRequest {
 }
 
 /**
- * Rounds through the chain. If a webhook or policy changes the object, the chain runs a second
- * time, because earlier plug-ins have not seen the change (reinvocation, KEP-1144).
+ * The reinvocation state of a write. If a webhook or policy changes the object, the chain runs a
+ * second time, because earlier plug-ins have not seen the change (reinvocation, KEP-1144).
  */
 export interface AdmissionRounds {
   readonly isSecond: boolean;
   /** Requests a second round. There is no third one. */
-  readonly again: () => void;
+  readonly requestReinvocation: () => void;
   /** Data that plug-ins keep for the second round, by plug-in name. */
   readonly kept: Map<string, unknown>;
 }
@@ -97,7 +97,7 @@ export interface AdmissionReader {
   /** Creates an object with the server's rights. Rejects with `ApiError`. */
   create(resource: Resource, object: KubeObject): Promise<unknown>;
   /** Reads an object from the cache; undefined if the resource is not cached. */
-  recall<T extends KubeObject>(
+  getCachedWithVersion<T extends KubeObject>(
     resource: Resource<T>,
     key: ObjectKey,
   ): Promise<Recalled<T> | undefined>;

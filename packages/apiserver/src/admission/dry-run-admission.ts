@@ -2,7 +2,7 @@ import type { KubeObject } from "@sagong/api";
 import type { AdmissionReader, AdmissionRequest } from "./admission.js";
 import { AdmissionChain } from "./admission-chain.js";
 
-/** The same chain for writes that will not be stored. Plug-ins and webhooks see a dry run. */
+/** Wraps the admission chain for writes that will not be stored. Plug-ins and webhooks see a dry run. */
 export class DryRunAdmission extends AdmissionChain {
   readonly #chain: AdmissionChain;
 
@@ -16,14 +16,14 @@ export class DryRunAdmission extends AdmissionChain {
   }
 
   override admit(request: AdmissionRequest, reader: AdmissionReader): Promise<KubeObject> {
-    return this.#chain.admit(rehearsed(request), reader);
+    return this.#chain.admit(asDryRun(request), reader);
   }
 
   override validate(request: AdmissionRequest, reader: AdmissionReader): Promise<void> {
-    return this.#chain.validate(rehearsed(request), reader);
+    return this.#chain.validate(asDryRun(request), reader);
   }
 }
 
-function rehearsed(request: AdmissionRequest): AdmissionRequest {
+function asDryRun(request: AdmissionRequest): AdmissionRequest {
   return { ...request, context: { ...request.context, dryRun: true } };
 }

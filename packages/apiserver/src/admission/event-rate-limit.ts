@@ -36,7 +36,7 @@ class Limiter {
   }
 
   /** Counts one event. Returns the error if the limit is reached, else undefined. */
-  errorOf(request: AdmissionRequest, nowMs: number): string | undefined {
+  tryAccept(request: AdmissionRequest, nowMs: number): string | undefined {
     const { type, qps, burst, cacheSize = CACHE_SIZE } = this.#limit;
     const key = KEYS[type](request);
     const known = this.#buckets.get(key) ?? { tokens: burst, atMs: nowMs };
@@ -63,7 +63,7 @@ export function eventRateLimit(configuration: unknown): AdmissionPlugin {
     validate: (request, { clock }) => {
       if (request.context.dryRun) return;
       const nowMs = clock.monotonicMs();
-      const errors = limiters.flatMap((limiter) => limiter.errorOf(request, nowMs) ?? []);
+      const errors = limiters.flatMap((limiter) => limiter.tryAccept(request, nowMs) ?? []);
       if (errors.length === 0) return;
       const text = errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`;
       throw new ApiError("TooManyRequests", text ?? "");

@@ -1,6 +1,6 @@
 import type { LimitRangeItem, PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { describe, expect, it } from "vitest";
-import { whyClaimRefused, whyPodRefused } from "./limit-range-rules.js";
+import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.js";
 
 type Lists = Readonly<Record<"limits" | "requests", Readonly<Record<string, string>>>>;
 
@@ -13,7 +13,7 @@ const podOf = (...lists: readonly Partial<Lists>[]): Pod => ({
 
 const rangeOf = (...limits: readonly LimitRangeItem[]) => ({ metadata: {}, spec: { limits } });
 
-describe("whyPodRefused()", () => {
+describe("validatePodLimits()", () => {
   it.each<readonly [string, Partial<Lists>, Omit<LimitRangeItem, "type">, readonly string[]]>([
     [
       "a request below the minimum",
@@ -76,20 +76,20 @@ describe("whyPodRefused()", () => {
     ],
   ])("reports %s", (_, resources, limit, errors) => {
     const range = rangeOf({ type: "Container", ...limit });
-    expect(whyPodRefused(podOf(resources), range)).toEqual(errors);
+    expect(validatePodLimits(podOf(resources), range)).toEqual(errors);
   });
 
   it("sums the containers for a limit of type Pod", () => {
     const half = { requests: { memory: "512Mi" }, limits: { memory: "768Mi" } };
     const range = rangeOf({ type: "Pod", max: { memory: "1Gi" } });
-    expect(whyPodRefused(podOf(half), range)).toEqual([]);
-    expect(whyPodRefused(podOf(half, half), range)).toEqual([
+    expect(validatePodLimits(podOf(half), range)).toEqual([]);
+    expect(validatePodLimits(podOf(half, half), range)).toEqual([
       "maximum memory usage per Pod is 1Gi, but limit is 1536Mi",
     ]);
   });
 });
 
-describe("whyClaimRefused()", () => {
+describe("validateClaimLimits()", () => {
   it.each([
     ["1Gi", ["minimum storage usage per PersistentVolumeClaim is 2Gi, but request is 1Gi"]],
     ["3Gi", []],
@@ -101,6 +101,6 @@ describe("whyClaimRefused()", () => {
     };
     const bounds = { min: { storage: "2Gi" }, max: { storage: "5Gi" } };
     const range = rangeOf({ type: "PersistentVolumeClaim", ...bounds });
-    expect(whyClaimRefused(claim, range)).toEqual(errors);
+    expect(validateClaimLimits(claim, range)).toEqual(errors);
   });
 });

@@ -12,7 +12,7 @@ interface PodResources {
   readonly limits: ResourceList;
 }
 
-export function whyPodRefused({ spec }: Pod, { spec: range }: LimitRange): string[] {
+export function validatePodLimits({ spec }: Pod, { spec: range }: LimitRange): string[] {
   if (!spec) return [];
   return (range?.limits ?? []).flatMap((limit) => {
     if (limit.type === "Pod") {
@@ -30,7 +30,7 @@ export function whyPodRefused({ spec }: Pod, { spec: range }: LimitRange): strin
 }
 
 /** Checks a claim, which has only requests. */
-export function whyClaimRefused(
+export function validateClaimLimits(
   { spec }: PersistentVolumeClaim,
   { spec: range }: LimitRange,
 ): string[] {

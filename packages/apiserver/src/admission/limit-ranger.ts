@@ -8,7 +8,7 @@ import type { Container, LimitRange, PersistentVolumeClaim, Pod } from "@sagong/
 import type { ResourceList } from "@sagong/api/types";
 import type { AdmissionPlugin, AdmissionReader, AdmissionRequest } from "./admission.js";
 import { admissionForbidden } from "./admission-forbidden.js";
-import { whyClaimRefused, whyPodRefused } from "./limit-range-rules.js";
+import { validateClaimLimits, validatePodLimits } from "./limit-range-rules.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
 
@@ -25,9 +25,9 @@ export const LIMIT_RANGER: AdmissionPlugin = {
   validate: async (request, reader) => {
     for (const range of await rangesFor(request, reader)) {
       const errors = isPod(request)
-        ? whyPodRefused(request.object as Pod, range) // The resource determines the type, also below.
-        : whyClaimRefused(request.object as PersistentVolumeClaim, range);
-      if (errors.length > 0) throw admissionForbidden(request, together(errors));
+        ? validatePodLimits(request.object as Pod, range) // The resource determines the type, also below.
+        : validateClaimLimits(request.object as PersistentVolumeClaim, range);
+      if (errors.length > 0) throw admissionForbidden(request, joinErrors(errors));
     }
   },
 };
@@ -51,7 +51,7 @@ async function rangesFor(
 }
 
 /** Joins several errors like Kubernetes. */
-function together(errors: readonly string[]): string {
+function joinErrors(errors: readonly string[]): string {
   const different = [...new Set(errors)];
   return different.length === 1 ? (different[0] ?? "") : `[${different.join(", ")}]`;
 }

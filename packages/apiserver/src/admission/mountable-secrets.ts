@@ -30,7 +30,7 @@ export function secretError({ spec }: Pod, account: ServiceAccount): string | un
   return `imagePullSecrets[${at}].name="${imagePullSecrets[at]?.name}" is not allowed because service account ${account.metadata.name} does not reference that imagePullSecret`;
 }
 
-/** The same for ephemeral containers that are added to a running pod. */
+/** Like `secretError`, for ephemeral containers that are added to a running pod. */
 export function ephemeralSecretError({ spec }: Pod, account: ServiceAccount): string | undefined {
   const used = (spec?.ephemeralContainers ?? []).flatMap((one) =>
     ofContainer(`ephemeral container ${one.name}`, one),

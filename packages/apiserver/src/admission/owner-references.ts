@@ -18,7 +18,7 @@ export const OWNER_REFERENCES: AdmissionPlugin = {
       (object) => object?.metadata.ownerReferences ?? [],
     );
     if (equalTrees(now, before)) return undefined;
-    return judge(request, { now: now ?? [], before: before ?? [] }, reader);
+    return checkOwnerReferences(request, { now: now ?? [], before: before ?? [] }, reader);
   },
 };
 
@@ -27,7 +27,7 @@ interface References {
   readonly before: readonly OwnerReference[];
 }
 
-async function judge(
+async function checkOwnerReferences(
   request: AdmissionRequest,
   { now, before }: References,
   { authorizer, catalogue }: AdmissionReader,

@@ -59,7 +59,7 @@ function isResize({ context, object, before }: AdmissionRequest): boolean {
 
 async function nodeOf(request: AdmissionRequest, reader: AdmissionReader): Promise<Node> {
   const { nodeName: name = "" } = (request.object as Pod).spec ?? {};
-  const recalled = await reader.recall(NODES, { name });
+  const recalled = await reader.getCachedWithVersion(NODES, { name });
   const node = recalled?.object ?? (await reader.read(NODES, { name }));
   if (node) return node;
   throw admissionForbidden(request, `node ${JSON.stringify(name)} not found`);

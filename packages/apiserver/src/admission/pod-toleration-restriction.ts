@@ -37,7 +37,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
       const pod = request.object as Pod; // The only resource that it runs for.
       if (!pod.spec) return pod;
       const isNew = request.operation === "create";
-      const own = isNew ? await said(request, DEFAULTS, reader) : [];
+      const own = isNew ? await parseTolerations(request, DEFAULTS, reader) : [];
       const added = own ?? configuration.default ?? [];
       const isSized = qosClass(pod) !== "BestEffort";
       const all = isSized ? [...added, MEMORY] : added;
@@ -46,7 +46,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
     },
     validate: async (request, reader) => {
       const { tolerations = [] } = (request.object as Pod).spec ?? {}; // See above.
-      const own = await said(request, ALLOWED, reader);
+      const own = await parseTolerations(request, ALLOWED, reader);
       const allowed = own ?? configuration.whitelist ?? [];
       const isFine = (one: Toleration): boolean =>
         allowed.some((wider) => includesToleration(wider, one));
@@ -59,7 +59,7 @@ export function podTolerationRestriction(given: unknown): AdmissionPlugin {
 }
 
 /** Tolerations in an annotation of the namespace; undefined if it has none. */
-async function said(
+async function parseTolerations(
   request: AdmissionRequest,
   annotation: string,
   reader: AdmissionReader,

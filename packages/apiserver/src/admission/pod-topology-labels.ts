@@ -17,7 +17,7 @@ export const POD_TOPOLOGY_LABELS: AdmissionPlugin = {
     const [pod, before] = [request.object, request.before] as [Pod, Pod | undefined]; // Type of the resource.
     const { nodeName: name } = pod.spec ?? {};
     if (!name || name === before?.spec?.nodeName) return pod;
-    return reader.recall(NODES, { name }).then((node) => {
+    return reader.getCachedWithVersion(NODES, { name }).then((node) => {
       const { labels = {} } = node?.object?.metadata ?? {};
       const added = KEYS.flatMap((key) => (labels[key] === undefined ? [] : [[key, labels[key]]]));
       if (added.length === 0) return pod;

@@ -17,7 +17,7 @@ export const PRIORITY: AdmissionPlugin = {
   resources: ["pods", "priorityclasses.scheduling.k8s.io"],
   admit: (request, reader) => {
     if (request.kind.resource === "priorityclasses") return admitClass(request, reader);
-    return request.operation === "create" ? admitPod(request, reader) : kept(request);
+    return request.operation === "create" ? admitPod(request, reader) : keepPriority(request);
   },
 };
 
@@ -40,7 +40,7 @@ async function admitPod(request: AdmissionRequest, reader: AdmissionReader): Pro
 }
 
 /** Keeps the priority if an update omits it. */
-function kept({ object, before }: AdmissionRequest): Pod {
+function keepPriority({ object, before }: AdmissionRequest): Pod {
   const pod = object as Pod; // The resource determines the type, also below.
   const { priority, preemptionPolicy } = (before as Pod | undefined)?.spec ?? {};
   if (!pod.spec || (pod.spec.priority ?? priority) === undefined) return pod;

@@ -5,8 +5,8 @@ import type { AdmissionReader } from "./admission.js";
 /** Reads a namespace from the cache, or from the store if it is not cached. */
 export async function readNamespace(
   name: string,
-  reader: Pick<AdmissionReader, "read" | "recall">,
+  reader: Pick<AdmissionReader, "read" | "getCachedWithVersion">,
 ): Promise<Namespace | undefined> {
-  const recalled = await reader.recall(NAMESPACES, { name });
+  const recalled = await reader.getCachedWithVersion(NAMESPACES, { name });
   return recalled?.object ?? reader.read(NAMESPACES, { name });
 }

@@ -23,7 +23,7 @@ export const RESOURCE_CLAIM_STATUS: AdmissionPlugin = {
     const [now, before] = [statusOf(request.object), statusOf(request.before)];
     const errors = new FieldErrors();
     await checkBinding({ now, before, request, reader, errors });
-    // The devices' status disappears together with the allocation, whoever removes that.
+    // A user who removes the allocation may also remove the status of its devices.
     if (now.allocation) await checkDevices({ now, before, request, reader, errors });
     if (errors.causes.length > 0)
       throw invalid(request.kind, request.object.metadata.name ?? "", errors.causes);

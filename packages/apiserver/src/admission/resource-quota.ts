@@ -52,7 +52,7 @@ export function chargeQuotas(
 }
 
 /** Whether a write can increase the usage of quotas. */
-export function mayTakeMore({
+export function mayIncreaseUsage({
   operation,
   kind,
   context: { subresource },

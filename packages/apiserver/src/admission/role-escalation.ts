@@ -41,17 +41,17 @@ export const ROLE_ESCALATION: AdmissionPlugin = {
   resources: [`clusterroles.${RBAC}`, `roles.${RBAC}`],
   admit: async (request, reader) => {
     const { object, before } = request;
-    if (isFreeOfRights(request)) return object;
+    if (skipsEscalationCheck(request)) return object;
     const name = before?.metadata.name ?? "";
     if (await isAllowed("escalate", request.kind.resource, { name, request, reader }))
       return object;
     const { rules = [], aggregationRule } = object as ClusterRole; // A Role has a subset of these fields.
-    await refuseUnheld(rules, request, reader);
+    await confirmNoEscalation(rules, request, reader);
     const selects = aggregationRule ?? (before as ClusterRole | undefined)?.aggregationRule;
     if (!selects?.clusterRoleSelectors?.length) return object;
     // An aggregated role gets the rules of other roles, including future ones.
     const why = "must have cluster-admin privileges to use the aggregationRule";
-    await refuseUnheld(EVERYTHING, request, reader, why);
+    await confirmNoEscalation(EVERYTHING, request, reader, why);
     return object;
   },
 };
@@ -61,7 +61,7 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
   operations: ["create", "update"],
   resources: [`clusterrolebindings.${RBAC}`, `rolebindings.${RBAC}`],
   admit: async (request, reader) => {
-    if (isFreeOfRights(request)) return request.object;
+    if (skipsEscalationCheck(request)) return request.object;
     const { roleRef } = request.object as ClusterRoleBinding | RoleBinding; // The resource determines the type.
     // The kind's validation refuses invalid references.
     if (!roleRef?.name) return request.object;
@@ -72,7 +72,7 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
     const namespace = roleRef.kind === "Role" ? request.object.metadata.namespace : undefined;
     const role = await reader.read<ClusterRole>(resource, { namespace, name });
     if (!role) throw notFound(resource, name);
-    await refuseUnheld(role.rules ?? [], request, reader);
+    await confirmNoEscalation(role.rules ?? [], request, reader);
     return request.object;
   },
 };
@@ -81,7 +81,7 @@ export const BINDING_ESCALATION: AdmissionPlugin = {
  * Whether no check is needed: for admins, who have all rights, and for writes that change only
  * owners or finalizers.
  */
-function isFreeOfRights({ context, object, before }: AdmissionRequest): boolean {
+function skipsEscalationCheck({ context, object, before }: AdmissionRequest): boolean {
   if (isAdmin(context.user)) return true;
   return before !== undefined && equalTrees(withoutOwners(object), withoutOwners(before));
 }
@@ -108,7 +108,7 @@ async function isAllowed(
   return (await reader.authorizer.decide(context.user, attributes)).verdict === "allow";
 }
 
-async function refuseUnheld(
+async function confirmNoEscalation(
   wanted: readonly PolicyRule[],
   { kind, object, context: { user } }: AdmissionRequest,
   { authorizer, pause = NO_PAUSE }: AdmissionReader,

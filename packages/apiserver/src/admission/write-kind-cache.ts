@@ -10,7 +10,7 @@ export interface KindOfWrite {
 
 export class WriteKindCache<T> {
   /** Weak, because definitions of custom resources may be replaced. */
-  readonly #known = new WeakMap<KindDefinition, Map<string, T>>();
+  readonly #cache = new WeakMap<KindDefinition, Map<string, T>>();
   readonly #find: (write: KindOfWrite) => T;
 
   constructor(find: (write: KindOfWrite) => T) {
@@ -19,10 +19,10 @@ export class WriteKindCache<T> {
 
   of(write: KindOfWrite): T {
     const { kind, operation, subresource } = write;
-    let known = this.#known.get(kind);
+    let known = this.#cache.get(kind);
     if (!known) {
       known = new Map();
-      this.#known.set(kind, known);
+      this.#cache.set(kind, known);
     }
     const name = subresource === undefined ? operation : `${operation} ${subresource}`;
     let found = known.get(name);

@@ -174,7 +174,7 @@ export class AggregatedApis {
     } else if (now) {
       this.#tasks.run(name, () => this.#report(name, LOCALLY_AVAILABLE));
     }
-    if (known || api) this.#tell();
+    if (known || api) this.#notify();
   }
 
   async #keep(found: Found): Promise<void> {
@@ -182,7 +182,7 @@ export class AggregatedApis {
     const { signal } = found.end;
     const backoff = new Backoff(RETRY);
     while (!signal.aborted) {
-      const isReached = await this.#look(found).catch((error: unknown) => {
+      const isReached = await this.#checkAvailability(found).catch((error: unknown) => {
         this.#dependencies.logger.debug("an aggregated API did not answer: retrying", {
           name: found.api.name,
           error: errorText(error),
@@ -196,7 +196,7 @@ export class AggregatedApis {
   }
 
   /** Resolves with whether the server answers. Its documents are loaded before it is reported as available. */
-  async #look(found: Found): Promise<boolean> {
+  async #checkAvailability(found: Found): Promise<boolean> {
     const { api, end } = found;
     const availability = await checkAvailability(api, this.#dependencies);
     const isReached = availability.status === "True";
@@ -208,7 +208,7 @@ export class AggregatedApis {
     else if (found.discovery) found.discovery = { ...found.discovery, freshness: "Stale" };
     if (end.signal.aborted) return false;
     found.api = { ...found.api, isAvailable: isReached };
-    if (JSON.stringify([found.discovery, found.openApi]) !== before) this.#tell();
+    if (JSON.stringify([found.discovery, found.openApi]) !== before) this.#notify();
     await this.#report(name, availability);
     return isReached;
   }
@@ -257,7 +257,7 @@ export class AggregatedApis {
     }
   }
 
-  #tell(): void {
+  #notify(): void {
     for (const listener of this.#listeners) listener();
   }
 }

@@ -59,7 +59,7 @@ export class RequestAudit implements DecisionListener {
   }
 
   received(): void {
-    this.#tell("RequestReceived");
+    this.#emitStage("RequestReceived");
   }
 
   /** `constraint` is the verb that allowed it, if that was not `impersonate`. */
@@ -107,13 +107,13 @@ export class RequestAudit implements DecisionListener {
   started(code: number): void {
     if (this.#hasStarted || !this.#start.isLong) return;
     this.#hasStarted = true;
-    this.#tell("ResponseStarted", code);
+    this.#emitStage("ResponseStarted", code);
   }
 
   ended(code: number): void {
     this.started(code);
     for (const [key, value] of this.#notes?.annotations ?? []) this.#annotations[key] = value;
-    this.#tell("ResponseComplete", code);
+    this.#emitStage("ResponseComplete", code);
   }
 
   #name({ name, uid, resourceVersion }: Tree): void {
@@ -128,7 +128,7 @@ export class RequestAudit implements DecisionListener {
     };
   }
 
-  #tell(stage: AuditStage, code?: number): void {
+  #emitStage(stage: AuditStage, code?: number): void {
     const { clock, emit } = this.#listener;
     const decision = this.#decision;
     if (decision.omitStages.has(stage)) return;

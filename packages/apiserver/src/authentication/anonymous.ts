@@ -13,7 +13,7 @@ export class Anonymous implements Authenticator {
     this.#paths = paths && new Set(paths);
   }
 
-  userOf({ url }: SentRequest): User | undefined {
+  authenticate({ url }: SentRequest): User | undefined {
     const [path = ""] = url.split("?");
     return !this.#paths || this.#paths.has(path) ? ANONYMOUS : undefined;
   }

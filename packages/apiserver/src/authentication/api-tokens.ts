@@ -4,8 +4,8 @@ import type { TokenUser } from "@sagong/api/kinds";
 import type { TokenAuthenticator } from "./authenticator.js";
 
 export interface ApiTokens {
-  /** Like `TokenAuthenticator.userOf()`. */
-  userOf(token: string): User | undefined | Promise<User | undefined>;
+  /** Like `TokenAuthenticator.authenticate()`. */
+  authenticate(token: string): User | undefined | Promise<User | undefined>;
 }
 
 export function forAudiences(
@@ -13,12 +13,12 @@ export function forAudiences(
   apiAudiences: readonly string[],
 ): TokenAuthenticator {
   return {
-    userOf: async (token, requested): Promise<TokenUser | undefined> => {
+    authenticate: async (token, requested): Promise<TokenUser | undefined> => {
       const audiences =
         requested.length === 0
           ? apiAudiences
           : requested.filter((one) => apiAudiences.includes(one));
-      const user = audiences.length === 0 ? undefined : await tokens.userOf(token);
+      const user = audiences.length === 0 ? undefined : await tokens.authenticate(token);
       return user && { user, audiences };
     },
   };

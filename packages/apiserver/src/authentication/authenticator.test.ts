@@ -14,7 +14,7 @@ import { type SentParts, sentRequest } from "./testing/sent-request.js";
 
 const ADA = { name: "ada", groups: ["staff"] };
 const tokens = {
-  userOf: async (token: string) => {
+  authenticate: async (token: string) => {
     if (token === "old") throw new AuthenticationError("it has expired");
     return token === "good" ? { user: ADA, audiences: ["api"] } : undefined;
   },
@@ -26,7 +26,7 @@ const chain = new AuthenticatorChain({
   anonymous: new Anonymous(["/livez"]),
   onRefused: (why) => refusals.push(why),
 });
-const known = (parts: SentParts) => chain.userOf(sentRequest(parts));
+const known = (parts: SentParts) => chain.authenticate(sentRequest(parts));
 
 describe("AuthenticatorChain", () => {
   it("authenticates a bearer token, and adds the group system:authenticated", async () => {
@@ -111,7 +111,7 @@ describe("a front proxy", () => {
       anonymous: new Anonymous(),
       onRefused: (why) => refusals.push(why),
     });
-    return chain.userOf(
+    return chain.authenticate(
       sentRequest({ headers, peerIdentity, shownCertificate: { raw, fault: undefined } }),
     );
   };

@@ -25,7 +25,7 @@ export interface Authenticator {
    * request is necessary. Throws or rejects with `AuthenticationError` if the credentials are
    * invalid.
    */
-  userOf(request: SentRequest): User | undefined | Promise<User | undefined>;
+  authenticate(request: SentRequest): User | undefined | Promise<User | undefined>;
 }
 
 /** Determines the user of a token. */
@@ -34,7 +34,7 @@ export interface TokenAuthenticator {
    * Undefined if the token has another type or other audiences. Empty `audiences` mean those of the
    * API itself. Rejects with `AuthenticationError` if the token is invalid.
    */
-  userOf(token: string, audiences: readonly string[]): Promise<TokenUser | undefined>;
+  authenticate(token: string, audiences: readonly string[]): Promise<TokenUser | undefined>;
 }
 
 /** The reason why credentials are invalid. Clients only get `Unauthorized`; the reason is in the log. */
@@ -61,12 +61,12 @@ export class AuthenticatorChain {
    * Rejects with `ApiError` Unauthorized. Invalid credentials do not matter if a later
    * authenticator recognizes the user.
    */
-  async userOf(request: SentRequest): Promise<User> {
+  async authenticate(request: SentRequest): Promise<User> {
     const { links, anonymous, onRefused } = this.#options;
     const mistakes: string[] = [];
     for (const link of links) {
       try {
-        const answer = link.userOf(request);
+        const answer = link.authenticate(request);
         const user = answer && "then" in answer ? await answer : answer;
         if (user) return user;
       } catch (error) {
@@ -75,7 +75,7 @@ export class AuthenticatorChain {
       }
     }
     // Requests with invalid credentials are refused, not treated as anonymous.
-    const stranger = mistakes.length === 0 ? await anonymous?.userOf(request) : undefined;
+    const stranger = mistakes.length === 0 ? await anonymous?.authenticate(request) : undefined;
     if (stranger) return stranger;
     onRefused?.(mistakes.join("; ") || "the request has no credentials");
     throw new ApiError("Unauthorized", "Unauthorized");
@@ -84,21 +84,21 @@ export class AuthenticatorChain {
 
 /** Combines token authenticators. The first one that recognizes the token decides. */
 export class TokenAuthenticators implements TokenAuthenticator {
-  readonly #links: readonly TokenAuthenticator[];
+  readonly #authenticators: readonly TokenAuthenticator[];
 
   constructor(links: readonly TokenAuthenticator[]) {
-    this.#links = links;
+    this.#authenticators = links;
   }
 
   /**
    * Rejects with a combined `AuthenticationError` if no authenticator recognizes the token and some
    * have failed.
    */
-  async userOf(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
+  async authenticate(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
     const mistakes: string[] = [];
-    for (const link of this.#links) {
+    for (const link of this.#authenticators) {
       try {
-        const known = await link.userOf(token, audiences);
+        const known = await link.authenticate(token, audiences);
         if (known) return known;
       } catch (error) {
         if (!(error instanceof AuthenticationError)) throw error;
@@ -113,7 +113,7 @@ export class TokenAuthenticators implements TokenAuthenticator {
 const AUTHENTICATED = "system:authenticated";
 
 /** Adds the group of all authenticated users, like kube-apiserver. */
-export function authenticated(user: User): User {
+export function addAuthenticatedGroup(user: User): User {
   const { groups } = user;
   if (groups.includes(AUTHENTICATED) || groups.includes("system:unauthenticated")) return user;
   return { ...user, groups: [...groups, AUTHENTICATED] };

@@ -6,7 +6,7 @@
 import type { User } from "@sagong/api";
 import { headerValues } from "@sagong/client/rest";
 import {
-  authenticated,
+  addAuthenticatedGroup,
   AuthenticationError,
   type Authenticator,
   type SentRequest,
@@ -23,24 +23,24 @@ export class BearerTokens implements Authenticator {
     this.#tokens = tokens;
   }
 
-  userOf(request: SentRequest): Promise<User> | undefined {
-    const token = tokenOf(request.headers) ?? tokenOfSocket(request);
-    return token === undefined ? undefined : this.#userOf(token);
+  authenticate(request: SentRequest): Promise<User> | undefined {
+    const token = readBearerToken(request.headers) ?? readWebSocketToken(request);
+    return token === undefined ? undefined : this.#authenticateToken(token);
   }
 
-  async #userOf(token: string): Promise<User> {
-    const known = await this.#tokens.userOf(token, []);
+  async #authenticateToken(token: string): Promise<User> {
+    const known = await this.#tokens.authenticate(token, []);
     if (!known) throw new AuthenticationError(INVALID_TOKEN);
-    return authenticated(known.user);
+    return addAuthenticatedGroup(known.user);
   }
 }
 
-function tokenOf({ authorization }: SentRequest["headers"]): string | undefined {
+function readBearerToken({ authorization }: SentRequest["headers"]): string | undefined {
   // Other authorization schemes are ignored.
   return /^\s*bearer +(\S+)/i.exec(authorization ?? "")?.[1];
 }
 
-function tokenOfSocket({ headers, takeConnection }: SentRequest): string | undefined {
+function readWebSocketToken({ headers, takeConnection }: SentRequest): string | undefined {
   const asked = headers["sec-websocket-protocol"];
   if (!takeConnection || asked === undefined) return undefined;
   const tokens = headerValues(asked).filter((one) => one.startsWith(PROTOCOL));

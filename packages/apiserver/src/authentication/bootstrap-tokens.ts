@@ -15,7 +15,7 @@ export class BootstrapTokens implements ApiTokens {
     this.#dependencies = dependencies;
   }
 
-  async userOf(token: string): Promise<User | undefined> {
+  async authenticate(token: string): Promise<User | undefined> {
     const name = bootstrapSecretName(token);
     if (name === undefined) return undefined;
     const { client, clock } = this.#dependencies;

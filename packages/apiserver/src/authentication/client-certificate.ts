@@ -19,9 +19,9 @@ export class ClientCertificates implements Authenticator {
     this.#authorities = authorities;
   }
 
-  userOf(request: SentRequest): User | undefined {
+  authenticate(request: SentRequest): User | undefined {
     const { peerIdentity } = request;
-    if (!peerIdentity) return refuseShown(request);
+    if (!peerIdentity) return rejectUnverified(request);
     const known = this.#users.get(peerIdentity);
     if (known) return known;
     const user = userOfIdentity(peerIdentity);
@@ -36,7 +36,7 @@ export class ClientCertificates implements Authenticator {
   }
 }
 
-function refuseShown({ shownCertificate: shown }: SentRequest): undefined {
+function rejectUnverified({ shownCertificate: shown }: SentRequest): undefined {
   if (shown?.fault === undefined) return;
   throw new AuthenticationError(`the client certificate is not valid: ${shown.fault}`);
 }

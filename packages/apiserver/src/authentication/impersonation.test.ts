@@ -3,14 +3,14 @@ import { ADMIN_ACCESS, type Authorizer, UnionAuthorizer } from "@sagong/api/acce
 import type { PolicyRule } from "@sagong/api/gen/rbac-v1";
 import { describe, expect, it } from "vitest";
 import { RbacPolicy } from "../authorization/rbac/rbac-policy.js";
-import { impersonated, type ImpersonationContext } from "./impersonation.js";
+import { impersonate, type ImpersonationContext } from "./impersonation.js";
 
 const ADMIN = { name: "admin", groups: ["system:masters", "system:authenticated"] };
 const ADA = { name: "ada", groups: ["system:authenticated"] };
 
-describe("impersonated()", () => {
+describe("impersonate()", () => {
   it("is undefined if the request has no impersonation headers", () => {
-    expect(impersonated(ADMIN, { accept: "*/*" }, only(ADMIN_ACCESS))).toBeUndefined();
+    expect(impersonate(ADMIN, { accept: "*/*" }, only(ADMIN_ACCESS))).toBeUndefined();
   });
 
   it.each([
@@ -48,16 +48,16 @@ describe("impersonated()", () => {
       { name: "eve", groups: ["system:unauthenticated"] },
     ],
   ])("impersonates the user in %j", async (headers, user) => {
-    expect(await impersonated(ADMIN, headers, only(ADMIN_ACCESS))).toEqual({ user });
+    expect(await impersonate(ADMIN, headers, only(ADMIN_ACCESS))).toEqual({ user });
   });
 
   it("rejects callers without permission, and groups without a user", async () => {
     await expect(
-      impersonated(ADA, { "impersonate-user": "admin" }, only(ADMIN_ACCESS)),
+      impersonate(ADA, { "impersonate-user": "admin" }, only(ADMIN_ACCESS)),
     ).rejects.toThrow(
       'users "admin" is forbidden: User "ada" cannot impersonate resource "users" in API group "" at the cluster scope',
     );
-    expect(() => impersonated(ADMIN, { "impersonate-group": "staff" }, only(ADMIN_ACCESS))).toThrow(
+    expect(() => impersonate(ADMIN, { "impersonate-group": "staff" }, only(ADMIN_ACCESS))).toThrow(
       "without impersonating a user",
     );
   });
@@ -72,7 +72,7 @@ describe("impersonated()", () => {
       { verbs, apiGroups: [identities], resources: ["userextras/scope"], resourceNames: ["read"] },
     ]);
     const as = async (headers: Record<string, string>) =>
-      (await impersonated(ADA, { "impersonate-user": "bob", ...headers }, only(authorizer)))?.user;
+      (await impersonate(ADA, { "impersonate-user": "bob", ...headers }, only(authorizer)))?.user;
     expect(await as({ "impersonate-group": "staff" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-extra-scope": "read" })).toMatchObject({ name: "bob" });
     expect(await as({ "impersonate-user": "system:serviceaccount:shop:web" })).toBeDefined();
@@ -87,7 +87,7 @@ describe("impersonated()", () => {
   });
 });
 
-describe("impersonated() with constrained impersonation", () => {
+describe("impersonate() with constrained impersonation", () => {
   const PODS = { group: "", resource: "pods", namespace: "shop" };
   const LIST = { ...PODS, verb: "list" };
   const IDENTITIES = ["authentication.k8s.io"];
@@ -119,7 +119,7 @@ describe("impersonated() with constrained impersonation", () => {
   ])("allows only the permitted requests in mode %s", async (mode, resource, headers, groups) => {
     const authorizer = allowing([listAs(mode), identity(mode, resource)]);
     const as = async (attributes: AccessAttributes) =>
-      impersonated(ADA, headers, () => ({ authorizer, attributes }));
+      impersonate(ADA, headers, () => ({ authorizer, attributes }));
     expect(await as(LIST)).toEqual({
       user: { name: headers["impersonate-user"], groups },
       constraint: `impersonate:${mode}`,
@@ -129,7 +129,7 @@ describe("impersonated() with constrained impersonation", () => {
     );
     const withoutIdentity = allowing([listAs(mode)]);
     await expect(
-      impersonated(ADA, headers, () => ({ authorizer: withoutIdentity, attributes: LIST })),
+      impersonate(ADA, headers, () => ({ authorizer: withoutIdentity, attributes: LIST })),
     ).rejects.toThrow(`cannot impersonate:${mode} resource "${resource}"`);
   });
 
@@ -142,7 +142,7 @@ describe("impersonated() with constrained impersonation", () => {
       extra: { "authentication.kubernetes.io/node-name": ["n1"] },
     };
     const as = async (node: string) =>
-      impersonated(agent, { "impersonate-user": `system:node:${node}` }, () => ({
+      impersonate(agent, { "impersonate-user": `system:node:${node}` }, () => ({
         authorizer,
         attributes: LIST,
       }));
@@ -160,7 +160,7 @@ describe("impersonated() with constrained impersonation", () => {
       const authorizer = allowing([listAs("user-info"), all]);
       const attributes = LIST;
       const sent = { "impersonate-user": "bob", ...headers };
-      await expect(impersonated(ADA, sent, () => ({ authorizer, attributes }))).rejects.toThrow(
+      await expect(impersonate(ADA, sent, () => ({ authorizer, attributes }))).rejects.toThrow(
         "not allowed with rights for certain requests",
       );
     },

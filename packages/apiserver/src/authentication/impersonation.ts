@@ -35,13 +35,13 @@ export interface ImpersonationContext {
 }
 
 /** Undefined if the request acts for its sender. Throws or rejects with `ApiError`. */
-export function impersonated(
+export function impersonate(
   sender: User,
   headers: Headers,
   context: () => ImpersonationContext,
 ): Promise<Impersonation> | undefined {
-  const other = otherOf(headers);
-  return other && becomeOther(sender, other, context());
+  const other = parseImpersonation(headers);
+  return other && authorizeImpersonation(sender, other, context());
 }
 
 interface Other {
@@ -52,7 +52,7 @@ interface Other {
   readonly extra: Readonly<Record<string, readonly string[]>>;
 }
 
-function otherOf(headers: Headers): Other | undefined {
+function parseImpersonation(headers: Headers): Other | undefined {
   // A fast check, because hardly any request uses impersonation.
   if (!Object.keys(headers).some((header) => header.startsWith("impersonate-"))) return undefined;
   const textOf = (header: string): string => headerText(headers[header] ?? "");
@@ -94,8 +94,8 @@ const MODES: readonly Mode[] = [
   },
 ];
 
-/** Like the original, reports the refusal of the first mode that the user could have. */
-async function becomeOther(
+/** Like kube-apiserver, reports the denial of the first mode that applies to the user. */
+async function authorizeImpersonation(
   sender: User,
   other: Other,
   { authorizer, attributes }: ImpersonationContext,
@@ -107,19 +107,19 @@ async function becomeOther(
     const requester = mode === "associated-node" ? withoutNode(sender) : sender;
     const on = { ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` };
     const refused =
-      (await refusalOf(authorizer, requester, [on])) ??
-      (await refusalOf(NEVER, requester, dangersIn(other, verb))) ??
-      (await refusalOf(authorizer, requester, accessTo(other, verb)));
+      (await findDenial(authorizer, requester, [on])) ??
+      (await findDenial(NEVER, requester, findForbiddenValues(other, verb))) ??
+      (await findDenial(authorizer, requester, accessTo(other, verb)));
     if (!refused) return { user: userOf(other, true), constraint: verb };
     refusal ??= refused;
   }
-  const refused = await refusalOf(authorizer, sender, accessTo(other, LEGACY));
+  const refused = await findDenial(authorizer, sender, accessTo(other, LEGACY));
   if (refused) throw refusal ?? refused;
   return { user: userOf(other, false) };
 }
 
 /** Resolves with the first refusal. Undefined if the user has all the rights. */
-async function refusalOf(
+async function findDenial(
   authorizer: Authorizer,
   user: User,
   all: readonly AccessAttributes[],
@@ -138,7 +138,7 @@ const NEVER: Authorizer = {
 };
 
 /** Values that no constrained right allows: the admins' group, empty ones, and invalid keys. */
-function dangersIn({ groups, extra }: Other, verb: string): readonly AccessAttributes[] {
+function findForbiddenValues({ groups, extra }: Other, verb: string): readonly AccessAttributes[] {
   const common = { verb, group: IDENTITY_GROUP };
   return [
     ...groups
@@ -192,7 +192,7 @@ function identityOf(name: string, verb: string): Omit<AccessAttributes, "verb" |
   if (namespace !== undefined) return { resource: "serviceaccounts", namespace, name: account };
   const node = verb === LEGACY ? undefined : nodeOf(name);
   if (node === undefined) return { resource: "users", name };
-  // The right to be one's own node is the same on every node.
+  // The right to impersonate the sender's own node does not name the node.
   return { resource: "nodes", name: verb.endsWith(":associated-node") ? "*" : node };
 }
 
@@ -221,7 +221,7 @@ function nodeOfAccount({ name, extra }: User): string | undefined {
   return SERVICE_ACCOUNT.test(name) && nodes.length === 1 ? nodes[0] : undefined;
 }
 
-/** Authorizers decide about an account on its own node without knowing the node. */
+/** Removes the node's name from the user, so that the decision is equal on all nodes. */
 function withoutNode({ extra = {}, ...user }: User): User {
   const keys = Object.keys(extra).toSorted();
   return { ...user, extra: { "authentication.kubernetes.io/associated-node-keys": keys } };

@@ -62,17 +62,17 @@ describe("tokens of service accounts", () => {
     const after = await open({
       serviceAccounts: { issuers: ["https://new", "https://old"], signingKey: key, keys: [old] },
     });
-    expect(await after.tokens.userOf(token, [])).toMatchObject({
+    expect(await after.tokens.authenticate(token, [])).toMatchObject({
       user: { name: "system:serviceaccount:default:ci" },
     });
     const later = await open({
       serviceAccounts: { issuers: ["https://new"], signingKey: key, keys: [old] },
     });
-    await expect(later.tokens.userOf(token, ["https://old"])).rejects.toThrow(
+    await expect(later.tokens.authenticate(token, ["https://old"])).rejects.toThrow(
       'issuer "https://old" is invalid',
     );
     const last = await open({ serviceAccounts: { issuers: ["https://old"], signingKey: key } });
-    expect(await last.tokens.userOf(token, [])).toBeUndefined();
+    expect(await last.tokens.authenticate(token, [])).toBeUndefined();
   });
 
   it("can be verified by third parties with the published keys", async () => {
@@ -118,13 +118,13 @@ describe("a token webhook", () => {
     });
     const headers = { authorization: "Bearer good" };
     for (let i = 0; i < 3; i++)
-      expect(await authenticator.userOf(sentRequest({ headers }))).toEqual({
+      expect(await authenticator.authenticate(sentRequest({ headers }))).toEqual({
         name: "ada",
         groups: ["staff", "system:authenticated"],
       });
     expect(server.asked).toHaveLength(1);
-    await expect(tokens.userOf("bad", [])).rejects.toThrow("unknown here");
-    expect(await tokens.userOf("good", ["vault"])).toBeUndefined();
+    await expect(tokens.authenticate("bad", [])).rejects.toThrow("unknown here");
+    expect(await tokens.authenticate("good", ["vault"])).toBeUndefined();
     await server.close();
   });
 });
@@ -139,10 +139,10 @@ describe("openAuthentication()", () => {
     const { authenticator } = await write(
       "kind: AuthenticationConfiguration\nanonymous: {enabled: true, conditions: [{path: /livez}]}",
     );
-    expect(await authenticator.userOf(sentRequest({ url: "/livez" }))).toMatchObject({
+    expect(await authenticator.authenticate(sentRequest({ url: "/livez" }))).toMatchObject({
       name: "system:anonymous",
     });
-    await expect(authenticator.userOf(sentRequest({ url: "/api" }))).rejects.toThrow(
+    await expect(authenticator.authenticate(sentRequest({ url: "/api" }))).rejects.toThrow(
       "Unauthorized",
     );
     await expect(open({ configurationFile, anonymous: true })).rejects.toThrow(
@@ -170,7 +170,7 @@ describe("openAuthentication()", () => {
     write("anonymous: {enabled: true, conditions: [{path: /livez}]}");
     const opened = await open({ configurationFile }, { clock: still, logger });
     const isLetIn = (url: string) =>
-      opened.authenticator.userOf(sentRequest({ url })).then(
+      opened.authenticator.authenticate(sentRequest({ url })).then(
         () => true,
         () => false,
       );

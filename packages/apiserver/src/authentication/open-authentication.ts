@@ -9,8 +9,8 @@ import { Anonymous } from "./anonymous.js";
 import { forAudiences } from "./api-tokens.js";
 import type { AuthenticationOptions, ServiceAccountOptions } from "./authentication-options.js";
 import {
-  AuthenticatorChain,
   type Authenticator,
+  AuthenticatorChain,
   type TokenAuthenticator,
   TokenAuthenticators,
 } from "./authenticator.js";
@@ -58,7 +58,7 @@ export async function openAuthentication(
   dependencies: AuthenticationDependencies,
 ): Promise<Authentication> {
   const { client, clock, logger, clusterCa } = dependencies;
-  const accounts = openAccounts(options, dependencies);
+  const accounts = openServiceAccountTokens(options, dependencies);
   const { apiAudiences } = accounts.settings;
   const links: TokenAuthenticator[] = [];
   if (options.tokenFile !== undefined) {
@@ -82,14 +82,16 @@ export async function openAuthentication(
   };
   let configured = openConfigured();
   if (hasJwt)
-    links.push({ userOf: (token, audiences) => configured.tokens.userOf(token, audiences) });
+    links.push({
+      authenticate: (token, audiences) => configured.tokens.authenticate(token, audiences),
+    });
   if (options.webhook)
     links.push(new WebhookTokens({ ...options.webhook, apiAudiences }, { clock }));
   const known = new TokenAuthenticators(links);
   const clientCa = `${clusterCa}\n${options.clientCa ?? ""}`;
   const authenticator = new AuthenticatorChain({
-    links: [...certificateLinks(options, clientCa), new BearerTokens(known)],
-    anonymous: { userOf: (request) => configured.anonymous?.userOf(request) },
+    links: [...certificateAuthenticators(options, clientCa), new BearerTokens(known)],
+    anonymous: { authenticate: (request) => configured.anonymous?.authenticate(request) },
     onRefused: (why) => logger.info("request refused: unknown user", { why }),
   });
   const { configurationFile: file } = options;
@@ -111,7 +113,7 @@ export async function openAuthentication(
     },
     tokens: {
       issue: (account, request) => accounts.issue(account, request),
-      userOf: (token, audiences) => known.userOf(token, audiences),
+      authenticate: (token, audiences) => known.authenticate(token, audiences),
     },
     trustedCa: `${clientCa}\n${options.requestHeader?.clientCa ?? ""}`,
   };
@@ -130,7 +132,7 @@ function anonymousOf(
   return enabled ? new Anonymous(paths.length > 0 ? paths : undefined) : undefined;
 }
 
-function certificateLinks(
+function certificateAuthenticators(
   { requestHeader }: AuthenticationOptions,
   clientCa: string,
 ): readonly Authenticator[] {
@@ -144,7 +146,7 @@ function certificateLinks(
   return [new RequestHeaders({ ...requestHeader, authorities }), new ClientCertificates(clients)];
 }
 
-function openAccounts(
+function openServiceAccountTokens(
   { serviceAccounts = {}, apiAudiences }: AuthenticationOptions,
   { client, clock, logger, newUid, pkiDir }: AuthenticationDependencies,
 ): ServiceAccountTokens {

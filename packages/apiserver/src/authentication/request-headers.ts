@@ -8,7 +8,7 @@ import type { CertificateAuthorities } from "@sagong/client/pki";
 import { decodedKey, headerText } from "@sagong/client/rest";
 import type { PeerIdentity } from "@sagong/rpc";
 import {
-  authenticated,
+  addAuthenticatedGroup,
   AuthenticationError,
   type Authenticator,
   type SentRequest,
@@ -32,7 +32,7 @@ export interface RequestHeaderOptions extends RequestHeaderNames {
 }
 
 /** Whether the header contains identity information. `header` must be in lower case. */
-export function tellsIdentity(header: string, names: RequestHeaderNames): boolean {
+export function isIdentityHeader(header: string, names: RequestHeaderNames): boolean {
   const { usernameHeaders, uidHeaders, groupHeaders, extraHeaderPrefixes } = names;
   return (
     [usernameHeaders, uidHeaders, groupHeaders]
@@ -59,7 +59,7 @@ export class RequestHeaders implements Authenticator {
     };
   }
 
-  userOf(request: SentRequest): User | undefined {
+  authenticate(request: SentRequest): User | undefined {
     const { peerIdentity } = request;
     if (!peerIdentity || !this.#isProxy(peerIdentity, request)) return undefined;
     const { allowedNames } = this.#options;
@@ -103,7 +103,7 @@ function userOfHeaders(
       extra[key] = [...(extra[key] ?? []), ...valuesOf(header)];
     }
   }
-  return authenticated({
+  return addAuthenticatedGroup({
     name,
     groups: groupHeaders.flatMap(valuesOf),
     ...(uid ? { uid } : {}),

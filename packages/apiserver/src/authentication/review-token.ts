@@ -1,5 +1,9 @@
 import type { TokenError, TokenUser } from "@sagong/api/kinds";
-import { authenticated, AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
+import {
+  addAuthenticatedGroup,
+  AuthenticationError,
+  type TokenAuthenticator,
+} from "./authenticator.js";
 import { INVALID_TOKEN } from "./bearer-tokens.js";
 
 /** The result of a TokenReview, with the error texts of kube-apiserver. */
@@ -9,8 +13,8 @@ export async function reviewToken(
   audiences: readonly string[],
 ): Promise<TokenError | TokenUser> {
   try {
-    const known = await tokens?.userOf(token, audiences);
-    return known ? { ...known, user: authenticated(known.user) } : { error: INVALID_TOKEN };
+    const known = await tokens?.authenticate(token, audiences);
+    return known ? { ...known, user: addAuthenticatedGroup(known.user) } : { error: INVALID_TOKEN };
   } catch (error) {
     if (!(error instanceof AuthenticationError)) throw error;
     return { error: `[${INVALID_TOKEN}, ${error.message}]` };

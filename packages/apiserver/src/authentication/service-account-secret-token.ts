@@ -30,7 +30,7 @@ export function dayText(wallMs: number): string {
 }
 
 /** Rejects with `AuthenticationError` if the secret contains another token or the account is gone. */
-export async function userOfSecretToken(
+export async function authenticateSecretToken(
   token: string,
   claims: SecretTokenClaims,
   place: SecretTokenPlace,
@@ -52,7 +52,7 @@ export async function userOfSecretToken(
     const found = account?.metadata.uid ?? "none";
     throw new AuthenticationError(`service account UID (${found}) does not match claim (${uid})`);
   }
-  await noteUse(secret, place);
+  await recordLastUse(secret, place);
   if (!secret.metadata.labels?.[INVALID_SINCE]) return user;
   throw new AuthenticationError(
     `the token in secret ${namespace}/${secretName} for service account ${namespace}/${name} has been marked invalid. Use tokens from the TokenRequest API or manually created secret-based tokens, or remove the '${INVALID_SINCE}' label from the secret to temporarily allow use of this token`,
@@ -60,7 +60,10 @@ export async function userOfSecretToken(
 }
 
 /** Writes the day into the secret, once a day. A token stays valid if that fails. */
-async function noteUse(secret: Secret, { client, clock, logger }: SecretTokenPlace): Promise<void> {
+async function recordLastUse(
+  secret: Secret,
+  { client, clock, logger }: SecretTokenPlace,
+): Promise<void> {
   const { metadata } = secret;
   const today = dayText(clock.wallMs());
   // Another server's clock may be ahead.

@@ -36,7 +36,7 @@ import {
 } from "@sagong/client/pki";
 import { AuthenticationError, type TokenAuthenticator } from "./authenticator.js";
 import { CREDENTIAL_ID } from "./client-certificate.js";
-import { userOfSecretToken } from "./service-account-secret-token.js";
+import { authenticateSecretToken } from "./service-account-secret-token.js";
 import { checkSubjects } from "./token-subjects.js";
 
 /** Default of kube-apiserver's --service-account-issuer. The API's default audience is the same. */
@@ -123,7 +123,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     const seconds = Math.min(expirationSeconds, maxSeconds);
     const audiences = requested.length > 0 ? requested : apiAudiences;
     const reference = request.spec?.boundObjectRef;
-    const bound = reference ? await this.#bound(reference, key) : {};
+    const bound = reference ? await this.#findBoundObject(reference, key) : {};
     const nowMs = clock.wallMs();
     const now = Math.floor(nowMs / 1_000);
     const isExtended =
@@ -153,7 +153,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
     };
   }
 
-  async #bound(
+  async #findBoundObject(
     { apiVersion = "v1", kind = "", name = "", uid }: BoundObjectReference,
     { name: account, namespace }: ObjectKey,
   ): Promise<BoundClaims> {
@@ -183,9 +183,9 @@ export class ServiceAccountTokens implements TokenAuthenticator {
   }
 
   /** Rejects with `AuthenticationError` if the token was issued by this cluster but is no longer valid. */
-  async userOf(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
+  async authenticate(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
     const { client, clock, logger } = this.#dependencies;
-    const claims = this.#read(token);
+    const claims = this.#verify(token);
     if (!claims) return undefined;
     const { issuers, apiAudiences, looksUp } = this.#settings;
     const isBound = "kubernetes.io" in claims;
@@ -199,7 +199,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
       );
     }
     if (!isBound) {
-      const user = await userOfSecretToken(token, claims, { client, looksUp, clock, logger });
+      const user = await authenticateSecretToken(token, claims, { client, looksUp, clock, logger });
       return { user, audiences: known };
     }
     if (!issuers.includes(claims.iss))
@@ -218,7 +218,7 @@ export class ServiceAccountTokens implements TokenAuthenticator {
   }
 
   /** Verifies the signature only once per token, because that costs more than most requests. */
-  #read(token: string): SecretTokenClaims | TokenClaims | undefined {
+  #verify(token: string): SecretTokenClaims | TokenClaims | undefined {
     const known = this.#verified.get(token);
     if (known) return known;
     const claims = readToken(token, this.keys.verifying);

@@ -16,15 +16,15 @@ function open(text: string, warnings: string[] = []): TokenFile {
 describe("TokenFile", () => {
   it("has a user for each line", () => {
     const file = open('t1,ada,1,"staff,post"\n\n"t,2",bob,2\r\nt3,"B ""x""",3,one');
-    expect(file.userOf("t1")).toEqual({ name: "ada", uid: "1", groups: ["staff", "post"] });
-    expect(file.userOf("t,2")).toEqual({ name: "bob", uid: "2", groups: [] });
-    expect(file.userOf("t3")).toEqual({ name: 'B "x"', uid: "3", groups: ["one"] });
-    expect(file.userOf("t")).toBeUndefined();
+    expect(file.authenticate("t1")).toEqual({ name: "ada", uid: "1", groups: ["staff", "post"] });
+    expect(file.authenticate("t,2")).toEqual({ name: "bob", uid: "2", groups: [] });
+    expect(file.authenticate("t3")).toEqual({ name: 'B "x"', uid: "3", groups: ["one"] });
+    expect(file.authenticate("t")).toBeUndefined();
   });
 
   it("warns about empty and duplicate tokens", () => {
     const warnings: string[] = [];
-    expect(open(",a,1\nt,b,2\nt,c,3\n", warnings).userOf("t")?.name).toBe("c");
+    expect(open(",a,1\nt,b,2\nt,c,3\n", warnings).authenticate("t")?.name).toBe("c");
     expect(warnings).toEqual([
       `empty token has been found in token file '${path}', record number '1'`,
       `duplicate token has been found in token file '${path}', record number '3'`,

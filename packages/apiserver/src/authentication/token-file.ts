@@ -37,7 +37,7 @@ export class TokenFile implements ApiTokens {
     return new TokenFile(users);
   }
 
-  userOf(token: string): User | undefined {
+  authenticate(token: string): User | undefined {
     return this.#users.get(keyOf(token));
   }
 }

@@ -29,38 +29,41 @@ export class WebhookTokens implements TokenAuthenticator {
   readonly #options: WebhookTokensOptions;
   readonly #clock: Clock;
   /** Cached answers by the hash of token and audiences, oldest first. */
-  readonly #kept = new Map<string, Kept>();
+  readonly #cache = new Map<string, Kept>();
 
   constructor(options: WebhookTokensOptions, { clock }: { readonly clock: Clock }) {
     this.#options = options;
     this.#clock = clock;
   }
 
-  userOf(token: string, requested: readonly string[]): Promise<TokenUser | undefined> {
+  authenticate(token: string, requested: readonly string[]): Promise<TokenUser | undefined> {
     const audiences = requested.length > 0 ? requested : this.#options.apiAudiences;
     const key = createHash("sha256")
       .update(JSON.stringify([token, audiences]))
       .digest("base64");
     const nowMs = this.#clock.monotonicMs();
-    const known = this.#kept.get(key);
+    const known = this.#cache.get(key);
     if (known && known.endMs > nowMs) return known.answer;
-    this.#kept.delete(key);
-    const [oldest] = this.#kept.keys();
-    if (this.#kept.size >= KEPT_MAX && oldest !== undefined) this.#kept.delete(oldest);
-    const answer = this.#ask(token, audiences);
-    this.#kept.set(key, { answer, endMs: nowMs + this.#options.cacheTtlMs });
+    this.#cache.delete(key);
+    const [oldest] = this.#cache.keys();
+    if (this.#cache.size >= KEPT_MAX && oldest !== undefined) this.#cache.delete(oldest);
+    const answer = this.#authenticateUncached(token, audiences);
+    this.#cache.set(key, { answer, endMs: nowMs + this.#options.cacheTtlMs });
     // Errors are not cached, so the next request tries again.
-    answer.catch(() => this.#kept.delete(key));
+    answer.catch(() => this.#cache.delete(key));
     return answer;
   }
 
-  async #ask(token: string, audiences: readonly string[]): Promise<TokenUser | undefined> {
+  async #authenticateUncached(
+    token: string,
+    audiences: readonly string[],
+  ): Promise<TokenUser | undefined> {
     const { status } = await this.#review(token, audiences);
     if (!status?.authenticated) {
       if (status?.error) throw new AuthenticationError(status.error);
       return undefined;
     }
-    // A server without support for audiences means those of the API.
+    // A webhook that returns no audiences has checked the token for the API's own.
     const theirs = status.audiences?.length ? status.audiences : this.#options.apiAudiences;
     const known = audiences.filter((one) => theirs.includes(one));
     const { username: name = "", uid, groups = [], extra } = status.user ?? {};

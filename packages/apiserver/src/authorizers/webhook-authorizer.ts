@@ -46,10 +46,10 @@ export class WebhookAuthorizer implements Authorizer {
     try {
       if (this.#dependencies.conditions?.(spec) === false) return UNDECIDED;
     } catch (error) {
-      return this.#failed(error);
+      return this.#failureDecision(error);
     }
     const question = JSON.stringify(spec);
-    return this.#known.find(question) ?? this.#ask(spec, question);
+    return this.#known.find(question) ?? this.#sendReview(spec, question);
   }
 
   rulesOf(): AccessRules {
@@ -57,7 +57,7 @@ export class WebhookAuthorizer implements Authorizer {
     return { resourceRules: [], nonResourceRules: [], incomplete: true, evaluationError };
   }
 
-  async #ask(spec: SubjectAccessReviewSpec, question: string): Promise<Decision> {
+  async #sendReview(spec: SubjectAccessReviewSpec, question: string): Promise<Decision> {
     const { server, version, timeoutMs } = this.#settings;
     const { groups, ...rest } = spec;
     const review = {
@@ -80,11 +80,11 @@ export class WebhookAuthorizer implements Authorizer {
         ? decision
         : this.#known.keep(question, decision);
     } catch (error) {
-      return this.#failed(error);
+      return this.#failureDecision(error);
     }
   }
 
-  #failed(error: unknown): Decision {
+  #failureDecision(error: unknown): Decision {
     const { failurePolicy, server } = this.#settings;
     this.#dependencies.logger.warn("webhook authorizer cannot decide", {
       server: server.server,

@@ -66,7 +66,7 @@ export class ServedDefinitions {
       return;
     }
     const { catalogue } = this.#dependencies;
-    const now = this.#made(definition);
+    const now = this.#buildServed(definition);
     this.#served.set(name, now);
     for (const kind of before?.kinds ?? [])
       if (!now.kinds.some((one) => isSameResource(one, kind))) catalogue.remove(kind);
@@ -88,7 +88,7 @@ export class ServedDefinitions {
     return convertByWebhook(definition, webhook, this.#dependencies);
   }
 
-  #made(definition: CustomResourceDefinition): Served {
+  #buildServed(definition: CustomResourceDefinition): Served {
     const { schema } = this.#dependencies;
     const { versions } = definition.spec;
     const convert = this.#converterOf(definition);

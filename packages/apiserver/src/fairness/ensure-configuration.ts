@@ -23,7 +23,7 @@ export async function ensureFairnessObjects(
   const names = new Set(levels.map(({ metadata }) => metadata.name));
   for (const schema of schemas) {
     const level = schema.spec?.priorityLevelConfiguration.name ?? "";
-    await tell(client, schema, { ...conditionOf(level, names.has(level)), nowMs });
+    await setCondition(client, schema, { ...conditionOf(level, names.has(level)), nowMs });
   }
 }
 
@@ -61,7 +61,7 @@ function conditionOf(level: string, isThere: boolean): FlowSchemaCondition {
       };
 }
 
-async function tell(
+async function setCondition(
   client: ObjectClient,
   schema: FlowSchema,
   { nowMs, ...condition }: FlowSchemaCondition & { readonly nowMs: number },

@@ -113,14 +113,14 @@ export class PriorityAndFairness {
         end();
         if (reason === "time-out") level.timedOut++;
         else level.cancelled++;
-        reject(this.#refused(flow, reason));
+        reject(this.#reject(flow, reason));
         this.#dispatch(level); // This request may have blocked a smaller one.
       };
       const left = (): void => giveUp("cancelled");
       const refusal = level.enqueue(waiting);
       if (refusal) {
         level.rejected++;
-        reject(this.#refused(flow, refusal));
+        reject(this.#reject(flow, refusal));
         return;
       }
       const timer = clock.schedule(WAIT_LIMIT_MS, () => giveUp("time-out"));
@@ -133,7 +133,7 @@ export class PriorityAndFairness {
     });
   }
 
-  #refused(flow: Flow, reason: Refusal | "cancelled" | "time-out"): ApiError {
+  #reject(flow: Flow, reason: Refusal | "cancelled" | "time-out"): ApiError {
     this.#metrics.rejected(flow, reason);
     const message = "Too many requests, please try again later.";
     return new ApiError("TooManyRequests", message, { retryAfterSeconds: 1 });

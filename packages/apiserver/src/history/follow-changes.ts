@@ -25,7 +25,7 @@ export interface RevisionRange {
   readonly keep?: (changes: readonly RecordedChange[]) => RecordedChange[];
 }
 
-type FollowDependencies = Pick<PastDependencies, "store" | "clock" | "tellsTrueProgress">;
+type FollowDependencies = Pick<PastDependencies, "store" | "clock" | "supportsProgressRequests">;
 
 /** Oldest first. */
 export async function followChanges(
@@ -44,11 +44,11 @@ export async function followChanges(
 async function follow(
   keys: FollowedKeys,
   { after, to, keep }: RevisionRange,
-  { store, clock, tellsTrueProgress }: FollowDependencies,
+  { store, clock, supportsProgressRequests }: FollowDependencies,
 ): Promise<readonly RecordedChange[]> {
   let found: RecordedChange[] = [];
   if (to <= after) return found;
-  const lateMs = (await tellsTrueProgress()) ? 0 : LATE_EVENTS_MS;
+  const lateMs = (await supportsProgressRequests()) ? 0 : LATE_EVENTS_MS;
   let toldMs: number | undefined;
   const ending = new AbortController();
   const watch = store.watch({

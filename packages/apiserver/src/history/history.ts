@@ -16,7 +16,7 @@ export interface HistoryDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly read: PastDependencies["read"];
-  readonly tellsTrueProgress: PastDependencies["tellsTrueProgress"];
+  readonly supportsProgressRequests: PastDependencies["supportsProgressRequests"];
   readonly pause?: PastDependencies["pause"];
   /** Distinguishes the servers that use the same store. */
   readonly server: string;
@@ -51,7 +51,7 @@ export class History {
   }
 
   /** Called by the registry after each write. */
-  noted(kind: KindDefinition, version: number, { user }: { readonly user: User }): void {
+  recordAuthor(kind: KindDefinition, version: number, { user }: { readonly user: User }): void {
     this.#notes.note(version, isLeftOut(kind.storage.folder) ? undefined : user.name);
   }
 

@@ -1,6 +1,6 @@
 /** A past state as a read-only storage. */
 import { ApiError } from "@sagong/api";
-import type { Storage, StorageWatch, StorageEntry, StoredList } from "../storage/storage.js";
+import type { Storage, StorageEntry, StorageWatch, StoredList } from "../storage/storage.js";
 import type { Past } from "./past.js";
 
 export class PastStorage implements Storage {
@@ -42,7 +42,7 @@ export class PastStorage implements Storage {
     return this.#revision;
   }
 
-  async tellsTrueProgress(): Promise<boolean> {
+  async supportsProgressRequests(): Promise<boolean> {
     return true;
   }
 

@@ -4,7 +4,7 @@
  */
 import { type ApiError, badRequest, expired, type Pause } from "@sagong/api";
 import { type Clock, decodeUtf8, encodeUtf8, prefixEnd } from "@sagong/base";
-import type { KeyValue, EtcdClient } from "@sagong/kv/client";
+import type { EtcdClient, KeyValue } from "@sagong/kv/client";
 import { STORE_ROOT } from "../storage/key-path.js";
 import type { StorageEntry, StoredItem } from "../storage/storage.js";
 import { isCompacted, isKept } from "./compacted-revisions.js";
@@ -29,7 +29,7 @@ export interface PastDependencies {
   /** Decodes a value like the storage. */
   readonly read: (kv: KeyValue) => StorageEntry;
   /** The storage's function: older versions of etcd report the progress of a watch too early. */
-  readonly tellsTrueProgress: () => Promise<boolean>;
+  readonly supportsProgressRequests: () => Promise<boolean>;
   /** Called between objects. Default: reads do not take turns. */
   readonly pause?: Pause | undefined;
 }
@@ -214,7 +214,7 @@ export class Past {
       if (!state || revision < state.since) throw await this.#forgotten(state);
       if (isLeftOut(folderOf(prefix))) throw notKept(folderOf(prefix), state);
       const values = await this.#inStore(prefix, state.recorded);
-      if (values) return this.#undone(values, { prefix, revision, recorded: state.recorded });
+      if (values) return this.#undoChanges(values, { prefix, revision, recorded: state.recorded });
     }
     throw expired(
       "history has a gap: the store was compacted, or restored in a compacted state, before its last changes were recorded",
@@ -234,7 +234,7 @@ export class Past {
     }
   }
 
-  async #undone(
+  async #undoChanges(
     values: Map<string, RawValue>,
     { prefix, revision, recorded }: { prefix: string; revision: number; recorded: number },
   ): Promise<ReadonlyMap<string, RawValue>> {

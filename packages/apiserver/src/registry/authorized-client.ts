@@ -55,7 +55,7 @@ export class AuthorizedClient implements ObjectClient {
     key: ObjectKey,
     options?: RequestOptions,
   ): Promise<Stored<T>> {
-    await this.#require("get", resource, key);
+    await this.#authorize("get", resource, key);
     return this.#client.get(resource, key, options);
   }
 
@@ -63,7 +63,7 @@ export class AuthorizedClient implements ObjectClient {
     resource: Resource<T>,
     options: ListOptions = {},
   ): Promise<ObjectList<Stored<T>>> {
-    await this.#require("list", resource, selected(options));
+    await this.#authorize("list", resource, selected(options));
     return this.#client.list(resource, options);
   }
 
@@ -72,7 +72,7 @@ export class AuthorizedClient implements ObjectClient {
     options: WatchOptions = {},
   ): AsyncIterable<WatchEvent<Stored<T>>> {
     try {
-      const admitted = this.#require("watch", resource, selected(options));
+      const admitted = this.#authorize("watch", resource, selected(options));
       const events = this.#client.watch(resource, options);
       return admitted ? behind(admitted, events) : events;
     } catch (error) {
@@ -85,7 +85,7 @@ export class AuthorizedClient implements ObjectClient {
     object: T,
     options?: CreateOptions,
   ): Promise<Stored<T>> {
-    await this.#require("create", resource, { namespace: object.metadata.namespace });
+    await this.#authorize("create", resource, { namespace: object.metadata.namespace });
     return this.#client.create(resource, object, options);
   }
 
@@ -96,7 +96,7 @@ export class AuthorizedClient implements ObjectClient {
   ): Promise<Stored<T>> {
     const { namespace, name } = object.metadata;
     const { subresource } = options;
-    await this.#require("update", resource, { namespace, name, subresource });
+    await this.#authorize("update", resource, { namespace, name, subresource });
     return this.#client.update(resource, object, options);
   }
 
@@ -106,7 +106,7 @@ export class AuthorizedClient implements ObjectClient {
     patch: unknown,
     options: PatchOptions,
   ): Promise<Stored<T>> {
-    await this.#require("patch", resource, { ...key, subresource: options.subresource });
+    await this.#authorize("patch", resource, { ...key, subresource: options.subresource });
     return this.#client.patch(resource, key, patch, options);
   }
 
@@ -115,10 +115,10 @@ export class AuthorizedClient implements ObjectClient {
     key: ObjectKey,
     options: DeleteOptions = {},
   ): Promise<void> {
-    await this.#require("delete", resource, key);
+    await this.#authorize("delete", resource, key);
     // The condition is written to the object's status before the deletion.
     if (options.condition)
-      await this.#require("patch", resource, { ...key, subresource: "status" });
+      await this.#authorize("patch", resource, { ...key, subresource: "status" });
     return this.#client.delete(resource, key, options);
   }
 
@@ -129,7 +129,7 @@ export class AuthorizedClient implements ObjectClient {
     body: KubeObject,
     options?: WriteOptions,
   ): Promise<KubeObject> {
-    await this.#require("create", resource, { ...key, subresource });
+    await this.#authorize("create", resource, { ...key, subresource });
     return this.#client.createSubresource(resource, key, subresource, body, options);
   }
 
@@ -146,7 +146,7 @@ export class AuthorizedClient implements ObjectClient {
     return this.#client.close();
   }
 
-  #require(verb: string, asked: Resource, about: Asked): void | Promise<void> {
+  #authorize(verb: string, asked: Resource, about: Asked): void | Promise<void> {
     const { user, authorizer, catalogue } = this.#dependencies;
     const { group, version, resource } = asked;
     const { subresource, namespace, ...rest } = about;

@@ -8,13 +8,23 @@ import { alreadyExists, badRequest, type KubeObject, noUniqueName } from "@sagon
 import { type KindDefinition, validateCreate } from "@sagong/api/kinds";
 import { generateName } from "@sagong/api/meta";
 import type { WriteContext } from "../admission/write-context.js";
-import { versioned } from "../storage/cached-object.js";
+import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
-import { completed, fromStored, storable, toStored } from "../storage/stored-form.js";
+import {
+  applyDefaults,
+  fromStored,
+  toStored,
+  withoutResourceVersion,
+} from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
 import { createWithCache, type CreateWithCacheDependencies } from "./create-with-cache.js";
-import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
+import {
+  nowText,
+  runSlowValidation,
+  throwIfInvalid,
+  type WriteDependencies,
+} from "./write-dependencies.js";
 
 const MAX_NAME_ATTEMPTS = 8;
 
@@ -32,23 +42,23 @@ export async function createObject(
   await pause();
   const stored = toStored(schema, kind, given);
   await pause();
-  const object = completed(schema, kind, stored);
+  const object = applyDefaults(schema, kind, stored);
   await pause();
   checkWrittenSize("object", object);
   await pause();
-  const complete = await owned({ kind, context, object }, dependencies);
+  const complete = await addManagedFields({ kind, context, object }, dependencies);
   await pause();
   const creation = { kind, context, object: complete };
   const ownName = complete.metadata.name;
   if (!context.dryRun) {
     const created = await createWithCache(dependencies, async (recalling) =>
-      createOnce(named(await admitted(creation, recalling), recalling), recalling),
+      createOnce(assignName(await runMutatingAdmission(creation, recalling), recalling), recalling),
     );
     if (created) return created;
   }
-  const latest = await admitted(creation, dependencies);
+  const latest = await runMutatingAdmission(creation, dependencies);
   for (let attempt = 1; ; attempt++) {
-    const one = named(latest, dependencies);
+    const one = assignName(latest, dependencies);
     const created = await createOnce(one, { ...dependencies, conditions: [] });
     if (created) return created;
     const { name = "" } = one.object.metadata;
@@ -57,7 +67,10 @@ export async function createObject(
   }
 }
 
-async function admitted(creation: Creation, dependencies: WriteDependencies): Promise<Creation> {
+async function runMutatingAdmission(
+  creation: Creation,
+  dependencies: WriteDependencies,
+): Promise<Creation> {
   const request = { operation: "create", ...creation, before: undefined } as const;
   const object = await dependencies.admission.admit(request, dependencies);
   if (object.metadata.resourceVersion)
@@ -66,25 +79,29 @@ async function admitted(creation: Creation, dependencies: WriteDependencies): Pr
 }
 
 /** Sets the object's name. With `generateName`, each call returns another name. */
-function named(creation: Creation, { random }: WriteDependencies): Creation {
+function assignName(creation: Creation, { random }: WriteDependencies): Creation {
   const { object } = creation;
   const { name: ownName, generateName: base } = object.metadata;
   const name = ownName || (base ? generateName(base, random) : "");
   return { ...creation, object: { ...object, metadata: { ...object.metadata, name } } };
 }
 
-/** Undefined if the name exists or a condition is not met. */
+/** Validates and stores the object. Returns undefined if the name exists or a condition is not met. */
 async function createOnce(
   { kind, object, context }: Creation,
   dependencies: CreateWithCacheDependencies,
 ): Promise<KubeObject | undefined> {
   const { schema, pause } = dependencies;
   const storage = dependencies.storageOf(kind);
-  const prepared = kind.strategy.prepareCreate(withSystemFields(kind, object, dependencies));
+  const prepared = kind.strategy.prepareCreate(fillSystemFields(kind, object, dependencies));
   await kind.rules.load?.(prepared, nextTurn);
   await pause();
   const validated = { kind, schema, object: prepared };
-  refuse(kind, prepared, await withSlowCauses(validated, validateCreate(validated), dependencies));
+  throwIfInvalid(
+    kind,
+    prepared,
+    await runSlowValidation(validated, validateCreate(validated), dependencies),
+  );
   await pause();
   const admitted = {
     operation: "create",
@@ -107,16 +124,22 @@ async function createOnce(
     // Objects with a TTL (events) are written together, because they come in large numbers and
     // clients do not depend on their exact versions. Each batch contains only writes of one user,
     // since the audit trail finds the author by version.
-    const company = ttlSeconds === undefined ? undefined : context.user.name;
-    const change = { key, object: storable(allocated), expected: 0, ttlSeconds, company };
+    const batchKey = ttlSeconds === undefined ? undefined : context.user.name;
+    const change = {
+      key,
+      object: withoutResourceVersion(allocated),
+      expected: 0,
+      ttlSeconds,
+      batchKey,
+    };
     const version = await storage.commit([change, ...beside], dependencies.conditions);
     if (version === undefined) {
       await allocator.release(allocated, dependencies);
       return undefined;
     }
-    dependencies.wrote(kind, { object: allocated, version });
-    dependencies.noted(kind, version, context);
-    return fromStored(kind, versioned({ object: allocated, version }).object);
+    dependencies.cacheWrite(kind, { object: allocated, version });
+    dependencies.recordAuthor(kind, version, context);
+    return fromStored(kind, withResourceVersion({ object: allocated, version }).object);
   });
 }
 
@@ -124,7 +147,7 @@ async function createOnce(
  * Adds the managed fields. The creator owns the fields that it has sent; fields from admission and
  * the server have no owner.
  */
-async function owned(
+async function addManagedFields(
   { kind, object, context }: Creation,
   dependencies: WriteDependencies,
 ): Promise<KubeObject> {
@@ -139,7 +162,7 @@ async function owned(
 }
 
 /** Sets the metadata that only the server may set, and removes the client's values for it. */
-function withSystemFields(
+function fillSystemFields(
   { strategy }: KindDefinition,
   object: KubeObject,
   dependencies: WriteDependencies,

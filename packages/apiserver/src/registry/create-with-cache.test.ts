@@ -4,7 +4,7 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { describe, expect, it } from "vitest";
 import { MemoryStorage } from "../storage/memory-storage.js";
-import type { StorageWatch, StorageEntry } from "../storage/storage.js";
+import type { StorageEntry, StorageWatch } from "../storage/storage.js";
 import { InProcessClient } from "./in-process-client.js";
 import { Registry } from "./registry.js";
 
@@ -20,7 +20,7 @@ class SilentStorage extends MemoryStorage {
     return super.get(key);
   }
 
-  override async tellsTrueProgress(): Promise<boolean> {
+  override async supportsProgressRequests(): Promise<boolean> {
     return false;
   }
 

@@ -27,7 +27,7 @@ export async function createWithCache(
     resource: Resource<T>,
     key: ObjectKey,
   ): Promise<T | undefined> => {
-    const recalled = await dependencies.recall(resource, key);
+    const recalled = await dependencies.getCachedWithVersion(resource, key);
     if (!recalled) return dependencies.read(resource, key);
     conditions.push({ key: recalled.key, expected: recalled.expected });
     return recalled.object;

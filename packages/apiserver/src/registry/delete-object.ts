@@ -9,9 +9,9 @@ import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
 import { type KindDefinition, withCondition } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { DeleteOptions, WriteContext } from "../admission/write-context.js";
-import { versioned } from "../storage/cached-object.js";
+import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
-import { fromStored, storable } from "../storage/stored-form.js";
+import { fromStored, withoutResourceVersion } from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
@@ -34,7 +34,7 @@ export function deleteObject(
   const storage = dependencies.storageOf(kind);
   const path = objectKey(kind, key);
   return guaranteedUpdate(deletion, dependencies, async (stored, isLatest) => {
-    const before = versioned(stored).object;
+    const before = withResourceVersion(stored).object;
     checkPreconditions(kind, before, options);
     const request = { kind, context, object: before, before, deletion: options };
     const admitted = { ...request, operation: "delete" } as const;
@@ -43,31 +43,34 @@ export function deleteObject(
     const explained = withReason(before, options, timeText(clock.wallMs()));
     const marked = markDeleted(kind, explained, { options, nowMs: clock.wallMs() });
     if (context.dryRun)
-      return fromStored(kind, versioned({ object: marked, version: stored.version }).object);
+      return fromStored(
+        kind,
+        withResourceVersion({ object: marked, version: stored.version }).object,
+      );
     if (canBeRemoved(kind, marked)) {
       // Watches report the last state of a deleted object, so it is written before the deletion.
       const last =
         explained === before
           ? stored.version
-          : await storage.update(path, storable(explained), stored.version);
+          : await storage.update(path, withoutResourceVersion(explained), stored.version);
       const version = last === undefined ? undefined : await storage.delete(path, last);
       if (version === undefined) return undefined;
-      dependencies.noted(kind, version, context);
+      dependencies.recordAuthor(kind, version, context);
       await allocatorOf(kind).release(before, dependencies);
       // Without a grace period the object was never marked as deleted.
       const isGraceful = kind.strategy.graceSeconds(before, undefined) !== undefined;
       return fromStored(
         kind,
-        versioned({ object: isGraceful ? marked : explained, version }).object,
+        withResourceVersion({ object: isGraceful ? marked : explained, version }).object,
       );
     }
-    if (equalTrees(storable(marked), storable(stored.object)))
+    if (equalTrees(withoutResourceVersion(marked), withoutResourceVersion(stored.object)))
       return isLatest ? fromStored(kind, before) : undefined;
-    const version = await storage.update(path, storable(marked), stored.version);
+    const version = await storage.update(path, withoutResourceVersion(marked), stored.version);
     if (version === undefined) return undefined;
-    dependencies.wrote(kind, { object: marked, version });
-    dependencies.noted(kind, version, context);
-    return fromStored(kind, versioned({ object: marked, version }).object);
+    dependencies.cacheWrite(kind, { object: marked, version });
+    dependencies.recordAuthor(kind, version, context);
+    return fromStored(kind, withResourceVersion({ object: marked, version }).object);
   });
 }
 
@@ -85,7 +88,10 @@ function markDeleted(
   const requestedSeconds = (options.gracePeriodSeconds ?? 0) < 0 ? 1 : options.gracePeriodSeconds;
   const finalizers = finalizersFor(policyOf(strategy, before, options), metadata.finalizers ?? []);
   if (metadata.deletionTimestamp !== undefined)
-    return { ...before, metadata: { ...shortened(metadata, requestedSeconds), finalizers } };
+    return {
+      ...before,
+      metadata: { ...shortenGracePeriod(metadata, requestedSeconds), finalizers },
+    };
   const grace = strategy.graceSeconds(before, requestedSeconds) ?? 0;
   const marked: ObjectMeta = {
     ...metadata,
@@ -106,7 +112,10 @@ function graceMs(seconds: number): number {
 }
 
 /** A second deletion can only shorten the remaining time, which is counted from the first one. */
-function shortened(metadata: ObjectMeta, requestedSeconds: number | undefined): ObjectMeta {
+function shortenGracePeriod(
+  metadata: ObjectMeta,
+  requestedSeconds: number | undefined,
+): ObjectMeta {
   const { deletionTimestamp = "", deletionGracePeriodSeconds: known = 0 } = metadata;
   if (requestedSeconds === undefined || requestedSeconds >= known) return metadata;
   const endMs = Date.parse(deletionTimestamp) - (graceMs(known) - graceMs(requestedSeconds));

@@ -16,7 +16,7 @@ import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.j
 import { checkDisruptionBudget, takeDisruption } from "./check-disruption-budget.js";
 import { MAX_ATTEMPTS } from "./write-dependencies.js";
 import type { WriteTarget } from "./write-object.js";
-import type { WriteSubject } from "./write-subresource.js";
+import type { WriteSubject } from "./write-verbs.js";
 
 const EVICTED = {
   type: "DisruptionTarget",
@@ -42,7 +42,7 @@ export async function evictPod(
   const evicted = { ...subject, context };
   for (let attempt = 1; ; attempt++) {
     const pod = (await target.registry.get(subject.kind, subject.key)) as Pod; // The subresource belongs to pods.
-    const mustBeUnchanged = await takeLeave(pod, evicted, target);
+    const mustBeUnchanged = await reserveDisruption(pod, evicted, target);
     const isPinned = mustBeUnchanged && preconditions.resourceVersion === undefined;
     const { resourceVersion } = isPinned ? pod.metadata : preconditions;
     try {
@@ -58,7 +58,7 @@ export async function evictPod(
 }
 
 /** Resolves when the pod may be evicted, with whether it must be unchanged for that. Rejects with `ApiError`. */
-async function takeLeave(
+async function reserveDisruption(
   pod: Pod,
   { context: { dryRun } }: WriteSubject,
   { registry, clock }: WriteTarget,

@@ -90,7 +90,7 @@ export class FieldOwnership {
     const writer = { manager: fieldManager, operation: "Update", apiVersion, subresource } as const;
     const written = {
       version,
-      before: before && version.fromStored(withoutOwners(before)),
+      before: before && version.fromStored(withoutManagedFields(before)),
       after: version.fromStored(after),
     };
     await this.#pause();
@@ -192,7 +192,7 @@ export class FieldOwnership {
 }
 
 /** Removes the managed fields. They have no owner, and would often be most of the data to convert. */
-function withoutOwners(object: KubeObject): KubeObject {
+function withoutManagedFields(object: KubeObject): KubeObject {
   const { managedFields: _managedFields, ...metadata } = object.metadata;
   return { ...object, metadata };
 }

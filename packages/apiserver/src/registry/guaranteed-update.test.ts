@@ -3,7 +3,7 @@ import type { KindDefinition } from "@sagong/api/kinds";
 import { describe, expect, it } from "vitest";
 import { SERVER_CONTEXT } from "../admission/write-context.js";
 import type { StorageEntry } from "../storage/storage.js";
-import { type TryUpdate, guaranteedUpdate } from "./guaranteed-update.js";
+import { guaranteedUpdate, type TryUpdate } from "./guaranteed-update.js";
 import { ObjectCache } from "./object-cache.js";
 import type { WriteDependencies } from "./write-dependencies.js";
 
@@ -62,7 +62,7 @@ describe("ObjectCache", () => {
   it("get() returns a local write until the watch delivers it or a later version", async () => {
     const cache = { isReady: true, version: 5, get: async () => stored(5) as never };
     const known = new ObjectCache(cache, (object) => object);
-    known.wrote("/a", stored(7));
+    known.cacheWrite("/a", stored(7));
     expect((await known.get("/a"))?.version).toBe(7);
     expect((await known.get("/b"))?.version).toBe(5);
     cache.version = 8;

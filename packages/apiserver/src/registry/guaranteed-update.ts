@@ -15,7 +15,7 @@ import {
 import type { KindDefinition } from "@sagong/api/kinds";
 import type { WriteContext } from "../admission/write-context.js";
 import type { StorageEntry } from "../storage/storage.js";
-import { MAX_ATTEMPTS, storedObject, type WriteDependencies } from "./write-dependencies.js";
+import { getStoredOrThrow, MAX_ATTEMPTS, type WriteDependencies } from "./write-dependencies.js";
 
 export interface UpdateTarget {
   readonly kind: KindDefinition;
@@ -24,7 +24,7 @@ export interface UpdateTarget {
 }
 
 /**
- * Attempts the change. Undefined if another write was faster, or if `isLatest` is false and nothing
+ * Attempts the change. Returns undefined after a conflict, or if `isLatest` is false and nothing
  * was written. Then the change is repeated on a later version.
  */
 export type TryUpdate = (
@@ -46,13 +46,16 @@ const REFUSALS: readonly StatusReason[] = [
   "TooManyRequests",
 ];
 
-/** Rejects with `ApiError`: NotFound if the object does not exist, Conflict if other writes are always faster. */
+/**
+ * Rejects with `ApiError`: NotFound if the object does not exist, Conflict if every attempt
+ * conflicts with another write.
+ */
 export async function guaranteedUpdate(
   { kind, key, context }: UpdateTarget,
   dependencies: WriteDependencies,
   changeFrom: TryUpdate,
 ): Promise<KubeObject> {
-  const known = context.dryRun ? undefined : await dependencies.known(kind, key);
+  const known = context.dryRun ? undefined : await dependencies.getCached(kind, key);
   if (known) {
     try {
       const changed = await changeFrom(known, false);
@@ -62,7 +65,7 @@ export async function guaranteedUpdate(
     }
   }
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    const changed = await changeFrom(await storedObject(kind, key, dependencies), true);
+    const changed = await changeFrom(await getStoredOrThrow(kind, key, dependencies), true);
     if (changed) return changed;
   }
   throw conflict(kind, key.name);

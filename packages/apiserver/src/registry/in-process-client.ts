@@ -54,7 +54,7 @@ export interface InProcessDependencies {
 /** Maximum wait for resources that are still being loaded. */
 const WHOLE_LIMIT_MS = 10_000;
 
-async function inTime(
+async function waitWithTimeout(
   whole: Promise<void>,
   clock: Clock,
   signal: AbortSignal | undefined,
@@ -85,7 +85,10 @@ export class InProcessClient implements ObjectClient {
     options: RequestOptions = {},
   ): Promise<Stored<T>> {
     options.signal?.throwIfAborted();
-    return (await this.#dependencies.registry.get(this.#stored(resource), key)) as Stored<T>; // Type of the resource.
+    return (await this.#dependencies.registry.get(
+      this.#findStoredKind(resource),
+      key,
+    )) as Stored<T>; // Type of the resource.
   }
 
   async list<T extends KubeObject>(
@@ -98,7 +101,7 @@ export class InProcessClient implements ObjectClient {
     const others = remote?.list(resource, options, user);
     if (others) return (await others) as ObjectList<Stored<T>>; // See above.
     // Kubernetes treats 0 as "no limit".
-    return (await this.#dependencies.registry.list(this.#stored(resource), {
+    return (await this.#dependencies.registry.list(this.#findStoredKind(resource), {
       ...query,
       reader: this.#dependencies.user,
       limit: limit || undefined,
@@ -111,7 +114,7 @@ export class InProcessClient implements ObjectClient {
   ): AsyncGenerator<WatchEvent<Stored<T>>> {
     const { signal = new AbortController().signal, ...query } = options;
     if (signal.aborted) return;
-    const kind = this.#stored(resource);
+    const kind = this.#findStoredKind(resource);
     for await (const events of this.#dependencies.registry.watch(kind, {
       ...query,
       signal,
@@ -129,7 +132,7 @@ export class InProcessClient implements ObjectClient {
     const { registry, clock } = this.#dependencies;
     // The deletion of a namespace must not miss any resource.
     const { whole } = registry.catalogue;
-    if (whole) await inTime(whole, clock, options.signal);
+    if (whole) await waitWithTimeout(whole, clock, options.signal);
     const walked = registry.resources.filter(
       ({ verbs }) => verbs.includes("watch") && verbs.includes("delete"),
     );
@@ -224,21 +227,21 @@ export class InProcessClient implements ObjectClient {
     const isApply = content.verb === "apply";
     const author = { user, fieldManager, isApply } as const;
     const context = { ...author, dryRun, subresource, fieldValidation: "Ignore" } as const;
-    const kind = this.#served(resource);
+    const kind = this.#findServed(resource);
     return (await writeObject({ kind, key, content, context }, this.#dependencies)).object;
   }
 
   // ── Helpers ──────────────────────────────────────────────────────────────────────────────────
 
-  #served(resource: Resource): ServedDefinition {
+  #findServed(resource: Resource): ServedDefinition {
     const served = this.#dependencies.registry.catalogue.find(resource);
     if (!served) throw notServed();
     return served;
   }
 
   /** The definition of a kind whose objects can be read. */
-  #stored(resource: Resource): KindDefinition {
-    const served = this.#served(resource);
+  #findStoredKind(resource: Resource): KindDefinition {
+    const served = this.#findServed(resource);
     if (isReview(served)) throw methodNotAllowed();
     return served;
   }

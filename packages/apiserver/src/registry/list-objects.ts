@@ -98,7 +98,7 @@ export async function listObjects(
   }
   const isConsistent = resourceVersion === "" || token !== undefined;
   if (isConsistent && !(await cache.catchUp())) return listStored(page, { storage });
-  if (version > 0) await cache.reach(version, REACH_LIMIT_MS);
+  if (version > 0) await cache.waitForVersion(version, REACH_LIMIT_MS);
   return pageOf(await cache.list(page), page);
 }
 

@@ -36,7 +36,7 @@ export class ObjectCache {
     return { object: this.#read(written.object, cached?.object), version: written.version };
   }
 
-  wrote(path: string, stored: StorageEntry): void {
+  cacheWrite(path: string, stored: StorageEntry): void {
     this.#written.delete(path);
     this.#written.set(path, stored);
     for (const [oldest, { version }] of this.#written) {

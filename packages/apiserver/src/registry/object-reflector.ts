@@ -76,28 +76,28 @@ export class ObjectReflector {
     const watch = await this.#cache.watch(undefined);
     this.#watch = watch;
     if (this.#closing.signal.aborted) return watch.stop();
-    this.#begin(watch.initial);
+    this.#replaceAll(watch.initial);
     this.#reportedVersion = watch.version;
     this.#resolveReady();
     for (;;) {
       this.#wake();
       const { changes, version } = await watch.next();
-      for (const { now, deleted } of changes) this.#tell(now, deleted);
+      for (const { now, deleted } of changes) this.#notify(now, deleted);
       this.#reportedVersion = version;
     }
   }
 
-  #begin(initial: readonly CachedObject[]): void {
+  #replaceAll(initial: readonly CachedObject[]): void {
     const before = this.#known;
     this.#known = new Map();
     for (const one of initial) {
-      this.#tell(one, false);
+      this.#notify(one, false);
       before.delete(textOf(keyOf(one.object)));
     }
     for (const key of before.values()) this.#listener(key, undefined);
   }
 
-  #tell({ object }: CachedObject, isGone: boolean): void {
+  #notify({ object }: CachedObject, isGone: boolean): void {
     const key = keyOf(object);
     if (isGone) this.#known.delete(textOf(key));
     else this.#known.set(textOf(key), key);

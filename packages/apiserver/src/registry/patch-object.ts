@@ -41,14 +41,14 @@ export function* patchObject(
   { type, patch, wholeFloats, errors }: ObjectPatch,
   options: PatchOptions,
 ): Steps<ReadObject> {
-  const { value: patched, ...floats } = yield* applied(
+  const { value: patched, ...floats } = yield* applyPatch(
     before,
     { type, patch, wholeFloats },
     options,
   );
   yield;
   const refused = (why: string): ApiError =>
-    patchRefusal(isSecret(before) ? HIDDEN : type === "strategic-merge" ? patch : patched, why);
+    patchError(isSecret(before) ? HIDDEN : type === "strategic-merge" ? patch : patched, why);
   try {
     const { managedFields } = before.metadata;
     const isKept = managedFields !== undefined && managedFieldsOf(patched) === managedFields;
@@ -87,7 +87,7 @@ interface Patched {
   readonly wholeFloats?: WholeFloats;
 }
 
-function* applied(
+function* applyPatch(
   document: KubeObject,
   { type, patch, wholeFloats = new Map() }: Omit<ObjectPatch, "errors">,
   { schema, expected }: PatchOptions,
@@ -124,7 +124,7 @@ function withoutType(patch: unknown): unknown {
 const MAX_SHOWN_CHARACTERS = 8_192;
 
 /** The error for an invalid result. Like in Kubernetes' patch.go, it names the patch as the cause. */
-function patchRefusal(shown: unknown, why: string): ApiError {
+function patchError(shown: unknown, why: string): ApiError {
   const text = shown === HIDDEN ? HIDDEN : writeJson(shown);
   const short =
     text.length > MAX_SHOWN_CHARACTERS ? `${text.slice(0, MAX_SHOWN_CHARACTERS)}...` : text;

@@ -1,7 +1,7 @@
 /** Lists for the admission of a transaction's writes: cached objects, with its earlier writes applied. */
 import { keyOf, type KubeObject } from "@sagong/api";
 import type { KindDefinition } from "@sagong/api/kinds";
-import { versioned } from "../storage/cached-object.js";
+import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import { PENDING_VERSION, type TransactionStorage } from "../storage/transaction-storage.js";
 
@@ -44,7 +44,7 @@ export class PendingLists {
     const items = [
       ...cached.filter((object) => !changes.has(objectKey(kind, keyOf(object)))),
       ...pending.flatMap((object) =>
-        object ? versioned({ object, version: PENDING_VERSION }).object : [],
+        object ? withResourceVersion({ object, version: PENDING_VERSION }).object : [],
       ),
     ];
     this.#merged.set(prefix, { cached, pending, items });

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { isApiError, NAMESPACES, PODS, RESOURCE_QUOTAS } from "@sagong/api";
 import { loadSchema } from "@sagong/api/load-schema";
-import { randomBelow, type Random, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
+import { type Random, randomBelow, seededRandom, silentLogger, VirtualClock } from "@sagong/base";
 import { ControllerContext } from "@sagong/client/controller";
 import { ResourceQuotaController } from "@sagong/controllers";
 import fc from "fast-check";
@@ -67,7 +67,7 @@ function farFrom(storage: Storage, random: Random): Storage {
     delete: (...asked) => late(() => storage.delete(...asked)),
     commit: (...asked) => late(() => storage.commit(...asked)),
     currentVersion: () => late(() => storage.currentVersion()),
-    tellsTrueProgress: () => storage.tellsTrueProgress(),
+    supportsProgressRequests: () => storage.supportsProgressRequests(),
     watch,
   };
 }

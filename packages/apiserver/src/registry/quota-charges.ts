@@ -10,11 +10,11 @@ import { ApiError, conflict, keyOf, type KubeObject } from "@sagong/api";
 import type { ResourceQuota } from "@sagong/api/gen/core-v1";
 import { type KindDefinition, RESOURCE_QUOTA } from "@sagong/api/kinds";
 import type { AdmissionRequest } from "../admission/admission.js";
-import { chargeQuotas, mayTakeMore } from "../admission/resource-quota.js";
-import { versioned } from "../storage/cached-object.js";
+import { chargeQuotas, mayIncreaseUsage } from "../admission/resource-quota.js";
+import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { StorageChange } from "../storage/storage.js";
-import { storable } from "../storage/stored-form.js";
+import { withoutResourceVersion } from "../storage/stored-form.js";
 import { type CountDependencies, countPendingQuota } from "./count-pending-quota.js";
 
 export interface QuotaChargesDependencies extends CountDependencies {
@@ -43,7 +43,7 @@ const MAX_ATTEMPTS = 20;
 
 export class QuotaCharges {
   readonly #dependencies: QuotaChargesDependencies;
-  readonly #lines = new Map<string, Line>();
+  readonly #queues = new Map<string, Line>();
 
   constructor(dependencies: QuotaChargesDependencies) {
     this.#dependencies = dependencies;
@@ -54,26 +54,27 @@ export class QuotaCharges {
     const { namespace } = request.object.metadata;
     const isCharged = this.#dependencies.isOn && request.kind.namespaced;
     if (!isCharged || namespace === undefined) return write([]);
-    if (!mayTakeMore(request) || (await this.#known(namespace)).length === 0) return write([]);
-    const line = this.#lines.get(namespace) ?? { last: Promise.resolve(), charged: new Map() };
-    this.#lines.set(namespace, line);
-    const turn = line.last.then(() => this.#inTurn(request, write, line));
+    if (!mayIncreaseUsage(request) || (await this.#cachedQuotas(namespace)).length === 0)
+      return write([]);
+    const line = this.#queues.get(namespace) ?? { last: Promise.resolve(), charged: new Map() };
+    this.#queues.set(namespace, line);
+    const turn = line.last.then(() => this.#chargeAndWrite(request, write, line));
     const ended = turn.catch(() => {}); // The caller gets the error from `turn`.
     line.last = ended;
     try {
       return await turn;
     } finally {
-      if (line.last === ended) this.#lines.delete(namespace);
+      if (line.last === ended) this.#queues.delete(namespace);
     }
   }
 
-  async #inTurn(
+  async #chargeAndWrite(
     request: AdmissionRequest,
     write: ChargedWrite,
     { charged }: Line,
   ): Promise<KubeObject | undefined> {
     const { namespace = "" } = request.object.metadata;
-    let quotas: readonly ResourceQuota[] = (await this.#known(namespace)).map((quota) =>
+    let quotas: readonly ResourceQuota[] = (await this.#cachedQuotas(namespace)).map((quota) =>
       newer(quota, charged),
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
@@ -84,11 +85,11 @@ export class QuotaCharges {
       if ("charged" in charge) {
         const beside = request.context.dryRun ? [] : charge.charged;
         const written = await write(beside.map(changeOf));
-        if (written) remember(charged, beside, written);
+        if (written) cacheQuotas(charged, beside, written);
         if (written || beside.length === 0) return written;
       }
       // The cached quotas may be outdated: other writes may have changed the usage in either direction.
-      const latest = await this.#stored(namespace);
+      const latest = await this.#readQuotas(namespace);
       if (isSame(latest, quotas)) {
         if ("refusal" in charge) throw charge.refusal;
         return undefined; // The quotas were current, so the object itself has changed.
@@ -98,14 +99,14 @@ export class QuotaCharges {
     throw conflict(QUOTAS, quotas[0]?.metadata.name ?? "");
   }
 
-  #known(namespace: string): Promise<readonly ResourceQuota[]> {
+  #cachedQuotas(namespace: string): Promise<readonly ResourceQuota[]> {
     return this.#dependencies.listOf(QUOTAS, namespace);
   }
 
-  async #stored(namespace: string): Promise<readonly ResourceQuota[]> {
+  async #readQuotas(namespace: string): Promise<readonly ResourceQuota[]> {
     const storage = this.#dependencies.storageOf(QUOTAS);
     const { items } = await storage.list(resourcePrefix(QUOTAS, namespace));
-    return items.map((item) => versioned(item).object as ResourceQuota); // The storage contains this kind.
+    return items.map((item) => withResourceVersion(item).object as ResourceQuota); // The storage contains this kind.
   }
 }
 
@@ -130,7 +131,7 @@ function newer(quota: ResourceQuota, charged: Line["charged"]): ResourceQuota {
 }
 
 /** Remembers the quotas. Their version is that of the object that was written with them. */
-function remember(
+function cacheQuotas(
   known: Line["charged"],
   quotas: readonly ResourceQuota[],
   { metadata: { resourceVersion } }: KubeObject,
@@ -144,7 +145,7 @@ function remember(
 function changeOf(quota: ResourceQuota): StorageChange {
   return {
     key: objectKey(QUOTAS, keyOf(quota)),
-    object: storable(quota),
+    object: withoutResourceVersion(quota),
     expected: versionOf(quota),
   };
 }

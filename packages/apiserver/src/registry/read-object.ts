@@ -26,7 +26,7 @@ export async function findObject(
 ): Promise<CachedObject | undefined> {
   const path = objectKey(kind, key);
   const minVersion = versionOf(resourceVersion);
-  if (minVersion > 0) await cache.reach(minVersion, REACH_LIMIT_MS);
+  if (minVersion > 0) await cache.waitForVersion(minVersion, REACH_LIMIT_MS);
   const isFresh = resourceVersion === "" ? await cache.catchUp() : cache.isReady;
   if (isFresh) return cache.get(path);
   const stored = await storage.get(path);

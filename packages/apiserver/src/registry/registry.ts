@@ -32,12 +32,12 @@ import {
   SERVER_CONTEXT,
   type WriteContext,
 } from "../admission/write-context.js";
-import { CachedObject, versioned } from "../storage/cached-object.js";
+import { CachedObject, withResourceVersion } from "../storage/cached-object.js";
 import { EncodingCache } from "../storage/encoding-cache.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import { StorageView } from "../storage/storage-view.js";
-import { completed, fromStored } from "../storage/stored-form.js";
+import { applyDefaults, fromStored } from "../storage/stored-form.js";
 import { VersionedStorage } from "../storage/versioned-storage.js";
 import { WatchCache } from "../storage/watch-cache.js";
 import { CachedLists } from "./cached-lists.js";
@@ -46,7 +46,7 @@ import { listComputed } from "./computed-objects.js";
 import { createObject } from "./create-object.js";
 import { deleteObject } from "./delete-object.js";
 import { FieldOwnership } from "./field-ownership.js";
-import { type ListedObjects, listMetadata, type ListQuery, listObjects } from "./list-objects.js";
+import { type ListedObjects, listMetadata, listObjects, type ListQuery } from "./list-objects.js";
 import { ObjectCache } from "./object-cache.js";
 import type { PendingLists } from "./pending-lists.js";
 import { QuotaCharges } from "./quota-charges.js";
@@ -55,7 +55,7 @@ import { Transaction } from "./transaction.js";
 import { type ObjectUpdate, updateObject } from "./update-object.js";
 import { VisibleVersions } from "./visible-versions.js";
 import { type RegistryEvent, watchObjects, type WatchQuery } from "./watch-objects.js";
-import { storedObject, type WriteDependencies } from "./write-dependencies.js";
+import { getStoredOrThrow, type WriteDependencies } from "./write-dependencies.js";
 
 export interface RegistryDependencies {
   readonly schema: Schema;
@@ -72,7 +72,7 @@ export interface RegistryDependencies {
   /** Default: Kubernetes' default plug-ins without webhooks. */
   readonly admission?: AdmissionChain;
   /** Called after each successful write, with its version and author. */
-  readonly noted?: WriteDependencies["noted"];
+  readonly recordAuthor?: WriteDependencies["recordAuthor"];
   /** The version at which a namespace was created, if it exists. Default: users may read all versions. */
   readonly namespaceCreatedAt?: (name: string) => Promise<number | undefined>;
   /** Only for a transaction: its writes, which the caches do not have. */
@@ -102,31 +102,31 @@ export class Registry {
   readonly pause: Pause;
   readonly visibleVersions: VisibleVersions;
   readonly #dependencies: RegistryDependencies;
-  readonly #around: Registry | undefined;
+  readonly #parent: Registry | undefined;
   readonly #writes: WriteDependencies;
   /**
    * One cache per storage prefix, so kinds with the same storage share it. Kinds with version
    * conversion have their own caches.
    */
   readonly #caches = new Map<StoredVersions | string, WatchCache>();
-  readonly #known = new WeakMap<WatchCache, ObjectCache>();
-  readonly #forms = new EncodingCache(FORMS_LIMIT_BYTES);
+  readonly #objectCaches = new WeakMap<WatchCache, ObjectCache>();
+  readonly #encodings = new EncodingCache(FORMS_LIMIT_BYTES);
   /** Functions that compute objects, by storage folder. */
   readonly #computed = new Map<string, () => Promise<readonly KubeObject[]>>();
   readonly #closing = new Set<Promise<void>>();
-  readonly #forget: () => void;
+  readonly #unsubscribe: () => void;
 
   /** `around` is the parent registry if this one belongs to a transaction. */
   constructor(dependencies: RegistryDependencies, around?: Registry) {
     this.#dependencies = dependencies;
-    this.#around = around;
+    this.#parent = around;
     this.catalogue = dependencies.catalogue ?? new ResourceCatalogue();
     this.authorizer = dependencies.authorizer ?? ALLOW_ALL;
     this.pause = dependencies.pause ?? NO_PAUSE;
     this.ownership = new FieldOwnership(dependencies.schema, this.catalogue, this.pause);
     const { namespaceCreatedAt = () => Promise.resolve(0) } = dependencies;
     this.visibleVersions = new VisibleVersions(this.authorizer, namespaceCreatedAt);
-    this.#forget = this.catalogue.onChange((change) => this.#closeRemoved(change));
+    this.#unsubscribe = this.catalogue.onChange((change) => this.#closeRemoved(change));
     const steady = new CachedLists((kind) => this.cacheOf(kind));
     const { admission = createAdmission({}, dependencies) } = dependencies;
     this.#writes = {
@@ -144,7 +144,7 @@ export class Registry {
         clock: dependencies.clock,
         isOn: admission.has(RESOURCE_QUOTA),
       }),
-      recall: async <T extends KubeObject>(resource: Resource<T>, key: ObjectKey) => {
+      getCachedWithVersion: async <T extends KubeObject>(resource: Resource<T>, key: ObjectKey) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind) || kind.storage.isComputed || around) return undefined;
         const cache = this.cacheOf(kind);
@@ -154,10 +154,10 @@ export class Registry {
         const object = found?.object as T | undefined; // See below.
         return { key: path, expected: found?.version ?? 0, object };
       },
-      known: async (kind, key) => this.#knownOf(kind)?.get(objectKey(kind, key)),
-      wrote: (kind, stored) =>
-        this.#knownOf(kind)?.wrote(objectKey(kind, keyOf(stored.object)), stored),
-      noted: dependencies.noted ?? (() => {}),
+      getCached: async (kind, key) => this.#objectCacheOf(kind)?.get(objectKey(kind, key)),
+      cacheWrite: (kind, stored) =>
+        this.#objectCacheOf(kind)?.cacheWrite(objectKey(kind, keyOf(stored.object)), stored),
+      recordAuthor: dependencies.recordAuthor ?? (() => {}),
       read: async (resource, key) => {
         const kind = this.catalogue.find(resource);
         if (!kind || isReview(kind)) return undefined;
@@ -204,23 +204,23 @@ export class Registry {
 
   /**
    * Starts a transaction: writes that are stored together. Reads by name and the lists of
-   * admission see the transaction's own writes. `isRehearsal`: the transaction will not
+   * admission see the transaction's own writes. `isDryRun`: the transaction will not
    * be finished, and admission treats its writes as a dry run.
    */
-  begin({ isRehearsal }: { readonly isRehearsal: boolean }): Transaction {
-    const { admission: chain, authorizer, catalogue, noted } = this.#writes;
-    const admission = isRehearsal ? new DryRunAdmission(chain) : chain;
+  begin({ isDryRun }: { readonly isDryRun: boolean }): Transaction {
+    const { admission: chain, authorizer, catalogue, recordAuthor } = this.#writes;
+    const admission = isDryRun ? new DryRunAdmission(chain) : chain;
     const same = { ...this.#dependencies, admission, authorizer, catalogue };
     return new Transaction({
       storage: same.storage,
-      noted,
+      recordAuthor,
       open: (own) => new Registry({ ...same, ...own }, this),
     });
   }
 
   cacheOf(requested: KindDefinition): WatchCache {
-    if (this.#around) return this.#around.cacheOf(requested);
-    const kind = this.#current(requested);
+    if (this.#parent) return this.#parent.cacheOf(requested);
+    const kind = this.#currentDefinition(requested);
     const known = this.#caches.get(cacheOwner(kind));
     if (known) return known;
     const { clock, logger, schema, storage } = this.#dependencies;
@@ -229,11 +229,11 @@ export class Registry {
       storage: isConverted ? this.#storageOf(kind) : storage,
       clock,
       logger,
-      forms: this.#forms,
-      // The same completion as in a view of the storage. Unchanged parts are taken from the previous version.
+      forms: this.#encodings,
+      // Applies defaults, like `StorageView`. Unchanged parts are taken from the previous version.
       complete: isConverted
         ? undefined
-        : (object, before) => completed(schema, kind, object, before),
+        : (object, before) => applyDefaults(schema, kind, object, before),
     });
     this.#caches.set(cacheOwner(kind), cache);
     return cache;
@@ -243,7 +243,7 @@ export class Registry {
    * The current definition of the kind. A custom resource may have been redefined since the request
    * arrived, and then its former cache is closed.
    */
-  #current(kind: KindDefinition): KindDefinition {
+  #currentDefinition(kind: KindDefinition): KindDefinition {
     if (!kind.custom) return kind;
     const current = this.catalogue.find(kind);
     if (!current || isReview(current)) throw notServed();
@@ -258,14 +258,14 @@ export class Registry {
   }
 
   /** Undefined if the resource has no cache yet. */
-  #knownOf(kind: KindDefinition): ObjectCache | undefined {
+  #objectCacheOf(kind: KindDefinition): ObjectCache | undefined {
     const cache = this.#caches.get(cacheOwner(kind));
-    if (!cache || this.#around) return undefined;
+    if (!cache || this.#parent) return undefined;
     const { schema } = this.#dependencies;
     const known =
-      this.#known.get(cache) ??
-      new ObjectCache(cache, (object, before) => completed(schema, kind, object, before));
-    this.#known.set(cache, known);
+      this.#objectCaches.get(cache) ??
+      new ObjectCache(cache, (object, before) => applyDefaults(schema, kind, object, before));
+    this.#objectCaches.set(cache, known);
     return known;
   }
 
@@ -279,7 +279,7 @@ export class Registry {
   }
 
   async close(): Promise<void> {
-    this.#forget();
+    this.#unsubscribe();
     await Promise.all([...this.#caches.values()].map((cache) => cache.close()));
     await Promise.all(this.#closing);
   }
@@ -308,13 +308,13 @@ export class Registry {
     const { schema } = this.#dependencies;
     const { versions } = kind.storage;
     if (versions) return new VersionedStorage(storage, resourcePrefix(kind), versions);
-    return new StorageView(storage, (object) => completed(schema, kind, object), this.pause);
+    return new StorageView(storage, (object) => applyDefaults(schema, kind, object), this.pause);
   }
 
   // ── Reads ────────────────────────────────────────────────────────────────────────────────────
 
   async get<T extends KubeObject>(kind: KindDefinition<T>, key: ObjectKey): Promise<Stored<T>> {
-    const { object } = versioned(await storedObject(kind, key, this.#writes));
+    const { object } = withResourceVersion(await getStoredOrThrow(kind, key, this.#writes));
     return fromStored(kind, object) as Stored<T>; // The storage contains objects of this kind.
   }
 
@@ -332,7 +332,7 @@ export class Registry {
       return items.find(({ object }) => object.metadata.name === key.name);
     }
     const storage = this.#storageOf(kind);
-    if (!this.#around) return findObject(request, { storage, cache: this.cacheOf(kind) });
+    if (!this.#parent) return findObject(request, { storage, cache: this.cacheOf(kind) });
     const stored = await storage.get(objectKey(kind, key));
     return stored && new CachedObject(stored);
   }
@@ -349,7 +349,7 @@ export class Registry {
 
   /** Like `list()`, but in the stored form and with cached encodings. */
   listStored(kind: KindDefinition, query: ListQuery): Promise<ListedObjects> {
-    if (this.#around) return this.#around.listStored(kind, query);
+    if (this.#parent) return this.#parent.listStored(kind, query);
     if (kind.storage.isComputed) {
       const find = this.#computed.get(kind.storage.folder);
       return find
@@ -387,7 +387,7 @@ export class Registry {
    * Runs admission for a request to a subresource whose body is not an object of the kind, and
    * resolves with the admitted body. Rejects if a plug-in refuses it. Writes nothing.
    */
-  async admitSent(
+  async admitSubresourceBody(
     operation: "connect" | "create",
     { kind, key, context }: SentTo,
     object: KubeObject,

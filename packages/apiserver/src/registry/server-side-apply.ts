@@ -4,13 +4,13 @@ import { timeText } from "@sagong/api/meta";
 import { type ReadAppliedConfiguration, untypedPatch } from "./read-applied-configuration.js";
 import type { WriteTarget, Written } from "./write-object.js";
 import {
+  authorizeCreate,
   changeAround,
-  checkPlace,
+  checkNameAndNamespace,
   createWhole,
-  requireCreation,
   updateOrCreate,
   type WriteSubject,
-} from "./write-subresource.js";
+} from "./write-verbs.js";
 
 export async function serverSideApply(
   subject: WriteSubject,
@@ -22,7 +22,7 @@ export async function serverSideApply(
   const { access } = subject.part;
   if (access.type !== "part") throw methodNotAllowed();
   const isWhole = context.subresource === undefined;
-  if (isWhole) checkPlace(subject, config);
+  if (isWhole) checkNameAndNamespace(subject, config);
   const nowText = timeText(clock.wallMs());
   const { resourceVersion, uid } = config.metadata;
   /** The configuration of a subresource in the form of the whole object, without any other fields. */
@@ -59,7 +59,7 @@ export async function serverSideApply(
       const why = `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`;
       throw conflict(kind, key.name, why);
     }
-    await requireCreation(subject, target);
+    await authorizeCreate(subject, target);
     const { metadata, ...object } = await applied(NOTHING);
     const named = { ...object, metadata: { ...metadata, ...key } };
     return createWhole(subject, { object: named, warnings }, target);

@@ -38,12 +38,14 @@ export async function allocateService(
   context: ServiceContext,
   before?: Service,
 ): Promise<Service> {
-  const take = new Take(service, context, before);
+  const take = new ServiceAllocation(service, context, before);
   try {
-    const spec = await take.healthPort(await take.ports(await take.ips(service.spec ?? {})));
+    const spec = await take.allocateHealthCheckPort(
+      await take.allocateNodePorts(await take.allocateIps(service.spec ?? {})),
+    );
     return { ...service, spec };
   } catch (error) {
-    await take.giveBack();
+    await take.rollBack();
     throw error;
   }
 }
@@ -82,7 +84,7 @@ export function holderOf({ metadata }: KubeObject): KubeObject {
   return { metadata: { name: `${metadata.namespace}/${metadata.name}` } };
 }
 
-class Take {
+class ServiceAllocation {
   readonly #service: Service;
   readonly #context: ServiceContext;
   readonly #isNew: boolean;
@@ -96,33 +98,33 @@ class Take {
     this.#held = new Set(before ? keysOf(before) : []);
   }
 
-  async ips(spec: ServiceSpec): Promise<ServiceSpec> {
+  async allocateIps(spec: ServiceSpec): Promise<ServiceSpec> {
     const { clusterIP = "", clusterIPs = clusterIP ? [clusterIP] : [], ipFamilies = [] } = spec;
     if (!hasClusterIp(spec) || clusterIP === "None") return spec;
     const complete: string[] = [];
     for (const [i, family] of ipFamilies.entries()) {
       const wanted = clusterIPs[i];
-      if (wanted) await this.#thisIp(wanted, clusterIPs);
-      complete.push(wanted || (await this.#anyIp(family)));
+      if (wanted) await this.#allocateIp(wanted, clusterIPs);
+      complete.push(wanted || (await this.#allocateNextIp(family)));
     }
     return { ...spec, clusterIP: complete[0], clusterIPs: complete };
   }
 
-  async #thisIp(ip: string, clusterIPs: readonly string[]): Promise<void> {
+  async #allocateIp(ip: string, clusterIPs: readonly string[]): Promise<void> {
     const [key = ""] = ipKeys(ip);
     const range = rangeFor(this.#context.ranges, ip);
     // A service keeps its address, even if the range has changed since.
     const isOutside = !this.#held.has(key) && !(range && isServiceIp(range, ip));
-    if (!isOutside && (await this.#key(key))) return;
+    if (!isOutside && (await this.#reserveKey(key))) return;
     const why = isOutside
       ? `the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range ? rangeText(range) : "another family's"}`
       : "provided IP is already allocated";
     throw this.#refusal("spec.clusterIPs", clusterIPs, `failed to allocate IP ${ip}: ${why}`);
   }
 
-  async #anyIp(family: string): Promise<string> {
+  async #allocateNextIp(family: string): Promise<string> {
     const range = this.#context.ranges.ips.find(({ address }) => address.family === family);
-    const ip = range && (await this.#any(IP_RANGE, ipNumbers(range)));
+    const ip = range && (await this.#allocateNext(IP_RANGE, ipNumbers(range)));
     if (ip !== undefined) return ip;
     const why = range ? "range is full" : `${family} is not configured on this cluster`;
     throw internal(`failed to allocate a serviceIP: ${why}`);
@@ -132,7 +134,7 @@ class Take {
    * Allocates node ports. Service ports with the same number but different protocols share one node
    * port: DNS uses port 53 with both.
    */
-  async ports(spec: ServiceSpec): Promise<ServiceSpec> {
+  async allocateNodePorts(spec: ServiceSpec): Promise<ServiceSpec> {
     if (!hasNodePorts(spec)) return spec;
     const { ports = [] } = spec;
     const byPort = new Map<number, number>();
@@ -141,25 +143,26 @@ class Take {
     const complete: ServicePort[] = [];
     for (const [i, port] of ports.entries()) {
       const wanted = port.nodePort || (takesNodePorts(spec) && byPort.get(port.port));
-      const error = wanted ? await this.#thisPort(wanted) : undefined;
+      const error = wanted ? await this.#allocatePort(wanted) : undefined;
       if (error !== undefined) throw this.#refusal(`spec.ports[${i}].nodePort`, wanted, error);
-      const nodePort = wanted || (takesNodePorts(spec) ? await this.#anyPort() : undefined);
+      const nodePort =
+        wanted || (takesNodePorts(spec) ? await this.#allocateNextPort() : undefined);
       if (this.#isNew && nodePort) byPort.set(port.port, nodePort);
       complete.push(nodePort ? { ...port, nodePort } : port);
     }
     return spec.ports ? { ...spec, ports: complete } : spec;
   }
 
-  async healthPort(spec: ServiceSpec): Promise<ServiceSpec> {
+  async allocateHealthCheckPort(spec: ServiceSpec): Promise<ServiceSpec> {
     if (!hasHealthCheck(spec)) return spec;
     const { healthCheckNodePort: wanted } = spec;
-    if (!wanted) return { ...spec, healthCheckNodePort: await this.#anyPort() };
-    const error = await this.#thisPort(wanted);
+    if (!wanted) return { ...spec, healthCheckNodePort: await this.#allocateNextPort() };
+    const error = await this.#allocatePort(wanted);
     if (error === undefined) return spec;
     throw internal(`failed to allocate requested HealthCheck NodePort ${wanted}: ${error}`);
   }
 
-  async giveBack(): Promise<void> {
+  async rollBack(): Promise<void> {
     const { storage, dryRun } = this.#context;
     if (dryRun) return;
     for (const key of this.#taken) {
@@ -169,35 +172,36 @@ class Take {
   }
 
   /** Reserves the port. Returns the reason if that is not possible, else undefined. */
-  async #thisPort(port: number): Promise<string | undefined> {
+  async #allocatePort(port: number): Promise<string | undefined> {
     const key = `${PORT_RANGE}${port}`;
     const { first, last } = this.#context.ranges.nodePorts;
     if (!this.#held.has(key) && (port < first || port > last)) {
       const range = nodePortsText({ first, last });
       return `provided port is not in the valid range. The range of valid ports is ${range}`;
     }
-    return (await this.#key(key)) ? undefined : "provided port is already allocated";
+    return (await this.#reserveKey(key)) ? undefined : "provided port is already allocated";
   }
 
-  async #anyPort(): Promise<number> {
-    const port = await this.#any(PORT_RANGE, portNumbers(this.#context.ranges.nodePorts));
+  async #allocateNextPort(): Promise<number> {
+    const port = await this.#allocateNext(PORT_RANGE, portNumbers(this.#context.ranges.nodePorts));
     if (port === undefined) throw internal("failed to allocate a nodePort: range is full");
     return Number(port);
   }
 
   /** Reserves any free value; undefined if all are taken. */
-  #any(prefix: string, numbers: RangeNumbers): Promise<string | undefined> {
+  #allocateNext(prefix: string, numbers: RangeNumbers): Promise<string | undefined> {
     const isNew = (key: string): boolean => !this.#held.has(key) && !this.#taken.has(key);
     return findFreeNumber(numbers, {
       random: this.#context.random,
-      take: async (value) => isNew(`${prefix}${value}`) && (await this.#key(`${prefix}${value}`)),
+      take: async (value) =>
+        isNew(`${prefix}${value}`) && (await this.#reserveKey(`${prefix}${value}`)),
       taken: async () =>
         (await this.#context.storage.list(prefix)).items.map(({ key }) => key.slice(prefix.length)),
     });
   }
 
   /** Reserves the key. Returns false if another service has it. */
-  async #key(key: string): Promise<boolean> {
+  async #reserveKey(key: string): Promise<boolean> {
     if (this.#held.has(key) || this.#taken.has(key)) return true;
     const { storage, dryRun } = this.#context;
     const isFree = dryRun

@@ -21,7 +21,7 @@ beforeEach(async () => {
     random: seededRandom(1),
     logger: silentLogger,
     newUid: randomUUID,
-    noted: ({ kind }, version) => noted.push([kind, version]),
+    recordAuthor: ({ kind }, version) => noted.push([kind, version]),
   });
   await registry.create(NAMESPACE, { metadata: { name: "shop" } }, SERVER_CONTEXT);
   noted = [];
@@ -30,7 +30,7 @@ afterEach(() => registry.close());
 
 describe("Transaction.finish()", () => {
   it("reports the author for each kind, because the history omits some kinds", async () => {
-    const transaction = registry.begin({ isRehearsal: false });
+    const transaction = registry.begin({ isDryRun: false });
     await transaction.registry.create(NAMESPACE, { metadata: { name: "new" } }, SERVER_CONTEXT);
     await transaction.registry.create(CONFIG_MAP, { metadata }, SERVER_CONTEXT);
     const version = await transaction.finish();
@@ -42,7 +42,7 @@ describe("Transaction.finish()", () => {
   });
 
   it("reports no author if it has deleted all that it created", async () => {
-    const transaction = registry.begin({ isRehearsal: false });
+    const transaction = registry.begin({ isDryRun: false });
     await transaction.registry.create(CONFIG_MAP, { metadata }, SERVER_CONTEXT);
     await transaction.registry.delete(CONFIG_MAP, metadata, {}, SERVER_CONTEXT);
     expect(await transaction.finish()).toBeDefined();

@@ -6,31 +6,31 @@ import { TransactionStorage } from "../storage/transaction-storage.js";
 import { PendingLists } from "./pending-lists.js";
 import type { Registry, RegistryDependencies } from "./registry.js";
 
-type Noted = NonNullable<RegistryDependencies["noted"]>;
+type RecordAuthor = NonNullable<RegistryDependencies["recordAuthor"]>;
 
 export interface TransactionDependencies {
   readonly storage: Storage;
   /** Opens a registry for that storage. It sees writes that are not stored yet. */
   readonly open: (
-    dependencies: Pick<RegistryDependencies, "noted" | "pending" | "storage">,
+    dependencies: Pick<RegistryDependencies, "recordAuthor" | "pending" | "storage">,
   ) => Registry;
-  readonly noted: Noted;
+  readonly recordAuthor: RecordAuthor;
 }
 
 export class Transaction {
   /** Changed objects have `PENDING_VERSION` until the transaction is finished. */
   readonly registry: Registry;
   readonly #storage: TransactionStorage;
-  readonly #noted: Noted;
+  readonly #recordAuthor: RecordAuthor;
   readonly #written = new Map<KindDefinition, WriteContext>();
 
-  constructor({ storage, open, noted }: TransactionDependencies) {
+  constructor({ storage, open, recordAuthor }: TransactionDependencies) {
     this.#storage = new TransactionStorage(storage);
-    this.#noted = noted;
+    this.#recordAuthor = recordAuthor;
     this.registry = open({
       storage: this.#storage,
       pending: new PendingLists(this.#storage),
-      noted: (kind, _version, context) => {
+      recordAuthor: (kind, _version, context) => {
         if (!this.#written.has(kind)) this.#written.set(kind, context);
       },
     });
@@ -49,7 +49,7 @@ export class Transaction {
     const version = await this.#storage.finish();
     // Without changes, the version is that of another client's write.
     if (version === undefined || !this.#storage.hasChanges) return version;
-    for (const [kind, context] of this.#written) this.#noted(kind, version, context);
+    for (const [kind, context] of this.#written) this.#recordAuthor(kind, version, context);
     return version;
   }
 

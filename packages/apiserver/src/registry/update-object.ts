@@ -1,6 +1,7 @@
 /**
- * Changes a stored object or one of its parts by compare-and-set. If another write is faster, a
- * change without an expected version is repeated on the newer object. A change with one is refused.
+ * Changes a stored object or one of its parts by compare-and-set. After a conflict, a change
+ * without an expected version is retried on the newer object. A change with an expected version is
+ * refused.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { conflict, type KubeObject, type ObjectKey, preconditionFailed } from "@sagong/api";
@@ -14,15 +15,25 @@ import {
 } from "@sagong/api/kinds";
 import { isSameOwnership } from "@sagong/api/managed-fields";
 import type { WriteContext } from "../admission/write-context.js";
-import { versioned } from "../storage/cached-object.js";
+import { withResourceVersion } from "../storage/cached-object.js";
 import { objectKey } from "../storage/key-path.js";
 import type { StorageChange, StorageEntry } from "../storage/storage.js";
-import { completed, fromStored, storable, toStored } from "../storage/stored-form.js";
+import {
+  applyDefaults,
+  fromStored,
+  toStored,
+  withoutResourceVersion,
+} from "../storage/stored-form.js";
 import { allocatorOf } from "./allocators.js";
 import { checkWrittenSize } from "./check-written-size.js";
 import { canBeRemoved } from "./finalizers.js";
 import { guaranteedUpdate } from "./guaranteed-update.js";
-import { nowText, refuse, withSlowCauses, type WriteDependencies } from "./write-dependencies.js";
+import {
+  nowText,
+  runSlowValidation,
+  throwIfInvalid,
+  type WriteDependencies,
+} from "./write-dependencies.js";
 
 export interface ObjectUpdate {
   readonly kind: KindDefinition;
@@ -46,27 +57,30 @@ export function updateObject(
   const allocator = allocatorOf(kind);
   const path = objectKey(kind, key);
   return guaranteedUpdate(request, dependencies, async (stored, isLatest) => {
-    const before = versioned(stored).object;
+    const before = withResourceVersion(stored).object;
     await pause();
     const changed = await change(fromStored(kind, before));
     await pause();
     const { managedFields: requestedFields, ...metadata } = changed.metadata;
     const given = toStored(schema, kind, { ...changed, metadata }, before);
-    checkExpected(kind, given, before);
-    const next = await prepared(request, { given, before, requestedFields }, dependencies);
+    checkPreconditions(kind, given, before);
+    const next = await prepareUpdate(request, { given, before, requestedFields }, dependencies);
     await pause();
     const admitted = { operation: "update", kind, context, object: next, before } as const;
     await dependencies.admission.validate(admitted, dependencies);
     await pause();
-    const isSame = equalTrees(storable(withFormerTimes(next, before)), storable(stored.object));
+    const isSame = equalTrees(
+      withoutResourceVersion(withFormerTimes(next, before)),
+      withoutResourceVersion(stored.object),
+    );
     if (isSame && !(stored.isStale && isLatest))
       return isLatest ? fromStored(kind, before) : undefined;
     if (!context.dryRun && canBeRemoved(kind, next)) {
       const gone = await storage.delete(path, stored.version);
       if (gone === undefined) return undefined;
-      dependencies.noted(kind, gone, context);
+      dependencies.recordAuthor(kind, gone, context);
       await allocator.release(next, dependencies);
-      return fromStored(kind, versioned({ object: next, version: gone }).object);
+      return fromStored(kind, withResourceVersion({ object: next, version: gone }).object);
     }
     await pause();
     const written = await dependencies.quotas.write(admitted, (beside) =>
@@ -84,7 +98,7 @@ interface Replacement {
   readonly next: KubeObject;
 }
 
-/** Undefined if another write was faster. */
+/** Returns undefined after a conflict with another write. */
 async function replaceStored(
   { kind, context, stored, next }: Replacement,
   beside: readonly StorageChange[],
@@ -93,12 +107,12 @@ async function replaceStored(
   const storage = dependencies.storageOf(kind);
   const { dryRun } = context;
   const allocator = allocatorOf(kind);
-  const before = versioned(stored).object;
+  const before = withResourceVersion(stored).object;
   const allocated = await allocator.allocate(next, { ...dependencies, dryRun }, before);
   // The result has the current version, because nothing is written.
-  if (dryRun) return fromStored(kind, versioned({ ...stored, object: allocated }).object);
+  if (dryRun) return fromStored(kind, withResourceVersion({ ...stored, object: allocated }).object);
   const { namespace, name = "" } = before.metadata;
-  const [key, object] = [objectKey(kind, { namespace, name }), storable(allocated)];
+  const [key, object] = [objectKey(kind, { namespace, name }), withoutResourceVersion(allocated)];
   const expected = stored.version;
   const version = await (beside.length === 0
     ? storage.update(key, object, expected, kind.storage.ttlSeconds)
@@ -107,14 +121,18 @@ async function replaceStored(
     await allocator.release(allocated, dependencies, before);
     return undefined;
   }
-  dependencies.wrote(kind, { object: allocated, version });
-  dependencies.noted(kind, version, context);
+  dependencies.cacheWrite(kind, { object: allocated, version });
+  dependencies.recordAuthor(kind, version, context);
   await allocator.release(before, dependencies, allocated);
-  return fromStored(kind, versioned({ object: allocated, version }).object);
+  return fromStored(kind, withResourceVersion({ object: allocated, version }).object);
 }
 
 /** Throws `ApiError` Conflict if the client expects another object or another version. */
-function checkExpected(kind: KindDefinition, given: KubeObject, { metadata }: KubeObject): void {
+function checkPreconditions(
+  kind: KindDefinition,
+  given: KubeObject,
+  { metadata }: KubeObject,
+): void {
   const { resourceVersion, uid } = given.metadata;
   const { name = "" } = metadata;
   if (uid !== undefined && uid !== metadata.uid)
@@ -130,7 +148,7 @@ interface Step {
   readonly requestedFields: ObjectMeta["managedFields"];
 }
 
-async function prepared(
+async function prepareUpdate(
   { kind, rules, context }: ObjectUpdate,
   { given, before, requestedFields }: Step,
   dependencies: WriteDependencies,
@@ -143,8 +161,8 @@ async function prepared(
       dependencies,
     );
   if (rules === "none") return admitted(withManagedFields(given, before.metadata.managedFields));
-  const metadata = keptMetadata(given.metadata, before.metadata);
-  const after = completed(schema, kind, { ...given, metadata }, before);
+  const metadata = keepSystemFields(given.metadata, before.metadata);
+  const after = applyDefaults(schema, kind, { ...given, metadata }, before);
   await pause();
   checkWrittenSize("object", after, before);
   await pause();
@@ -169,20 +187,20 @@ async function prepared(
     const status = { kind, schema, object, before };
     const causes =
       rules === "status"
-        ? await withSlowCauses(status, validateStatus(status), dependencies)
+        ? await runSlowValidation(status, validateStatus(status), dependencies)
         : validateStatus({ ...status, rules });
-    refuse(kind, object, causes);
+    throwIfInvalid(kind, object, causes);
     return object;
   }
   const object = kind.strategy.prepareUpdate(complete, before);
   const update = { kind, schema, object, before };
   const causes =
     rules === "update"
-      ? await withSlowCauses(update, validateUpdate(update), dependencies)
+      ? await runSlowValidation(update, validateUpdate(update), dependencies)
       : validateUpdate({ ...update, rules });
-  refuse(kind, object, causes);
+  throwIfInvalid(kind, object, causes);
   await pause();
-  return counted(kind, object, before);
+  return bumpGeneration(kind, object, before);
 }
 
 /**
@@ -202,7 +220,7 @@ function withManagedFields(
 }
 
 /** Adds the metadata that only the server sets. */
-function keptMetadata(given: ObjectMeta, before: ObjectMeta): ObjectMeta {
+function keepSystemFields(given: ObjectMeta, before: ObjectMeta): ObjectMeta {
   const { deletionTimestamp, deletionGracePeriodSeconds } = before;
   return {
     ...given,
@@ -218,7 +236,11 @@ function keptMetadata(given: ObjectMeta, before: ObjectMeta): ObjectMeta {
 }
 
 /** Increments the generation if a field changed that counts for it. */
-function counted({ strategy }: KindDefinition, now: KubeObject, before: KubeObject): KubeObject {
+function bumpGeneration(
+  { strategy }: KindDefinition,
+  now: KubeObject,
+  before: KubeObject,
+): KubeObject {
   if (equalTrees(strategy.generationOf(now), strategy.generationOf(before))) return now;
   const generation = successor(before.metadata.generation ?? 1);
   return { ...now, metadata: { ...now.metadata, generation } };

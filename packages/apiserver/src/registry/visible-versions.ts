@@ -1,7 +1,7 @@
 /**
  * The old versions that a user may read. Rights in a namespace begin with that namespace: an earlier
- * one with the same name may have belonged to others. Its past needs the same right in the whole
- * cluster.
+ * one with the same name may have belonged to others. Reading the earlier one requires the same
+ * right cluster-wide.
  */
 import { type AccessAttributes, expired, type Resource, type User } from "@sagong/api";
 import type { Authorizer } from "@sagong/api/access";

@@ -1,6 +1,6 @@
 /**
- * Bookmarks of one watch (KEP-956): events without an object that tell the client how far it has
- * come, so that its next watch can continue from there.
+ * Bookmarks of one watch (KEP-956): events without an object that report the watch's current
+ * version, so that its next watch can continue from there.
  */
 import type { Clock, Timer } from "@sagong/base";
 import { CachedObject } from "../storage/cached-object.js";

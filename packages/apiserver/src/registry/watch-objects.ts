@@ -26,9 +26,9 @@ import type { CacheWatch, WatchCache } from "../storage/watch-cache.js";
 import type { CacheChange } from "../storage/watch-window.js";
 import {
   type ListSelection,
+  selectionName,
   selectionPredicate,
   selectItems,
-  selectionName,
   versionOf,
 } from "./selection-predicate.js";
 import { bookmark, WatchBookmarks } from "./watch-bookmarks.js";
@@ -137,10 +137,10 @@ async function begin(
   const prefix = namespace === undefined ? undefined : resourcePrefix(resource, namespace);
   const version = versionOf(resourceVersion);
   // Without a version, the state must be the most recent one; "0" accepts any state (API concepts:
-  // semantics for watch). Initial events must be as new as requested. Changes after a given version
-  // may take their time to arrive.
-  if (resourceVersion === "") await cache.reach(await currentVersion(), REACH_LIMIT_MS);
-  else if (sendInitialEvents) await cache.reach(version, REACH_LIMIT_MS);
+  // semantics for watch). Initial events must be as new as requested. A watch that resumes from a
+  // version does not wait for the cache.
+  if (resourceVersion === "") await cache.waitForVersion(await currentVersion(), REACH_LIMIT_MS);
+  else if (sendInitialEvents) await cache.waitForVersion(version, REACH_LIMIT_MS);
   if (sendInitialEvents) return cache.watch(undefined, { prefix });
   if (version > 0) return cache.watch(version);
   return sendInitialEvents === undefined

@@ -31,11 +31,11 @@ export interface WriteDependencies extends AdmissionReader {
    * An object from the cache, for writes that name the version they are based on. Undefined if it
    * is not cached.
    */
-  readonly known: (kind: KindDefinition, key: ObjectKey) => Promise<StorageEntry | undefined>;
+  readonly getCached: (kind: KindDefinition, key: ObjectKey) => Promise<StorageEntry | undefined>;
   /** Remembers a successful write, so that the next change does not have to wait for the watch. */
-  readonly wrote: (kind: KindDefinition, stored: StorageEntry) => void;
+  readonly cacheWrite: (kind: KindDefinition, stored: StorageEntry) => void;
   /** Records the author of a store version. */
-  readonly noted: (kind: KindDefinition, version: number, context: WriteContext) => void;
+  readonly recordAuthor: (kind: KindDefinition, version: number, context: WriteContext) => void;
   /** Returns a random RFC 9562 UUID. */
   readonly newUid: () => string;
 }
@@ -44,7 +44,7 @@ export interface WriteDependencies extends AdmissionReader {
 export const MAX_ATTEMPTS = 20;
 
 /** Rejects with `ApiError` NotFound. */
-export async function storedObject(
+export async function getStoredOrThrow(
   kind: KindDefinition,
   key: ObjectKey,
   { storageOf }: Pick<WriteDependencies, "storageOf">,
@@ -55,7 +55,7 @@ export async function storedObject(
 }
 
 /** Throws `ApiError` Invalid if there are any causes. */
-export function refuse(
+export function throwIfInvalid(
   kind: KindDefinition,
   { metadata }: KubeObject,
   causes: readonly StatusCause[],
@@ -63,8 +63,8 @@ export function refuse(
   if (causes.length > 0) throw invalid(kind, metadata.name ?? "", causes);
 }
 
-/** Adds the causes of the kind's rules that can take long. These take turns with other requests. */
-export function withSlowCauses(
+/** Runs the kind's slow validation rules and adds their causes. Yields to other requests in between. */
+export function runSlowValidation(
   { kind, object, before }: { kind: KindDefinition; object: KubeObject; before?: KubeObject },
   causes: readonly StatusCause[],
   { pause }: Pick<WriteDependencies, "pause">,

@@ -29,7 +29,7 @@ import { readAppliedConfiguration } from "./read-applied-configuration.js";
 import type { Registry } from "./registry.js";
 import { serverSideApply } from "./server-side-apply.js";
 import { subresourceAccess } from "./subresource-access.js";
-import { createPart, createWhole, patchPart, updatePart } from "./write-subresource.js";
+import { createSubresource, createWhole, patchPart, updatePart } from "./write-verbs.js";
 
 type Parse = (expected: ExpectedKind) => ObjectSource | Promise<ObjectSource>;
 
@@ -75,7 +75,7 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
   const { pause } = target.registry;
   const read = async (parse: Parse): Promise<ReadObject> => {
     const source = await parse(part.kind);
-    await checkSent(source.tree, "the object", pause);
+    await checkBodyLimits(source.tree, "the object", pause);
     return readObject(source, options);
   };
   await pause();
@@ -104,19 +104,19 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
     case "create": {
       const given = await read(content.parse);
       if (context.subresource === undefined) return createWhole(subject, given, target);
-      return createPart(subject, given, target);
+      return createSubresource(subject, given, target);
     }
     case "update":
       return updatePart(subject, await read(content.parse), target);
     case "patch":
-      await checkSent(content.patch.patch, "the patch", pause);
+      await checkBodyLimits(content.patch.patch, "the patch", pause);
       return patchPart(
         subject,
         (before) => runInTurns(patchObject(before, content.patch, options), pause),
         target,
       );
     case "apply": {
-      await checkSent(content.source.tree, "the object", pause);
+      await checkBodyLimits(content.source.tree, "the object", pause);
       const given = readAppliedConfiguration(content.source, subject.key, options);
       await pause();
       return serverSideApply(subject, { ...given, force: content.force }, target);
@@ -132,7 +132,7 @@ export async function writeObject(request: WriteRequest, target: WriteTarget): P
 }
 
 /** Checks the limits, which are the same for all media types and callers. */
-async function checkSent(tree: unknown, subject: string, pause: Pause): Promise<void> {
+async function checkBodyLimits(tree: unknown, subject: string, pause: Pause): Promise<void> {
   await pause();
   checkObjectSize(tree, subject);
   await pause();

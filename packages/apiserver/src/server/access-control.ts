@@ -39,7 +39,7 @@ export class AccessControl {
   readonly authorizer: Authorizer;
   readonly #policy = new RbacPolicy();
   readonly #graph = new NodeGraph();
-  readonly #followers: ObjectReflector[] = [];
+  readonly #reflectors: ObjectReflector[] = [];
   #pods: ObjectReflector | undefined;
   #isReady = false;
   #resolveReady: () => void = () => {};
@@ -61,13 +61,13 @@ export class AccessControl {
       catchUp: async () => this.#pods?.catchUp(),
     });
     this.#own = { Node: nodes, RBAC: this.#policy };
-    this.#known = this.#chainOf(authorizers);
+    this.#known = this.#buildChain(authorizers);
     // Admins are decided without any objects. The first roles are written by an admin.
     this.authorizer = new UnionAuthorizer([
       ADMIN_ACCESS,
       {
         decide: (user, attributes) => {
-          const waits = this.#awaited(user);
+          const waits = this.#pendingLoad(user);
           if (waits) return waits.then(() => this.#known.decide(user, attributes));
           return this.#known.decide(user, attributes);
         },
@@ -78,17 +78,17 @@ export class AccessControl {
 
   /** Replaces the authorizers; see the constructor. */
   replace(authorizers: readonly OpenedAuthorizer[]): void {
-    this.#known = this.#chainOf(authorizers);
+    this.#known = this.#buildChain(authorizers);
   }
 
-  #chainOf(authorizers: readonly OpenedAuthorizer[]): UnionAuthorizer {
+  #buildChain(authorizers: readonly OpenedAuthorizer[]): UnionAuthorizer {
     return new UnionAuthorizer(
       authorizers.map((one) => (typeof one === "string" ? this.#own[one] : one)),
     );
   }
 
   /** The data that must be loaded before the user's rights are known; undefined if it is loaded. */
-  #awaited(user: User): Promise<void> | undefined {
+  #pendingLoad(user: User): Promise<void> | undefined {
     if (nodeNameOf(user) === undefined) return this.#isReady ? undefined : this.#ready;
     if (this.#isReady && this.#knowsUses) return undefined;
     return this.#ready.then(() => (this.#uses ??= this.#followUses())); // See A2.
@@ -108,7 +108,7 @@ export class AccessControl {
         (key, object) => listener(key, object as T | undefined), // The listener belongs to the same kind.
         clock,
       );
-      this.#followers.push(follower);
+      this.#reflectors.push(follower);
       return follower;
     };
     for (const roles of [CLUSTER_ROLES, ROLES])
@@ -129,7 +129,7 @@ export class AccessControl {
       await Promise.all([this.#pods, ...others].flatMap((follower) => follower?.ready ?? []));
       this.#knowsUses = true;
     };
-    void Promise.all(this.#followers.map(({ ready }) => ready)).then(() => {
+    void Promise.all(this.#reflectors.map(({ ready }) => ready)).then(() => {
       addDefaults(policy); // See A1.
       this.#isReady = true;
       this.#resolveReady();
@@ -138,6 +138,6 @@ export class AccessControl {
 
   async close(): Promise<void> {
     this.#followUses = () => Promise.resolve();
-    await Promise.all(this.#followers.map((follower) => follower.close()));
+    await Promise.all(this.#reflectors.map((follower) => follower.close()));
   }
 }

@@ -28,7 +28,7 @@ export async function admitConnect(call: ResourceCall<ServedDefinition>): Promis
   const context = { ...SERVER_CONTEXT, user, subresource, notes };
   const sent = { kind, key: keyOfCall(call), context };
   try {
-    await server.registry.admitSent("connect", sent, { ...options, metadata: {} });
+    await server.registry.admitSubresourceBody("connect", sent, { ...options, metadata: {} });
   } finally {
     sendWarnings(call.response, notes.warnings);
   }

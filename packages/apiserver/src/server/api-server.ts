@@ -34,8 +34,8 @@ import type { RequestAudit } from "../audit/request-audit.js";
 import { ANONYMOUS } from "../authentication/anonymous.js";
 import type { AuthenticatorChain } from "../authentication/authenticator.js";
 import { defaultAuthentication } from "../authentication/default-authentication.js";
-import { impersonated } from "../authentication/impersonation.js";
-import { accessOf, authorize } from "./authorize.js";
+import { impersonate } from "../authentication/impersonation.js";
+import { authorize, buildAttributes } from "./authorize.js";
 import { type AuditableRequest, beginAudit } from "./begin-audit.js";
 import { DiscoveryDocuments } from "./discovery-documents.js";
 import { handleDocument, handlePublicDocument } from "./handle-document.js";
@@ -47,10 +47,10 @@ import { RequestMetrics } from "./metrics/request-metrics.js";
 import { OWN_PATHS } from "./own-paths.js";
 import { RequestContext } from "./request-context.js";
 import { REQUEST_TIMEOUT_MS, requestTimeoutMs, withDeadline } from "./request-deadline.js";
-import { type RequestRoute, requestRoute, metricsOf } from "./request-route.js";
+import { metricsOf, type RequestRoute, requestRoute } from "./request-route.js";
 import { RequestSignal } from "./request-signal.js";
 import { handleResource } from "./resource-handler.js";
-import { mediaOfRefusal, valueParts } from "./send-response.js";
+import { errorMedia, valueParts } from "./send-response.js";
 import type { ApiServerDependencies, ServerParts } from "./server-parts.js";
 import { SharedDelay } from "./shared-delay.js";
 import { takeSeat } from "./take-seat.js";
@@ -78,8 +78,8 @@ export interface ApiServerListenOptions {
 }
 
 /**
- * Time for short requests to end when the server stops. Clients then need no retry, and they know
- * what has become of their writes. The supervisor waits longer before it kills the server.
+ * Time for short requests to end when the server stops. Clients then get the results of their
+ * writes and need no retry. The supervisor waits longer before it kills the server.
  */
 const FINISH_MS = 5_000;
 /** Time that cancelled requests get to send their response before the server closes. */
@@ -245,7 +245,7 @@ export class ApiServer {
         });
       }
     } catch (error) {
-      await this.#fail(request, response, error, exchange?.audit);
+      await this.#sendError(request, response, error, exchange?.audit);
     } finally {
       leave?.();
       exchange?.leaveSeat?.();
@@ -261,7 +261,7 @@ export class ApiServer {
     }
   }
 
-  async #fail(
+  async #sendError(
     request: HttpRequest,
     response: HttpResponse,
     error: unknown,
@@ -282,7 +282,7 @@ export class ApiServer {
     }
     const retry = known.details?.retryAfterSeconds;
     if (retry !== undefined) response.setHeader("retry-after", String(retry));
-    const media = mediaOfRefusal(request.headers["accept"], this.#dependencies.schema);
+    const media = errorMedia(request.headers["accept"], this.#dependencies.schema);
     response.setHeader("content-type", media.contentType);
     const status = known.toStatus();
     audit?.answered(status);
@@ -294,11 +294,11 @@ export class ApiServer {
    * Authenticates the request, and starts its audit entry. Rejects with `ApiError` Unauthorized,
    * which is also recorded in the audit log.
    */
-  async #senderOf(exchange: Exchange): Promise<User> {
+  async #authenticate(exchange: Exchange): Promise<User> {
     let sender: User | undefined;
     const { expiresMs } = exchange.request.peerIdentity ?? {};
     try {
-      sender = await this.#authenticator.userOf(exchange.request);
+      sender = await this.#authenticator.authenticate(exchange.request);
       if (expiresMs !== undefined)
         this.#metrics.authenticated((expiresMs - this.#dependencies.clock.wallMs()) / 1_000);
       return sender;
@@ -313,7 +313,7 @@ export class ApiServer {
     const { url, info, verb } = route;
     const { isRevoked } = this.#dependencies;
     if (isRevoked?.(request.peerIdentity?.serialNumber ?? "")) throw certificateRevoked();
-    const sender = await this.#senderOf(exchange);
+    const sender = await this.#authenticate(exchange);
     const { audit, auditId } = exchange;
     const { version } = this.#options;
     if (!info && (await handlePublicDocument(exchange, version, this.#dependencies))) return;
@@ -321,14 +321,15 @@ export class ApiServer {
       return joinControlPlane(this.#dependencies.keySharing, { request, response, user: sender });
     }
     const { authorizer } = this.#dependencies.registry;
-    const acting = impersonated(sender, request.headers, () => ({
+    const acting = impersonate(sender, request.headers, () => ({
       authorizer,
-      attributes: accessOf(request, route),
+      attributes: buildAttributes(request, route),
     }));
     const { user, constraint } = acting ? await acting : { user: sender };
     if (acting) audit?.actsFor(user, constraint);
     const { clock, fairness, registry } = this.#dependencies;
-    // Long-running requests other than watches need no seat: their cost is at the client and the node.
+    // Long-running requests other than watches need no seat, because they cost the API server
+    // little.
     if (fairness && (route.kind !== "long" || verb === "watch")) {
       const { method } = request;
       const leave = takeSeat(fairness, registry, { method, response, route, end, user });

@@ -19,13 +19,13 @@ export function authorize(
   user: User,
   { request, route, audit }: AuthorizedRequest,
 ): void | Promise<void> {
-  return requireAccess(authorizer, user, accessOf(request, route), audit);
+  return requireAccess(authorizer, user, buildAttributes(request, route), audit);
 }
 
 const OF_MANY: ReadonlySet<string> = new Set(["deletecollection", "list", "watch"]);
 
 /** The attributes on which authorizers decide. */
-export function accessOf(
+export function buildAttributes(
   { method }: HttpRequest,
   { info, verb, url }: RouteAccess,
 ): AccessAttributes {
@@ -33,8 +33,8 @@ export function accessOf(
     return { verb: method.toLowerCase(), group: "", resource: "", path: url.path };
   const { group, version, resource, subresource } = info;
   const part = subresource === undefined ? resource : `${resource}/${subresource}`;
-  // Rights in a namespace can include reading it. Unlike in Kubernetes they cannot include writing
-  // it, which would lift its Pod Security level.
+  // A role in a namespace can allow reading the namespace object. Unlike in Kubernetes, it cannot
+  // allow writing it: the user could then lower the Pod Security level.
   const isOwn = verb === "get" && group === "" && part === "namespaces";
   const namespace = isOwn ? info.name : info.namespace;
   const attributes = { verb, group, version, resource: part, namespace, name: info.name };

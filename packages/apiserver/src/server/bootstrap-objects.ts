@@ -31,7 +31,7 @@ import { registerApiServices } from "./api-services.js";
 import { ensureDefaultRoles } from "./ensure-default-roles.js";
 import { type ExtensionAuthentication, publishAuthentication } from "./extension-authentication.js";
 import { type ServerAddress, ServerEndpoints } from "./server-endpoints.js";
-import { keepServiceCidr } from "./service-cidr.js";
+import { ensureServiceCidr } from "./service-cidr.js";
 
 export interface BootstrapDependencies {
   readonly client: ObjectClient;
@@ -66,17 +66,17 @@ export class BootstrapObjects {
   #hasAccess = false;
   readonly #closing = new AbortController();
   readonly #done: Promise<void>;
-  #resolveMade: () => void = () => {};
+  #resolveCreated: () => void = () => {};
   /** Resolves when all objects have been created; never if the server closes before that. */
   readonly made: Promise<void> = new Promise((resolve) => {
-    this.#resolveMade = resolve;
+    this.#resolveCreated = resolve;
   });
 
   constructor(dependencies: BootstrapDependencies) {
     this.#dependencies = dependencies;
     this.#endpoints = new ServerEndpoints(dependencies.server, dependencies);
     this.#ranges = new ServiceRangeRepair(dependencies.storage);
-    this.#done = this.#keep();
+    this.#done = this.#run();
   }
 
   async close(): Promise<void> {
@@ -90,23 +90,23 @@ export class BootstrapObjects {
     await Promise.race([left, delay(clock, LEAVE_LIMIT_MS)]);
   }
 
-  async #keep(): Promise<void> {
+  async #run(): Promise<void> {
     const { clock, logger, client, catalogue } = this.#dependencies;
     const { signal } = this.#closing;
     for (let round = 1; !signal.aborted; round++) {
       let nextMs = round === 1 ? SETTLING_MS : REPAIR_MS;
       try {
-        await this.#make();
-        this.#resolveMade();
+        await this.#ensureObjects();
+        this.#resolveCreated();
         await this.#endpoints.renew();
-        await this.#noteTokenTracking();
-        await this.#makeStorageClass();
-        await keepServiceCidr(this.#dependencies);
+        await this.#ensureTokenTracking();
+        await this.#ensureStorageClass();
+        await ensureServiceCidr(this.#dependencies);
         const { authentication } = this.#dependencies;
         if (authentication) await publishAuthentication(client, authentication, clock.wallMs());
         await this.#repairRanges();
         if (round > 1) {
-          await this.#storeAccess();
+          await this.#ensureDefaultRoles();
           await registerApiServices(client, catalogue);
           await this.#dependencies.keepFairness?.(client, clock.wallMs());
         }
@@ -118,7 +118,7 @@ export class BootstrapObjects {
     }
   }
 
-  async #make(): Promise<void> {
+  async #ensureObjects(): Promise<void> {
     const { client, server, ranges } = this.#dependencies;
     const namespaces = NAMESPACE_NAMES.map((name) => ({ metadata: { name } }));
     await Promise.all([
@@ -129,7 +129,7 @@ export class BootstrapObjects {
   }
 
   /** Created once per start, so that users can delete it in favour of another default class. */
-  async #makeStorageClass(): Promise<void> {
+  async #ensureStorageClass(): Promise<void> {
     if (this.#hasStorageClass) return;
     const { client } = this.#dependencies;
     const { items } = await client.list(STORAGE_CLASSES);
@@ -146,17 +146,17 @@ export class BootstrapObjects {
    * Stored once per start. Before that, the defaults apply without being stored; later changes by
    * admins are kept. The 150 writes would delay a new cluster's nodes by 0.1 to 0.2 s.
    */
-  async #storeAccess(): Promise<void> {
+  async #ensureDefaultRoles(): Promise<void> {
     if (this.#hasAccess) return;
     await ensureDefaultRoles(this.#dependencies.client);
     this.#hasAccess = true;
   }
 
   /**
-   * The day since which the server has noted the use of tokens in secrets. The original controller
-   * manager reads it before it removes unused ones.
+   * Publishes the date since which the use of secret-based tokens is tracked.
+   * kube-controller-manager reads it before it removes unused tokens.
    */
-  async #noteTokenTracking(): Promise<void> {
+  async #ensureTokenTracking(): Promise<void> {
     const { client, clock } = this.#dependencies;
     const metadata = {
       namespace: "kube-system",

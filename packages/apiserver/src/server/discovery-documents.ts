@@ -80,14 +80,14 @@ export class DiscoveryDocuments {
   readonly #options: DiscoveryDocumentsOptions;
   /** Rendered documents by path and format. They change only with the catalogue. */
   readonly #rendered = new Map<string, Rendered>();
-  readonly #forget: readonly (() => void)[];
+  readonly #unsubscribe: readonly (() => void)[];
 
   constructor(options: DiscoveryDocumentsOptions) {
     this.#options = options;
     const clear = (): void => this.#rendered.clear();
     const { catalogue, aggregated: others } = options;
-    this.#forget = [
-      catalogue.onChange((change) => this.#forgetChanged(change)),
+    this.#unsubscribe = [
+      catalogue.onChange((change) => this.#invalidate(change)),
       ...(others ? [others.onChange(clear)] : []),
     ];
   }
@@ -96,14 +96,14 @@ export class DiscoveryDocuments {
    * Drops documents that a change affects. The large OpenAPI v3 documents describe only one group
    * version each, so most of them remain valid.
    */
-  #forgetChanged({ added, removed }: CatalogueChange): void {
+  #invalidate({ added, removed }: CatalogueChange): void {
     const changed = new Set([...added, ...removed].map((one) => openApiKey(groupVersionPath(one))));
     for (const key of this.#rendered.keys())
       if (changed.has(key) || !key.startsWith(openApiKey(""))) this.#rendered.delete(key);
   }
 
   close(): void {
-    for (const forget of this.#forget) forget();
+    for (const forget of this.#unsubscribe) forget();
   }
 
   get #resources(): readonly ServedKind[] {

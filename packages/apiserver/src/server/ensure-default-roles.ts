@@ -30,8 +30,8 @@ export async function ensureDefaultRoles(client: ObjectClient): Promise<void> {
 }
 
 /**
- * Stores each aggregated role after its parts. The controller would otherwise take away its rules
- * until the parts exist.
+ * Stores each aggregated role after the roles that it aggregates. Otherwise the controller would
+ * clear its rules until they exist.
  */
 async function completeClusterRoles(
   client: ObjectClient,

@@ -13,19 +13,19 @@ import { FieldErrors } from "@sagong/api/validation";
 import { type DeleteOptions, SERVER_CONTEXT } from "../admission/write-context.js";
 import { canBeRemoved } from "../registry/finalizers.js";
 import { writeObject } from "../registry/write-object.js";
-import { noted } from "./handle-write.js";
+import { withWarnings } from "./handle-write.js";
 import { parseBody, readRequestBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
-import { checkDryRun, keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
-import { answerList, answerObject, answerStatus } from "./send-response.js";
+import { checkDryRun, keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.js";
+import { sendList, sendObject, sendStatus } from "./send-response.js";
 
 export async function handleDelete(call: ResourceCall): Promise<void> {
   const { resource } = call;
   const key = keyOfCall(call);
-  const object = await deleteOne(call, key, await deletionOf(call));
-  if (resource.strategy.returnsDeleted || isWaiting(call, object))
-    return answerObject(call, object);
-  return answerStatus(call, {
+  const object = await deleteOne(call, key, await parseDeleteOptions(call));
+  if (resource.strategy.returnsDeleted || isTerminating(call, object))
+    return sendObject(call, object);
+  return sendStatus(call, {
     kind: "Status",
     apiVersion: "v1",
     metadata: {},
@@ -40,16 +40,16 @@ export async function handleDelete(call: ResourceCall): Promise<void> {
 }
 
 /** Whether the object is marked as deleted but still exists. */
-function isWaiting({ resource }: ResourceCall, object: KubeObject): boolean {
+function isTerminating({ resource }: ResourceCall, object: KubeObject): boolean {
   return object.metadata.deletionTimestamp !== undefined && !canBeRemoved(resource, object);
 }
 
 /** Deletes the matching objects, and responds with their last states. */
 export async function handleDeleteCollection(call: ResourceCall): Promise<void> {
   const { resource, server } = call;
-  const deletion = await deletionOf(call);
+  const deletion = await parseDeleteOptions(call);
   const list = await server.registry.list(resource, {
-    ...listQuery(call),
+    ...parseListOptions(call),
     resourceVersion: undefined,
   });
   for (const { metadata } of list.items) {
@@ -62,7 +62,7 @@ export async function handleDeleteCollection(call: ResourceCall): Promise<void> 
       if (!isApiError(error, "NotFound")) throw error;
     }
   }
-  return answerList(call, list.items, list.metadata);
+  return sendList(call, list.items, list.metadata);
 }
 
 interface Deletion {
@@ -78,7 +78,7 @@ async function deleteOne(
   const { resource: kind, user, server, notes } = call;
   const context = { ...SERVER_CONTEXT, user, dryRun, notes };
   const content = { verb: "delete", options } as const;
-  const { object } = await noted(call, writeObject({ kind, key, content, context }, server));
+  const { object } = await withWarnings(call, writeObject({ kind, key, content, context }, server));
   return object;
 }
 
@@ -93,7 +93,7 @@ interface SentOptions extends KubeObject {
 
 const EXPECTED: ExpectedKind = { group: "", version: "v1", kind: "DeleteOptions" };
 
-async function deletionOf(call: ResourceCall): Promise<Deletion> {
+async function parseDeleteOptions(call: ResourceCall): Promise<Deletion> {
   const body = await readRequestBody(call.request);
   const options = body.length === 0 ? queryOptions(call.url) : await bodyOptions(call, body);
   const { gracePeriodSeconds, propagationPolicy, orphanDependents, dryRun = [] } = options;

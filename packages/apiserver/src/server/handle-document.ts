@@ -30,7 +30,7 @@ export async function handlePublicDocument(
 ): Promise<boolean> {
   const { path, searchParams } = exchange.route.url;
   if (path === "/version" || path === "/version/") {
-    onlyReads(exchange);
+    requireReadMethod(exchange);
     await sendJson(exchange, JSON.stringify(buildInfo(version)));
     return true;
   }
@@ -90,7 +90,7 @@ async function sendDocument(
   exchange: DocumentRequest,
   { etag: hash, body, contentType, cacheControl, vary }: ServedDocument,
 ): Promise<void> {
-  onlyReads(exchange);
+  requireReadMethod(exchange);
   const { request, response, route } = exchange;
   const etag = `"${hash}"`;
   response.setHeader("etag", etag);
@@ -115,7 +115,7 @@ function sendPlain(
   content: { readonly code: number; readonly body: string },
   contentType = "text/plain; charset=utf-8",
 ): Promise<void> {
-  onlyReads(exchange);
+  requireReadMethod(exchange);
   const { request, response } = exchange;
   response.setHeader("content-type", contentType);
   return sendParts(response, { code: content.code, parts: [encodeUtf8(content.body)], request });
@@ -129,6 +129,6 @@ function sendJson({ request, response }: DocumentRequest, text: string): Promise
   return sendParts(response, { code: 200, parts, request });
 }
 
-function onlyReads({ request: { method } }: DocumentRequest): void {
+function requireReadMethod({ request: { method } }: DocumentRequest): void {
   if (method !== "GET" && method !== "HEAD") throw methodNotAllowed();
 }

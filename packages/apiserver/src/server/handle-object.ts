@@ -5,8 +5,8 @@ import { listMetadata } from "../registry/list-objects.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
 import { fromStored } from "../storage/stored-form.js";
 import { sendPodLog } from "./pod-log.js";
-import { keyOfCall, listQuery, type ResourceCall } from "./resource-request.js";
-import { answerList, answerObject, answerPart } from "./send-response.js";
+import { keyOfCall, parseListOptions, type ResourceCall } from "./resource-request.js";
+import { sendList, sendObject, sendWriteResult } from "./send-response.js";
 
 export async function handleGet(call: ResourceCall): Promise<void> {
   const { resource: kind, server, info, url } = call;
@@ -16,8 +16,8 @@ export async function handleGet(call: ResourceCall): Promise<void> {
     case "part": {
       const resourceVersion = url.searchParams.get("resourceVersion") ?? undefined;
       const found = await server.registry.read({ kind, key, resourceVersion });
-      if (info.subresource === undefined) return answerObject(call, found);
-      return answerPart(call, access.read(fromStored(kind, found.object)));
+      if (info.subresource === undefined) return sendObject(call, found);
+      return sendWriteResult(call, access.read(fromStored(kind, found.object)));
     }
     case "log":
       return sendPodLog(call, key, server);
@@ -32,6 +32,6 @@ export async function handleGet(call: ResourceCall): Promise<void> {
 }
 
 export async function handleList(call: ResourceCall): Promise<void> {
-  const listed = await call.server.registry.listStored(call.resource, listQuery(call));
-  return answerList(call, listed.items, listMetadata(listed));
+  const listed = await call.server.registry.listStored(call.resource, parseListOptions(call));
+  return sendList(call, listed.items, listMetadata(listed));
 }

@@ -19,22 +19,22 @@ import type { Past } from "../history/past.js";
 import { PastStorage } from "../history/past-storage.js";
 import { selectionPredicate, selectItems } from "../registry/selection-predicate.js";
 import { subresourceAccess } from "../registry/subresource-access.js";
-import { CachedObject, versioned } from "../storage/cached-object.js";
+import { CachedObject, withResourceVersion } from "../storage/cached-object.js";
 import { objectKey, resourcePrefix } from "../storage/key-path.js";
 import type { Storage, StorageEntry } from "../storage/storage.js";
 import { fromStored } from "../storage/stored-form.js";
-import { accessOf } from "./authorize.js";
+import { buildAttributes } from "./authorize.js";
 import { historyParts, historyQuery } from "./history-answer.js";
 import { sendParts, sendText } from "./http-exchange.js";
 import type { AskedPast } from "./past-url.js";
 import {
   isOfObjects,
   keyOfCall,
-  listQuery,
+  parseIntegerParameter,
+  parseListOptions,
   type ResourceCall,
-  wholeNumber,
 } from "./resource-request.js";
-import { answerList, answerObject, answerPart, formOf } from "./send-response.js";
+import { negotiateForm, sendList, sendObject, sendWriteResult } from "./send-response.js";
 
 /** Default limit of the deleted objects of a resource. */
 const SHOWN_DELETIONS = 100;
@@ -54,29 +54,32 @@ export async function handlePast(
   if (verb !== "get" && verb !== "list") {
     throw refusal(`earlier states can only be read, by get and list; ${verb} is not possible`);
   }
-  const access = accessOf(call.request, { info: call.info, url: call.url, verb });
+  const access = buildAttributes(call.request, { info: call.info, url: call.url, verb });
   const since = await call.server.registry.visibleVersions.since(call.user, access);
   if (asked.kind === "changes") {
     return verb === "get" ? answerChanges(call, past, since) : answerDeletions(call, past, since);
   }
-  formOf(call); // An unsupported format is refused before anything is read.
+  negotiateForm(call); // An unsupported format is refused before anything is read.
   const { revision, ms } = await past.moment(asked.when);
   const then = callAt(call, ms);
   if (revision < since) {
     await refuseEarlierNamespace(call, past, revision);
     if (verb === "get") throw notFound(call.resource, keyOfCall(call).name);
-    return answerList(then, [], { resourceVersion: String(revision) });
+    return sendList(then, [], { resourceVersion: String(revision) });
   }
   return verb === "get" ? answerOne(then, past, revision) : answerAll(then, past, revision);
 }
 
-/** For a revision before the user's namespace. If no earlier one existed then, there was nothing to see. */
+/**
+ * Handles a revision from before the user's namespace was created. Refuses it only if an earlier
+ * namespace of that name existed then.
+ */
 async function refuseEarlierNamespace(
   { info, user }: ResourceCall,
   past: Past,
   revision: number,
 ): Promise<void> {
-  const name = info.namespace ?? info.name ?? ""; // Without a namespace, the call is about one.
+  const name = info.namespace ?? info.name ?? ""; // A request without a namespace is for the namespace object itself.
   if (!(await past.get(objectKey(NAMESPACE, { name }), revision))) return;
   throw forbidden(
     `at that time ${JSON.stringify(name)} was another namespace, which was deleted: User ${JSON.stringify(user.name)} needs rights in the whole cluster to read its past`,
@@ -125,8 +128,8 @@ async function answerOne(call: ResourceCall, past: Past, revision: number): Prom
     throw notFound(kind, key.name);
   }
   const object = new CachedObject(found);
-  if (info.subresource === undefined) return answerObject(call, object);
-  return answerPart(call, access.read(fromStored(kind, object.object)));
+  if (info.subresource === undefined) return sendObject(call, object);
+  return sendWriteResult(call, access.read(fromStored(kind, object.object)));
 }
 
 /**
@@ -135,14 +138,14 @@ async function answerOne(call: ResourceCall, past: Past, revision: number): Prom
  */
 async function answerAll(call: ResourceCall, past: Past, revision: number): Promise<void> {
   const { resource: kind } = call;
-  const query = listQuery(call);
+  const query = parseListOptions(call);
   const matches = selectionPredicate(kind, query);
   const stored = storedAt(call, past, revision);
   const { items: all } = await stored.list(resourcePrefix(kind, query.namespace));
   if (all.length === 0) await checkKind(kind, past, revision);
   const selected = await runInTurns(selectItems(all, matches), call.server.registry.pause);
   const items = selected.items.map((one) => new CachedObject(one));
-  return answerList(call, items, { resourceVersion: String(revision) });
+  return sendList(call, items, { resourceVersion: String(revision) });
 }
 
 async function answerChanges(call: ResourceCall, past: Past, since: number): Promise<void> {
@@ -165,7 +168,7 @@ async function answerChanges(call: ResourceCall, past: Past, since: number): Pro
     .storedOf(kind, new PastStorage(source, 0))
     .list(path);
   const objects = new Map(
-    items.map((stored) => [stored.version, fromStored(kind, versioned(stored).object)]),
+    items.map((stored) => [stored.version, fromStored(kind, withResourceVersion(stored).object)]),
   );
   const objectOf = (stored: StorageEntry | undefined): KubeObject | undefined =>
     stored && objects.get(stored.version);
@@ -176,11 +179,11 @@ async function answerChanges(call: ResourceCall, past: Past, since: number): Pro
 /** The objects of a resource that were deleted and do not exist now, latest first. */
 async function answerDeletions(call: ResourceCall, past: Past, since: number): Promise<void> {
   const { resource: kind, info, request, url } = call;
-  const limit = wholeNumber(url, "limit") || SHOWN_DELETIONS;
+  const limit = parseIntegerParameter(url, "limit") || SHOWN_DELETIONS;
   const prefix = resourcePrefix(kind, kind.namespaced ? info.namespace : undefined);
   const root = resourcePrefix(kind);
   // The selectors may be the reason why the user is allowed to list.
-  const query = listQuery(call);
+  const query = parseListOptions(call);
   const isSelected = Boolean(query.labelSelector) || Boolean(query.fieldSelector);
   const matches = isSelected ? selectionPredicate(kind, query) : undefined;
   const deletions = (await past.deletions({ prefix, limit, since, matches })).map(

@@ -7,10 +7,10 @@ import { FieldErrors } from "@sagong/api/validation";
 import { errorText } from "@sagong/base";
 import type { WatchQuery } from "../registry/watch-objects.js";
 import type { StreamMedia } from "./media/media.js";
-import { listQuery, type ResourceCall, wholeNumber } from "./resource-request.js";
+import { parseIntegerParameter, parseListOptions, type ResourceCall } from "./resource-request.js";
 import { objectForm, streamMediaOf, valueParts } from "./send-response.js";
-import { type WatchEventWriter, ResponseWriter } from "./watch-event-writer.js";
-import { asksForSocket, openSocketWriter } from "./watch-websocket.js";
+import { ResponseWriter, type WatchEventWriter } from "./watch-event-writer.js";
+import { isWebSocketRequest, openSocketWriter } from "./watch-websocket.js";
 
 /**
  * Errors about the requested version that are sent as an event, even if they come first.
@@ -27,12 +27,12 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
   if (call.signal.aborted) stop();
   call.signal.addEventListener("abort", stop);
   const query: WatchQuery = {
-    ...listQuery(call),
+    ...parseListOptions(call),
     sendInitialEvents: parameters.has("sendInitialEvents")
       ? isTrue(parameters.get("sendInitialEvents"))
       : undefined,
     allowWatchBookmarks: isTrue(parameters.get("allowWatchBookmarks")),
-    timeoutSeconds: wholeNumber(call.url, "timeoutSeconds") || undefined,
+    timeoutSeconds: parseIntegerParameter(call.url, "timeoutSeconds") || undefined,
     signal: abort.signal,
   };
   checkOptions(parameters.get("resourceVersionMatch") ?? "", query);
@@ -54,7 +54,7 @@ export async function handleWatch(call: ResourceCall): Promise<void> {
         if (written) await written;
       }
       await writer.flush();
-      await call.server.watchPause.take();
+      await call.server.watchPause.wait();
       next = batches.next();
     }
   } catch (error) {
@@ -80,7 +80,7 @@ function writerOf(
   const { signal, timeoutSeconds = Infinity } = query;
   // The watch's own timeout if it is shorter. The registry does not notice a client that does not read.
   const stallMs = Math.min(MAX_STALL_MS, timeoutSeconds * 1_000);
-  if (!asksForSocket(request))
+  if (!isWebSocketRequest(request))
     return new ResponseWriter({ response, media, signal, clock, stallMs });
   const isText = media.bodyName === "json";
   return openSocketWriter({ request, response, clock, isText, stallMs });

@@ -9,19 +9,19 @@ import { type WriteContent, writeObject, type Written } from "../registry/write-
 import { sendWarnings } from "./http-exchange.js";
 import { parseYamlInSteps } from "./parse-yaml.js";
 import { mediaTypeOf, parseBody, readRequestBody, unsupportedMediaType } from "./read-body.js";
-import { type ResourceCall, writeContext } from "./resource-request.js";
-import { answerPart } from "./send-response.js";
+import { parseWriteOptions, type ResourceCall } from "./resource-request.js";
+import { sendWriteResult } from "./send-response.js";
 import { YamlSyntaxError } from "./yaml-value.js";
 
 type WriteCall = ResourceCall<ServedDefinition>;
 
 export async function handleCreate(call: WriteCall): Promise<void> {
-  const context = writeContext(call, "CreateOptions");
+  const context = parseWriteOptions(call, "CreateOptions");
   await write(call, context, { verb: "create", parse: await parserOf(call) });
 }
 
 export async function handleUpdate(call: WriteCall): Promise<void> {
-  const context = writeContext(call, "UpdateOptions");
+  const context = parseWriteOptions(call, "UpdateOptions");
   await write(call, context, { verb: "update", parse: await parserOf(call) });
 }
 
@@ -44,16 +44,16 @@ export async function handlePatch(call: WriteCall): Promise<void> {
   const types = call.resource.custom ? PATCH_TYPES_OF_CUSTOM : PATCH_TYPES;
   const type = types.get(media);
   if (type === undefined) throw unsupportedMediaType([...types.keys(), APPLY]);
-  const context = writeContext(call, "PatchOptions");
-  const patch = parsePatch((await bodyOf(call)).toString("utf8"), type);
+  const context = parseWriteOptions(call, "PatchOptions");
+  const patch = parsePatch((await readWriteBody(call)).toString("utf8"), type);
   call.audit?.sent(patch.patch);
   await write(call, context, { verb: "patch", patch });
 }
 
 async function handleApply(call: WriteCall): Promise<void> {
-  const context = writeContext(call, "PatchOptions", true);
+  const context = parseWriteOptions(call, "PatchOptions", true);
   const force = isTrue(call.url.searchParams.get("force"));
-  const text = (await bodyOf(call)).toString("utf8");
+  const text = (await readWriteBody(call)).toString("utf8");
   const source = await runInTurns(parseConfiguration(text), call.server.registry.pause);
   call.audit?.sent(source.tree);
   await write(call, context, { verb: "apply", source, force });
@@ -63,13 +63,16 @@ async function write(call: WriteCall, context: WriteContext, content: WriteConte
   const { resource: kind, info, server } = call;
   const key = { name: info.name, namespace: kind.namespaced ? info.namespace : undefined };
   if (kind.deprecation) call.notes.warn(kind.deprecation);
-  const { object, isNew } = await noted(call, writeObject({ kind, key, content, context }, server));
+  const { object, isNew } = await withWarnings(
+    call,
+    writeObject({ kind, key, content, context }, server),
+  );
   await server.registry.pause();
-  await answerPart(call, object, isNew ? 201 : 200);
+  await sendWriteResult(call, object, isNew ? 201 : 200);
 }
 
 /** Sends the warnings of a write, even if it is refused. */
-export async function noted(
+export async function withWarnings(
   { notes, response }: Pick<WriteCall, "notes" | "response">,
   written: Promise<Written>,
 ): Promise<Written> {
@@ -82,7 +85,7 @@ export async function noted(
   }
 }
 
-async function bodyOf({ request, server }: WriteCall): Promise<Buffer> {
+async function readWriteBody({ request, server }: WriteCall): Promise<Buffer> {
   const body = await readRequestBody(request);
   await server.registry.pause();
   return body;
@@ -91,7 +94,7 @@ async function bodyOf({ request, server }: WriteCall): Promise<Buffer> {
 async function parserOf(
   call: WriteCall,
 ): Promise<(expected: ExpectedKind) => Promise<ObjectSource>> {
-  const body = await bodyOf(call);
+  const body = await readWriteBody(call);
   const { schema, registry } = call.server;
   const contentType = call.request.headers["content-type"];
   return async (expected) => {

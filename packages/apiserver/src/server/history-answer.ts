@@ -14,7 +14,7 @@ import { AnswerBudget, answerTooLarge } from "../limits/answer-budget.js";
 import type { StorageEntry } from "../storage/storage.js";
 import { jsonListParts } from "./http-exchange.js";
 import type { RequestUrl } from "./request-info.js";
-import { wholeNumber } from "./resource-request.js";
+import { parseIntegerParameter } from "./resource-request.js";
 
 /** Default limit of changes in the history of an object, latest first. */
 const SHOWN_CHANGES = 500;
@@ -29,8 +29,8 @@ export function historyQuery(url: RequestUrl): HistoryQuery {
   const text = url.searchParams.get("before");
   return {
     isPaged: text !== null,
-    before: (text === "latest" ? undefined : wholeNumber(url, "before")) ?? Infinity,
-    limit: wholeNumber(url, "limit") || SHOWN_CHANGES,
+    before: (text === "latest" ? undefined : parseIntegerParameter(url, "before")) ?? Infinity,
+    limit: parseIntegerParameter(url, "limit") || SHOWN_CHANGES,
     maxBytes: MAX_ANSWER_BYTES,
   };
 }

@@ -23,7 +23,7 @@ const CHUNK_BYTES = 64 * 1024;
 /**
  * Sends a body. Large bodies are compressed if the client accepts gzip, and are sent as fast as the
  * client reads them, while other requests continue. Does nothing if a response was already sent:
- * the request's deadline may be faster than its handler.
+ * the request may time out before its handler ends.
  */
 export async function sendParts(
   response: HttpResponse,
@@ -31,9 +31,9 @@ export async function sendParts(
 ): Promise<void> {
   if (response.headersSent) return;
   const source = parts[Symbol.iterator]();
-  let first = gathered(source, STREAM_FROM_BYTES);
-  for (; first === TURN; first = gathered(source, STREAM_FROM_BYTES)) {
-    await turn();
+  let first = takeParts(source, STREAM_FROM_BYTES);
+  for (; first === TURN; first = takeParts(source, STREAM_FROM_BYTES)) {
+    await yieldTurn();
     if (response.headersSent) return;
   }
   response.statusCode = code;
@@ -47,7 +47,7 @@ export async function sendParts(
   if (!/\bgzip\b/.test(request.headers["accept-encoding"] ?? "")) return stream(response, chunks);
   response.setHeader("content-encoding", "gzip");
   response.setHeader("vary", "Accept-Encoding");
-  await stream(response, gzipped(chunks));
+  await stream(response, gzipChunks(chunks));
 }
 
 /**
@@ -85,14 +85,14 @@ async function stream(
 ): Promise<void> {
   for await (const chunk of chunks) {
     if (response.writableEnded) return;
-    if (response.write(chunk)) await turn();
+    if (response.write(chunk)) await yieldTurn();
     else await response.drained();
   }
   response.end();
 }
 
 /** Compresses the chunks. zlib runs in its own threads, and new chunks are only created when it can accept them. */
-async function* gzipped(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* gzipChunks(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const zip = createGzip({ level: 1, chunkSize: CHUNK_BYTES });
   // `pipeline` forwards errors between the two streams. The reader gets them.
   const source = Readable.from(chunks, { objectMode: true, highWaterMark: 1 });
@@ -103,14 +103,14 @@ async function* gzipped(chunks: Iterable<Uint8Array>): AsyncGenerator<Uint8Array
 function* chunksOf(first: Uint8Array, source: Iterator<Uint8Array>): Generator<Uint8Array> {
   yield first;
   for (;;) {
-    const chunk = gathered(source, CHUNK_BYTES);
+    const chunk = takeParts(source, CHUNK_BYTES);
     if (chunk.length === 0) return;
     yield chunk;
   }
 }
 
 /** The next parts, until they exceed `bytes` or there are no more. */
-function gathered(source: Iterator<Uint8Array>, bytes: number): Uint8Array {
+function takeParts(source: Iterator<Uint8Array>, bytes: number): Uint8Array {
   const parts: Uint8Array[] = [];
   let length = 0;
   while (length <= bytes) {
@@ -125,7 +125,7 @@ function gathered(source: Iterator<Uint8Array>, bytes: number): Uint8Array {
 }
 
 /** Lets other requests run. */
-function turn(): Promise<void> {
+function yieldTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 

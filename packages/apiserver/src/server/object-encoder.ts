@@ -86,7 +86,7 @@ export class ObjectEncoder {
       const why = `you requested PartialObjectMetadataList, but the requested object is not a list (${this.#type.kind})`;
       throw new ApiError("NotAcceptable", why);
     }
-    return this.#object(this.#answered(object));
+    return this.#object(this.#wrap(object));
   }
 
   /** Encodes a list. Throws `ApiError` NotAcceptable if the client accepts only a single object. */
@@ -97,8 +97,7 @@ export class ObjectEncoder {
       const why = `you requested PartialObjectMetadata, but the requested object is a list (${this.#type.kind}List)`;
       throw new ApiError("NotAcceptable", why);
     }
-    const bodyOf = (item: CachedObject | KubeObject): Uint8Array =>
-      this.#body(this.#answered(item));
+    const bodyOf = (item: CachedObject | KubeObject): Uint8Array => this.#body(this.#wrap(item));
     const { apiVersion } = this.#shownType;
     const { custom } = this.#options.kind;
     const kind = listKindOf(this.#isPartial ? this.#shownType : this.#options.kind);
@@ -115,7 +114,7 @@ export class ObjectEncoder {
   event(event: RegistryEvent, media: StreamMedia): Parts {
     const { type, stored } = event;
     if (type === "BOOKMARK") return media.event(type, this.#bookmark(event));
-    const answered = this.#answered(stored);
+    const answered = this.#wrap(stored);
     if (this.#isTable) return media.event(type, this.#object(answered));
     // Complete events are also cached, because all watches of a resource send the same bytes.
     const name = `${type} ${this.#bodyName}`;
@@ -133,7 +132,7 @@ export class ObjectEncoder {
   #bookmark(event: RegistryEvent): Iterable<Uint8Array> {
     const { kind, accepted } = this.#options;
     const object = eventObject(kind, event);
-    if (!this.#isTable) return this.#object(justMade(object));
+    if (!this.#isTable) return this.#object(uncachedObject(object));
     // A Table without cells. Its row contains the version and the annotation.
     return this.#tableParts({
       ...tableOf([], this.#tableOptions(object.metadata)),
@@ -141,10 +140,10 @@ export class ObjectEncoder {
     });
   }
 
-  #answered(object: CachedObject | KubeObject): AnsweredObject {
+  #wrap(object: CachedObject | KubeObject): AnsweredObject {
     return object instanceof CachedObject
       ? new ServedObject(this.#options.kind, object)
-      : justMade(object);
+      : uncachedObject(object);
   }
 
   #object(answered: AnsweredObject): Iterable<Uint8Array> {
@@ -182,7 +181,7 @@ export class ObjectEncoder {
     const options = this.#tableOptions(metadata);
     const { rows: _rows, kind: _kind, apiVersion: _apiVersion, ...head } = tableOf([], options);
     const rowOfItem = (item: CachedObject | KubeObject): Uint8Array =>
-      this.#row(this.#answered(item), options);
+      this.#row(this.#wrap(item), options);
     return media.list({ type, head, itemsName: "rows", items: () => mapped(items, rowOfItem) });
   }
 
@@ -236,7 +235,7 @@ class ServedObject implements AnsweredObject {
   }
 }
 
-function justMade(object: KubeObject): AnsweredObject {
+function uncachedObject(object: KubeObject): AnsweredObject {
   return { object, bytes: (_name, make) => make(object) };
 }
 

@@ -11,7 +11,7 @@ import { agentOf, containerOf } from "./pod-agent.js";
 import { readBody } from "./read-body.js";
 import type { RequestUrl } from "./request-info.js";
 import type { ApiServerDependencies } from "./server-parts.js";
-import { asksForSocket } from "./watch-websocket.js";
+import { isWebSocketRequest } from "./watch-websocket.js";
 
 export interface LogCall {
   readonly url: RequestUrl;
@@ -25,7 +25,7 @@ export async function sendPodLog(
   { registry, nodeClient }: ApiServerDependencies,
 ): Promise<void> {
   parseLogOptions(url.searchParams, key.name); // Validates the options here; the agent parses them again.
-  const isSocket = asksForSocket(request);
+  const isSocket = isWebSocketRequest(request);
   const protocol = isSocket ? protocolOfStream(request) : undefined;
   const pod = await registry.get(POD, key);
   const container = containerOf(pod, key, url.searchParams.get("container") ?? undefined);

@@ -37,9 +37,9 @@ export function parseRequestPath(path: string): RequestInfo | undefined {
   const segments = path.split("/").filter((segment) => segment !== "");
   const isCore = segments[0] === "api";
   if (!isCore && segments[0] !== "apis") return undefined;
-  const group = isCore ? "" : decoded(segments[1] ?? "");
+  const group = isCore ? "" : decodeSegment(segments[1] ?? "");
   const version = segments[isCore ? 1 : 2];
-  let rest = segments.slice(isCore ? 2 : 3).map(decoded);
+  let rest = segments.slice(isCore ? 2 : 3).map(decodeSegment);
   if (version === undefined || rest.length === 0) return undefined;
   const isWatch = rest[0] === "watch" && rest.length > 1;
   if (isWatch) rest = rest.slice(1);
@@ -61,7 +61,7 @@ export function parseRequestPath(path: string): RequestInfo | undefined {
   return {
     ...(isWatch ? { isWatch } : {}),
     group,
-    version: decoded(version),
+    version: decodeSegment(version),
     resource,
     namespace,
     name: name === undefined ? undefined : segmentName("resource", name),
@@ -102,7 +102,7 @@ export function requestVerb(
   }
 }
 
-function decoded(segment: string): string {
+function decodeSegment(segment: string): string {
   try {
     return decodeURIComponent(segment);
   } catch (error) {

@@ -38,8 +38,8 @@ export function requestRoute(request: HttpRequest, registry: Registry): RequestR
     past,
     info,
     verb,
-    resource: info && servedAt(info, registry),
-    kind: info && isLong(info, verb) ? "long" : isRead ? "readOnly" : "mutating",
+    resource: info && findResource(info, registry),
+    kind: info && isLongRunning(info, verb) ? "long" : isRead ? "readOnly" : "mutating",
   };
 }
 
@@ -47,7 +47,7 @@ export function requestRoute(request: HttpRequest, registry: Registry): RequestR
  * The served resource. Cluster-scoped resources are not served below a namespace: otherwise the
  * admin of a namespace could access them there.
  */
-function servedAt(info: RequestInfo, registry: Registry): ServedDefinition | undefined {
+function findResource(info: RequestInfo, registry: Registry): ServedDefinition | undefined {
   const served = registry.find(info.group, info.version, info.resource);
   return served?.namespaced === false && info.namespace !== undefined ? undefined : served;
 }
@@ -61,7 +61,7 @@ const LONG_SUBRESOURCES: ReadonlySet<string> = new Set([
   "proxy",
 ]);
 
-function isLong({ subresource }: RequestInfo, verb: Verb | undefined): boolean {
+function isLongRunning({ subresource }: RequestInfo, verb: Verb | undefined): boolean {
   return verb === "watch" || LONG_SUBRESOURCES.has(subresource ?? "");
 }
 
@@ -101,7 +101,7 @@ export function metricsOf({ method }: HttpRequest, route: RequestRoute | undefin
   };
 }
 
-/** A creation concerns one object, although its URL is that of the collection. */
+/** A create has the scope of one object, although it uses the collection's URL. */
 function scopeOf({ name, namespace }: RequestInfo, verb: Verb | undefined): RequestLabels["scope"] {
   if (name !== undefined || verb === "create") return "resource";
   return namespace === undefined ? "cluster" : "namespace";

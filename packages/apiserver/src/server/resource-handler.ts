@@ -12,7 +12,7 @@ import { sendWarnings } from "./http-exchange.js";
 import { connectPod } from "./pod-streams.js";
 import { handleProxy } from "./proxy/handle-proxy.js";
 import { isOfObjects, type ResourceCall } from "./resource-request.js";
-import { formOf } from "./send-response.js";
+import { negotiateForm } from "./send-response.js";
 
 /** Sends the response, or throws `ApiError`. */
 export async function handleResource(
@@ -38,7 +38,7 @@ export async function handleResource(
     return connectPod(call);
   }
   // An unsupported format is refused before anything is changed.
-  if (access.type !== "log") formOf(call, verb === "watch");
+  if (access.type !== "log") negotiateForm(call, verb === "watch");
   if (verb === "create") return handleCreate(call);
   // Reviews can only be created.
   if (!isOfObjects(call)) throw methodNotAllowed();

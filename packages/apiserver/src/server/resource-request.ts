@@ -53,7 +53,7 @@ export function keyOfCall({ info, resource }: ResourceCall): ObjectKey {
   return { namespace: info.namespace, name: info.name };
 }
 
-export function listQuery({ url, info, resource, user }: ResourceCall): ListQuery {
+export function parseListOptions({ url, info, resource, user }: ResourceCall): ListQuery {
   const text = (name: string): string | undefined => url.searchParams.get(name) ?? undefined;
   const byName = info.name === undefined ? [] : [`metadata.name=${info.name}`];
   const fieldSelector = [...byName, text("fieldSelector") ?? ""].filter((part) => part !== "");
@@ -65,13 +65,15 @@ export function listQuery({ url, info, resource, user }: ResourceCall): ListQuer
     resourceVersion: text("resourceVersion"),
     resourceVersionMatch: text("resourceVersionMatch"),
     // A negative number means no limit, as in Kubernetes.
-    limit: /^-\d+$/.test(text("limit") ?? "") ? undefined : wholeNumber(url, "limit") || undefined,
+    limit: /^-\d+$/.test(text("limit") ?? "")
+      ? undefined
+      : parseIntegerParameter(url, "limit") || undefined,
     continue: text("continue"),
   };
 }
 
 /** A non-negative integer parameter; undefined if it is missing. */
-export function wholeNumber(url: RequestUrl, name: string): number | undefined {
+export function parseIntegerParameter(url: RequestUrl, name: string): number | undefined {
   const text = url.searchParams.get(name);
   if (text === null || text === "") return undefined;
   const value = Number(text);
@@ -80,7 +82,7 @@ export function wholeNumber(url: RequestUrl, name: string): number | undefined {
 }
 
 /** Options of a write. Throws `ApiError` Invalid, with the same errors as for the verb's options object. */
-export function writeContext(
+export function parseWriteOptions(
   { url, user, info, request, notes }: Call,
   kind: "CreateOptions" | "PatchOptions" | "UpdateOptions",
   isApply = false,

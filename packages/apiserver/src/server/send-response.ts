@@ -21,9 +21,9 @@ import { type AnsweredKind, ObjectEncoder } from "./object-encoder.js";
 import { type Call, includeObjectOf, type ResourceCall } from "./resource-request.js";
 
 /** Throws `ApiError` NotAcceptable. */
-export function formOf(call: ResourceCall<ServedDefinition>, isWatch = false): AcceptedForm {
+export function negotiateForm(call: ResourceCall<ServedDefinition>, isWatch = false): AcceptedForm {
   const { request, server } = call;
-  const kind = answeredKind(call);
+  const kind = responseKind(call);
   const type = { kind: kind.kind, apiVersion: apiVersionOf(kind) };
   const offer = {
     isWatch,
@@ -37,7 +37,7 @@ export function formOf(call: ResourceCall<ServedDefinition>, isWatch = false): A
 }
 
 /** The kind of the response: that of the resource or of the requested subresource. */
-function answeredKind({
+function responseKind({
   resource,
   info: { subresource },
 }: ResourceCall<ServedDefinition>): AnsweredKind {
@@ -47,32 +47,32 @@ function answeredKind({
 }
 
 /** Sends the result of a write or of reading a subresource. Some of them return a Status. */
-export function answerPart(
+export function sendWriteResult(
   call: ResourceCall<ServedDefinition>,
   part: KubeObject,
   code = 200,
 ): Promise<void> {
-  return part.kind === "Status" ? answerStatus(call, part, code) : answerObject(call, part, code);
+  return part.kind === "Status" ? sendStatus(call, part, code) : sendObject(call, part, code);
 }
 
-export function answerObject(
+export function sendObject(
   call: ResourceCall<ServedDefinition>,
   object: CachedObject | KubeObject,
   code = 200,
 ): Promise<void> {
-  const media = mediaOf(call, formOf(call).media);
+  const media = mediaOf(call, negotiateForm(call).media);
   // For a read, the object's name is already in the URL.
   if (object instanceof CachedObject) call.audit?.answeredWith(() => served(call, object));
   else call.audit?.answered(object);
   return send(call, { code, media, parts: objectForm(call, media).object(object) });
 }
 
-export function answerList(
+export function sendList(
   call: ResourceCall,
   items: readonly (CachedObject | KubeObject)[],
   metadata: ListMeta,
 ): Promise<void> {
-  const media = mediaOf(call, formOf(call).media);
+  const media = mediaOf(call, negotiateForm(call).media);
   call.audit?.answeredWith(() => ({
     kind: listKindOf(call.resource),
     apiVersion: apiVersionOf(call.resource),
@@ -89,19 +89,19 @@ export function objectForm(
   isWatch = false,
 ): ObjectEncoder {
   return new ObjectEncoder({
-    kind: answeredKind(call),
-    accepted: formOf(call, isWatch),
+    kind: responseKind(call),
+    accepted: negotiateForm(call, isWatch),
     media,
     table: { nowMs: () => call.server.clock.wallMs(), includeObject: includeObjectOf(call) },
   });
 }
 
-export function answerStatus(
+export function sendStatus(
   call: ResourceCall<ServedDefinition>,
   value: KubeObject | Status,
   code = 200,
 ): Promise<void> {
-  const media = mediaOf(call, formOf(call).media);
+  const media = mediaOf(call, negotiateForm(call).media);
   call.audit?.answered(value);
   return send(call, { code, media, parts: valueParts(media, value) });
 }
@@ -120,7 +120,7 @@ export function valueParts(media: Media, value: KubeObject | Status): Iterable<U
 }
 
 /** The format of an error: the client's preferred format if available, else JSON. */
-export function mediaOfRefusal(accept: string | undefined, schema: Schema): Media {
+export function errorMedia(accept: string | undefined, schema: Schema): Media {
   const form = negotiate(accept, ({ as }) => as === undefined);
   if (form?.media === "protobuf") return protobufMedia(schema);
   return form?.media === "yaml" ? YAML_MEDIA : JSON_MEDIA;
@@ -129,19 +129,19 @@ export function mediaOfRefusal(accept: string | undefined, schema: Schema): Medi
 function mediaOf(call: ResourceCall<ServedDefinition>, name: MediaName): Media {
   if (name === "protobuf") return protobufMedia(call.server.schema);
   if (name === "yaml") return YAML_MEDIA;
-  return isForPeople(call) ? PRETTY_JSON_MEDIA : JSON_MEDIA;
+  return wantsPretty(call) ? PRETTY_JSON_MEDIA : JSON_MEDIA;
 }
 
 /** The format of a watch, which is never indented. Throws `ApiError` NotAcceptable. */
 export function streamMediaOf(call: ResourceCall): StreamMedia {
-  const isProtobuf = formOf(call, true).media === "protobuf";
+  const isProtobuf = negotiateForm(call, true).media === "protobuf";
   return isProtobuf ? protobufMedia(call.server.schema) : JSON_MEDIA;
 }
 
-/** User agents whose output is usually read by people. */
+/** User agents that get indented JSON by default. */
 const READ_BY_PEOPLE = /^(?:curl|Wget|Mozilla\/5\.0)/;
 
-function isForPeople({ url, request }: Call): boolean {
+function wantsPretty({ url, request }: Call): boolean {
   const value = url.searchParams.get("pretty");
   if (value) return /^(?:1|t|true)$/i.test(value);
   return READ_BY_PEOPLE.test(request.headers["user-agent"] ?? "");
@@ -155,7 +155,7 @@ function send(
     parts,
   }: { readonly code: number; readonly media: Media; readonly parts: Iterable<Uint8Array> },
 ): Promise<void> {
-  if (response.headersSent) return Promise.resolve(); // The deadline was faster.
+  if (response.headersSent) return Promise.resolve(); // The timeout response has already been sent.
   response.setHeader("content-type", media.contentType);
   return sendParts(response, { code, parts, request });
 }

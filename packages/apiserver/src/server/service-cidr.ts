@@ -14,7 +14,7 @@ import type { ObjectClient } from "@sagong/client";
 const NAME = "kubernetes";
 
 /** Rejects with `ApiError`. */
-export async function keepServiceCidr({
+export async function ensureServiceCidr({
   client,
   clock,
   logger,

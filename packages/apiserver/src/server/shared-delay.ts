@@ -16,7 +16,7 @@ export class SharedDelay {
   }
 
   /** Resolves after at most `ms` milliseconds. */
-  take(): Promise<void> {
+  wait(): Promise<void> {
     this.#running ??= new Promise((resolve) => {
       this.#clock.schedule(this.#ms, () => {
         this.#running = undefined;

@@ -28,7 +28,7 @@ import {
 import type { HttpRequest } from "@sagong/rpc";
 import type { WebSocket } from "ws";
 import { joinConnections } from "./pipe-connections.js";
-import { asksForSocket } from "./watch-websocket.js";
+import { isWebSocketRequest } from "./watch-websocket.js";
 
 export interface SpdyTranslation {
   /** Headers of the request to the kubelet. */
@@ -53,7 +53,8 @@ export function spdyTranslation(
 ): SpdyTranslation | undefined {
   const protocol = command ? COMMAND_PROTOCOL : TUNNEL_PROTOCOL;
   const offered = headerValues(request.headers["sec-websocket-protocol"]);
-  if (hasNewProtocols || !asksForSocket(request) || !offered.includes(protocol)) return undefined;
+  if (hasNewProtocols || !isWebSocketRequest(request) || !offered.includes(protocol))
+    return undefined;
   return {
     headers: command ? COMMAND_HEADERS : PORT_FORWARD_HEADERS,
     join: async (kubelet) => {

@@ -33,18 +33,18 @@ export function takeSeat(
   const request = { user, verb, path: url.path, info };
   const flow = fairness.flowOf(request);
   const { schema, level } = flow;
-  // The headers contain uids, because names would tell clients their priority.
+  // The headers contain UIDs, because names would reveal the priority configuration to clients.
   const schemaUid = schema.metadata.uid;
   const levelUid = level.configuration.metadata.uid;
   if (schemaUid !== undefined)
     response.setHeader("x-kubernetes-pf-flowschema-uid", schemaUid, REPEATED);
   if (levelUid !== undefined)
     response.setHeader("x-kubernetes-pf-prioritylevel-uid", levelUid, REPEATED);
-  const seats = level.isExempt ? 1 : seatsOf(route, registry);
+  const seats = level.isExempt ? 1 : estimateSeats(route, registry);
   return fairness.enter(flow, { request, seats, signal: () => end.signal });
 }
 
-function seatsOf({ verb, info, resource, url }: RequestRoute, registry: Registry): number {
+function estimateSeats({ verb, info, resource, url }: RequestRoute, registry: Registry): number {
   // A watch that begins with all objects costs as much as a list.
   const isList = verb === "list" || url.searchParams.get("sendInitialEvents") === "true";
   if (!isList || info?.name !== undefined) return 1;

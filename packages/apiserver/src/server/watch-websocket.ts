@@ -17,7 +17,7 @@ const MAX_WAITING_BYTES = 64 * 1024;
 /** Protobuf frames start with their length. Messages do not need it. */
 const FRAME_HEAD_BYTES = 4;
 
-export function asksForSocket({ headers, takeConnection }: HttpRequest): boolean {
+export function isWebSocketRequest({ headers, takeConnection }: HttpRequest): boolean {
   return takeConnection !== undefined && headers["upgrade"]?.toLowerCase() === "websocket";
 }
 

@@ -11,16 +11,16 @@ export class CachedObject implements StorageEntry {
   readonly version: number;
   /** Size in the store. 0 if it is unknown. */
   readonly bytes: number;
-  #all: EncodingCache | undefined;
-  #forms: Map<string, EncodedForm> | undefined;
-  #wasAsked = false;
+  #encodingCache: EncodingCache | undefined;
+  #encodings: Map<string, EncodedForm> | undefined;
+  #wasRequested = false;
 
   /** Without `forms` no encodings are cached, for an object that is sent only once. */
   constructor({ object, version, bytes = 0 }: StorageEntry, forms?: EncodingCache) {
-    this.object = versioned({ object, version }).object;
+    this.object = withResourceVersion({ object, version }).object;
     this.version = version;
     this.bytes = bytes;
-    this.#all = forms;
+    this.#encodingCache = forms;
   }
 
   /**
@@ -29,28 +29,28 @@ export class CachedObject implements StorageEntry {
    * them would triple the time of V8's collections of young objects, which stop all other work.
    */
   encoded(name: string, make: (object: KubeObject) => Uint8Array): Uint8Array {
-    const known = this.#forms?.get(name)?.bytes;
+    const known = this.#encodings?.get(name)?.bytes;
     if (known) return known;
-    const wasAsked = this.#wasAsked;
-    this.#wasAsked = true;
+    const wasAsked = this.#wasRequested;
+    this.#wasRequested = true;
     const bytes = make(this.object);
-    if (this.#all && wasAsked) {
-      this.#forms ??= new Map();
-      this.#forms.set(name, this.#all.keep(bytes));
+    if (this.#encodingCache && wasAsked) {
+      this.#encodings ??= new Map();
+      this.#encodings.set(name, this.#encodingCache.keep(bytes));
     }
     return bytes;
   }
 
   /** Drops the encodings of an outdated version. From now on, none are cached for it. */
   release(): void {
-    for (const form of this.#forms?.values() ?? []) this.#all?.drop(form);
-    this.#forms = undefined;
-    this.#all = undefined;
+    for (const form of this.#encodings?.values() ?? []) this.#encodingCache?.drop(form);
+    this.#encodings = undefined;
+    this.#encodingCache = undefined;
   }
 }
 
 /** The object with its version in its metadata. */
-export function versioned({ object, version }: StorageEntry): StorageEntry {
+export function withResourceVersion({ object, version }: StorageEntry): StorageEntry {
   return {
     version,
     object: { ...object, metadata: { ...object.metadata, resourceVersion: String(version) } },

@@ -26,11 +26,11 @@ export interface CompactorDependencies {
 /** Any key works, because only the revision in the response's header is needed. */
 const PROBE = new TextEncoder().encode("/registry/health");
 const CALL_LIMIT_MS = 10_000;
-/** Interval of records if this server does not compact. Other servers may do so. */
+/** How often to archive the history if this server does not compact. Other servers may compact. */
 const RECORD_INTERVAL_MS = 300_000;
-/** Interval of the questions whether the store is full. */
+/** How often to poll for the NOSPACE alarm. */
 const SPACE_LOOK_MS = 10_000;
-/** Maximum number of failed records before compaction continues without them. */
+/** Maximum number of failed attempts to archive the history. After that, compaction continues without it. */
 const MAX_FAILED_RECORDS = 3;
 
 export class Compactor {
@@ -39,7 +39,7 @@ export class Compactor {
   readonly #tasks: TaskGroup;
   #timer: Timer | undefined;
   /** The store's revision one interval ago. */
-  #past: number | undefined;
+  #previousRevision: number | undefined;
   #failedRecords = 0;
   #spaceTimer: Timer | undefined;
   #wasFull = false;
@@ -54,7 +54,7 @@ export class Compactor {
       }),
     );
     if (intervalMs > 0 || dependencies.record) this.#schedule();
-    if (intervalMs > 0) this.#scheduleSpaceLook();
+    if (intervalMs > 0) this.#scheduleSpaceCheck();
   }
 
   async close(): Promise<void> {
@@ -66,20 +66,20 @@ export class Compactor {
   #schedule(): void {
     const intervalMs = this.#intervalMs || RECORD_INTERVAL_MS;
     this.#timer = this.#dependencies.clock.schedule(intervalMs, () => {
-      this.#tasks.run("compact", () => this.#turn(intervalMs));
+      this.#tasks.run("compact", () => this.#runInterval(intervalMs));
       this.#schedule();
     });
   }
 
-  #scheduleSpaceLook(): void {
+  #scheduleSpaceCheck(): void {
     this.#spaceTimer = this.#dependencies.clock.schedule(SPACE_LOOK_MS, () => {
-      this.#tasks.run("make room", () => this.#makeRoom());
-      this.#scheduleSpaceLook();
+      this.#tasks.run("make room", () => this.#compactIfFull());
+      this.#scheduleSpaceCheck();
     });
   }
 
-  /** Two looks must agree: the store may be full for a moment, and the history would be lost for nothing. */
-  async #makeRoom(): Promise<void> {
+  /** Compacts only if two checks in a row find the store full, because this discards the history. */
+  async #compactIfFull(): Promise<void> {
     const { store, logger } = this.#dependencies;
     let isFull = false;
     try {
@@ -88,7 +88,7 @@ export class Compactor {
         alarms.some(({ alarm }) => alarm === AlarmType.NOSPACE) &&
         findShortage(await store.status({ timeoutMs: CALL_LIMIT_MS })) !== "other-files";
     } catch (error) {
-      // The store does not answer, which each request of a client reports.
+      // The store does not answer. Clients already get this error with their requests.
       logger.debug("cannot ask the store whether it is full", { error: errorText(error) });
     }
     const isStillFull = isFull && this.#wasFull;
@@ -98,13 +98,13 @@ export class Compactor {
     if (header) await this.#compact(header.revision);
   }
 
-  async #turn(intervalMs: number): Promise<void> {
+  async #runInterval(intervalMs: number): Promise<void> {
     const { store, record } = this.#dependencies;
     if (record) await this.#record(() => record(intervalMs / 2));
     if (this.#intervalMs === 0) return;
     const { header } = await store.range({ key: PROBE }, { timeoutMs: CALL_LIMIT_MS });
-    const past = this.#past;
-    this.#past = header?.revision;
+    const past = this.#previousRevision;
+    this.#previousRevision = header?.revision;
     if (past !== undefined) await this.#compact(past);
   }
 

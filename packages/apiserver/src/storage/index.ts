@@ -17,4 +17,4 @@ export type {
   StorageWatch,
   StoredList,
 } from "./storage.js";
-export { completed, storable, toStored } from "./stored-form.js";
+export { applyDefaults, toStored, withoutResourceVersion } from "./stored-form.js";

@@ -2,20 +2,20 @@
 import { ApiError, expired, type KubeObject } from "@sagong/api";
 import { decodeUtf8, errorText, prefixEnd } from "@sagong/base";
 import {
+  CompactedError,
   Compare,
   CompareResult,
   CompareTarget,
-  CompactedError,
+  DeleteRangeRequest,
+  type EtcdClient,
   type Event,
   EventType,
   type KeyValue,
-  type RequestOp,
-  type EtcdClient,
-  type TxnResponse,
-  type WatchBatch,
-  DeleteRangeRequest,
   PutRequest,
+  type RequestOp,
+  type TxnResponse,
   wasNotSent,
+  type WatchBatch,
 } from "@sagong/kv/client";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { STORE_ROOT } from "./key-path.js";
@@ -28,9 +28,9 @@ import type {
   StorageBatch,
   StorageChange,
   StorageCondition,
+  StorageEntry,
   StorageEvent,
   StorageWatch,
-  StorageEntry,
   StoredItem,
   StoredList,
 } from "./storage.js";
@@ -51,10 +51,11 @@ export class KvStorage implements Storage {
   readonly #shared: SharedByWrites;
   readonly #codec: ObjectCodec;
   readonly #currentVersion: SingleFlight<number>;
-  readonly #joined = new TransactionBatcher<RequestOp, TxnResponse>((conditions, success) =>
-    this.#client.txn({ compare: conditions.map(unchanged), success: [...success] }),
+  readonly #transactionBatcher = new TransactionBatcher<RequestOp, TxnResponse>(
+    (conditions, success) =>
+      this.#client.txn({ compare: conditions.map(modRevisionEquals), success: [...success] }),
   );
-  #hasTrueProgress: boolean | undefined;
+  #supportsProgressRequests: boolean | undefined;
 
   constructor(
     client: EtcdClient,
@@ -65,16 +66,16 @@ export class KvStorage implements Storage {
     this.#codec = codec;
     this.#shared = shared;
     this.#currentVersion = new SingleFlight(async () => {
-      const { header } = await guarded(client.range({ key: bytesOf("/"), countOnly: true }));
+      const { header } = await withApiErrors(client.range({ key: bytesOf("/"), countOnly: true }));
       return header?.revision ?? 0;
     });
   }
 
   async get(key: string): Promise<StorageEntry | undefined> {
-    const { kvs } = await guarded(this.#client.range({ key: bytesOf(key) }));
+    const { kvs } = await withApiErrors(this.#client.range({ key: bytesOf(key) }));
     const [kv] = kvs;
     if (!kv) return undefined;
-    const stored = this.#stored(kv);
+    const stored = this.#decode(kv);
     return this.#codec.isStale(key, kv.value) ? { ...stored, isStale: true } : stored;
   }
 
@@ -86,9 +87,11 @@ export class KvStorage implements Storage {
     let version = request.version ?? 0;
     for (;;) {
       const limit = request.limit ? request.limit - items.length : PAGE_KEYS;
-      const page = await guarded(this.#client.range({ key, rangeEnd, limit, revision: version }));
+      const page = await withApiErrors(
+        this.#client.range({ key, rangeEnd, limit, revision: version }),
+      );
       version ||= page.header?.revision ?? 0;
-      for (const kv of page.kvs) items.push({ key: keyOf(kv), ...this.#stored(kv) });
+      for (const kv of page.kvs) items.push({ key: keyOf(kv), ...this.#decode(kv) });
       const last = page.kvs.at(-1);
       const full = request.limit !== undefined && items.length >= request.limit;
       if (!page.more || !last || full) {
@@ -124,7 +127,7 @@ export class KvStorage implements Storage {
 
   #lease(ttlSeconds: number): Promise<bigint> {
     const grant = async (ttl: number): Promise<bigint> =>
-      (await guarded(this.#client.leaseGrant({ ttl }))).id;
+      (await withApiErrors(this.#client.leaseGrant({ ttl }))).id;
     return this.#shared.leases?.get(ttlSeconds, grant) ?? grant(ttlSeconds);
   }
 
@@ -154,23 +157,23 @@ export class KvStorage implements Storage {
   ): Promise<number | undefined> {
     const conditions = [...changes, ...others, ...removed];
     const [change] = changes;
-    if (change?.company !== undefined && changes.length === 1 && removed.length === 0)
-      return this.#createInCompany(change, conditions);
+    if (change?.batchKey !== undefined && changes.length === 1 && removed.length === 0)
+      return this.#createBatched(change, conditions);
     const ops: RequestOp[] = removed.map(({ key }) => deleteOp(key));
     for (const one of changes)
       ops.push(putOp(one.key, this.#encode(one), await this.#leaseOf(one)));
     return this.#transact(conditions, ops);
   }
 
-  async #createInCompany(
+  async #createBatched(
     change: StorageChange,
     conditions: readonly StorageCondition[],
   ): Promise<number | undefined> {
-    const { key, company = "" } = change;
+    const { key, batchKey = "" } = change;
     const value = this.#encode(change);
     const operation = putOp(key, value, await this.#leaseOf(change));
-    const transaction = { company, conditions, key, operation, bytes: value.length };
-    return this.#write(() => this.#joined.run(transaction));
+    const transaction = { batchKey, conditions, key, operation, bytes: value.length };
+    return this.#write(() => this.#transactionBatcher.run(transaction));
   }
 
   #encode({ key, object }: StorageChange): Uint8Array {
@@ -183,12 +186,14 @@ export class KvStorage implements Storage {
   }
 
   currentVersion(): Promise<number> {
-    return this.#currentVersion.ask();
+    return this.#currentVersion.run();
   }
 
-  async tellsTrueProgress(): Promise<boolean> {
-    this.#hasTrueProgress ??= hasTrueProgress((await guarded(this.#client.status())).version);
-    return this.#hasTrueProgress;
+  async supportsProgressRequests(): Promise<boolean> {
+    this.#supportsProgressRequests ??= versionSupportsProgressRequests(
+      (await withApiErrors(this.#client.status())).version,
+    );
+    return this.#supportsProgressRequests;
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
@@ -210,7 +215,7 @@ export class KvStorage implements Storage {
   async *#batches(watch: AsyncIterable<WatchBatch>): AsyncGenerator<StorageBatch> {
     try {
       for await (const { revision, events } of watch) {
-        yield { version: revision, events: events.map((event) => this.#event(event)) };
+        yield { version: revision, events: events.map((event) => this.#toEvent(event)) };
       }
     } catch (error) {
       throw apiError(error);
@@ -222,28 +227,28 @@ export class KvStorage implements Storage {
     conditions: readonly StorageCondition[],
     success: RequestOp[],
   ): Promise<number | undefined> {
-    const compare = conditions.map(unchanged);
+    const compare = conditions.map(modRevisionEquals);
     return this.#write(() => this.#client.txn({ compare, success }));
   }
 
   async #write(write: () => Promise<TxnResponse>): Promise<number | undefined> {
-    const response = await guarded(this.#shared.batcher?.run(write) ?? write());
+    const response = await withApiErrors(this.#shared.batcher?.run(write) ?? write());
     return response.succeeded ? response.header?.revision : undefined;
   }
 
-  #event({ type, kv }: Event): StorageEvent {
+  #toEvent({ type, kv }: Event): StorageEvent {
     if (!kv) throw new ApiError("InternalError", "the store sent an event without a key");
     const key = keyOf(kv);
     if (type === EventType.DELETE) return { type: "delete", key, version: kv.modRevision };
-    return { type: "put", key, ...this.#stored(kv) };
+    return { type: "put", key, ...this.#decode(kv) };
   }
 
   /** Decodes an object from a current or past state of the store. */
   read(kv: KeyValue): StorageEntry {
-    return this.#stored(kv);
+    return this.#decode(kv);
   }
 
-  #stored(kv: KeyValue): StorageEntry {
+  #decode(kv: KeyValue): StorageEntry {
     const { modRevision: version, value } = kv;
     return { object: this.#codec.decode(keyOf(kv), value), version, bytes: value.length };
   }
@@ -253,13 +258,13 @@ export class KvStorage implements Storage {
  * Whether progress notifications are correct: since etcd 3.4.31, 3.5.13 and 3.6.0, the versions
  * that kube-apiserver also uses.
  */
-function hasTrueProgress(etcdVersion: string): boolean {
+function versionSupportsProgressRequests(etcdVersion: string): boolean {
   const [major = 0, minor = 0, patch = 0] = etcdVersion.split(/[.+-]/).map(Number);
   if (major !== 3) return major > 3;
   return minor > 5 || (minor === 5 && patch >= 13) || (minor === 4 && patch >= 31);
 }
 
-function unchanged({ key, expected }: StorageCondition): Compare {
+function modRevisionEquals({ key, expected }: StorageCondition): Compare {
   return Compare.create({
     key: bytesOf(key),
     target: CompareTarget.MOD,
@@ -295,7 +300,7 @@ function bytesOf(key: string): Uint8Array {
   return Buffer.from(`${STORE_ROOT}${key}`);
 }
 
-async function guarded<T>(call: Promise<T>): Promise<T> {
+async function withApiErrors<T>(call: Promise<T>): Promise<T> {
   try {
     return await call;
   } catch (error) {
@@ -335,8 +340,8 @@ function apiError(error: unknown): ApiError {
 }
 
 /**
- * Kubernetes' clients repeat a request whose answer has a time to wait. For a write that the store
- * may have applied, this could report a conflict with itself.
+ * Kubernetes clients retry a request after a response with Retry-After. If the store has already
+ * applied a write, its retry could fail with a conflict.
  */
 function storeUnavailable(error: RpcError): ApiError {
   const details = wasNotSent(error) ? { retryAfterSeconds: 1 } : undefined;

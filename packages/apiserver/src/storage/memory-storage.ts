@@ -8,9 +8,9 @@ import type {
   StorageBatch,
   StorageChange,
   StorageCondition,
+  StorageEntry,
   StorageEvent,
   StorageWatch,
-  StorageEntry,
   StoredList,
 } from "./storage.js";
 
@@ -86,14 +86,14 @@ export class MemoryStorage implements Storage {
     return this.#version;
   }
 
-  async tellsTrueProgress(): Promise<boolean> {
+  async supportsProgressRequests(): Promise<boolean> {
     return true;
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
     const watcher: Watcher = { prefix, isDue: false, wake: () => {} };
     const batches = this.#watch(watcher, version, signal);
-    return { [Symbol.asyncIterator]: () => batches, requestProgress: () => rouse(watcher) };
+    return { [Symbol.asyncIterator]: () => batches, requestProgress: () => wake(watcher) };
   }
 
   async *#watch(
@@ -105,7 +105,7 @@ export class MemoryStorage implements Storage {
     let at = this.#log.findIndex((event) => event.version > version);
     if (at < 0) at = this.#log.length;
     else watcher.isDue = true;
-    const stop = (): void => rouse(watcher);
+    const stop = (): void => wake(watcher);
     signal.addEventListener("abort", stop);
     this.#watchers.add(watcher);
     try {
@@ -165,13 +165,13 @@ export class MemoryStorage implements Storage {
   #record(event: StorageEvent): number {
     this.#log.push(event);
     for (const watcher of this.#watchers) {
-      if (event.key.startsWith(watcher.prefix)) rouse(watcher);
+      if (event.key.startsWith(watcher.prefix)) wake(watcher);
     }
     return event.version;
   }
 }
 
-function rouse(watcher: Watcher): void {
+function wake(watcher: Watcher): void {
   watcher.isDue = true;
   watcher.wake();
 }

@@ -10,12 +10,12 @@ import { type Encryption, isEncrypted } from "./encryption/encryption.js";
 import { STORE_ROOT } from "./key-path.js";
 import {
   fromKubernetesBytes,
-  type KubernetesFormat,
   kubernetesBytes,
+  type KubernetesFormat,
 } from "./kubernetes-format.js";
 import { OwnWriteCache } from "./own-write-cache.js";
 import { packValue } from "./pack-value.js";
-import { type StoredManager, StoredManagedFields } from "./stored-managed-fields.js";
+import { StoredManagedFields, type StoredManager } from "./stored-managed-fields.js";
 
 /** Neither JSON text nor Kubernetes' protobuf begins with these bytes. */
 const MARK = Buffer.from([0x00, 0x73, 0x67, 0x01]);
@@ -64,7 +64,7 @@ export class ObjectCodec {
       : object;
     const bytes = packValue(this.#packr, stored, RESERVE_START_SPACE | MARK.length);
     bytes.set(MARK);
-    this.#ownWrites.keep(key, { bytes, object: this.#unpacked(stored) });
+    this.#ownWrites.put(key, { bytes, object: this.#unpacked(stored) });
     return bytes;
   }
 

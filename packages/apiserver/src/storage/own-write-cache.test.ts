@@ -7,7 +7,7 @@ const bytesOf = (length: number): Uint8Array => new Uint8Array(length).fill(7);
 describe("OwnWriteCache", () => {
   it("returns an object once, and only for the same key and bytes", () => {
     const known = new OwnWriteCache();
-    known.keep("/pods/web", { bytes: bytesOf(10), object });
+    known.put("/pods/web", { bytes: bytesOf(10), object });
     expect(known.take("/pods/other", bytesOf(10))).toBeUndefined();
     expect(known.take("/pods/web", bytesOf(11))).toBeUndefined();
     expect(known.take("/pods/web", bytesOf(10))).toBe(object);
@@ -16,10 +16,10 @@ describe("OwnWriteCache", () => {
 
   it("keeps at most a thousand small objects, and no large one", () => {
     const known = new OwnWriteCache();
-    for (let i = 0; i <= 1_000; i++) known.keep(`/pods/${i}`, { bytes: bytesOf(10), object });
+    for (let i = 0; i <= 1_000; i++) known.put(`/pods/${i}`, { bytes: bytesOf(10), object });
     expect(known.take("/pods/0", bytesOf(10))).toBeUndefined();
     expect(known.take("/pods/1", bytesOf(10))).toBe(object);
-    known.keep("/pods/2", { bytes: bytesOf(1_000_000), object });
+    known.put("/pods/2", { bytes: bytesOf(1_000_000), object });
     expect(known.take("/pods/2", bytesOf(1_000_000))).toBeUndefined();
   });
 });

@@ -25,7 +25,7 @@ export class OwnWriteCache {
   readonly #kept = new BusyMap<string, Encoded>();
 
   /** Remembers the object, which must be equal to the decoded bytes. */
-  keep(key: string, encoded: Encoded): void {
+  put(key: string, encoded: Encoded): void {
     this.#kept.delete(key);
     if (encoded.bytes.length > MAX_BYTES) return;
     this.#kept.set(key, encoded);

@@ -9,8 +9,8 @@ describe("SingleFlight", () => {
       const number = ++put;
       return new Promise<number>((resolve) => answers.push(() => resolve(number)));
     });
-    const first = flight.ask();
-    const late = [flight.ask(), flight.ask()];
+    const first = flight.run();
+    const late = [flight.run(), flight.run()];
     expect(put).toBe(1);
     answers[0]?.();
     expect(await first).toBe(1);
@@ -26,7 +26,7 @@ describe("SingleFlight", () => {
       if (++put === 1) throw new Error("no answer");
       return put;
     });
-    const [first, second] = [flight.ask(), flight.ask()];
+    const [first, second] = [flight.run(), flight.run()];
     await expect(first).rejects.toThrow("no answer");
     expect(await second).toBe(2);
   });

@@ -3,16 +3,16 @@
  * share the next one, because their answer must not be older than their call.
  */
 export class SingleFlight<T> {
-  readonly #put: () => Promise<T>;
+  readonly #request: () => Promise<T>;
   #running: Promise<T> | undefined;
   #next: Promise<T> | undefined;
 
   constructor(put: () => Promise<T>) {
-    this.#put = put;
+    this.#request = put;
   }
 
   /** The response to a request that starts after this call. */
-  ask(): Promise<T> {
+  run(): Promise<T> {
     if (!this.#running) return this.#begin();
     this.#next ??= this.#running.then(
       () => this.#begin(),
@@ -23,7 +23,7 @@ export class SingleFlight<T> {
 
   #begin(): Promise<T> {
     this.#next = undefined;
-    const running = this.#put().finally(() => {
+    const running = this.#request().finally(() => {
       if (this.#running === running) this.#running = undefined;
     });
     this.#running = running;

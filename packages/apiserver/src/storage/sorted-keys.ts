@@ -22,7 +22,7 @@ export class SortedKeys {
 
   /** Keys with this prefix that come after the key `after`. */
   range(prefix: string, after = ""): readonly string[] {
-    this.#settle();
+    this.#mergeChanges();
     const from = this.#find((key) => key >= prefix && key > after);
     const to = this.#find((key) => key >= prefix && !key.startsWith(prefix));
     return from === 0 && to === this.#sorted.length
@@ -41,7 +41,7 @@ export class SortedKeys {
     return low;
   }
 
-  #settle(): void {
+  #mergeChanges(): void {
     if (this.#added.size === 0 && this.#removed.size === 0) return;
     const added = [...this.#added].toSorted();
     const merged: string[] = [];

@@ -32,8 +32,8 @@ export abstract class StorageWrapper implements Storage {
     return this.storage.currentVersion();
   }
 
-  tellsTrueProgress(): Promise<boolean> {
-    return this.storage.tellsTrueProgress();
+  supportsProgressRequests(): Promise<boolean> {
+    return this.storage.supportsProgressRequests();
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {

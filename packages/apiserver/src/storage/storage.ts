@@ -75,7 +75,7 @@ export interface StorageChange extends StorageCondition {
    * Objects with the same value here that are created at the same time may share one version.
    * Undefined: the object gets its own version.
    */
-  readonly company?: string | undefined;
+  readonly batchKey?: string | undefined;
 }
 
 /** Storage of objects. All rejections are `ApiError`s. Keys are paths below the registry's root. */
@@ -112,7 +112,7 @@ export interface Storage {
    * Whether a watch's progress notification means that all earlier events were delivered. Older
    * versions of etcd may send it too early.
    */
-  tellsTrueProgress(): Promise<boolean>;
+  supportsProgressRequests(): Promise<boolean>;
   /** Batches of events after `version`. Throws `ApiError` Expired if it was compacted. */
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch;
 }

@@ -26,7 +26,7 @@ export function toStored(
 }
 
 /** Adds all defaults of the kind and its types to a stored object. Idempotent. `before` as above. */
-export function completed(
+export function applyDefaults(
   schema: Schema,
   kind: KindDefinition,
   object: KubeObject,
@@ -52,7 +52,7 @@ export function fromStored(kind: ServedForm, object: KubeObject): KubeObject {
 }
 
 /** The object as it is written. The resourceVersion is omitted, because it is the store's revision. */
-export function storable(object: KubeObject): KubeObject {
+export function withoutResourceVersion(object: KubeObject): KubeObject {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = object;
   const { resourceVersion: _resourceVersion, ...metadata } = object.metadata;
   return { ...rest, metadata };

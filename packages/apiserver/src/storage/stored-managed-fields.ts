@@ -8,7 +8,10 @@ import type { ManagedFieldsEntry } from "@sagong/api/gen/meta-v1";
 
 /** Maximum size of cached texts, for each of the two generations of the cache. A pod has about 2,000 characters. */
 const LIMIT_CHARACTERS = 8 * 1024 * 1024;
-/** The same for decoded sets, whose keys are compressed. A set needs about ten times the memory of its key. */
+/**
+ * Maximum size of the compressed keys in the cache of decoded sets. A set needs about ten times the
+ * memory of its key.
+ */
 const LIMIT_COMPRESSED_CHARACTERS = 1024 * 1024;
 /** Minimum length for compression. Shorter texts would not become smaller. */
 const DEFLATED_FROM_CHARACTERS = 128;
@@ -29,8 +32,8 @@ export type StoredManager = readonly [
 
 export class StoredManagedFields {
   readonly #stored = new WeakMap<FieldSet, StoredSet>();
-  readonly #deflated = new Remembered<Uint8Array>(LIMIT_CHARACTERS);
-  readonly #sets = new Remembered<FieldSet>(LIMIT_COMPRESSED_CHARACTERS);
+  readonly #deflated = new GenerationalCache<Uint8Array>(LIMIT_CHARACTERS);
+  readonly #sets = new GenerationalCache<FieldSet>(LIMIT_COMPRESSED_CHARACTERS);
 
   toStored(entries: readonly ManagedFieldsEntry[]): readonly StoredManager[] {
     return entries.map(
@@ -86,7 +89,7 @@ function keyOf(stored: StoredSet): string {
 }
 
 /** A cache with two generations: recently used values, and older ones. */
-class Remembered<T> {
+class GenerationalCache<T> {
   #recent = new Map<string, T>();
   #former = new Map<string, T>();
   #characters = 0;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { TransactionBatcher, type SmallTransaction } from "./transaction-batcher.js";
+import { type SmallTransaction, TransactionBatcher } from "./transaction-batcher.js";
 
 const SPACE = { key: "/namespaces/default", expected: 7 };
 
@@ -17,7 +17,7 @@ function begin(...taken: string[]) {
   );
   const create = (key: string, more: Partial<SmallTransaction<string>> = {}) => {
     const conditions = [{ key, expected: 0 }, SPACE];
-    const own = { company: "ann", key, conditions, operation: `put ${key}`, bytes: 10 };
+    const own = { batchKey: "ann", key, conditions, operation: `put ${key}`, bytes: 10 };
     return joined.run({ ...own, ...more });
   };
   return { sent, create };
@@ -48,7 +48,7 @@ it("sends a single transaction only once, whatever the result", async () => {
 });
 
 it.each([
-  ["with different batch keys", { company: "bob" }],
+  ["with different batch keys", { batchKey: "bob" }],
   ["on the same key", { key: "a" }],
   ["that are too large together", { bytes: 600_000 }],
 ])("does not merge transactions %s", async (_, other) => {
@@ -70,7 +70,7 @@ it("fails all merged transactions if the store is unavailable", async () => {
     Promise.reject(new Error("gone")),
   );
   const create = (key: string) =>
-    joined.run({ company: "", key, conditions: [], operation: key, bytes: 1 });
+    joined.run({ batchKey: "", key, conditions: [], operation: key, bytes: 1 });
   const outcomes = await Promise.allSettled([create("a"), create("b")]);
   expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
 });

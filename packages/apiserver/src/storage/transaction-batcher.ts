@@ -7,7 +7,7 @@ import type { StorageCondition } from "./storage.js";
 
 export interface SmallTransaction<Operation> {
   /** Only transactions with the same value here are combined. */
-  readonly company: string;
+  readonly batchKey: string;
   readonly conditions: readonly StorageCondition[];
   /** The only key that the transaction writes. */
   readonly key: string;
@@ -54,14 +54,14 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
     return new Promise((resolve) => {
       this.#waiting.push({ transaction, resolve });
       // Waits for other transactions that are started at the same moment.
-      if (this.#waiting.length === 1) queueMicrotask(() => this.#leave());
+      if (this.#waiting.length === 1) queueMicrotask(() => this.#flush());
     });
   }
 
-  #leave(): void {
+  #flush(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const group of grouped(waiting)) this.#sendGroup(group);
+    for (const group of groupTransactions(waiting)) this.#sendGroup(group);
   }
 
   #sendGroup({ conditions, members }: Group<Operation, Answer>): void {
@@ -79,14 +79,14 @@ export class TransactionBatcher<Operation, Answer extends JoinedAnswer> {
 }
 
 /** Groups transactions, because a transaction may write each key only once and has a maximum size. */
-function grouped<Operation, Answer>(
+function groupTransactions<Operation, Answer>(
   waiting: readonly Waiting<Operation, Answer>[],
 ): readonly Group<Operation, Answer>[] {
   const groups: Group<Operation, Answer>[] = [];
   const open = new Map<string, Group<Operation, Answer>>();
   for (const one of waiting) {
-    const { company, key, conditions, bytes } = one.transaction;
-    let group = open.get(company);
+    const { batchKey, key, conditions, bytes } = one.transaction;
+    let group = open.get(batchKey);
     const hasRoom =
       group &&
       !group.members.has(key) &&
@@ -94,7 +94,7 @@ function grouped<Operation, Answer>(
       group.conditions.size + conditions.length <= MAX_CONDITIONS;
     if (!group || !hasRoom) {
       group = { conditions: new Map(), members: new Map(), bytes: 0 };
-      open.set(company, group);
+      open.set(batchKey, group);
       groups.push(group);
     }
     group.members.set(key, one);

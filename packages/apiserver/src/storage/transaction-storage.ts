@@ -11,8 +11,8 @@ import type {
   Storage,
   StorageChange,
   StorageCondition,
-  StorageWatch,
   StorageEntry,
+  StorageWatch,
   StoredItem,
   StoredList,
 } from "./storage.js";
@@ -135,8 +135,8 @@ export class TransactionStorage implements Storage {
     return this.#storage.currentVersion();
   }
 
-  tellsTrueProgress(): Promise<boolean> {
-    return this.#storage.tellsTrueProgress();
+  supportsProgressRequests(): Promise<boolean> {
+    return this.#storage.supportsProgressRequests();
   }
 
   watch(): StorageWatch {

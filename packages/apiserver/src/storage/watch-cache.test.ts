@@ -1,9 +1,9 @@
 import { expired, type KubeObject } from "@sagong/api";
-import { VirtualClock, silentLogger } from "@sagong/base";
+import { silentLogger, VirtualClock } from "@sagong/base";
 import fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryStorage } from "./memory-storage.js";
-import type { ListRequest, Storage, StorageWatch, StorageEntry, StoredList } from "./storage.js";
+import type { ListRequest, Storage, StorageEntry, StorageWatch, StoredList } from "./storage.js";
 import { WatchStoppedError } from "./watch-broadcaster.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { type CacheWatch, WatchCache } from "./watch-cache.js";
@@ -47,8 +47,8 @@ class FaultyStorage implements Storage {
     return this.inner.currentVersion();
   }
 
-  tellsTrueProgress(): Promise<boolean> {
-    return this.inner.tellsTrueProgress();
+  supportsProgressRequests(): Promise<boolean> {
+    return this.inner.supportsProgressRequests();
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {
@@ -323,22 +323,22 @@ describe("WatchCache", () => {
     const watch = await cache.watch(undefined);
     const next = watch.next();
     const elsewhere = (await storage.create("/elsewhere/x", object("x"))) ?? 0;
-    await cache.reach(elsewhere, 1_000);
+    await cache.waitForVersion(elsewhere, 1_000);
     watch.wake();
     expect(await next).toEqual({ changes: [], version: elsewhere });
   });
 
-  it("reach() waits for a write, even one under another prefix", async () => {
+  it("waitForVersion() waits for a write, even one under another prefix", async () => {
     const storage = new MemoryStorage();
     const { cache } = open(storage);
     const version = (await storage.create("/elsewhere/x", object("x"))) ?? 0;
-    await cache.reach(version, 1_000);
+    await cache.waitForVersion(version, 1_000);
     expect(cache.version).toBe(version);
   });
 
-  it("reach() fails with a Timeout and its cause if the version never arrives", async () => {
+  it("waitForVersion() fails with a Timeout and its cause if the version never arrives", async () => {
     const { cache, clock } = open();
-    const error = errorOf(cache.reach(1_000, 3_000));
+    const error = errorOf(cache.waitForVersion(1_000, 3_000));
     await pass(clock, 4_000);
     expect(await error).toMatchObject({
       reason: "Timeout",
@@ -400,7 +400,7 @@ describe("WatchCache", () => {
   it("close() ends current and later watches and waits", async () => {
     const { cache } = open();
     const watch = await cache.watch(undefined);
-    const ends = [errorOf(watch.next()), errorOf(cache.reach(1_000, 60_000))];
+    const ends = [errorOf(watch.next()), errorOf(cache.waitForVersion(1_000, 60_000))];
     await turn();
     await cache.close();
     expect(await Promise.all(ends)).toEqual([

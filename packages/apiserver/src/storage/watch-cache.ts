@@ -12,7 +12,7 @@ import { CachedObject } from "./cached-object.js";
 import { EncodingCache } from "./encoding-cache.js";
 import { SingleFlight } from "./single-flight.js";
 import { SortedKeys } from "./sorted-keys.js";
-import type { Storage, StorageWatch, StorageEntry } from "./storage.js";
+import type { Storage, StorageEntry, StorageWatch } from "./storage.js";
 import {
   type ChangeWatcher,
   type TakenChanges,
@@ -87,15 +87,15 @@ export class WatchCache {
   readonly #dependencies: WatchCacheDependencies;
   readonly #objects = new Map<string, CachedObject>();
   readonly #keys = new SortedKeys();
-  readonly #forms: EncodingCache;
+  readonly #encodings: EncodingCache;
   /** Callers share one request to the store, and wait for the same batch of changes. */
   readonly #catchUp = new SingleFlight(() => this.#catchUpOnce());
   readonly #broadcaster = new WatchBroadcaster(() => this.#version);
-  /** Callers that wait in `reach`. */
+  /** Callers that wait in `waitForVersion`. */
   readonly #waiters = new Set<() => void>();
   #version = 0;
   /** Version of the last change, or of the first read. */
-  #changed = 0;
+  #lastChangeVersion = 0;
   #watch: StorageWatch | undefined;
   #ready: Promise<void>;
   #isReady = false;
@@ -108,7 +108,7 @@ export class WatchCache {
   constructor(prefix: string, dependencies: WatchCacheDependencies) {
     this.#prefix = prefix;
     this.#dependencies = dependencies;
-    this.#forms = dependencies.forms ?? new EncodingCache(FORMS_LIMIT_BYTES);
+    this.#encodings = dependencies.forms ?? new EncodingCache(FORMS_LIMIT_BYTES);
     // Each request that waits for the first read adds a listener.
     setMaxListeners(0, this.#closing.signal);
     this.#ready = new Promise((resolve) => {
@@ -128,7 +128,7 @@ export class WatchCache {
 
   /** Version of the last change. */
   get lastChange(): number {
-    return this.#changed;
+    return this.#lastChangeVersion;
   }
 
   /** Whether the store has been read. Requests wait until then. */
@@ -138,7 +138,7 @@ export class WatchCache {
 
   /** The objects at `version`; undefined unless they are the same as now. */
   listAsOf(version: number, range?: CacheRange): CacheList | undefined {
-    const isSame = this.#isReady && this.#changed <= version && version <= this.#version;
+    const isSame = this.#isReady && this.#lastChangeVersion <= version && version <= this.#version;
     return isSame ? { items: this.#range(range), version } : undefined;
   }
 
@@ -168,16 +168,16 @@ export class WatchCache {
    * or the store does not report its progress reliably.
    */
   catchUp(): Promise<boolean> {
-    return this.#isReady ? this.#catchUp.ask() : Promise.resolve(false);
+    return this.#isReady ? this.#catchUp.run() : Promise.resolve(false);
   }
 
   async #catchUpOnce(): Promise<boolean> {
     const { storage } = this.#dependencies;
-    if (!(await storage.tellsTrueProgress())) return false;
+    if (!(await storage.supportsProgressRequests())) return false;
     const version = await storage.currentVersion();
     if (version <= this.#version) return true;
     try {
-      await this.reach(version, CATCH_UP_LIMIT_MS);
+      await this.waitForVersion(version, CATCH_UP_LIMIT_MS);
       return true;
     } catch (error) {
       if (isApiError(error, "Timeout")) return false;
@@ -186,7 +186,7 @@ export class WatchCache {
   }
 
   /** Waits until the cache has reached `version`. Rejects with `ApiError` Timeout. */
-  async reach(version: number, limitMs: number): Promise<void> {
+  async waitForVersion(version: number, limitMs: number): Promise<void> {
     await this.#waitUntilReady();
     const { clock } = this.#dependencies;
     const untilMs = clock.monotonicMs() + limitMs;
@@ -195,12 +195,12 @@ export class WatchCache {
       if (this.#closing.signal.aborted) throw new ApiError("ServiceUnavailable", SHUTTING_DOWN);
       // The store only reports changes below our prefix. Without such changes, progress must be requested.
       this.#watch?.requestProgress();
-      await this.#progress(REACH_POLL_MS);
+      await this.#waitForProgress(REACH_POLL_MS);
     }
   }
 
   /** Resolves when the cache has progressed, or after the timeout. */
-  #progress(limitMs: number): Promise<void> {
+  #waitForProgress(limitMs: number): Promise<void> {
     return new Promise((resolve) => {
       const done = (): void => {
         timer.cancel();
@@ -256,7 +256,7 @@ export class WatchCache {
     this.#broadcaster.stopAll(new WatchStoppedError(SHUTTING_DOWN));
     for (const wake of this.#waiters) wake();
     await this.#done;
-    this.#expiry?.cancel(); // Only now, because the last changes may start it.
+    this.#expiry?.cancel(); // Cancelled last, because the final changes may start the timer again.
   }
 
   async #waitUntilReady(): Promise<void> {
@@ -287,7 +287,7 @@ export class WatchCache {
     let known = false;
     while (!signal.aborted) {
       try {
-        if (!known) await Promise.race([this.#read(), closed]);
+        if (!known) await Promise.race([this.#relist(), closed]);
         if (signal.aborted) return;
         known = true;
         this.#watch = this.#dependencies.storage.watch(this.#prefix, this.#version, signal);
@@ -311,13 +311,13 @@ export class WatchCache {
   }
 
   /** Loads the whole list, at the start or after missed changes were compacted. */
-  async #read(): Promise<void> {
+  async #relist(): Promise<void> {
     const { items, version } = await this.#dependencies.storage.list(this.#prefix);
     this.#broadcaster.restart(version, expired("too old resource version"));
     this.#objects.clear();
     this.#keys.clear();
     for (const item of items) this.#set(item.key, item);
-    this.#changed = version;
+    this.#lastChangeVersion = version;
     this.#advance(version);
     this.#isReady = true;
     this.#resolveReady();
@@ -328,7 +328,7 @@ export class WatchCache {
     const before = this.#objects.get(key);
     if (!before) this.#keys.add(key);
     const whole = complete ? complete(object, before?.object) : object;
-    const cached = new CachedObject({ object: whole, version, bytes }, this.#forms);
+    const cached = new CachedObject({ object: whole, version, bytes }, this.#encodings);
     this.#objects.set(key, cached);
     return cached;
   }
@@ -345,12 +345,12 @@ export class WatchCache {
     this.#objects.delete(key);
     this.#keys.remove(key);
     const { object, bytes } = before;
-    const now = new CachedObject({ object, version, bytes }, this.#forms);
+    const now = new CachedObject({ object, version, bytes }, this.#encodings);
     this.#record({ version, before, now, deleted: true });
   }
 
   #record(change: CacheChange): void {
-    this.#changed = change.version;
+    this.#lastChangeVersion = change.version;
     this.#broadcaster.record(change);
     this.#expiry ??= this.#dependencies.clock.schedule(FRESH_MS, this.#expire);
   }

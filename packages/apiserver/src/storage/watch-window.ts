@@ -44,8 +44,8 @@ export class WatchWindow {
     this.#changes.push(change);
     this.#bytes += change.now.bytes;
     if (this.#changes.length > WINDOW_CHANGES * 2)
-      this.#forget(this.#changes.length - WINDOW_CHANGES);
-    if (this.#bytes > WINDOW_BYTES) this.#forget(this.#countAbove(WINDOW_BYTES / 2));
+      this.#dropFirst(this.#changes.length - WINDOW_CHANGES);
+    if (this.#bytes > WINDOW_BYTES) this.#dropFirst(this.#countAbove(WINDOW_BYTES / 2));
   }
 
   /**
@@ -57,7 +57,7 @@ export class WatchWindow {
       this.#changes.length - OLD_CHANGES_MAX,
       this.#countAbove(OLD_BYTES_MAX),
     );
-    if (excess > 0 && this.#seen > 0) this.#forget(Math.min(excess, this.#seen));
+    if (excess > 0 && this.#seen > 0) this.#dropFirst(Math.min(excess, this.#seen));
     this.#seen = this.#changes.length;
     return this.#seen > OLD_CHANGES_MAX || this.#bytes > OLD_BYTES_MAX;
   }
@@ -84,7 +84,7 @@ export class WatchWindow {
   }
 
   /** Drops at least the first `count` changes. Changes with the same version are dropped together. */
-  #forget(count: number): void {
+  #dropFirst(count: number): void {
     const last = this.#changes[count - 1]?.version ?? 0;
     const end = this.#changes.findIndex(({ version }) => version > last);
     const kept = end === -1 ? [] : this.#changes.slice(end);

@@ -26,7 +26,7 @@ const BATCH_DELAYS: BatchDelays = { pauseMs: 15, busyPauseMs: 30 };
 export class WriteBatcher {
   readonly #clock: Clock;
   readonly #times: BatchDelays;
-  #underWay = 0;
+  #inFlight = 0;
   #isPaused = false;
   /** Timer for the end of an extended pause, while earlier writes are still in progress. */
   #limit: Timer | undefined;
@@ -42,18 +42,18 @@ export class WriteBatcher {
   async run<T>(write: () => Promise<T>): Promise<T> {
     if (this.#isPaused && !this.#isLeaving)
       await new Promise<void>((resolve) => this.#waiting.push(resolve));
-    else if (this.#underWay > 0 && !this.#isPaused) this.#pause();
-    this.#leaveInThisTurn();
-    this.#underWay++;
+    else if (this.#inFlight > 0 && !this.#isPaused) this.#pause();
+    this.#allowWritesThisTurn();
+    this.#inFlight++;
     try {
       return await write();
     } finally {
-      this.#underWay--;
-      if (this.#underWay === 0 && this.#limit) this.#depart();
+      this.#inFlight--;
+      if (this.#inFlight === 0 && this.#limit) this.#flush();
     }
   }
 
-  #leaveInThisTurn(): void {
+  #allowWritesThisTurn(): void {
     if (this.#isLeaving) return;
     this.#isLeaving = true;
     setImmediate(() => {
@@ -65,12 +65,12 @@ export class WriteBatcher {
     const { pauseMs, busyPauseMs } = this.#times;
     this.#isPaused = true;
     this.#clock.schedule(pauseMs, () => {
-      if (this.#underWay === 0 || busyPauseMs <= pauseMs) this.#depart();
-      else this.#limit = this.#clock.schedule(busyPauseMs - pauseMs, () => this.#depart());
+      if (this.#inFlight === 0 || busyPauseMs <= pauseMs) this.#flush();
+      else this.#limit = this.#clock.schedule(busyPauseMs - pauseMs, () => this.#flush());
     });
   }
 
-  #depart(): void {
+  #flush(): void {
     this.#limit?.cancel();
     this.#limit = undefined;
     const leaving = this.#waiting;

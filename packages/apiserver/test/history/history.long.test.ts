@@ -172,8 +172,9 @@ function historySuite(name: string, open: (() => Promise<Fixture>) | undefined):
       const compacted = await world.write("a", "2");
       const to = await world.write("a", "3");
       await fixture.client.compact({ revision: compacted });
-      const tellsTrueProgress = (): Promise<boolean> => world.storage.tellsTrueProgress();
-      const dependencies = { store: fixture.client, clock: realClock(), tellsTrueProgress };
+      const supportsProgressRequests = (): Promise<boolean> =>
+        world.storage.supportsProgressRequests();
+      const dependencies = { store: fixture.client, clock: realClock(), supportsProgressRequests };
       const changes = await followChanges({ key: "/pods/default/a" }, { after, to }, dependencies);
       expect(changes).toMatchObject([{ version: to, before: { version: compacted } }]);
     });
@@ -245,7 +246,7 @@ class World {
       logger: silentLogger,
       server: Math.random().toString(36),
       read: (kv) => this.storage.read(kv),
-      tellsTrueProgress: () => this.storage.tellsTrueProgress(),
+      supportsProgressRequests: () => this.storage.supportsProgressRequests(),
     });
   }
 
@@ -269,7 +270,7 @@ class World {
           ? await this.storage.update(key, object, stored.version)
           : await this.storage.create(key, object);
     if (version === undefined) return 0;
-    this.#history.noted(PODS, version, { user: { name: user, groups: [] } });
+    this.#history.recordAuthor(PODS, version, { user: { name: user, groups: [] } });
     const { [name]: _before, ...others } = this.states.at(-1)?.state ?? {};
     this.states.push({ version, state: data === undefined ? others : { ...others, [name]: data } });
     return version;
@@ -281,7 +282,7 @@ class World {
     const { version: before = 0 } = (await this.storage.get(key)) ?? {};
     const object = { metadata: { name, deletionTimestamp: "2026-01-01T00:00:00Z" } };
     const version = (await this.storage.update(key, object, before)) ?? 0;
-    this.#history.noted(PODS, version, { user: { name: user, groups: [] } });
+    this.#history.recordAuthor(PODS, version, { user: { name: user, groups: [] } });
     return version;
   }
 

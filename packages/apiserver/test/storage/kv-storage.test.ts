@@ -90,7 +90,7 @@ describe("KvStorage", () => {
         object: { metadata: { name } },
         expected: 0,
       };
-      return storage.commit([{ ...change, ttlSeconds: 3_600, company: "ann" }]);
+      return storage.commit([{ ...change, ttlSeconds: 3_600, batchKey: "ann" }]);
     };
     const [a, b] = await Promise.all([create("a"), create("b")]);
     expect(a).toBe(b);

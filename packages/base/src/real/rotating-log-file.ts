@@ -48,7 +48,7 @@ export class RotatingLogFile {
   #fd: number;
   #bytes: number;
   #hasFailed = false;
-  #tidying = Promise.resolve();
+  #cleaningUp = Promise.resolve();
 
   /** Opens the file. Throws the system's error if that fails. */
   constructor(path: string, options: LogFileOptions) {
@@ -79,22 +79,22 @@ export class RotatingLogFile {
   /** Resolves when old files are also compressed and removed. */
   async close(): Promise<void> {
     closeSync(this.#fd);
-    await this.#tidying;
+    await this.#cleaningUp;
   }
 
   #rotate(rotation: LogFileRotation): void {
-    renameSync(this.#path, this.#aside(rotation));
+    renameSync(this.#path, this.#rotatedPath(rotation));
     const next = openSync(this.#path, "a", FILE_MODE);
     closeSync(this.#fd);
     this.#fd = next;
     this.#bytes = 0;
-    this.#tidying = this.#tidying
-      .then(() => this.#tidy(rotation))
+    this.#cleaningUp = this.#cleaningUp
+      .then(() => this.#cleanUp(rotation))
       .catch((error: unknown) => this.#fail(error));
   }
 
   /** The new name of a full file: `etcd.log` becomes `etcd-2026-01-31T12-00-00.000.log`. */
-  #aside({ isLocalTime }: LogFileRotation): string {
+  #rotatedPath({ isLocalTime }: LogFileRotation): string {
     const wallMs = this.#options.clock.wallMs();
     const offsetMs = isLocalTime ? new Date(wallMs).getTimezoneOffset() * 60_000 : 0;
     const time = new Date(wallMs - offsetMs).toISOString().slice(0, -1).replaceAll(":", "-");
@@ -107,7 +107,7 @@ export class RotatingLogFile {
     return { stem: basename(this.#path, extension), extension };
   }
 
-  async #tidy({ keptMax, ageMsMax, isLocalTime, compresses }: LogFileRotation): Promise<void> {
+  async #cleanUp({ keptMax, ageMsMax, isLocalTime, compresses }: LogFileRotation): Promise<void> {
     const folder = dirname(this.#path);
     const { stem, extension } = this.#name;
     const nowMs = this.#options.clock.wallMs();

@@ -22,7 +22,8 @@ export function shareReadBuffer(socket: Socket): boolean {
   const fields = Object.getOwnPropertySymbols(socket);
   const bufferField = fields.find(({ description }) => description === "kBuffer");
   const callbackField = fields.find(({ description }) => description === "kBufferCb");
-  if ("encrypted" in socket || !takesBuffer(handle) || !bufferField || !callbackField) return false;
+  if ("encrypted" in socket || !supportsUserBuffer(handle) || !bufferField || !callbackField)
+    return false;
   if (Reflect.get(socket, bufferField) !== null) return false; // The socket already has a buffer.
   const buffer = (shared ??= Buffer.allocUnsafeSlow(READ_BYTES));
   Reflect.set(socket, bufferField, buffer);
@@ -38,6 +39,6 @@ export function shareReadBuffer(socket: Socket): boolean {
   return true;
 }
 
-function takesBuffer(handle: unknown): handle is { useUserBuffer(buffer: Buffer): void } {
+function supportsUserBuffer(handle: unknown): handle is { useUserBuffer(buffer: Buffer): void } {
   return typeof handle === "object" && handle !== null && "useUserBuffer" in handle;
 }

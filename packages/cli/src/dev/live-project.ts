@@ -113,7 +113,7 @@ export class LiveProject {
           if ((await this.ready()) > 0 || isAnnounced) return;
           // Without names the pod check never passes, but an app of one service works.
           const hasNames = namesObstacle(this.#options.dataDir) === undefined;
-          if (hasNames && !(await this.#podsWork())) return;
+          if (hasNames && !(await this.#waitForPods())) return;
           progress.say(`${this.shortfall() ?? "The app is ready"}. Ctrl-C stops it.`);
           isAnnounced = true;
         });
@@ -134,7 +134,7 @@ export class LiveProject {
   }
 
   /** Resolves with false if a change or the end of the command comes first. */
-  async #podsWork(): Promise<boolean> {
+  async #waitForPods(): Promise<boolean> {
     const signal = AbortSignal.any([this.#options.io.signal, this.#next.signal]);
     await Promise.race([this.#options.podsWork, aborted(signal)]);
     return !signal.aborted;

@@ -26,7 +26,7 @@ const LOCALHOST = "127.0.0.1";
 
 export class PublishedPorts {
   readonly #session: Pick<Session, "calls">;
-  readonly #say: (sentence: string) => void;
+  readonly #print: (sentence: string) => void;
   readonly #published = new Map<string, Published>();
   readonly #ready = new Map<string, readonly Pod[]>();
   readonly #pods = new Map<string, Promise<PodPorts>>();
@@ -34,7 +34,7 @@ export class PublishedPorts {
 
   constructor(session: Pick<Session, "calls">, say: (sentence: string) => void) {
     this.#session = session;
-    this.#say = say;
+    this.#print = say;
   }
 
   /** Sets the pods of an app to which new connections go. */
@@ -84,7 +84,7 @@ export class PublishedPorts {
         number: isFree ? substitute : undefined,
       });
       const why = hasCode(error, "EACCES") ? "needs root" : "is in use by another program";
-      this.#say(`${app}: port ${wanted} ${why}; it answers at port ${number} instead`);
+      this.#print(`${app}: port ${wanted} ${why}; it answers at port ${number} instead`);
       return number;
     }
     const address = server.address();
@@ -103,10 +103,10 @@ export class PublishedPorts {
     }
     try {
       const failure = await (await this.#portsOf(pod)).forward(socket, port);
-      if (failure !== undefined) this.#say(`${app}: port ${port} does not answer: ${failure}`);
+      if (failure !== undefined) this.#print(`${app}: port ${port} does not answer: ${failure}`);
     } catch (error) {
       socket.destroy();
-      this.#say(`${app}: cannot connect to pod ${pod.metadata.name}: ${errorText(error)}`);
+      this.#print(`${app}: cannot connect to pod ${pod.metadata.name}: ${errorText(error)}`);
     }
   }
 

@@ -28,14 +28,14 @@ export class PullDisplay {
   readonly show = (event: PullEvent): void => {
     switch (event.kind) {
       case "resolving":
-        return this.#say(`Pulling ${event.name} from ${event.host}`);
+        return this.#printLine(`Pulling ${event.name} from ${event.host}`);
       case "resolved": {
         for (const blob of event.blobs) this.#blobs.set(blob.digest, blob);
         const missing = event.blobs.reduce(
           (sum, { size, receivedBytes }) => sum + size - receivedBytes,
           0,
         );
-        return this.#say(
+        return this.#printLine(
           missing === 0
             ? "All layers are already on this machine"
             : `${humanBytes(missing)} to download`,
@@ -45,13 +45,13 @@ export class PullDisplay {
         this.#blobs.set(event.digest, event);
         if (this.#io.isTerminal) return this.#draw(false);
         if (event.receivedBytes === event.size)
-          this.#say(`${shortDigest(event.digest)}: ${humanBytes(event.size)}`);
+          this.#printLine(`${shortDigest(event.digest)}: ${humanBytes(event.size)}`);
         return;
       case "retry":
-        return this.#say(`${event.reason}; retrying in ${(event.inMs / 1000).toFixed(1)} s`);
+        return this.#printLine(`${event.reason}; retrying in ${(event.inMs / 1000).toFixed(1)} s`);
       case "next":
         this.#blobs.clear();
-        return this.#say(`${event.reason}; trying ${event.host}`);
+        return this.#printLine(`${event.reason}; trying ${event.host}`);
     }
   };
 
@@ -60,7 +60,7 @@ export class PullDisplay {
   }
 
   /** Prints a line above the progress bars, which are then drawn again. */
-  #say(text: string): void {
+  #printLine(text: string): void {
     const up = this.#drawnLines > 0 ? `${ESCAPE}${this.#drawnLines}A${ESCAPE}J` : "";
     this.#drawnLines = 0;
     this.#io.err(`${up}${escapeText(text)}\n`, EXEMPT.control);

@@ -16,7 +16,7 @@ import {
 } from "@sagong/base";
 import type { KeyPair } from "../pki/pki.js";
 import type { DelegatedAccess } from "./delegated-access.js";
-import { type ListenAddress, listening, type ListeningServer } from "./listening-server.js";
+import { listen, type ListenAddress, type ListeningServer } from "./listening-server.js";
 import { type FlagTexts, type ZPage, ZPages } from "./zpages.js";
 
 export interface ComponentServerOptions extends ListenAddress {
@@ -64,7 +64,7 @@ export async function startComponentServer(
       );
     },
   );
-  const listener = await listening(server, at);
+  const listener = await listen(server, at);
   return { ...listener, renewCertificate: (latest) => server.setSecureContext(latest) };
 }
 

@@ -86,18 +86,18 @@ export class ControllerContext {
    * reason if it is aborted first.
    */
   synced(signal?: AbortSignal): Promise<void> {
-    return this.#all((informer) => informer.synced(), signal);
+    return this.#waitForAll((informer) => informer.synced(), signal);
   }
 
   /**
    * Resolves when every requested informer has also received all changes up to `version`. Rejects
    * like `synced`.
    */
-  reach(version: string, signal: AbortSignal): Promise<void> {
-    return this.#all((informer) => informer.reach(version), signal);
+  waitForVersion(version: string, signal: AbortSignal): Promise<void> {
+    return this.#waitForAll((informer) => informer.waitForVersion(version), signal);
   }
 
-  async #all(
+  async #waitForAll(
     wait: (informer: Informer<KubeObject>) => Promise<void>,
     signal: AbortSignal | undefined,
   ): Promise<void> {

@@ -79,13 +79,13 @@ export interface Claimant<O extends KubeObject> {
 }
 
 /** Adopts and releases objects. Resolves with all objects that belong to the owner afterwards. */
-export async function carryOutClaim<T extends KubeObject, O extends KubeObject>(
+export async function applyClaim<T extends KubeObject, O extends KubeObject>(
   claimant: Claimant<O>,
   resource: Resource<T>,
   claim: Claim<Stored<T>>,
 ): Promise<Stored<T>[]> {
   for (const one of claim.release) await release(claimant, resource, one);
-  if (claim.adopt.length > 0) await assertLives(claimant);
+  if (claim.adopt.length > 0) await recheckOwner(claimant);
   const adopted: Stored<T>[] = [];
   for (const one of claim.adopt) {
     const object = await adopt(claimant, resource, one);
@@ -98,7 +98,7 @@ export async function carryOutClaim<T extends KubeObject, O extends KubeObject>(
  * Checks with the API server that the owner still exists. The cached owner may be deleted or
  * replaced by another one of the same name, and must then not adopt.
  */
-async function assertLives<O extends KubeObject>({ client, resource, owner }: Claimant<O>) {
+async function recheckOwner<O extends KubeObject>({ client, resource, owner }: Claimant<O>) {
   const { uid, name } = owner.metadata;
   const fresh = await client.get(resource, keyOf(owner));
   if (fresh.metadata.uid !== uid || fresh.metadata.deletionTimestamp !== undefined) {

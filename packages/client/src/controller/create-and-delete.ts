@@ -23,7 +23,7 @@ export async function createMissing<T extends KubeObject>(
 }
 
 /** Deletes exactly this object, not a later one of the same name. */
-export async function deleteThis<T extends KubeObject>(
+export async function deleteByUid<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   object: T,

@@ -9,7 +9,7 @@ import { MANAGED_BY_LABEL, SERVICE_LABEL } from "@sagong/api/kinds";
 import type { Informer } from "../informer/informer.js";
 import type { ObjectClient } from "../object-client.js";
 import type { ControllerContext } from "./controller-context.js";
-import { createMissing, deleteThis } from "./create-and-delete.js";
+import { createMissing, deleteByUid } from "./create-and-delete.js";
 import { BY_LABEL, labelKey } from "./informer-indexes.js";
 
 export class SliceControl {
@@ -32,7 +32,7 @@ export class SliceControl {
   }
 
   /** Creates, updates and deletes slices until the service has exactly the wanted ones. */
-  async keep(service: ObjectKey, wanted: readonly EndpointSlice[]): Promise<void> {
+  async sync(service: ObjectKey, wanted: readonly EndpointSlice[]): Promise<void> {
     const there = this.of(service);
     for (const slice of wanted) {
       const old = there.find(({ metadata }) => metadata.name === slice.metadata.name);
@@ -44,7 +44,7 @@ export class SliceControl {
     }
     for (const old of there) {
       if (wanted.some(({ metadata }) => metadata.name === old.metadata.name)) continue;
-      await deleteThis(this.#client, ENDPOINT_SLICES, old);
+      await deleteByUid(this.#client, ENDPOINT_SLICES, old);
     }
   }
 }

@@ -5,7 +5,8 @@
  * - Many different messages with one reason are combined into one Event.
  * - An object with too many events is throttled. Its normal events have one limit together, as in
  *   client-go. Its warnings have a limit for each reason, so that a frequent one does not suppress the
- *   one that names the cause. Throttled events are written later, in turn: none expires while it repeats.
+ *   one that names the cause. Throttled events are written later, oldest first, so that a repeating
+ * event does not expire.
  * - The first event with a message is always written.
  *
  * Events that are recorded while others are being written are written together in the next batch. The
@@ -94,7 +95,7 @@ export class EventRecorder {
   readonly #similar = new Map<string, Similar>();
   readonly #budgets = new Map<string, Budget>();
   readonly #tasks: TaskGroup;
-  readonly #tellUnwritten: (error: unknown) => void;
+  readonly #logDropped: (error: unknown) => void;
   readonly #waiting: Event[] = [];
   #isWriting = false;
   /** Timestamp in the name of the newest Event. */
@@ -107,17 +108,17 @@ export class EventRecorder {
     this.#component = source.component;
     this.#host = source.host ?? "";
     this.#dependencies = dependencies;
-    this.#tellUnwritten = (error) =>
+    this.#logDropped = (error) =>
       dependencies.logger.warn("event was not recorded", { error: errorText(error) });
-    this.#tasks = new TaskGroup(this.#tellUnwritten);
+    this.#tasks = new TaskGroup(this.#logDropped);
   }
 
   record(event: RecordedEvent): void {
-    const { key, message } = this.#combine(event);
+    const { key, message } = this.#aggregate(event);
     const known = this.#continued(key, event) ?? this.#begin(event);
     known.count++;
-    remember(this.#known, key, known);
-    const admitted = this.#admit(this.#event({ ...event, message }, known));
+    touch(this.#known, key, known);
+    const admitted = this.#throttle(this.#event({ ...event, message }, known));
     if (!admitted) return;
     if (this.#waiting.length >= MAX_WAITING) {
       const { reason } = event;
@@ -136,7 +137,7 @@ export class EventRecorder {
   }
 
   /** The key of the Event that counts this message, and the message to write. */
-  #combine({ about, type, reason, message }: RecordedEvent): { key: string; message: string } {
+  #aggregate({ about, type, reason, message }: RecordedEvent): { key: string; message: string } {
     const nowMs = this.#dependencies.clock.monotonicMs();
     const key = `${objectKey(about)}/${type}/${reason}`;
     const known = this.#similar.get(key);
@@ -144,7 +145,7 @@ export class EventRecorder {
     const similar = fresh ? { messages: new Set<string>(), atMs: nowMs } : known;
     similar.atMs = nowMs;
     similar.messages.add(message);
-    remember(this.#similar, key, similar);
+    touch(this.#similar, key, similar);
     // Two containers of one pod can have the same message.
     const part = about.fieldPath ?? "";
     if (similar.messages.size < SIMILAR) return { key: `${key}/${part}/${message}`, message };
@@ -205,7 +206,7 @@ export class EventRecorder {
       });
       const count = repeated === -1 ? this.#waiting.length : repeated;
       const together = this.#waiting.splice(0, Math.min(count, MAX_TOGETHER));
-      await Promise.all(together.map((event) => this.#write(event).catch(this.#tellUnwritten)));
+      await Promise.all(together.map((event) => this.#write(event).catch(this.#logDropped)));
     }
     this.#isWriting = false;
   }
@@ -235,7 +236,7 @@ export class EventRecorder {
   }
 
   /** Returns the Event to write now. Undefined if the object's events are throttled. */
-  #admit(event: Event): Event | undefined {
+  #throttle(event: Event): Event | undefined {
     const { involvedObject, type, reason, count, metadata } = event;
     const { name = "" } = metadata;
     const budget = this.#budget(
@@ -244,7 +245,7 @@ export class EventRecorder {
     const isAllowed = budget.tokens > 0;
     if (isAllowed) budget.tokens--;
     else if (count === 1) return event;
-    budget.held.set(name, event); // An Event that already waits keeps its turn.
+    budget.held.set(name, event); // An Event that is already throttled keeps its position.
     const [next] = isAllowed ? budget.held : [];
     if (next) budget.held.delete(next[0]);
     return next?.[1];
@@ -256,7 +257,7 @@ export class EventRecorder {
     const refilled = Math.floor((nowMs - budget.atMs) / REFILL_MS);
     budget.tokens = Math.min(BURST, budget.tokens + refilled);
     budget.atMs += refilled * REFILL_MS;
-    remember(this.#budgets, key, budget);
+    touch(this.#budgets, key, budget);
     return budget;
   }
 }
@@ -266,7 +267,7 @@ function objectKey({ kind, namespace, name, uid }: ObjectReference): string {
 }
 
 /** Moves `key` to the newest position, and drops the oldest entry beyond the limit. */
-function remember<Value>(map: Map<string, Value>, key: string, value: Value): void {
+function touch<Value>(map: Map<string, Value>, key: string, value: Value): void {
   map.delete(key);
   map.set(key, value);
   const oldest = map.keys().next().value;

@@ -32,7 +32,7 @@ export class Expectations {
   }
 
   /** Starts a new set of expectations, and drops the previous one. */
-  begin(owner: string): void {
+  reset(owner: string): void {
     this.#byOwner.set(owner, {
       created: new Set(),
       deleted: new Set(),
@@ -41,24 +41,24 @@ export class Expectations {
     });
   }
 
-  created(owner: string, uid: string): void {
+  expectCreation(owner: string, uid: string): void {
     const expected = this.#byOwner.get(owner);
     if (!expected?.shown.has(uid)) expected?.created.add(uid);
   }
 
-  deleted(owner: string, uid: string): void {
+  expectDeletion(owner: string, uid: string): void {
     this.#byOwner.get(owner)?.deleted.add(uid);
   }
 
   /** Removes the expectation of a deletion that was refused. */
-  notDeleted(owner: string, uid: string): void {
+  cancelDeletion(owner: string, uid: string): void {
     this.#byOwner.get(owner)?.deleted.delete(uid);
   }
 
   /**
    * Handles an object that the informer reports. `isGoing`: the object is deleted or terminating.
    */
-  show(owner: string, uid: string, { isGoing }: { readonly isGoing: boolean }): void {
+  observe(owner: string, uid: string, { isGoing }: { readonly isGoing: boolean }): void {
     const expected = this.#byOwner.get(owner);
     if (!expected) return;
     if (!expected.created.delete(uid)) expected.shown.add(uid);

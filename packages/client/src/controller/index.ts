@@ -7,9 +7,9 @@ export {
   startComponentServer,
 } from "./component-server.js";
 export { type Controller, ControllerContext } from "./controller-context.js";
-export { carryOutClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
+export { applyClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
 export { dataOf, templateOf } from "./controller-revisions.js";
-export { createMissing, deleteThis } from "./create-and-delete.js";
+export { createMissing, deleteByUid } from "./create-and-delete.js";
 export { DelegatedAccess, type DelegatedAccessDependencies } from "./delegated-access.js";
 export { type PreparedComponent, startElectedComponent } from "./elected-component.js";
 export { SliceControl } from "./endpoint-slice-control.js";
@@ -23,18 +23,18 @@ export {
   labelKey,
   serviceKeyOf,
 } from "./informer-indexes.js";
-export { type ListenAddress, listening, type ListeningServer } from "./listening-server.js";
+export { listen, type ListenAddress, type ListeningServer } from "./listening-server.js";
 export { MutationCache } from "./mutation-cache.js";
 export { ObjectQueue } from "./object-queue.js";
 export {
   controllerOf,
   controllerRef,
   hashText,
-  isGoing,
+  isBeingDeleted,
   referenceTo,
   templateHash,
 } from "./owner-reference.js";
-export { patchThis } from "./patch-this.js";
+export { patchIfUnchanged } from "./patch-if-unchanged.js";
 export { PendingWrites } from "./pending-writes.js";
 export { PodControl, type PodOwners, type WantedPod } from "./pod-control.js";
 export { PublishedService } from "./published-service.js";
@@ -49,5 +49,5 @@ export {
   type VolumeId,
 } from "./volume-attachment.js";
 export { WorkQueue } from "./work-queue.js";
-export { asBefore, countCollision, writeStatus } from "./write-status.js";
+export { countCollision, keepObservedGeneration, writeStatus } from "./write-status.js";
 export { type FlagTexts, ZPages } from "./zpages.js";

@@ -115,17 +115,19 @@ export class LeaderElector {
     while (!signal.aborted) {
       const begunMs = clock.monotonicMs();
       try {
-        const version = await this.#limited(ATTEMPT_LIMIT_MS, (limit) => this.#tryHold(limit));
+        const version = await this.#withTimeout(ATTEMPT_LIMIT_MS, (limit) =>
+          this.#tryAcquireOrRenew(limit),
+        );
         reached = true;
         if (version === undefined) {
           this.#stopLeading();
-          await this.#untilFree();
+          await this.#waitForLease();
           continue;
         }
-        this.#renewed(begunMs, version);
+        this.#resetDeadline(begunMs, version);
       } catch (error) {
         const text = errorText(error);
-        // Without the right to the lease, this instance never starts. Other errors pass.
+        // Without permission for the lease, this instance never starts. Other errors are transient.
         if (isApiError(error, "Forbidden") && text !== refused) {
           logger.warn("lease cannot be used: retrying", { error: text });
           refused = text;
@@ -140,7 +142,7 @@ export class LeaderElector {
   }
 
   /** Resolves when the lease should be checked again. */
-  async #untilFree(): Promise<void> {
+  async #waitForLease(): Promise<void> {
     const { clock, logger, onWait } = this.#dependencies;
     const { signal } = this.#closing;
     await this.#served;
@@ -183,7 +185,7 @@ export class LeaderElector {
    * Restarts the deadline after a successful renewal. The deadline counts from the start of the
    * renewal, because other instances may have seen the renewal at that time.
    */
-  #renewed(begunMs: number, version: string): void {
+  #resetDeadline(begunMs: number, version: string): void {
     if (this.#closing.signal.aborted) return;
     const { clock, logger } = this.#dependencies;
     const leftMs = begunMs + RENEW_DEADLINE_MS - clock.monotonicMs();
@@ -198,7 +200,7 @@ export class LeaderElector {
     const lead = new AbortController();
     this.#lead = lead;
     const before = this.#served;
-    this.#served = this.#serve(lead, { before, version });
+    this.#served = this.#runAsLeader(lead, { before, version });
     this.#tasks.run("lead", () => this.#served);
   }
 
@@ -208,7 +210,7 @@ export class LeaderElector {
     this.#lead = undefined;
   }
 
-  async #serve(
+  async #runAsLeader(
     lead: AbortController,
     { before, version }: { readonly before: Promise<void>; readonly version: string },
   ): Promise<void> {
@@ -235,7 +237,7 @@ export class LeaderElector {
   /**
    * Rejects after `limitMs` or when this elector is closed, even if the call ignores its signal.
    */
-  async #limited<T>(limitMs: number, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async #withTimeout<T>(limitMs: number, call: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const abort = new AbortController();
     const timer = this.#dependencies.clock.schedule(limitMs, () =>
       abort.abort(new Error(`no answer within ${limitMs} ms`)),
@@ -258,7 +260,7 @@ export class LeaderElector {
    * Tries to take or renew the lease. Resolves with the version of the lease if it is ours, and
    * with undefined if another instance holds it. Rejects if the holder is unknown.
    */
-  async #tryHold(signal: AbortSignal): Promise<string | undefined> {
+  async #tryAcquireOrRenew(signal: AbortSignal): Promise<string | undefined> {
     const { client, clock } = this.#dependencies;
     const { name, namespace = NAMESPACE, identity } = this.#options;
     const nowText = this.#nowText();
@@ -271,15 +273,15 @@ export class LeaderElector {
     this.#held = undefined; // Another instance may have changed the lease, unless this attempt succeeds.
     if (last) {
       const renewed = { ...last, spec: { ...last.spec, ...held } };
-      const written = await ifCurrent(client.update(LEASES, renewed, { signal }));
-      if (written) return this.#hold(written);
+      const written = await ignoreConflict(client.update(LEASES, renewed, { signal }));
+      if (written) return this.#setHeld(written);
     }
     const lease = await this.#read(signal);
     if (!lease) {
       const spec = { ...held, acquireTime: nowText, leaseTransitions: 0 };
       const metadata = { namespace, name };
       this.#mayHold = true;
-      return this.#hold(await client.create(LEASES, { metadata, spec }, { signal }));
+      return this.#setHeld(await client.create(LEASES, { metadata, spec }, { signal }));
     }
     const { spec } = lease;
     const isOurs = spec?.holderIdentity === identity;
@@ -293,11 +295,11 @@ export class LeaderElector {
     const ours = { ...lease, spec: { ...spec, ...held, ...acquired } };
     // The update is limited to the version that was read. If two instances find a free lease, one
     // of them gets a Conflict and checks again.
-    return this.#hold(await client.update(LEASES, ours, { signal }));
+    return this.#setHeld(await client.update(LEASES, ours, { signal }));
   }
 
   /** Remembers the lease and returns its version. */
-  #hold(lease: Stored<Lease>): string {
+  #setHeld(lease: Stored<Lease>): string {
     this.#held = lease;
     return lease.metadata.resourceVersion;
   }
@@ -315,7 +317,7 @@ export class LeaderElector {
   async #release(): Promise<void> {
     const { client, logger } = this.#dependencies;
     try {
-      await this.#limited(RELEASE_LIMIT_MS, async (signal) => {
+      await this.#withTimeout(RELEASE_LIMIT_MS, async (signal) => {
         const lease = await this.#read(signal);
         if (lease?.spec?.holderIdentity !== this.#options.identity) return;
         const renewTime = this.#nowText();
@@ -333,7 +335,7 @@ export class LeaderElector {
 }
 
 /** Resolves with undefined if the lease has changed or is gone. */
-async function ifCurrent(update: Promise<Stored<Lease>>): Promise<Stored<Lease> | undefined> {
+async function ignoreConflict(update: Promise<Stored<Lease>>): Promise<Stored<Lease> | undefined> {
   try {
     return await update;
   } catch (error) {

@@ -16,7 +16,7 @@ export interface ListenAddress {
 }
 
 /** Starts the server. Rejects if the address is in use. */
-export async function listening(
+export async function listen(
   server: Server,
   { host, port }: ListenAddress,
 ): Promise<ListeningServer> {

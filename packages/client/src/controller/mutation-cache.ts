@@ -20,11 +20,11 @@ export class MutationCache<T extends KubeObject> {
   }
 
   /** Adds an object as the server returned it. */
-  wrote(object: Stored<T>): void {
+  cacheWrite(object: Stored<T>): void {
     this.#written.set(keyText(keyOf(object)), object);
   }
 
-  /** Whether the informer reports a state that `wrote` has already added. */
+  /** Whether the informer reports a state that `cacheWrite` has already added. */
   isOwnWrite(object: T): boolean {
     const written = this.#written.get(keyText(keyOf(object)));
     return written?.metadata.resourceVersion === object.metadata.resourceVersion;
@@ -32,7 +32,7 @@ export class MutationCache<T extends KubeObject> {
 
   /** The latest known state of an object. */
   get(key: string): Stored<T> | undefined {
-    this.#forgetShown();
+    this.#dropObserved();
     return this.#written.get(key) ?? this.#informer.get(key);
   }
 
@@ -41,7 +41,7 @@ export class MutationCache<T extends KubeObject> {
     const index = this.#informer.index(definition);
     return {
       get: (key) => {
-        this.#forgetShown();
+        this.#dropObserved();
         const informed = index.get(key).filter((one) => !this.#written.has(keyText(keyOf(one))));
         const own = [...this.#written.values()].filter((one) =>
           definition.keysOf(one).includes(key),
@@ -51,7 +51,7 @@ export class MutationCache<T extends KubeObject> {
     };
   }
 
-  #forgetShown(): void {
+  #dropObserved(): void {
     const shown = versionOf(this.#informer.version);
     for (const [key, object] of this.#written) {
       if (versionOf(object.metadata.resourceVersion) <= shown) this.#written.delete(key);

@@ -29,7 +29,7 @@ export class ObjectQueue<T extends KubeObject> {
   }
 
   /** Processes the object again after a delay. */
-  again(object: T, delayMs: number): void {
+  requeueAfter(object: T, delayMs: number): void {
     this.#queue.addAfter(keyText(keyOf(object)), delayMs);
   }
 

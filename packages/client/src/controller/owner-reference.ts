@@ -29,7 +29,7 @@ export function controllerOf(object: KubeObject): OwnerReference | undefined {
 }
 
 /** Whether the object is being deleted. */
-export function isGoing({ metadata }: KubeObject): boolean {
+export function isBeingDeleted({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 

@@ -22,7 +22,7 @@ export class PendingWrites {
   }
 
   /** Records that a write for `owner` failed with `error`. */
-  failed(owner: string, error: unknown): void {
+  recordFailure(owner: string, error: unknown): void {
     if (isUncertainWrite(error)) this.#sinceMs.set(owner, this.#clock.monotonicMs());
   }
 
@@ -37,7 +37,7 @@ export class PendingWrites {
    * Forgets the writes of `owner`, because the server's answer has been processed or the owner is
    * gone.
    */
-  settle(owner: string): void {
+  forget(owner: string): void {
     this.#sinceMs.delete(owner);
   }
 }

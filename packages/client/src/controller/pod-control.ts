@@ -24,7 +24,7 @@ import { isActive, isTerminating } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import type { Informer } from "../informer/informer.js";
 import type { ControllerContext } from "./controller-context.js";
-import { carryOutClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
+import { applyClaim, claimable, planClaim, selects } from "./controller-ref-manager.js";
 import type { EventRecorder } from "./event-recorder.js";
 import { Expectations } from "./expectations.js";
 import { BY_CONTROLLER, BY_NAMESPACE } from "./informer-indexes.js";
@@ -63,8 +63,8 @@ export class PodControl<O extends KubeObject> {
   readonly #owned: PodOwners<O>;
   readonly #owners: Informer<O>;
   readonly #pods: Informer<Pod>;
-  readonly #expected: Expectations;
-  readonly #open: PendingWrites;
+  readonly #expectations: Expectations;
+  readonly #pendingWrites: PendingWrites;
 
   constructor(context: ControllerContext, events: EventRecorder, owned: PodOwners<O>) {
     this.#context = context;
@@ -72,16 +72,16 @@ export class PodControl<O extends KubeObject> {
     this.#owned = owned;
     this.#owners = context.informer(owned.resource);
     this.#pods = context.informer(PODS);
-    this.#expected = new Expectations(context.clock);
-    this.#open = new PendingWrites(context.clock);
+    this.#expectations = new Expectations(context.clock);
+    this.#pendingWrites = new PendingWrites(context.clock);
   }
 
   /** Calls `enqueue` with the key of each owner that has changed or whose pods have changed. */
-  follow(enqueue: (key: string) => void): void {
+  watch(enqueue: (key: string) => void): void {
     this.#owners.onChange((now, _before, latest) => {
       if (!now) {
-        this.#expected.forget(latest.metadata.uid);
-        this.#open.settle(latest.metadata.uid);
+        this.#expectations.forget(latest.metadata.uid);
+        this.#pendingWrites.forget(latest.metadata.uid);
       }
       enqueue(keyText(keyOf(latest)));
     });
@@ -101,14 +101,14 @@ export class PodControl<O extends KubeObject> {
 
   /** Adopts and releases pods. Resolves with the pods that belong to the owner afterwards. */
   async claim(owner: Stored<O>): Promise<readonly Stored<Pod>[]> {
-    if (this.#open.waitMs(uidOf(owner)) === 0) await this.#ask(owner);
+    if (this.#pendingWrites.waitMs(uidOf(owner)) === 0) await this.#resyncFromServer(owner);
     const { resource, selectorOf, isCandidate = isActive, finalizer } = this.#owned;
     const candidates = claimable(this.#pods.index(BY_CONTROLLER), owner).filter((pod) =>
       isCandidate(pod, owner),
     );
     const { client } = this.#context;
     const claim = planClaim(owner, selectorOf(owner), candidates);
-    return carryOutClaim({ client, resource, owner, finalizer }, PODS, claim);
+    return applyClaim({ client, resource, owner, finalizer }, PODS, claim);
   }
 
   /** All pods of an owner of any kind, as the informer shows them. */
@@ -125,7 +125,7 @@ export class PodControl<O extends KubeObject> {
   /** Maximum time to wait until pods may be created and deleted (PO1). 0: allowed now. */
   waitMs(owner: Stored<O>): number {
     const uid = uidOf(owner);
-    return this.#open.waitMs(uid) ?? this.#expected.waitMs(uid);
+    return this.#pendingWrites.waitMs(uid) ?? this.#expectations.waitMs(uid);
   }
 
   /** Creates `count` equal pods. Same rules as `change`. */
@@ -143,15 +143,15 @@ export class PodControl<O extends KubeObject> {
    * there is any.
    */
   async change(owner: Stored<O>, { create = [], remove = [] }: Partial<PodChange>): Promise<void> {
-    this.#expected.begin(uidOf(owner));
+    this.#expectations.reset(uidOf(owner));
     await allOrFirstError([
-      this.#createSlowly(owner, create),
+      this.#slowStartBatch(owner, create),
       ...remove.map((pod) => this.#remove(owner, pod)),
     ]);
   }
 
   /** Records an event for the owner. A reason that begins with "Failed" makes it a warning. */
-  event(owner: O, reason: string, message: string): void {
+  recordEvent(owner: O, reason: string, message: string): void {
     this.#events.record({
       about: referenceTo(this.#owned.resource, owner),
       type: reason.startsWith("Failed") ? "Warning" : "Normal",
@@ -166,7 +166,7 @@ export class PodControl<O extends KubeObject> {
   ): void {
     const owner = controllerOf(pod);
     if (owner?.kind !== this.#owned.resource.kind) return;
-    this.#expected.show(owner.uid, uidOf(pod), { isGoing });
+    this.#expectations.observe(owner.uid, uidOf(pod), { isGoing });
     enqueue(keyText({ namespace: pod.metadata.namespace, name: owner.name }));
   }
 
@@ -180,39 +180,39 @@ export class PodControl<O extends KubeObject> {
    * Reads the owner's pods from the API server after a creation or deletion without a response.
    * Afterwards it is known which changes the informer still has to report.
    */
-  async #ask(owner: Stored<O>): Promise<void> {
+  async #resyncFromServer(owner: Stored<O>): Promise<void> {
     const uid = uidOf(owner);
     const { namespace } = owner.metadata;
     const { items } = await this.#context.client.list(PODS, { namespace });
     // Finished pods are included: the informer reports them as finished, but never as deleted.
     const own = items.filter((pod) => controllerOf(pod)?.uid === uid && !isTerminating(pod));
     const version = Number(this.#pods.version ?? "0");
-    this.#expected.begin(uid);
+    this.#expectations.reset(uid);
     for (const pod of own) {
       const isShown = this.#pods.get(keyText(keyOf(pod)))?.metadata.uid === pod.metadata.uid;
       // If the informer is already past this version and does not show the pod, the pod is gone
       // again.
       const isLate = Number(pod.metadata.resourceVersion ?? "0") > version;
-      if (!isShown && isLate) this.#expected.created(uid, uidOf(pod));
+      if (!isShown && isLate) this.#expectations.expectCreation(uid, uidOf(pod));
     }
     const there = new Set(own.map(uidOf));
     for (const pod of this.podsOf(uid).filter(isActive)) {
-      if (!there.has(uidOf(pod))) this.#expected.deleted(uid, uidOf(pod));
+      if (!there.has(uidOf(pod))) this.#expectations.expectDeletion(uid, uidOf(pod));
     }
-    this.#open.settle(uid);
+    this.#pendingWrites.forget(uid);
   }
 
-  async #createSlowly(owner: Stored<O>, wanted: readonly WantedPod[]): Promise<void> {
+  async #slowStartBatch(owner: Stored<O>, wanted: readonly WantedPod[]): Promise<void> {
     let batch = FIRST_BATCH;
     for (let made = 0; made < wanted.length;) {
       const next = wanted.slice(made, made + batch);
-      await allOrFirstError(next.map((one) => this.#create(owner, this.#podOf(owner, one))));
+      await allOrFirstError(next.map((one) => this.#create(owner, this.#buildPod(owner, one))));
       made += next.length;
       batch *= 2;
     }
   }
 
-  #podOf(owner: Stored<O>, { template, name, generateName }: WantedPod): Pod {
+  #buildPod(owner: Stored<O>, { template, name, generateName }: WantedPod): Pod {
     const { resource } = this.#owned;
     const kind = { apiVersion: apiVersionOf(resource), kind: resource.kind };
     return {
@@ -233,28 +233,28 @@ export class PodControl<O extends KubeObject> {
   async #create(owner: Stored<O>, pod: Pod): Promise<void> {
     try {
       const created = await this.#context.client.create(PODS, pod);
-      this.#expected.created(uidOf(owner), uidOf(created));
-      this.event(owner, "SuccessfulCreate", `Created pod: ${created.metadata.name}`);
+      this.#expectations.expectCreation(uidOf(owner), uidOf(created));
+      this.recordEvent(owner, "SuccessfulCreate", `Created pod: ${created.metadata.name}`);
     } catch (error) {
       // Nothing can be created in a terminating namespace, and the owner will be deleted, too.
       if (isNamespaceTerminating(error)) return;
-      this.#open.failed(uidOf(owner), error);
-      this.event(owner, "FailedCreate", `Error creating: ${errorText(error)}`);
+      this.#pendingWrites.recordFailure(uidOf(owner), error);
+      this.recordEvent(owner, "FailedCreate", `Error creating: ${errorText(error)}`);
       throw error;
     }
   }
 
   async #remove(owner: Stored<O>, pod: Stored<Pod>): Promise<void> {
     const [ownerUid, uid] = [uidOf(owner), uidOf(pod)];
-    this.#expected.deleted(ownerUid, uid);
+    this.#expectations.expectDeletion(ownerUid, uid);
     try {
       await this.#context.client.delete(PODS, keyOf(pod), { preconditions: { uid } });
-      this.event(owner, "SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
+      this.recordEvent(owner, "SuccessfulDelete", `Deleted pod: ${pod.metadata.name}`);
     } catch (error) {
-      this.#expected.notDeleted(ownerUid, uid);
-      this.#open.failed(ownerUid, error);
+      this.#expectations.cancelDeletion(ownerUid, uid);
+      this.#pendingWrites.recordFailure(ownerUid, error);
       if (isApiError(error, "NotFound", "Conflict")) return; // The pod is gone or was replaced.
-      this.event(owner, "FailedDelete", `Error deleting: ${errorText(error)}`);
+      this.recordEvent(owner, "FailedDelete", `Error deleting: ${errorText(error)}`);
       throw error;
     }
   }

@@ -24,7 +24,7 @@ async function open(): Promise<void> {
           { name: "https", port: 443 },
         ],
       });
-      service.listensAt({ address: "127.0.0.1", ports: { http: 10_080 } });
+      service.setAddress({ address: "127.0.0.1", ports: { http: 10_080 } });
       return [service];
     },
   });
@@ -45,7 +45,7 @@ it("PublishedService creates a service that points to the component's address", 
   expect(spec).toMatchObject({ type: "LoadBalancer", ports: [{ port: 80 }, { port: 443 }] });
   expect(await places()).toEqual([[["127.0.0.1"], ["http:10080"]]]);
   await service.tried;
-  service.listensAt({ address: "10.0.0.7", ports: { http: 1, https: 2 } });
+  service.setAddress({ address: "10.0.0.7", ports: { http: 1, https: 2 } });
   await cluster.elapse(100);
   expect(await places()).toEqual([[["10.0.0.7"], ["http:1", "https:2"]]]);
 });
@@ -88,7 +88,7 @@ it("PublishedService does not fight another instance in a tight loop", async () 
     controllers: (context) =>
       [1, 2].map((port) => {
         const one = new PublishedService(context, { ...KEY, ports: [{ name: "http", port: 80 }] });
-        one.listensAt({ address: "127.0.0.1", ports: { http: port } });
+        one.setAddress({ address: "127.0.0.1", ports: { http: port } });
         return one;
       }),
   });
@@ -114,7 +114,7 @@ async function openOnNodes(): Promise<void> {
       ["a", "b"].map((nodeName, i) => {
         const ports = [{ name: "http", port: 80 }];
         const one = new PublishedService(context, { ...KEY, ports, nodeName });
-        one.listensAt({ address: `10.0.0.${i + 1}`, ports: { http: 80 } });
+        one.setAddress({ address: `10.0.0.${i + 1}`, ports: { http: 80 } });
         service = one;
         return one;
       }),
@@ -167,7 +167,7 @@ it("PublishedService omits a component whose node is gone", async () => {
     controllers: (context) => {
       const ports = [{ name: "http", port: 80 }];
       service = new PublishedService(context, { ...KEY, ports, nodeName: "a" });
-      service.listensAt({ address: "10.0.0.1", ports: { http: 80 } });
+      service.setAddress({ address: "10.0.0.1", ports: { http: 80 } });
       return [service];
     },
   });

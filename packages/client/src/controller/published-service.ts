@@ -107,7 +107,7 @@ export class PublishedService implements Controller {
     return this.#services.get(this.#key);
   }
 
-  /** Starts the controller. Nothing is published before `listensAt` has been called. */
+  /** Starts the controller. Nothing is published before `setAddress` has been called. */
   start(): void {
     this.#hasStarted = true;
     this.#services.onChange((now, before) => {
@@ -126,14 +126,15 @@ export class PublishedService implements Controller {
   }
 
   /** Sets the address and ports. Can be called again if they change. */
-  listensAt(place: PublishedPlace): void {
+  setAddress(place: PublishedPlace): void {
     this.#place = place;
     if (this.#hasStarted) this.#queue.add(this.#key);
   }
 
   /**
-   * Leads new connections to the components on other nodes, and stops this controller. To be called
-   * while the component still accepts connections. Without other components the endpoint stays.
+   * Removes this component's endpoint, so that new connections go to other nodes, and stops this
+   * controller. Call it while the component still accepts connections. Without other components the
+   * endpoint stays.
    */
   async withdraw(): Promise<void> {
     if (!this.#hasStarted || this.#place === undefined || this.service === undefined) return;
@@ -190,7 +191,7 @@ export class PublishedService implements Controller {
     }
     if (known.spec?.selector) {
       // A user has redirected the service to pods. Only they may get its connections.
-      await this.#control.keep(this.#options, []);
+      await this.#control.sync(this.#options, []);
       return true;
     }
     const ports = portsOf(this.#options);
@@ -198,7 +199,7 @@ export class PublishedService implements Controller {
       await client.patch(SERVICES, this.#options, { spec: { ports } }, { type: "merge" });
     }
     const own = sliceOf(known, this.#options, place);
-    await this.#control.keep(this.#options, [own, ...this.#others(own)]);
+    await this.#control.sync(this.#options, [own, ...this.#others(own)]);
     return true;
   }
 

@@ -12,7 +12,7 @@ import {
 } from "@sagong/api";
 import type { ControllerRevision } from "@sagong/api/gen/apps-v1";
 import type { ControllerContext } from "./controller-context.js";
-import { carryOutClaim, claimable, planClaim } from "./controller-ref-manager.js";
+import { applyClaim, claimable, planClaim } from "./controller-ref-manager.js";
 import {
   dataOf,
   equalTemplates,
@@ -61,12 +61,12 @@ export class RevisionHistory<O extends Templated> {
    * Returns undefined if the revision's name was already taken. The collision is then counted in
    * the owner's status, and the next run uses another name.
    */
-  async follow(owner: Stored<O>): Promise<Revisions | undefined> {
+  async sync(owner: Stored<O>): Promise<Revisions | undefined> {
     const { client } = this.#context;
     const { resource } = this.#owned;
     const candidates = claimable(this.#written.index(BY_CONTROLLER), owner);
     const claim = planClaim(owner, owner.spec?.selector, candidates);
-    const owned = await carryOutClaim({ client, resource, owner }, CONTROLLER_REVISIONS, claim);
+    const owned = await applyClaim({ client, resource, owner }, CONTROLLER_REVISIONS, claim);
     const plan = planRevision(owner, owned);
     if (plan.kind === "keep") return { present: plan.revision, all: owned };
     const present =
@@ -74,7 +74,7 @@ export class RevisionHistory<O extends Templated> {
         ? await this.#create(owner, plan.number)
         : await this.#renew(plan.revision, plan.number);
     if (!present) return undefined;
-    this.#written.wrote(present);
+    this.#written.cacheWrite(present);
     const others = owned.filter(({ metadata }) => metadata.uid !== present.metadata.uid);
     return { present, all: [...others, present] };
   }
@@ -83,7 +83,7 @@ export class RevisionHistory<O extends Templated> {
    * Deletes the oldest revisions beyond the limit. `live` contains the names of the revisions that
    * existing pods use.
    */
-  async trim(owner: O, revisions: Revisions, live: ReadonlySet<string>): Promise<void> {
+  async truncate(owner: O, revisions: Revisions, live: ReadonlySet<string>): Promise<void> {
     const used = new Set([...live, revisions.present.metadata.name]);
     for (const one of surplusRevisions(owner, { revisions: revisions.all, live: used })) {
       const preconditions = { uid: one.metadata.uid };

@@ -15,7 +15,7 @@ export interface ResourcesChange {
 
 export class ServedResources {
   readonly #context: ControllerContext;
-  readonly #tell: (change: ResourcesChange) => Promise<void>;
+  readonly #onChange: (change: ResourcesChange) => Promise<void>;
   readonly #queue: WorkQueue;
   #known: readonly Resource[];
 
@@ -27,9 +27,9 @@ export class ServedResources {
   ) {
     this.#context = context;
     this.#known = known;
-    this.#tell = tell;
+    this.#onChange = tell;
     const { clock, logger } = context;
-    this.#queue = new WorkQueue(() => this.#look(), { clock, logger }, 1);
+    this.#queue = new WorkQueue(() => this.#refresh(), { clock, logger }, 1);
   }
 
   start(): void {
@@ -45,11 +45,11 @@ export class ServedResources {
     return this.#queue.close();
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     const now = await this.#context.client.resources();
     const change = { added: without(now, this.#known), removed: without(this.#known, now) };
     this.#known = now;
-    if (change.added.length > 0 || change.removed.length > 0) await this.#tell(change);
+    if (change.added.length > 0 || change.removed.length > 0) await this.#onChange(change);
     const definitions = this.#context.informer(CUSTOM_RESOURCE_DEFINITIONS).list();
     const late = definitions.filter((one) => isEstablished(one) && !isAmong(now, one));
     // The API server that answered follows the definitions on its own and may be behind another

@@ -108,11 +108,11 @@ describe("WorkQueue", () => {
     expect(times).toEqual([100]);
   });
 
-  it("rest() coalesces adds for an expensive key without delaying other keys", async () => {
+  it("throttle() coalesces adds for an expensive key without delaying other keys", async () => {
     const worked: string[] = [];
     const { clock, queue } = open(async (key) => {
       worked.push(`${key} ${clock.monotonicMs()}`);
-      queue.rest(key, key === "large" ? 5_000 : 99);
+      queue.throttle(key, key === "large" ? 5_000 : 99);
     });
     queue.add("large");
     for (let i = 0; i < 30; i++) {

@@ -35,7 +35,7 @@ const RETRY: BackoffPolicy = { firstMs: 5, maxMs: 1_000_000 };
  */
 const REST_SHARE = 10;
 const MAX_REST_MS = 1_000;
-/** Number of refusals after which the right is considered missing, and not only new. */
+/** Number of Forbidden errors after which a permission counts as missing. A new one takes time to apply. */
 const REFUSALS_MIN = 10;
 
 export class WorkQueue {
@@ -43,15 +43,15 @@ export class WorkQueue {
   readonly #dependencies: WorkQueueDependencies;
   /** Waiting keys in order of arrival, with the time at which they were added. */
   readonly #waiting = new Map<string, number>();
-  readonly #active = new Map<string, number>();
-  readonly #again = new Set<string>();
+  readonly #processing = new Map<string, number>();
+  readonly #dirty = new Set<string>();
   readonly #failures = new Map<string, number>();
   readonly #delayed = new Map<string, { readonly atMs: number; readonly timer: Timer }>();
   /**
    * End of the pause by key. Entries of deleted objects are removed when the deletion adds their
    * key once more.
    */
-  readonly #restUntilMs = new Map<string, number>();
+  readonly #throttledUntilMs = new Map<string, number>();
   readonly #workers: number;
   readonly #tasks: TaskGroup;
   readonly #metrics: QueueMetrics | undefined;
@@ -75,7 +75,7 @@ export class WorkQueue {
         name: place.name,
         clock,
         depth: () => this.#waiting.size,
-        beganMs: () => [...this.#active.values()],
+        beganMs: () => [...this.#processing.values()],
       });
     this.#tasks = new TaskGroup((error) =>
       dependencies.logger.error("worker stopped unexpectedly", { error: errorText(error) }),
@@ -85,7 +85,7 @@ export class WorkQueue {
   add(key: string): void {
     if (this.#closed) return;
     this.#metrics?.adds.increment();
-    if (this.#active.has(key)) this.#again.add(key);
+    if (this.#processing.has(key)) this.#dirty.add(key);
     else this.#wait(key);
     this.#startSoon();
   }
@@ -112,14 +112,15 @@ export class WorkQueue {
    * during the pause are processed together. Otherwise a change of each single object would lead to
    * reading all of them. `eachUs`: processing time per object in microseconds.
    */
-  rest(key: string, objects: number, eachUs = 1): void {
+  throttle(key: string, objects: number, eachUs = 1): void {
     const restMs = Math.min(Math.floor((objects * eachUs * REST_SHARE) / 1_000), MAX_REST_MS);
-    if (restMs > 0) this.#restUntilMs.set(key, this.#dependencies.clock.monotonicMs() + restMs);
+    if (restMs > 0)
+      this.#throttledUntilMs.set(key, this.#dependencies.clock.monotonicMs() + restMs);
   }
 
   /** Whether no key waits or is being processed. Keys with a delay do not count. */
   get isIdle(): boolean {
-    return this.#waiting.size + this.#active.size === 0;
+    return this.#waiting.size + this.#processing.size === 0;
   }
 
   /** Drops all waiting keys. Resolves when the running work has ended. */
@@ -133,9 +134,9 @@ export class WorkQueue {
 
   #wait(key: string): void {
     const nowMs = this.#dependencies.clock.monotonicMs();
-    const restMs = (this.#restUntilMs.get(key) ?? nowMs) - nowMs;
+    const restMs = (this.#throttledUntilMs.get(key) ?? nowMs) - nowMs;
     if (restMs > 0) return this.addAfter(key, restMs);
-    this.#restUntilMs.delete(key);
+    this.#throttledUntilMs.delete(key);
     if (!this.#waiting.has(key)) this.#waiting.set(key, nowMs);
   }
 
@@ -151,10 +152,10 @@ export class WorkQueue {
 
   #start(): void {
     for (const [key, sinceMs] of this.#waiting) {
-      if (this.#active.size >= this.#workers || this.#closed) return;
+      if (this.#processing.size >= this.#workers || this.#closed) return;
       this.#waiting.delete(key);
       const nowMs = this.#dependencies.clock.monotonicMs();
-      this.#active.set(key, nowMs);
+      this.#processing.set(key, nowMs);
       this.#metrics?.waited.observe((nowMs - sinceMs) / 1_000);
       this.#tasks.run(key, () => this.#run(key));
     }
@@ -167,7 +168,7 @@ export class WorkQueue {
     } catch (error) {
       const failures = (this.#failures.get(key) ?? 0) + 1;
       this.#failures.set(key, failures);
-      const lacksRight = failures === REFUSALS_MIN && isRefusedUser(error);
+      const lacksRight = failures === REFUSALS_MIN && isAuthorizationError(error);
       const level = lacksRight && !this.#hasWarned ? "warn" : "debug";
       this.#hasWarned ||= lacksRight;
       const fields = { key, failures, error: errorText(error) };
@@ -175,15 +176,15 @@ export class WorkQueue {
       this.#metrics?.retries.increment();
       this.addAfter(key, backoffMs(RETRY, failures));
     }
-    const beganMs = this.#active.get(key) ?? 0;
+    const beganMs = this.#processing.get(key) ?? 0;
     this.#metrics?.worked.observe((this.#dependencies.clock.monotonicMs() - beganMs) / 1_000);
-    this.#active.delete(key);
-    if (this.#again.delete(key) && !this.#closed) this.#wait(key);
+    this.#processing.delete(key);
+    if (this.#dirty.delete(key) && !this.#closed) this.#wait(key);
     this.#start();
   }
 }
 
 /** Whether the user lacks a right. Quotas and admission plug-ins also answer "Forbidden". */
-function isRefusedUser(error: unknown): boolean {
+function isAuthorizationError(error: unknown): boolean {
   return isApiError(error, "Forbidden") && /: User ".*" cannot /.test(error.message);
 }

@@ -34,10 +34,9 @@ export async function writeStatus<T extends WithStatus>(
  * The status with the previous observedGeneration. Used while the counts do not include all changes
  * yet, so that readers do not take them for the counts of the current generation.
  */
-export function asBefore<S extends { readonly observedGeneration?: number | undefined }>(
-  status: S,
-  before: S | undefined,
-): S {
+export function keepObservedGeneration<
+  S extends { readonly observedGeneration?: number | undefined },
+>(status: S, before: S | undefined): S {
   return { ...status, observedGeneration: before?.observedGeneration };
 }
 

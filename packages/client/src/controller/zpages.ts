@@ -92,7 +92,7 @@ interface Content {
   readonly kind: "Statusz" | "Flagz";
   readonly accept: string | undefined;
   readonly fields: object;
-  /** The same for people. */
+  /** The lines of the page as plain text. */
   readonly lines: readonly string[];
 }
 

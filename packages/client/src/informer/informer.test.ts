@@ -237,13 +237,13 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("reach() restarts its watch, and resolves once a bookmark shows that it has caught up", async () => {
+  it("waitForVersion() restarts its watch, and resolves once a bookmark shows that it has caught up", async () => {
     const server = new ScriptedWatches();
     const informer = open(server);
     server.next(added("a", 1), synced(3));
     await informer.synced();
     let isThere = false;
-    const reached = informer.reach("9").then(() => (isThere = true));
+    const reached = informer.waitForVersion("9").then(() => (isThere = true));
     await settle();
     expect(server.asked.map(({ resourceVersion }) => resourceVersion)).toEqual([undefined, "3"]);
     server.next(bookmark(8));
@@ -251,18 +251,18 @@ describe("Informer", () => {
     expect(isThere).toBe(false);
     server.next(bookmark(9));
     await reached;
-    await informer.reach("9"); // The version is already known.
+    await informer.waitForVersion("9"); // The version is already known.
     expect(server.asked).toHaveLength(2);
     await informer.close();
   });
 
-  it("reach() relists if the server does not report its progress", async () => {
+  it("waitForVersion() relists if the server does not report its progress", async () => {
     const server = new ScriptedWatches();
     const told: string[] = [];
     const informer = open(server, told);
     server.next(added("a", 1), synced(3));
     await informer.synced();
-    const reached = informer.reach("9");
+    const reached = informer.waitForVersion("9");
     await elapse(clock, 1_000);
     expect(server.asked.at(-1)?.sendInitialEvents).toBe(true);
     server.next(added("a", 1), added("b", 5), synced(7)); // Another store may count differently.
@@ -271,9 +271,9 @@ describe("Informer", () => {
     await informer.close();
   });
 
-  it("reach() resolves when it is closed", async () => {
+  it("waitForVersion() resolves when it is closed", async () => {
     const informer = open(new ScriptedWatches());
-    const reached = informer.reach("9");
+    const reached = informer.waitForVersion("9");
     await informer.close();
     await reached;
   });

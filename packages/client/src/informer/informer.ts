@@ -1,7 +1,7 @@
 /**
- * A local copy of some objects. It reads all of them, follows their changes, and starts again if it
- * has missed changes that the server no longer has. Handlers get the current state, not every
- * intermediate change.
+ * A local cache of the objects of one resource. It lists them and watches their changes. It lists
+ * them again if the server no longer has the changes that it has missed. Handlers get the current
+ * state, not every intermediate change.
  *
  *   reading ──initial-events-end──▶ following ──410 Expired──▶ reading
  *        ▲───────── any other end: continue from the last version ────┘
@@ -54,7 +54,7 @@ export type InformerHandler<T> = (now: T | undefined, before: T | undefined, lat
 
 interface AwaitedVersion {
   version: number;
-  readonly tell: () => void;
+  readonly resolve: () => void;
 }
 
 const RETRY: BackoffPolicy = { firstMs: 200, maxMs: 10_000 };
@@ -69,7 +69,7 @@ export class Informer<T extends KubeObject> {
   readonly #closing = new AbortController();
   /** Cancels the current watch, so that another one starts immediately. */
   #watching = new AbortController();
-  readonly #awaited = new Set<AwaitedVersion>();
+  readonly #versionWaiters = new Set<AwaitedVersion>();
   readonly #synced: Promise<void>;
   #resolveSynced: () => void = () => {};
   readonly #objects = new ObjectStore<Stored<T>>();
@@ -118,13 +118,13 @@ export class Informer<T extends KubeObject> {
    * current version immediately. If a server does not (kube-apiserver does so once a minute), all
    * objects are read again.
    */
-  async reach(version: string): Promise<void> {
+  async waitForVersion(version: string): Promise<void> {
     if (this.#isAt(Number(version)) || this.#closing.signal.aborted) return;
     const { clock } = this.#dependencies;
     let timer: Timer | undefined;
-    await new Promise<void>((tell) => {
-      const awaited = { version: Number(version), tell };
-      this.#awaited.add(awaited);
+    await new Promise<void>((resolve) => {
+      const awaited = { version: Number(version), resolve };
+      this.#versionWaiters.add(awaited);
       const readAnew = (): void => {
         timer = clock.schedule(REACH_LIMIT_MS, readAnew);
         if (this.#version === undefined) return; // The objects are already being read.
@@ -163,7 +163,7 @@ export class Informer<T extends KubeObject> {
 
   async close(): Promise<void> {
     this.#closing.abort(new Error("closed"));
-    this.#tellAwaited();
+    this.#wakeVersionWaiters();
     await this.#tasks.settled();
   }
 
@@ -176,14 +176,16 @@ export class Informer<T extends KubeObject> {
       this.#watching = new AbortController();
       const watching = this.#watching.signal;
       try {
-        await (this.#version === undefined ? this.#read() : this.#follow(this.#version));
+        await (this.#version === undefined
+          ? this.#listAndWatch()
+          : this.#resumeWatch(this.#version));
         this.#backoff.reset();
         this.#reported = "";
       } catch (error) {
         if (signal.aborted) return;
         if (isApiError(error, "Expired", "Gone")) this.#version = undefined;
         else if (!watching.aborted) {
-          this.#report(errorText(error));
+          this.#logError(errorText(error));
         }
       }
       if (watching.aborted) continue;
@@ -191,8 +193,8 @@ export class Informer<T extends KubeObject> {
     }
   }
 
-  /** Warns once of an error that lasts, such as a missing right. */
-  #report(error: string): void {
+  /** Logs a repeated error, such as a missing permission, as a warning only the first time. */
+  #logError(error: string): void {
     const { resource } = this.#options.resource;
     const level = error === this.#reported ? "debug" : "warn";
     this.#dependencies.logger[level]("watch is being retried", { resource, error });
@@ -200,13 +202,13 @@ export class Informer<T extends KubeObject> {
   }
 
   /** Watches with all existing objects as initial events. */
-  async #read(): Promise<void> {
+  async #listAndWatch(): Promise<void> {
     const fresh = new Map<string, Stored<T>>();
     let complete = false;
     const { signal } = this.#watching;
     for await (const event of this.#watch({ sendInitialEvents: true })) {
       if (signal.aborted) return;
-      if (complete) this.#take(event);
+      if (complete) this.#handleEvent(event);
       else if (event.type !== "BOOKMARK") fresh.set(keyText(keyOf(event.object)), event.object);
       else if (event.object.metadata.annotations?.[INITIAL_EVENTS_END] === "true") {
         complete = true;
@@ -216,11 +218,11 @@ export class Informer<T extends KubeObject> {
     }
   }
 
-  async #follow(version: string): Promise<void> {
+  async #resumeWatch(version: string): Promise<void> {
     const { signal } = this.#watching;
     for await (const event of this.#watch({ resourceVersion: version })) {
       if (signal.aborted) return;
-      this.#take(event);
+      this.#handleEvent(event);
     }
   }
 
@@ -238,47 +240,47 @@ export class Informer<T extends KubeObject> {
     });
   }
 
-  #take(event: WatchEvent<Stored<T>>): void {
+  #handleEvent(event: WatchEvent<Stored<T>>): void {
     this.#backoff.reset(); // The server answers, so earlier errors no longer matter.
     this.#version = event.object.metadata.resourceVersion ?? this.#version;
-    if (event.type === "BOOKMARK") return this.#tellAwaited();
+    if (event.type === "BOOKMARK") return this.#wakeVersionWaiters();
     const key = keyText(keyOf(event.object));
     const before = this.#objects.change(key, event.type === "DELETED" ? undefined : event.object);
-    if (event.type !== "DELETED") this.#change(event.object, before);
-    else if (before) this.#tell(undefined, before, before);
-    this.#tellAwaited();
+    if (event.type !== "DELETED") this.#notifyChange(event.object, before);
+    else if (before) this.#notify(undefined, before, before);
+    this.#wakeVersionWaiters();
   }
 
   #replace(fresh: Map<string, Stored<T>>): void {
     const old = this.#objects.replace(fresh);
     this.#backoff.reset();
-    for (const [key, before] of old) if (!fresh.has(key)) this.#tell(undefined, before, before);
-    for (const [key, object] of fresh) this.#change(object, old.get(key));
+    for (const [key, before] of old) if (!fresh.has(key)) this.#notify(undefined, before, before);
+    for (const [key, object] of fresh) this.#notifyChange(object, old.get(key));
     this.#hasSynced = true;
     this.#resolveSynced();
-    this.#tellAwaited();
+    this.#wakeVersionWaiters();
   }
 
   #isAt(version: number): boolean {
     return this.#version !== undefined && Number(this.#version) >= version;
   }
 
-  #tellAwaited(): void {
-    for (const awaited of this.#awaited) {
+  #wakeVersionWaiters(): void {
+    for (const awaited of this.#versionWaiters) {
       if (!this.#isAt(awaited.version) && !this.#closing.signal.aborted) continue;
-      this.#awaited.delete(awaited);
-      awaited.tell();
+      this.#versionWaiters.delete(awaited);
+      awaited.resolve();
     }
   }
 
-  #change(now: Stored<T>, before: Stored<T> | undefined): void {
+  #notifyChange(now: Stored<T>, before: Stored<T> | undefined): void {
     const same = before?.metadata.uid === now.metadata.uid;
-    if (before && !same) this.#tell(undefined, before, before);
-    this.#tell(now, same ? before : undefined, now);
+    if (before && !same) this.#notify(undefined, before, before);
+    this.#notify(now, same ? before : undefined, now);
   }
 
   /** Calls the handlers in the order of their registration. An error in one does not affect the others. */
-  #tell(now: Stored<T> | undefined, before: Stored<T> | undefined, latest: Stored<T>): void {
+  #notify(now: Stored<T> | undefined, before: Stored<T> | undefined, latest: Stored<T>): void {
     for (const handler of this.#handlers) {
       try {
         handler(now, before, latest);

@@ -120,7 +120,7 @@ async function lastLines(
   try {
     const log: string[] = [];
     for await (const line of splitLines(await calls.stream(path))) log.push(line);
-    const shown = tellingLines(log).map((line) => `  ${line}`);
+    const shown = relevantLines(log).map((line) => `  ${line}`);
     return shown.length > 0 ? [`container ${container} wrote last:`, ...shown] : [];
   } catch (error) {
     if (isApiError(error)) return []; // The container has never run, so there is no log.
@@ -129,7 +129,7 @@ async function lastLines(
 }
 
 /** The end of a log. It begins at the error if a stack trace would otherwise hide it. */
-function tellingLines(log: readonly string[]): readonly string[] {
+function relevantLines(log: readonly string[]): readonly string[] {
   const [cause = ""] = causeLines(log);
   const [end, error] = [Math.max(0, log.length - LOG_LINES), log.lastIndexOf(cause)];
   const from = error < 0 ? end : Math.min(end, error);

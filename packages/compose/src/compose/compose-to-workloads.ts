@@ -63,19 +63,19 @@ export function readCompose(choice: ComposeChoice): readonly Workload[] {
   const named = chosen.map((one) => ({ ...one, label: names.take(dnsLabel(one.name), one.name) }));
   const labels = new Map(named.map(({ name, label }) => [name, label]));
   const needs = needsOf(named.map(({ service }) => service));
-  tellNetworks(
+  remarkOnNetworks(
     named.map(({ service }) => service),
     context,
   );
   const workloads = named.map(({ name, service, label }) =>
     readService({ name, service, label, needs, labels }, context),
   );
-  tellSharedVolumes(workloads, remarks);
+  remarkOnSharedVolumes(workloads, remarks);
   return workloads;
 }
 
 /** Notes volumes that several services use, because often one of them provides files from its image for another. */
-function tellSharedVolumes(workloads: readonly Workload[], remarks: Remarks): void {
+function remarkOnSharedVolumes(workloads: readonly Workload[], remarks: Remarks): void {
   const names = workloads.flatMap(({ mounts }) => [
     ...new Set(mounts.flatMap(({ storage }) => (storage.kind === "claim" ? [storage.name] : []))),
   ]);
@@ -88,7 +88,7 @@ function tellSharedVolumes(workloads: readonly Workload[], remarks: Remarks): vo
 }
 
 /** Notes separate networks: in Kubernetes, all pods of a namespace can reach each other. */
-function tellNetworks(services: readonly Fields[], { project, remarks }: ComposeContext): void {
+function remarkOnNetworks(services: readonly Fields[], { project, remarks }: ComposeContext): void {
   const used = new Set(
     services.map((service) => {
       const names = service.fields("networks").keys.toSorted();

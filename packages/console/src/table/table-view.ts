@@ -61,19 +61,19 @@ export class TableView {
 
   #arrange(): void {
     if (this.#changed.size > SINGLE_CHANGES_MAX) {
-      const shown = [...this.#found.values()].filter((row) => this.#shows(row));
+      const shown = [...this.#found.values()].filter((row) => this.#isVisible(row));
       this.#sorted = shown.sort(this.#compare);
     } else {
       for (const [key, before] of this.#changed) {
-        if (this.#shows(before)) this.#sorted.splice(this.#place(before), 1);
+        if (this.#isVisible(before)) this.#sorted.splice(this.#place(before), 1);
         const now = this.#found.get(key);
-        if (this.#shows(now)) this.#sorted.splice(this.#place(now), 0, now);
+        if (this.#isVisible(now)) this.#sorted.splice(this.#place(now), 0, now);
       }
     }
     this.#changed.clear();
   }
 
-  #shows(row: ViewedRow | undefined): row is ViewedRow {
+  #isVisible(row: ViewedRow | undefined): row is ViewedRow {
     return row !== undefined && (!this.#isTroubleOnly || isTroubled(row));
   }
 

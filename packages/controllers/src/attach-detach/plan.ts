@@ -4,7 +4,7 @@
  */
 import type { Node, PersistentVolume, Pod } from "@sagong/api/gen/core-v1";
 import type { VolumeAttachment } from "@sagong/api/gen/storage-v1";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 
 export interface AttachObservation {
   readonly volume: PersistentVolume;
@@ -28,7 +28,9 @@ export function planAttachments(observation: AttachObservation): readonly Attach
   const { volume, pods, attachments } = observation;
   const wanted = new Set(pods.map(({ spec }) => spec?.nodeName ?? ""));
   const detach = attachments
-    .filter((one) => !wanted.has(one.spec.nodeName) && !isGoing(one) && isLeft(observation, one))
+    .filter(
+      (one) => !wanted.has(one.spec.nodeName) && !isBeingDeleted(one) && isLeft(observation, one),
+    )
     .map((attachment): AttachAction => ({ kind: "detach", attachment }));
   const missing = [...wanted].filter(
     (nodeName) => !attachments.some((one) => one.spec.nodeName === nodeName),

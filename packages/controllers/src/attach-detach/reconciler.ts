@@ -92,7 +92,7 @@ export class AttachDetachController implements Controller {
       if (spec?.source.persistentVolumeName)
         this.#volumeQueue.add(spec.source.persistentVolumeName);
       if (spec) this.#nodeQueue.add(spec.nodeName);
-      if (now && !before?.status?.attached) this.#tellOutcome(now, before);
+      if (now && !before?.status?.attached) this.#recordOutcome(now, before);
     });
     this.#nodes.onChange((now, before) => {
       const { name = "" } = (now ?? before)?.metadata ?? {};
@@ -123,7 +123,8 @@ export class AttachDetachController implements Controller {
       findNode: (node) => this.#nodes.get(node),
     });
     for (const action of actions) {
-      if (action.kind === "wait") this.#tell(action.pod, "FailedAttachVolume", action.message);
+      if (action.kind === "wait")
+        this.#recordEvent(action.pod, "FailedAttachVolume", action.message);
       else if (action.kind === "detach") {
         const { uid } = action.attachment.metadata;
         const key = keyOf(action.attachment);
@@ -168,7 +169,7 @@ export class AttachDetachController implements Controller {
     return this.#pods.index(BY_CLAIM).get(keyText({ namespace, name }));
   }
 
-  #tellOutcome(now: VolumeAttachment, before: VolumeAttachment | undefined): void {
+  #recordOutcome(now: VolumeAttachment, before: VolumeAttachment | undefined): void {
     const { source, nodeName } = now.spec;
     const volume = this.#volumes.get(source.persistentVolumeName ?? "");
     if (!volume) return;
@@ -178,12 +179,17 @@ export class AttachDetachController implements Controller {
       if (pod.spec?.nodeName !== nodeName) continue;
       const about = `for volume "${volume.metadata.name}"`;
       if (now.status?.attached)
-        this.#tell(pod, "SuccessfulAttachVolume", `AttachVolume.Attach succeeded ${about} `);
-      else this.#tell(pod, "FailedAttachVolume", `AttachVolume.Attach failed ${about} : ${why}`);
+        this.#recordEvent(pod, "SuccessfulAttachVolume", `AttachVolume.Attach succeeded ${about} `);
+      else
+        this.#recordEvent(
+          pod,
+          "FailedAttachVolume",
+          `AttachVolume.Attach failed ${about} : ${why}`,
+        );
     }
   }
 
-  #tell(pod: Pod, reason: string, message: string): void {
+  #recordEvent(pod: Pod, reason: string, message: string): void {
     const type = reason === "SuccessfulAttachVolume" ? "Normal" : "Warning";
     this.#events.record({ about: referenceTo(PODS, pod), type, reason, message });
   }

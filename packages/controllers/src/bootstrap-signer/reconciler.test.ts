@@ -37,7 +37,7 @@ async function makeToken(more: Readonly<Record<string, string>> = {}): Promise<v
 
 async function userOf(token: string): Promise<unknown> {
   const { client, clock } = cluster;
-  return new BootstrapTokens({ client, clock }).userOf(token);
+  return new BootstrapTokens({ client, clock }).authenticate(token);
 }
 
 describe("a bootstrap token", () => {

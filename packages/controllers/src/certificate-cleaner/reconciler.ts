@@ -29,7 +29,7 @@ export class CertificateCleaner implements Controller {
     if (endMs === undefined) return;
     const { clock, client } = this.#context;
     const waitMs = endMs - clock.wallMs();
-    if (waitMs > 0) return this.#requests.again(request, waitMs);
+    if (waitMs > 0) return this.#requests.requeueAfter(request, waitMs);
     const { name = "", uid, resourceVersion } = request.metadata;
     try {
       const preconditions = { uid, resourceVersion };

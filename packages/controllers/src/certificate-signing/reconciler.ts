@@ -56,7 +56,7 @@ export class CertificateSigningController implements Controller {
     const wanted =
       plan.kind === "sign"
         ? { ...object.status, certificate: this.#certificate(plan.request, object.spec) }
-        : { ...object.status, conditions: this.#failed(object, plan.message) };
+        : { ...object.status, conditions: this.#withFailedCondition(object, plan.message) };
     // A conflict means that the request changed, for example was denied. The informer reports the
     // change.
     const change = { object, wanted, onlyThisVersion: true };
@@ -78,7 +78,7 @@ export class CertificateSigningController implements Controller {
     return Buffer.from(signCertificateRequest(request, policy, authority())).toString("base64");
   }
 
-  #failed(
+  #withFailedCondition(
     { status }: CertificateSigningRequest,
     message: string,
   ): readonly CertificateSigningRequestCondition[] {

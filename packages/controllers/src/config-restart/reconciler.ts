@@ -18,12 +18,12 @@ import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1
 import {
   type Controller,
   type ControllerContext,
-  patchThis,
+  patchIfUnchanged,
   WorkQueue,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { digestsOf } from "./digests.js";
-import { CONFIGURATION, configNames, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
+import { configNames, CONFIGURATION, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
 
 type Workload = Deployment | StatefulSet | DaemonSet;
 
@@ -99,7 +99,7 @@ export class ConfigRestartController implements Controller {
     if (!patch) return;
     try {
       const { client } = this.#context;
-      await patchThis(client, found.resource, workload, { ...patch });
+      await patchIfUnchanged(client, found.resource, workload, { ...patch });
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error;
     }

@@ -65,7 +65,7 @@ export class CronJobController implements Controller {
     const nowMs = this.#context.clock.wallMs();
     const scheduledSinceMs = this.#scheduledSince(cronJob, nowMs);
     const plan = planCronJob({ cronJob, jobs, scheduledSinceMs, nowMs });
-    for (const note of plan.notes) this.#tell(cronJob, note);
+    for (const note of plan.notes) this.#recordEvent(cronJob, note);
     for (const job of [...plan.forget, ...plan.replace]) await this.#delete(cronJob, job);
     let { status } = plan;
     if (plan.due) {
@@ -83,7 +83,7 @@ export class CronJobController implements Controller {
     }
     const { client } = this.#context;
     const change = { object: cronJob, wanted: status, onlyThisVersion: true };
-    this.#writtenCronJobs.wrote(await writeStatus(client, CRON_JOBS, change));
+    this.#writtenCronJobs.cacheWrite(await writeStatus(client, CRON_JOBS, change));
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
   }
 
@@ -104,9 +104,9 @@ export class CronJobController implements Controller {
     const { client } = this.#context;
     try {
       const made = await client.create(JOBS, job);
-      this.#writtenJobs.wrote(made);
+      this.#writtenJobs.cacheWrite(made);
       const message = `Created job ${made.metadata.name}`;
-      this.#tell(cronJob, { type: "Normal", reason: "SuccessfulCreate", message });
+      this.#recordEvent(cronJob, { type: "Normal", reason: "SuccessfulCreate", message });
       return made;
     } catch (error) {
       if (isNamespaceTerminating(error)) return undefined;
@@ -115,7 +115,7 @@ export class CronJobController implements Controller {
         return controllerOf(known)?.uid === cronJob.metadata.uid ? known : undefined;
       }
       const message = `Error creating job: ${errorText(error)}`;
-      this.#tell(cronJob, { type: "Warning", reason: "FailedCreate", message });
+      this.#recordEvent(cronJob, { type: "Warning", reason: "FailedCreate", message });
       throw error;
     }
   }
@@ -126,7 +126,7 @@ export class CronJobController implements Controller {
     try {
       const options = { propagationPolicy: "Background", preconditions: { uid } } as const;
       await this.#context.client.delete(JOBS, keyOf(job), options);
-      this.#tell(cronJob, {
+      this.#recordEvent(cronJob, {
         type: "Normal",
         reason: "SuccessfulDelete",
         message: `Deleted job ${name}`,
@@ -134,12 +134,12 @@ export class CronJobController implements Controller {
     } catch (error) {
       if (isApiError(error, "NotFound", "Conflict")) return; // The job is gone, or another object has its name.
       const message = `Error deleting job: ${errorText(error)}`;
-      this.#tell(cronJob, { type: "Warning", reason: "FailedDelete", message });
+      this.#recordEvent(cronJob, { type: "Warning", reason: "FailedDelete", message });
       throw error;
     }
   }
 
-  #tell(cronJob: CronJob, note: CronJobNote): void {
+  #recordEvent(cronJob: CronJob, note: CronJobNote): void {
     this.#events.record({ about: referenceTo(CRON_JOBS, cronJob), ...note });
   }
 }

@@ -14,8 +14,8 @@ import { capabilityOf, csiVolumeOf, entriesOf } from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,
-  isGoing,
-  patchThis,
+  isBeingDeleted,
+  patchIfUnchanged,
   WorkQueue,
   writeStatus,
 } from "@sagong/client/controller";
@@ -47,7 +47,7 @@ export class CsiAttacher implements Controller {
   start(): void {
     this.#attachments.onChange((now, before) => {
       if (!now) return;
-      const isSame = isGoing(now) === (before && isGoing(before));
+      const isSame = isBeingDeleted(now) === (before && isBeingDeleted(before));
       // A failure that was only written to the status is no reason for an immediate retry.
       if (!isSame || now.status?.attached !== before?.status?.attached)
         this.#queue.add(now.metadata.name);
@@ -64,14 +64,14 @@ export class CsiAttacher implements Controller {
   async #reconcile(name: string): Promise<void> {
     const attachment = this.#attachments.get(name);
     if (!attachment || !this.#drivers.isAsked(attachment.spec.attacher)) return;
-    const isOver = isGoing(attachment);
+    const isOver = isBeingDeleted(attachment);
     if (isOver ? !isMarked(attachment) : attachment.status?.attached) return;
     try {
       if (isOver) await this.#detach(attachment);
       else await this.#write(attachment, await this.#attach(attachment));
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      await this.#tellFailure(attachment, error.message);
+      await this.#recordFailure(attachment, error.message);
       this.#queue.addAfter(name, RETRY_MS);
     }
   }
@@ -124,7 +124,7 @@ export class CsiAttacher implements Controller {
     });
     const left = finalizers.filter((one) => one !== markOf(attachment));
     const metadata = { finalizers: left };
-    await patchThis(this.#context.client, ATTACHMENTS, attachment, { metadata });
+    await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
   }
 
   async #mark(
@@ -134,11 +134,11 @@ export class CsiAttacher implements Controller {
     if (isMarked(attachment)) return;
     const { finalizers = [] } = attachment.metadata;
     const metadata = { annotations, finalizers: [...finalizers, markOf(attachment)] };
-    await patchThis(this.#context.client, ATTACHMENTS, attachment, { metadata });
+    await patchIfUnchanged(this.#context.client, ATTACHMENTS, attachment, { metadata });
   }
 
-  async #tellFailure(attachment: Stored<VolumeAttachment>, message: string): Promise<void> {
-    const field = isGoing(attachment) ? "detachError" : "attachError";
+  async #recordFailure(attachment: Stored<VolumeAttachment>, message: string): Promise<void> {
+    const field = isBeingDeleted(attachment) ? "detachError" : "attachError";
     const { status = { attached: false } } = attachment;
     if (status[field]?.message === message) return;
     const failure = { time: this.#context.nowText(), message };

@@ -10,7 +10,7 @@ import type { VolumeSnapshot, VolumeSnapshotContent } from "@sagong/api/gen/snap
 import type { StorageClass } from "@sagong/api/gen/storage-v1";
 import { unitsOf } from "@sagong/api/meta";
 import { isHeldBy } from "@sagong/api/types";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 
 export interface ContentObservation {
   readonly claim: PersistentVolumeClaim;
@@ -78,7 +78,7 @@ function snapshotHandle(
     return {
       why: `error getting snapshot ${name} from api server: volumesnapshots.snapshot.storage.k8s.io "${name}" not found`,
     };
-  if (isGoing(snapshot)) return { why: `snapshot ${name} is being deleted` };
+  if (isBeingDeleted(snapshot)) return { why: `snapshot ${name} is being deleted` };
   const {
     boundVolumeSnapshotContentName: contentName,
     readyToUse,
@@ -124,7 +124,8 @@ function volumeHandle(
   const { phase } = sourceClaim.status ?? {};
   if (phase !== "Bound")
     return { why: `the PVC DataSource ${name} must have a status of Bound.  Got ${phase}` };
-  if (isGoing(sourceClaim)) return { why: `the PVC DataSource ${name} is currently being deleted` };
+  if (isBeingDeleted(sourceClaim))
+    return { why: `the PVC DataSource ${name} is currently being deleted` };
   const [wanted, least] = [sizeOf(claim), sizeOf(sourceClaim)];
   if (wanted < least)
     return {

@@ -33,8 +33,8 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
-  patchThis,
+  isBeingDeleted,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
 } from "@sagong/client/controller";
@@ -133,7 +133,7 @@ export class CsiProvisioner implements Controller {
       await this.#make(key, wish);
     } catch (error) {
       if (!(error instanceof DriverError) && !(error instanceof SecretTemplateError)) throw error;
-      this.#tellFailure(wish, error.message);
+      this.#recordFailure(wish, error.message);
       return this.#claimQueue.addAfter(key, RETRY_MS);
     }
     const copied = copiedClaimOf(wish.claim);
@@ -146,7 +146,7 @@ export class CsiProvisioner implements Controller {
   async #release(key: string): Promise<void> {
     const claim = this.#claims.get(key);
     const { finalizers = [] } = claim?.metadata ?? {};
-    if (!claim || !isGoing(claim) || !finalizers.includes(CLONE_PROTECTION)) return;
+    if (!claim || !isBeingDeleted(claim) || !finalizers.includes(CLONE_PROTECTION)) return;
     const isCopied = [...this.#open.values()].some((wish) => copiedClaimOf(wish.claim) === key);
     if (isCopied || this.#claims.index(COPIES).get(key).length > 0) return;
     await this.#setFinalizers(
@@ -159,18 +159,18 @@ export class CsiProvisioner implements Controller {
   async #protect(key: string): Promise<void> {
     const claim = this.#claims.get(key);
     const { finalizers = [] } = claim?.metadata ?? {};
-    if (!claim || isGoing(claim) || finalizers.includes(CLONE_PROTECTION)) return;
+    if (!claim || isBeingDeleted(claim) || finalizers.includes(CLONE_PROTECTION)) return;
     await this.#setFinalizers(claim, [...finalizers, CLONE_PROTECTION]);
   }
 
   async #setFinalizers(claim: PersistentVolumeClaim, finalizers: readonly string[]): Promise<void> {
-    await patchThis(this.#context.client, CLAIMS, claim, { metadata: { finalizers } });
+    await patchIfUnchanged(this.#context.client, CLAIMS, claim, { metadata: { finalizers } });
   }
 
   /** The input for the driver. Undefined if the claim needs no volume from a driver, or not yet. */
   #wishOf(claim: PersistentVolumeClaim | undefined): Wish | undefined {
     const storageClass = claim && this.#classes.get(classNameOf(claim) ?? "");
-    if (!storageClass || claim.spec?.volumeName || isGoing(claim)) return undefined;
+    if (!storageClass || claim.spec?.volumeName || isBeingDeleted(claim)) return undefined;
     const { provisioner } = storageClass;
     // The volume controller sets this annotation when the claim needs a new volume.
     const { annotations = {} } = claim.metadata;
@@ -179,7 +179,7 @@ export class CsiProvisioner implements Controller {
     if (!isAsked || !this.#drivers.isAsked(provisioner)) return undefined;
     if (this.#volumes.get(volumeNameOf(claim))) return undefined;
     const content = this.#contentOf(claim, storageClass);
-    if (content.kind === "wait") this.#tellFailure({ claim, storageClass }, content.why);
+    if (content.kind === "wait") this.#recordFailure({ claim, storageClass }, content.why);
     const isReady = content.kind === "empty" || content.kind === "filled";
     return isReady ? { claim, storageClass, content } : undefined;
   }
@@ -281,7 +281,9 @@ export class CsiProvisioner implements Controller {
     this.#avoidedUntilMs.set(key, this.#context.clock.monotonicMs() + AVOIDED_MS);
     this.#claimQueue.addAfter(key, AVOIDED_MS);
     const changes = { [SELECTED_NODE]: null, [NODES_WITHOUT_ROOM]: [...full].join(",") };
-    await patchThis(this.#context.client, CLAIMS, claim, { metadata: { annotations: changes } });
+    await patchIfUnchanged(this.#context.client, CLAIMS, claim, {
+      metadata: { annotations: changes },
+    });
   }
 
   /** Nodes without room may be tried again after some time, or after a restart of this controller. */
@@ -292,10 +294,10 @@ export class CsiProvisioner implements Controller {
     this.#avoidedUntilMs.delete(key);
     if (claim?.metadata.annotations?.[NODES_WITHOUT_ROOM] === undefined) return;
     const annotations = { [NODES_WITHOUT_ROOM]: null };
-    await patchThis(this.#context.client, CLAIMS, claim, { metadata: { annotations } });
+    await patchIfUnchanged(this.#context.client, CLAIMS, claim, { metadata: { annotations } });
   }
 
-  #tellFailure({ claim, storageClass }: Omit<Wish, "content">, why: string): void {
+  #recordFailure({ claim, storageClass }: Omit<Wish, "content">, why: string): void {
     const { metadata } = storageClass;
     const about = referenceTo(CLAIMS, claim);
     const message = `failed to provision volume with StorageClass "${metadata.name}": ${why}`;

@@ -11,8 +11,8 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
-  patchThis,
+  isBeingDeleted,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
 } from "@sagong/client/controller";
@@ -72,7 +72,7 @@ export class VolumeRemover implements Controller {
     if (annotations[PROVISIONED_BY] !== csi.driver || !this.#drivers.isAsked(csi.driver)) return;
     const { client } = this.#context;
     const { phase } = volume.status ?? {};
-    if (!isGoing(volume)) {
+    if (!isBeingDeleted(volume)) {
       if (policy === "Delete" && phase === "Released")
         await client.delete(VOLUMES, { name }, { preconditions: { uid } });
       return; // The new version triggers the next run.
@@ -89,7 +89,7 @@ export class VolumeRemover implements Controller {
       return this.#queue.addAfter(name, RETRY_MS);
     }
     const left = finalizers.filter((one) => one !== REMOVAL);
-    await patchThis(client, VOLUMES, volume, { metadata: { finalizers: left } });
+    await patchIfUnchanged(client, VOLUMES, volume, { metadata: { finalizers: left } });
   }
 
   /** Lets the driver delete the volume's data. Rejects with `DriverError`. */

@@ -32,8 +32,8 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
-  patchThis,
+  isBeingDeleted,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
   writeStatus,
@@ -97,7 +97,7 @@ export class CsiResizer implements Controller {
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const why = `resize volume "${asked.name}" by resizer "${asked.driver}" failed: ${error.message}`;
-      this.#tell(claim, { type: "Warning", reason: "VolumeResizeFailed", message: why });
+      this.#recordEvent(claim, { type: "Warning", reason: "VolumeResizeFailed", message: why });
       this.#queue.addAfter(key, RETRY_MS);
     }
   }
@@ -106,7 +106,7 @@ export class CsiResizer implements Controller {
   #expansionOf(claim: Stored<PersistentVolumeClaim> | undefined): Expansion | undefined {
     const volume = this.#volumes.get(claim?.spec?.volumeName ?? "");
     const asked = volume && csiVolumeOf(volume);
-    if (!claim || !asked || isGoing(claim) || !this.#drivers.isAsked(asked.driver))
+    if (!claim || !asked || isBeingDeleted(claim) || !this.#drivers.isAsked(asked.driver))
       return undefined;
     const { phase, capacity, conditions = [] } = claim.status ?? {};
     const storage = claim.spec?.resources?.requests?.["storage"] ?? "0";
@@ -125,7 +125,7 @@ export class CsiResizer implements Controller {
     if (!driver.capabilities.has(ControllerCapability.CONTROLLER_EXPAND_VOLUME))
       return { capacityBytes: requiredBytes, nodeExpansionRequired: true };
     const message = `External resizer is resizing volume ${asked.name}`;
-    this.#tell(claim, { type: "Normal", reason: "Resizing", message });
+    this.#recordEvent(claim, { type: "Normal", reason: "Resizing", message });
     return this.#drivers.call(driver, ControllerService.methods.controllerExpandVolume, {
       volumeId: asked.handle,
       capacityRange: { requiredBytes, limitBytes: 0 },
@@ -143,18 +143,18 @@ export class CsiResizer implements Controller {
     { storage, isNodeNext }: { readonly storage: string; readonly isNodeNext: boolean },
   ): Promise<void> {
     const { client } = this.#context;
-    await patchThis(client, VOLUMES, volume, { spec: { capacity: { storage } } });
+    await patchIfUnchanged(client, VOLUMES, volume, { spec: { capacity: { storage } } });
     const done = withoutResizes(claim.status ?? {});
     const wanted: PersistentVolumeClaimStatus = isNodeNext
-      ? { ...done, conditions: [...(done.conditions ?? []), this.#nodeIsNext()] }
+      ? { ...done, conditions: [...(done.conditions ?? []), this.#resizePendingCondition()] }
       : { ...done, capacity: { ...done.capacity, storage } };
     // `onlyThisVersion`: the node may have expanded the file system meanwhile. Then the claim no
     // longer has to wait for it.
     await writeStatus(client, CLAIMS, { object: claim, wanted, onlyThisVersion: true });
-    this.#tell(claim, isNodeNext ? FILE_SYSTEM_IS_LEFT : EXPANDED);
+    this.#recordEvent(claim, isNodeNext ? FILE_SYSTEM_IS_LEFT : EXPANDED);
   }
 
-  #nodeIsNext(): NonNullable<PersistentVolumeClaimStatus["conditions"]>[number] {
+  #resizePendingCondition(): NonNullable<PersistentVolumeClaimStatus["conditions"]>[number] {
     return {
       type: NODE_IS_NEXT,
       status: "True",
@@ -164,7 +164,7 @@ export class CsiResizer implements Controller {
     };
   }
 
-  #tell(claim: PersistentVolumeClaim, event: ClaimEvent): void {
+  #recordEvent(claim: PersistentVolumeClaim, event: ClaimEvent): void {
     this.#events.record({ about: referenceTo(CLAIMS, claim), ...event });
   }
 }

@@ -38,8 +38,8 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
-  patchThis,
+  isBeingDeleted,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
   writeStatus,
@@ -97,7 +97,7 @@ export class CsiSnapshotter implements Controller {
     const content = this.#contents.get(name);
     if (!content || !this.#drivers.isAsked(content.spec.driver)) return;
     const { annotations = {} } = content.metadata;
-    if (isGoing(content)) {
+    if (isBeingDeleted(content)) {
       const isUnbound = content.spec.source.snapshotHandle && !content.spec.volumeSnapshotRef.uid;
       const isAllowed = !annotations[BEING_CREATED] && annotations[BEING_DELETED];
       if (isUnbound || isAllowed) await this.#remove(content);
@@ -117,7 +117,7 @@ export class CsiSnapshotter implements Controller {
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const failure = isTaken ? NOT_TAKEN : NOT_FOUND;
-      await this.#tellFailure(content, failure, error);
+      await this.#recordFailure(content, failure, error);
       this.#queue.addAfter(name, RETRY_MS);
     }
   }
@@ -189,7 +189,7 @@ export class CsiSnapshotter implements Controller {
     };
   }
 
-  async #tellFailure(
+  async #recordFailure(
     content: Stored<VolumeSnapshotContent>,
     { reason, what }: typeof NOT_TAKEN,
     error: DriverError,
@@ -202,7 +202,7 @@ export class CsiSnapshotter implements Controller {
       error: { time: this.#context.nowText(), message },
     };
     await writeStatus(this.#context.client, CONTENTS, { object: content, wanted });
-    this.#tell(content, reason, message);
+    this.#recordEvent(content, reason, message);
   }
 
   async #remove(content: VolumeSnapshotContent): Promise<void> {
@@ -219,11 +219,17 @@ export class CsiSnapshotter implements Controller {
       }
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
-      this.#tell(content, "SnapshotDeleteError", `Failed to delete snapshot: ${error.message}`);
+      this.#recordEvent(
+        content,
+        "SnapshotDeleteError",
+        `Failed to delete snapshot: ${error.message}`,
+      );
       return this.#queue.addAfter(name, RETRY_MS);
     }
     const left = finalizers.filter((one) => one !== CONTENT_PROTECTION);
-    await patchThis(this.#context.client, CONTENTS, content, { metadata: { finalizers: left } });
+    await patchIfUnchanged(this.#context.client, CONTENTS, content, {
+      metadata: { finalizers: left },
+    });
   }
 
   /** The driver on the node that has the snapshot, if the snapshot belongs to one node only. */
@@ -241,7 +247,7 @@ export class CsiSnapshotter implements Controller {
     await this.#context.client.patch(CONTENTS, { name }, patch, MERGE);
   }
 
-  #tell(content: VolumeSnapshotContent, reason: string, message: string): void {
+  #recordEvent(content: VolumeSnapshotContent, reason: string, message: string): void {
     this.#events.record({
       about: referenceTo(CONTENTS, content),
       type: "Warning",

@@ -14,7 +14,7 @@ import {
   isReady,
   nextAvailableAtMs,
 } from "@sagong/api/types";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 import { isUpdated, type NodePods, podsByNode } from "./node-pods.js";
 import { nodeNameOf, placementOf } from "./placement.js";
 import {
@@ -83,7 +83,7 @@ function keepAll(
   const names = new Set(present.map(({ metadata }) => metadata.name));
   const lost = pods.filter((pod) => {
     const nodeName = pod.spec?.nodeName ? undefined : nodeNameOf(pod);
-    return nodeName !== undefined && !names.has(nodeName) && !isGoing(pod);
+    return nodeName !== undefined && !names.has(nodeName) && !isBeingDeleted(pod);
   });
   return {
     create: changes.flatMap(({ create }) => create),
@@ -102,7 +102,7 @@ function keepOne(
     rollout,
   }: { readonly mustWait: boolean; readonly keep: Surplus; readonly rollout: Rollout },
 ): DaemonChange {
-  const staying = pods.filter((pod) => !isGoing(pod));
+  const staying = pods.filter((pod) => !isBeingDeleted(pod));
   if (!mayStay) return { create: [], remove: staying };
   if (pods.length === 0) return shouldRun ? { create: [name], remove: [] } : NO_CHANGE;
   const ended = staying.filter(hasEnded).filter((pod) => !isFailed(pod) || !mustWait);

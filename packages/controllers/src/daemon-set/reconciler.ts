@@ -5,11 +5,11 @@ import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Node } from "@sagong/api/gen/core-v1";
 import { hasEnded } from "@sagong/api/types";
 import {
-  asBefore,
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
+  isBeingDeleted,
+  keepObservedGeneration,
   PodControl,
   RevisionHistory,
   type Revisions,
@@ -41,7 +41,7 @@ export class DaemonSetController implements Controller {
       selectorOf: ({ spec }) => spec?.selector,
       // A node is occupied until its last pod has ended. A failed pod stays visible, so that it is
       // replaced.
-      isCandidate: (pod) => !(hasEnded(pod) && isGoing(pod)),
+      isCandidate: (pod) => !(hasEnded(pod) && isBeingDeleted(pod)),
     });
     this.#history = new RevisionHistory(context, { resource: DAEMON_SETS, hashLabel: HASH_LABEL });
     this.#backoff = new FailureBackoff(context.clock);
@@ -49,7 +49,7 @@ export class DaemonSetController implements Controller {
   }
 
   start(): void {
-    this.#pods.follow((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.#queue.add(key));
     this.#nodes.onChange((now, before) => {
       // Nodes update their status all the time. Only changes that affect pod placement matter here.
       if (now && before && equalTrees(placeOf(now), placeOf(before))) return;
@@ -63,13 +63,13 @@ export class DaemonSetController implements Controller {
 
   async #reconcile(key: string): Promise<void> {
     const daemonSet = this.#daemonSets.get(key);
-    if (!daemonSet || isGoing(daemonSet)) return;
-    const revisions = await this.#history.follow(daemonSet);
+    if (!daemonSet || isBeingDeleted(daemonSet)) return;
+    const revisions = await this.#history.sync(daemonSet);
     if (!revisions) return; // The status change triggers the next run.
     const { present } = revisions;
     const hash = present.metadata.labels?.[HASH_LABEL] ?? present.metadata.name ?? "";
     const pods = await this.#pods.claim(daemonSet);
-    this.#queue.rest(key, pods.length);
+    this.#queue.throttle(key, pods.length);
     const nowMs = this.#context.clock.wallMs();
     const plan = planDaemonSet({
       daemonSet,
@@ -80,7 +80,8 @@ export class DaemonSetController implements Controller {
       failureWaitMs: (nodeName) => this.#backoff.waitMs(backoffKey(daemonSet, nodeName)),
     });
     const waitMs = this.#pods.waitMs(daemonSet);
-    const wanted = waitMs === 0 ? plan.status : asBefore(plan.status, daemonSet.status);
+    const wanted =
+      waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, daemonSet.status);
     await writeStatus(this.#context.client, DAEMON_SETS, { object: daemonSet, wanted });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
@@ -99,10 +100,10 @@ export class DaemonSetController implements Controller {
       if (isFailed(pod)) {
         this.#backoff.replaced(backoffKey(daemonSet, nodeName));
         const message = `Found failed daemon pod ${what} on node ${nodeName}, will try to kill it`;
-        this.#pods.event(daemonSet, "FailedDaemonPod", message);
+        this.#pods.recordEvent(daemonSet, "FailedDaemonPod", message);
       } else {
         const message = `Found succeeded daemon pod ${what} on node ${nodeName}, will try to delete it`;
-        this.#pods.event(daemonSet, "SucceededDaemonPod", message);
+        this.#pods.recordEvent(daemonSet, "SucceededDaemonPod", message);
       }
     }
     const template = daemonTemplate(daemonSet, hash);
@@ -115,7 +116,7 @@ export class DaemonSetController implements Controller {
     const hashes = new Set(pods.map(({ metadata }) => metadata.labels?.[HASH_LABEL]));
     const live = revisions.all.filter(({ metadata }) => hashes.has(metadata.labels?.[HASH_LABEL]));
     const names = new Set(live.map(({ metadata }) => metadata.name));
-    return this.#history.trim(daemonSet, revisions, names);
+    return this.#history.truncate(daemonSet, revisions, names);
   }
 }
 

@@ -12,7 +12,7 @@ import type { DaemonSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { resolvePercent } from "@sagong/api/meta";
 import { type Availability, isAvailable } from "@sagong/api/types";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 import { isUpdated, type NodePods } from "./node-pods.js";
 
 export interface DaemonChange {
@@ -62,7 +62,7 @@ interface NodeState {
 }
 
 function stateOf({ name, pods }: NodePods, { hash, availability }: Rollout): NodeState {
-  const staying = pods.filter((pod) => !isGoing(pod));
+  const staying = pods.filter((pod) => !isBeingDeleted(pod));
   const fresh = staying.find((pod) => isUpdated(pod, hash));
   const old = staying.find((pod) => !isUpdated(pod, hash));
   return {

@@ -29,7 +29,7 @@ const OWN_ANNOTATIONS: ReadonlySet<string> = new Set([
 const MAX_HISTORY = 2_000;
 
 /** The replica set with the deployment's current template. If there are several, the oldest one. */
-export function newReplicaSet(
+export function findNewReplicaSet(
   deployment: Deployment,
   owned: readonly Stored<ReplicaSet>[],
 ): Stored<ReplicaSet> | undefined {
@@ -73,12 +73,12 @@ export function copiedAnnotations(
     ...before,
     ...copied,
     [REVISION_ANNOTATION]: String(revision),
-    ...(old === undefined ? {} : { [HISTORY_ANNOTATION]: history(before, old) }),
+    ...(old === undefined ? {} : { [HISTORY_ANNOTATION]: appendRevision(before, old) }),
   };
 }
 
 /** Appends a revision to the history. The oldest revisions are dropped if the text is too long. */
-function history(before: Readonly<Record<string, string>>, old: string): string {
+function appendRevision(before: Readonly<Record<string, string>>, old: string): string {
   const revisions = [...(before[HISTORY_ANNOTATION]?.split(",") ?? []), old];
   while (revisions.length > 1 && revisions.join(",").length > MAX_HISTORY) revisions.shift();
   return revisions.join(",");

@@ -7,12 +7,12 @@ import type { Stored } from "@sagong/api";
 import { compareIntegers, equalTrees, type Integer, successor } from "@sagong/api/codec";
 import type { Deployment, DeploymentStatus, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { revisionOf } from "@sagong/api/types";
-import { copiedAnnotations, nameOf, newReplicaSet } from "./new-replica-set.js";
+import { copiedAnnotations, findNewReplicaSet, nameOf } from "./new-replica-set.js";
 import { isRecreate, type ReplicaSets, type Scaling, sizeOf } from "./replica-set-sizes.js";
 import { surplusReplicaSets } from "./revision-history-limit.js";
-import { recreate, roll } from "./rolling-update.js";
-import { scale, sizeAnnotations, wasScaled } from "./scaling.js";
-import { deploymentOutlook } from "./status.js";
+import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
+import { isScalingEvent, scale, sizeAnnotations } from "./scaling.js";
+import { calculateStatus } from "./status.js";
 
 export interface DeploymentObservation {
   readonly deployment: Deployment;
@@ -51,12 +51,12 @@ export interface DeploymentPlan {
 
 export function planDeployment(observation: DeploymentObservation): DeploymentPlan {
   const { deployment, owned, nowMs } = observation;
-  const fresh = newReplicaSet(deployment, owned);
+  const fresh = findNewReplicaSet(deployment, owned);
   const old = owned.filter((replicaSet) => replicaSet !== fresh);
   const going = deployment.metadata.deletionTimestamp !== undefined;
   const scaling = going ? undefined : scalingOf(observation, { fresh, old });
   const creating = scaling?.create === undefined ? undefined : nameOf(deployment).name;
-  const outlook = deploymentOutlook(deployment, { fresh, old, creating, nowMs });
+  const outlook = calculateStatus(deployment, { fresh, old, creating, nowMs });
   if (!scaling) {
     return { actions: [], revision: undefined, status: outlook.status, wakeAtMs: undefined };
   }
@@ -66,8 +66,8 @@ export function planDeployment(observation: DeploymentObservation): DeploymentPl
   const tidy = outlook.isComplete || deployment.spec?.paused === true;
   return {
     actions: [
-      ...created(deployment, scaling, revision),
-      ...updates(deployment, { fresh, old, scaling, revision }),
+      ...createAction(deployment, scaling, revision),
+      ...updateActions(deployment, { fresh, old, scaling, revision }),
       ...(tidy ? surplusReplicaSets(deployment, old) : []).map(
         (replicaSet) => ({ kind: "delete", replicaSet }) as const,
       ),
@@ -84,14 +84,14 @@ function scalingOf(
 ): Scaling {
   if (deployment.spec?.paused) return scale(deployment, replicaSets);
   if (!isRecreate(deployment)) {
-    const scaled = wasScaled(deployment, replicaSets);
-    return scaled ? scale(deployment, replicaSets) : roll(deployment, replicaSets);
+    const scaled = isScalingEvent(deployment, replicaSets);
+    return scaled ? scale(deployment, replicaSets) : rolloutRolling(deployment, replicaSets);
   }
   const oldPodsLive = replicaSets.old.some(({ metadata }) => withLivePods.has(metadata.uid));
-  return recreate(deployment, replicaSets, oldPodsLive);
+  return rolloutRecreate(deployment, replicaSets, oldPodsLive);
 }
 
-function created(
+function createAction(
   deployment: Deployment,
   { create }: Scaling,
   revision: Integer,
@@ -105,7 +105,7 @@ function created(
 }
 
 /** One action for each replica set that differs from its desired state. */
-function updates(
+function updateActions(
   deployment: Deployment,
   plan: ReplicaSets & { readonly scaling: Scaling; readonly revision: Integer },
 ): DeploymentAction[] {

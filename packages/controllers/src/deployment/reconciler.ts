@@ -13,9 +13,9 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { hasEnded, REVISION_ANNOTATION } from "@sagong/api/types";
 import {
+  applyClaim,
   BY_CONTROLLER,
   BY_NAMESPACE,
-  carryOutClaim,
   claimable,
   type Controller,
   type ControllerContext,
@@ -50,7 +50,7 @@ export class DeploymentController implements Controller {
    * informer reports them.
    */
   readonly #written: MutationCache<ReplicaSet>;
-  readonly #open: PendingWrites;
+  readonly #pendingWrites: PendingWrites;
 
   constructor(shared: ControllerContext, events: EventRecorder) {
     const context = shared.as("deployment-controller");
@@ -60,13 +60,13 @@ export class DeploymentController implements Controller {
     this.#replicaSets = context.informer(REPLICA_SETS);
     this.#pods = context.informer(PODS);
     this.#written = new MutationCache(this.#replicaSets);
-    this.#open = new PendingWrites(context.clock);
+    this.#pendingWrites = new PendingWrites(context.clock);
     this.#queue = new WorkQueue((key) => this.#reconcile(key), context.queue("deployment"));
   }
 
   start(): void {
     this.#deployments.onChange((now, _before, latest) => {
-      if (!now) this.#open.settle(latest.metadata.uid);
+      if (!now) this.#pendingWrites.forget(latest.metadata.uid);
       this.#queue.add(keyText(keyOf(latest)));
     });
     this.#replicaSets.onChange((now, before) => {
@@ -116,18 +116,18 @@ export class DeploymentController implements Controller {
     if (!deployment) return;
     const { client, clock } = this.#context;
     const { uid } = deployment.metadata;
-    const waitMs = this.#open.waitMs(uid);
+    const waitMs = this.#pendingWrites.waitMs(uid);
     if (waitMs !== undefined && waitMs > 0) return this.#queue.addAfter(key, waitMs);
-    if (waitMs !== undefined) await this.#ask(deployment);
+    if (waitMs !== undefined) await this.#resyncFromServer(deployment);
     const candidates = claimable(this.#written.index(BY_CONTROLLER), deployment);
     const claim = planClaim(deployment, deployment.spec?.selector, candidates);
     const claimant = { client, resource: DEPLOYMENTS, owner: deployment };
-    const owned = await carryOutClaim(claimant, REPLICA_SETS, claim);
+    const owned = await applyClaim(claimant, REPLICA_SETS, claim);
     const withLivePods = this.#withLivePods(owned);
     const nowMs = clock.wallMs();
     const plan = planDeployment({ deployment, owned, withLivePods, nowMs });
-    for (const action of plan.actions) await this.#act(deployment, action);
-    await this.#annotate(deployment, plan.revision);
+    for (const action of plan.actions) await this.#applyAction(deployment, action);
+    await this.#setRevision(deployment, plan.revision);
     await writeStatus(client, DEPLOYMENTS, { object: deployment, wanted: plan.status });
     if (plan.wakeAtMs !== undefined) {
       this.#queue.addAfter(key, Math.max(0, plan.wakeAtMs - nowMs));
@@ -135,10 +135,10 @@ export class DeploymentController implements Controller {
   }
 
   /** Reads the replica sets from the server. Needed after a write to one of them got no answer. */
-  async #ask({ metadata: { uid = "", namespace } }: Deployment): Promise<void> {
+  async #resyncFromServer({ metadata: { uid = "", namespace } }: Deployment): Promise<void> {
     const { items } = await this.#context.client.list(REPLICA_SETS, { namespace });
-    for (const item of items) this.#written.wrote(item);
-    this.#open.settle(uid);
+    for (const item of items) this.#written.cacheWrite(item);
+    this.#pendingWrites.forget(uid);
   }
 
   #withLivePods(replicaSets: readonly Stored<ReplicaSet>[]): ReadonlySet<string> {
@@ -147,7 +147,7 @@ export class DeploymentController implements Controller {
     return new Set(uids.filter((uid) => pods.get(uid).some(isLive)));
   }
 
-  async #act(deployment: Stored<Deployment>, action: DeploymentAction): Promise<void> {
+  async #applyAction(deployment: Stored<Deployment>, action: DeploymentAction): Promise<void> {
     const { client } = this.#context;
     switch (action.kind) {
       case "create":
@@ -177,17 +177,20 @@ export class DeploymentController implements Controller {
     const patch = { metadata: { resourceVersion, annotations }, spec };
     const { client } = this.#context;
     const write = client.patch(REPLICA_SETS, keyOf(replicaSet), patch, { type: "merge" });
-    this.#written.wrote(await this.#answered(deployment, write));
+    this.#written.cacheWrite(await this.#trackWrite(deployment, write));
     if (replicas === before) return;
     const way = replicas > before ? "up" : "down";
-    this.#event(deployment, `Scaled ${way} replica set ${name} from ${before} to ${replicas}`);
+    this.#recordEvent(
+      deployment,
+      `Scaled ${way} replica set ${name} from ${before} to ${replicas}`,
+    );
   }
 
-  async #answered<T>({ metadata }: Stored<Deployment>, write: Promise<T>): Promise<T> {
+  async #trackWrite<T>({ metadata }: Stored<Deployment>, write: Promise<T>): Promise<T> {
     try {
       return await write;
     } catch (error) {
-      this.#open.failed(metadata.uid, error);
+      this.#pendingWrites.recordFailure(metadata.uid, error);
       throw error;
     }
   }
@@ -217,13 +220,13 @@ export class DeploymentController implements Controller {
     };
     try {
       const write = this.#context.client.create(REPLICA_SETS, replicaSet);
-      this.#written.wrote(await this.#answered(deployment, write));
+      this.#written.cacheWrite(await this.#trackWrite(deployment, write));
     } catch (error) {
       if (!isApiError(error, "AlreadyExists")) throw error;
       return this.#resolveCollision(deployment, name);
     }
     if (replicas > 0)
-      this.#event(deployment, `Scaled up replica set ${name} from 0 to ${replicas}`);
+      this.#recordEvent(deployment, `Scaled up replica set ${name} from 0 to ${replicas}`);
   }
 
   /**
@@ -234,12 +237,12 @@ export class DeploymentController implements Controller {
     const { namespace, uid } = deployment.metadata;
     const { client } = this.#context;
     const there = await client.get(REPLICA_SETS, { namespace, name });
-    this.#written.wrote(there);
+    this.#written.cacheWrite(there);
     if (controllerOf(there)?.uid === uid && hasTemplateOf(deployment, there)) return;
     await countCollision(client, DEPLOYMENTS, deployment);
   }
 
-  async #annotate(deployment: Deployment, revision: Integer | undefined): Promise<void> {
+  async #setRevision(deployment: Deployment, revision: Integer | undefined): Promise<void> {
     const text = String(revision);
     const { uid, annotations } = deployment.metadata;
     if (revision === undefined || annotations?.[REVISION_ANNOTATION] === text) return;
@@ -251,7 +254,7 @@ export class DeploymentController implements Controller {
     });
   }
 
-  #event(deployment: Deployment, message: string): void {
+  #recordEvent(deployment: Deployment, message: string): void {
     this.#events.record({
       about: referenceTo(DEPLOYMENTS, deployment),
       type: "Normal",

@@ -38,7 +38,7 @@ export function isRecreate({ spec }: Deployment): boolean {
  * The limits of a rolling update. maxSurge is rounded up, maxUnavailable down. If both are 0,
  * maxUnavailable becomes 1, because otherwise no pod could be replaced.
  */
-export function bounds(deployment: Deployment): {
+export function resolveFenceposts(deployment: Deployment): {
   readonly maxSurge: number;
   readonly maxUnavailable: number;
 } {

@@ -13,7 +13,6 @@ import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import {
   availableOf,
-  bounds,
   growTo,
   isBehind,
   NO_CHANGE,
@@ -21,6 +20,7 @@ import {
   present,
   type ReplicaSets,
   resize,
+  resolveFenceposts,
   type Scaling,
   sizeOf,
   sum,
@@ -32,7 +32,7 @@ import { compareByAge } from "./new-replica-set.js";
  * Removes all old pods before the first new one is created. `oldPodsLive`: whether an old pod has
  * not ended yet. Terminating pods count.
  */
-export function recreate(
+export function rolloutRecreate(
   deployment: Deployment,
   { fresh, old }: ReplicaSets,
   oldPodsLive: boolean,
@@ -45,9 +45,9 @@ export function recreate(
 }
 
 /** One step of a rolling update: first the new replica set grows, then old ones shrink. */
-export function roll(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
+export function rolloutRolling(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
   const replicas = wantedOf(deployment);
-  const { maxSurge, maxUnavailable } = bounds(deployment);
+  const { maxSurge, maxUnavailable } = resolveFenceposts(deployment);
   const size = fresh ? sizeOf(fresh) : 0;
   if (fresh && size > replicas) return growTo(fresh, replicas);
   const still = (replicaSet: ReplicaSet): number =>
@@ -57,11 +57,11 @@ export function roll(deployment: Deployment, { fresh, old }: ReplicaSets): Scali
   const room = Math.max(0, replicas + maxSurge - sum(all, still));
   const grown = Math.min(replicas, size + room);
   if (!fresh || grown > size) return growTo(fresh, grown);
-  return shrinkOld(fresh, old, { replicas, maxUnavailable });
+  return scaleDownOld(fresh, old, { replicas, maxUnavailable });
 }
 
 /** Removes unhealthy old pods first, then as many healthy ones as maxUnavailable allows. */
-function shrinkOld(
+function scaleDownOld(
   fresh: ReplicaSet,
   old: readonly Stored<ReplicaSet>[],
   { replicas, maxUnavailable }: { readonly replicas: number; readonly maxUnavailable: number },

@@ -3,10 +3,10 @@ import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import { asStored } from "@sagong/api/testing";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { bounds, type Scaling, sizeOf } from "./replica-set-sizes.js";
-import { DESIRED_ANNOTATION, MAX_ANNOTATION, newReplicaSet } from "./new-replica-set.js";
-import { recreate, roll } from "./rolling-update.js";
-import { scale, wasScaled } from "./scaling.js";
+import { resolveFenceposts, type Scaling, sizeOf } from "./replica-set-sizes.js";
+import { DESIRED_ANNOTATION, findNewReplicaSet, MAX_ANNOTATION } from "./new-replica-set.js";
+import { rolloutRecreate, rolloutRolling } from "./rolling-update.js";
+import { isScalingEvent, scale } from "./scaling.js";
 
 type Bound = number | string;
 
@@ -63,7 +63,7 @@ function sizes({ create, sizes: changed }: Scaling): Record<string, number> {
   return Object.fromEntries(create === undefined ? named : [...named, ["new", create]]);
 }
 
-describe("bounds()", () => {
+describe("resolveFenceposts()", () => {
   it.each<[Bound, Bound, number, [number, number]]>([
     ["25%", "25%", 10, [3, 2]],
     ["25%", "25%", 1, [1, 0]],
@@ -72,29 +72,29 @@ describe("bounds()", () => {
     [2, 9, 3, [2, 3]],
     ["25%", "25%", 0, [0, 0]],
   ])("resolves surge %s and unavailable %s of %i", (maxSurge, maxUnavailable, replicas, wanted) => {
-    const resolved = bounds(deployment({ replicas, maxSurge, maxUnavailable }));
+    const resolved = resolveFenceposts(deployment({ replicas, maxSurge, maxUnavailable }));
     expect([resolved.maxSurge, resolved.maxUnavailable]).toEqual(wanted);
   });
 });
 
-describe("recreate()", () => {
+describe("rolloutRecreate()", () => {
   const wanted = deployment({ replicas: 2, type: "Recreate" }, 2);
 
   it("stops all old pods, waits until they have terminated, then creates new ones", () => {
     const running = replicaSet(1, { size: 2 });
     const old = (one: Stored<ReplicaSet>) => ({ fresh: undefined, old: [one] });
-    expect(sizes(recreate(wanted, old(running), true))).toEqual({ "rs-1": 0 });
+    expect(sizes(rolloutRecreate(wanted, old(running), true))).toEqual({ "rs-1": 0 });
     const stopping = replicaSet(1, { size: 0, pods: 1 });
-    expect(sizes(recreate(wanted, old(stopping), true))).toEqual({});
+    expect(sizes(rolloutRecreate(wanted, old(stopping), true))).toEqual({});
     const ending = replicaSet(1, { size: 0 });
-    expect(sizes(recreate(wanted, old(ending), true))).toEqual({});
-    expect(sizes(recreate(wanted, old(ending), false))).toEqual({ new: 2 });
+    expect(sizes(rolloutRecreate(wanted, old(ending), true))).toEqual({});
+    expect(sizes(rolloutRecreate(wanted, old(ending), false))).toEqual({ new: 2 });
   });
 
   it("waits while the status of a scaled-down replica set is out of date", () => {
     const one = replicaSet(1, { size: 0 });
     const behind = { ...one, metadata: { ...one.metadata, generation: 2 } };
-    expect(sizes(recreate(wanted, { fresh: undefined, old: [behind] }, false))).toEqual({});
+    expect(sizes(rolloutRecreate(wanted, { fresh: undefined, old: [behind] }, false))).toEqual({});
   });
 });
 
@@ -149,7 +149,7 @@ describe("scale()", () => {
           replicaSet(i + 1, max === null ? { size } : { size, max }),
         );
         const wanted = deployment({ replicas, maxSurge: 3, maxUnavailable: 2 }, sets.length);
-        const fresh = newReplicaSet(wanted, sets);
+        const fresh = findNewReplicaSet(wanted, sets);
         const { sizes: scaled } = scale(wanted, {
           fresh,
           old: sets.filter((one) => one !== fresh),
@@ -165,7 +165,7 @@ describe("scale()", () => {
   });
 });
 
-describe("wasScaled()", () => {
+describe("isScalingEvent()", () => {
   it("uses the size annotation of active replica sets", () => {
     const noted = (size: number, desired: string): Stored<ReplicaSet> => {
       const one = replicaSet(1, { size });
@@ -176,7 +176,7 @@ describe("wasScaled()", () => {
     };
     const wanted = deployment({ replicas: 3 }, 1);
     const scaledBy = (one: Stored<ReplicaSet>): boolean =>
-      wasScaled(wanted, { fresh: one, old: [] });
+      isScalingEvent(wanted, { fresh: one, old: [] });
     expect([noted(2, "3"), noted(2, "5"), noted(0, "5")].map(scaledBy)).toEqual([
       false,
       true,
@@ -218,8 +218,11 @@ class Rollout {
   plan(): void {
     const wanted = deployment(this.wanted, this.version);
     const all = [...this.sets.values()].map(({ object }) => object);
-    const fresh = newReplicaSet(wanted, all);
-    const { create, sizes: changed } = roll(wanted, { fresh, old: all.filter((o) => o !== fresh) });
+    const fresh = findNewReplicaSet(wanted, all);
+    const { create, sizes: changed } = rolloutRolling(wanted, {
+      fresh,
+      old: all.filter((o) => o !== fresh),
+    });
     if (create !== undefined) {
       const object = withGeneration(replicaSet(this.version, { size: create, pods: 0 }), 1, 0);
       this.sets.set(this.version, { object, ready: 0, unready: 0 });
@@ -281,7 +284,7 @@ function withGeneration(one: ReplicaSet, generation: number, observed: number): 
   });
 }
 
-describe("roll()", () => {
+describe("rolloutRolling()", () => {
   const bound = fc.oneof(
     fc.integer({ min: 0, max: 4 }),
     fc.integer({ min: 0, max: 100 }).map((percent) => `${percent}%`),
@@ -304,7 +307,7 @@ describe("roll()", () => {
   it("RU1 RU2: always respects maxSurge and maxUnavailable, and finishes", () => {
     const property = fc.property(shape, steps, (wanted, chosen) => {
       const rollout = new Rollout(wanted);
-      const { maxSurge, maxUnavailable } = bounds(deployment(wanted));
+      const { maxSurge, maxUnavailable } = resolveFenceposts(deployment(wanted));
       const check = (): void => {
         expect(rollout.pods).toBeLessThanOrEqual(wanted.replicas + maxSurge);
         expect(rollout.ready).toBeGreaterThanOrEqual(wanted.replicas - maxUnavailable);
@@ -339,12 +342,12 @@ describe("roll()", () => {
     const wanted = deployment({ replicas: 4, maxSurge: 1, maxUnavailable: 1 }, 2);
     const old = [replicaSet(1, { size: 4, available: 2 })];
     const fresh = replicaSet(2, { size: 1, available: 0 });
-    expect(sizes(roll(wanted, { fresh, old }))).toEqual({ "rs-1": 3 });
+    expect(sizes(rolloutRolling(wanted, { fresh, old }))).toEqual({ "rs-1": 3 });
   });
 
   it("shrinks a new replica set that is larger than the deployment", () => {
     const wanted = deployment({ replicas: 2, maxSurge: 1, maxUnavailable: 0 }, 1);
-    expect(sizes(roll(wanted, { fresh: replicaSet(1, { size: 5 }), old: [] }))).toEqual({
+    expect(sizes(rolloutRolling(wanted, { fresh: replicaSet(1, { size: 5 }), old: [] }))).toEqual({
       "rs-1": 2,
     });
   });

@@ -6,13 +6,13 @@ import type { Stored } from "@sagong/api";
 import type { Deployment, ReplicaSet } from "@sagong/api/gen/apps-v1";
 import {
   availableOf,
-  bounds,
   isRecreate,
   NO_CHANGE,
   podsOf,
   present,
   type ReplicaSets,
   resize,
+  resolveFenceposts,
   type Scaling,
   sizeOf,
   sum,
@@ -28,12 +28,12 @@ export function sizeAnnotations(deployment: Deployment): Record<string, string> 
   const wanted = wantedOf(deployment);
   return {
     [DESIRED_ANNOTATION]: String(wanted),
-    [MAX_ANNOTATION]: String(wanted + bounds(deployment).maxSurge),
+    [MAX_ANNOTATION]: String(wanted + resolveFenceposts(deployment).maxSurge),
   };
 }
 
 /** Whether the deployment's size changed since its replica sets were sized. */
-export function wasScaled(deployment: Deployment, { fresh, old }: ReplicaSets): boolean {
+export function isScalingEvent(deployment: Deployment, { fresh, old }: ReplicaSets): boolean {
   return present(fresh, old).some((replicaSet) => {
     const desired = replicaSet.metadata.annotations?.[DESIRED_ANNOTATION];
     return sizeOf(replicaSet) > 0 && desired !== undefined && desired !== `${wantedOf(deployment)}`;
@@ -52,7 +52,7 @@ export function scale(deployment: Deployment, replicaSets: ReplicaSets): Scaling
   if (!all.some((one) => sizeAfter(one) > sizeOf(one))) return scaling;
   // Pods that one replica set still has to delete use the room into which another one grows.
   const pods = sum(all, (one) => Math.max(sizeAfter(one), podsOf(one)));
-  return pods > wantedOf(deployment) + bounds(deployment).maxSurge ? NO_CHANGE : scaling;
+  return pods > wantedOf(deployment) + resolveFenceposts(deployment).maxSurge ? NO_CHANGE : scaling;
 }
 
 function sharesOf(deployment: Deployment, { fresh, old }: ReplicaSets): Scaling {
@@ -82,7 +82,7 @@ function proportions(
   active: readonly Stored<ReplicaSet>[],
 ): ReadonlyMap<ReplicaSet, number> {
   const wanted = wantedOf(deployment);
-  const allowed = wanted > 0 ? wanted + bounds(deployment).maxSurge : 0;
+  const allowed = wanted > 0 ? wanted + resolveFenceposts(deployment).maxSurge : 0;
   let left = allowed - sum(active, sizeOf);
   const newerFirst = left > 0 ? -1 : 1; // Equal sets: the newer grows or the older shrinks.
   const ordered = active.toSorted(
@@ -111,5 +111,5 @@ function fraction(deployment: Deployment, replicaSet: ReplicaSet): number {
   const noted = Number(replicaSet.metadata.annotations?.[MAX_ANNOTATION]);
   const before = noted > 0 ? noted : (deployment.status?.replicas ?? 0);
   if (before === 0) return 0;
-  return Math.round((size * (wanted + bounds(deployment).maxSurge)) / before) - size;
+  return Math.round((size * (wanted + resolveFenceposts(deployment).maxSurge)) / before) - size;
 }

@@ -11,9 +11,9 @@ import type {
 import { timeText } from "@sagong/api/meta";
 import {
   availableOf,
-  bounds,
   podsOf,
   type ReplicaSets,
+  resolveFenceposts,
   sizeOf,
   sum,
   wantedOf,
@@ -45,7 +45,7 @@ interface Counts {
 /** Value of progressDeadlineSeconds that means "no deadline" in apps/v1. */
 const NO_DEADLINE = 2 ** 31 - 1;
 
-export function deploymentOutlook(deployment: Deployment, input: StatusInput): DeploymentOutlook {
+export function calculateStatus(deployment: Deployment, input: StatusInput): DeploymentOutlook {
   const { fresh, old, nowMs } = input;
   const all = fresh ? [...old, fresh] : [...old];
   const counts: Counts = {
@@ -60,9 +60,9 @@ export function deploymentOutlook(deployment: Deployment, input: StatusInput): D
     counts.replicas === wanted &&
     counts.availableReplicas === wanted;
   const unavailableReplicas = Math.max(0, sum(all, sizeOf) - counts.availableReplicas);
-  const progress = progressing(deployment, { ...input, counts, isComplete });
+  const progress = progressingCondition(deployment, { ...input, counts, isComplete });
   const conditions = [
-    available(deployment, counts, nowMs),
+    availableCondition(deployment, counts, nowMs),
     ...(progress ? [progress] : []),
     ...replicaFailure(deployment, all.toReversed(), nowMs),
   ];
@@ -92,8 +92,12 @@ function terminatingReplicas(
   return { terminatingReplicas: sum(seen, ({ status }) => status?.terminatingReplicas ?? 0) };
 }
 
-function available(deployment: Deployment, counts: Counts, nowMs: number): DeploymentCondition {
-  const least = wantedOf(deployment) - bounds(deployment).maxUnavailable;
+function availableCondition(
+  deployment: Deployment,
+  counts: Counts,
+  nowMs: number,
+): DeploymentCondition {
+  const least = wantedOf(deployment) - resolveFenceposts(deployment).maxUnavailable;
   const now =
     counts.availableReplicas >= least
       ? {
@@ -118,7 +122,7 @@ const COMPLETE = "NewReplicaSetAvailable";
 const TIMED_OUT = "ProgressDeadlineExceeded";
 const PAUSED = "DeploymentPaused";
 
-function progressing(
+function progressingCondition(
   deployment: Deployment,
   input: ProgressInput,
 ): DeploymentCondition | undefined {
@@ -145,7 +149,7 @@ function progressing(
   const what =
     name === undefined ? `Deployment "${deployment.metadata.name}"` : `ReplicaSet "${name}"`;
   if (isComplete) return make("True", COMPLETE, `${what} has successfully progressed.`);
-  if (hasMoved(deployment, counts)) {
+  if (hasProgressed(deployment, counts)) {
     const message = `${what} is progressing.`;
     // This condition is renewed on every progress, unlike others, because the deadline counts from
     // the last progress.
@@ -158,7 +162,7 @@ function progressing(
   return present;
 }
 
-function hasMoved({ status }: Deployment, counts: Counts): boolean {
+function hasProgressed({ status }: Deployment, counts: Counts): boolean {
   const before = (of: keyof Counts): number => status?.[of] ?? 0;
   const oldBefore = before("replicas") - before("updatedReplicas");
   return (

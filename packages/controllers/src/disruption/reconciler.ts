@@ -105,7 +105,7 @@ export class DisruptionController implements Controller {
     if (!budget) return;
     const { namespace } = budget.metadata;
     const pods = selectedPods(this.#pods, namespace, budget.spec?.selector);
-    this.#queue.rest(key, pods.length, US_A_POD);
+    this.#queue.throttle(key, pods.length, US_A_POD);
     const nowMs = this.#context.clock.wallMs();
     const scaleOf = (owner: OwnerReference) => this.#scaleOf(owner, namespace);
     const { status, wakeAtMs, unmanaged } = planBudget({ budget, pods, scaleOf, nowMs });

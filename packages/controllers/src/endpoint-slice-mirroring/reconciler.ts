@@ -67,6 +67,6 @@ export class EndpointSliceMirroringController implements Controller {
         message: `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skipped} addresses were skipped`,
       });
     }
-    await this.#control.keep({ namespace, name }, slices);
+    await this.#control.sync({ namespace, name }, slices);
   }
 }

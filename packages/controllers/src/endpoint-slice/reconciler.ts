@@ -23,7 +23,7 @@ import {
   type Controller,
   type ControllerContext,
   createMissing,
-  deleteThis,
+  deleteByUid,
   type EventRecorder,
   labelKey,
   referenceTo,
@@ -119,16 +119,16 @@ export class EndpointSliceController implements Controller {
     // One label reduces the number of pods. The plan checks the remaining labels.
     const [label] = Object.entries(service.spec?.selector ?? {});
     const pods = label ? this.#pods.index(BY_LABEL).get(labelKey(namespace, label)) : [];
-    this.#queue.rest(key, pods.length, US_AN_ENDPOINT);
+    this.#queue.throttle(key, pods.length, US_AN_ENDPOINT);
     const nodeOf = (name: string): Node | undefined => this.#nodes.get(name);
     const present = this.#control.of(keyOf(service));
     const wanted = planEndpointSlices(service, { pods, nodeOf, present });
     if (!wanted) return;
     try {
-      await this.#control.keep(keyOf(service), wanted);
+      await this.#control.sync(keyOf(service), wanted);
       await this.#keepEndpoints(service, wanted);
     } catch (error) {
-      if (!isApiError(error, "Conflict")) this.#tellFailure(service, error);
+      if (!isApiError(error, "Conflict")) this.#recordFailure(service, error);
       throw error;
     }
   }
@@ -137,7 +137,7 @@ export class EndpointSliceController implements Controller {
    * Reports a failed write as an event. A server may reject the content of a slice; Kubernetes, for
    * example, accepts no loopback addresses.
    */
-  #tellFailure(service: Service, error: unknown): void {
+  #recordFailure(service: Service, error: unknown): void {
     const { name, namespace } = service.metadata;
     this.#events.record({
       about: referenceTo(SERVICES, service),
@@ -163,7 +163,7 @@ export class EndpointSliceController implements Controller {
   async #dropEndpoints(key: string): Promise<void> {
     const old = this.#endpoints.get(key);
     if (old && (this.#gone.has(key) || isManaged(old)))
-      await deleteThis(this.#client, ENDPOINTS, old);
+      await deleteByUid(this.#client, ENDPOINTS, old);
     this.#gone.delete(key);
   }
 }

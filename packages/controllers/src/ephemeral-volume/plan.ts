@@ -4,7 +4,7 @@
 import type { Stored } from "@sagong/api";
 import type { PersistentVolumeClaim, Pod } from "@sagong/api/gen/core-v1";
 import { notForPod, volumeClaimName } from "@sagong/api/types";
-import { controllerRef, isGoing } from "@sagong/client/controller";
+import { controllerRef, isBeingDeleted } from "@sagong/client/controller";
 
 export type EphemeralPlan =
   | { readonly kind: "create"; readonly volume: string; readonly claim: PersistentVolumeClaim }
@@ -15,7 +15,7 @@ export function planEphemeral(
   pod: Stored<Pod>,
   find: (name: string) => PersistentVolumeClaim | undefined,
 ): readonly EphemeralPlan[] {
-  if (isGoing(pod)) return [];
+  if (isBeingDeleted(pod)) return [];
   return (pod.spec?.volumes ?? []).flatMap((volume): readonly EphemeralPlan[] => {
     const template = volume.ephemeral?.volumeClaimTemplate;
     if (!template) return [];

@@ -12,7 +12,7 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  patchThis,
+  patchIfUnchanged,
   type ResourcesChange,
   ServedResources,
   WorkQueue,
@@ -45,7 +45,9 @@ export class GarbageCollector implements Controller {
     this.#events = events;
     this.#resources = resources.filter(isCollected);
     for (const resource of this.#resources) context.informer(resource);
-    this.#served = new ServedResources(context, resources, (change) => this.#refollow(change));
+    this.#served = new ServedResources(context, resources, (change) =>
+      this.#resyncMonitors(change),
+    );
     this.#queue = new WorkQueue(
       (uid) => this.#reconcile(uid),
       context.queue("garbage_collector_attempt_to_delete"),
@@ -81,7 +83,7 @@ export class GarbageCollector implements Controller {
    * Follows changes of the served resources. The dependents of custom resources are collected even
    * if the definition was deleted before the informer reported the end of the resources.
    */
-  async #refollow({ added, removed }: ResourcesChange): Promise<void> {
+  async #resyncMonitors({ added, removed }: ResourcesChange): Promise<void> {
     const others = this.#resources.filter((one) => !removed.includes(one));
     this.#resources = [...others, ...added.filter(isCollected)];
     for (const resource of added.filter(isCollected)) this.#follow(resource);
@@ -145,7 +147,7 @@ export class GarbageCollector implements Controller {
       // A namespaced owner can only own objects in its own namespace.
       const elsewhere = known.resource.namespaced && known.object.metadata.namespace !== namespace;
       if (elsewhere) {
-        this.#tellOfStranger(owner, dependent);
+        this.#recordInvalidOwner(owner, dependent);
         return namespace === undefined ? "solid" : "dangling";
       }
       return isInForeground(known.object) ? "waiting" : "solid";
@@ -168,7 +170,7 @@ export class GarbageCollector implements Controller {
   }
 
   /** Records why the dependent is deleted: its owner is in another namespace. */
-  #tellOfStranger(owner: OwnerReference, { resource, object }: Known): void {
+  #recordInvalidOwner(owner: OwnerReference, { resource, object }: Known): void {
     const { namespace = "", name, uid } = object.metadata;
     const about = { apiVersion: apiVersionOf(resource), kind: resource.kind, namespace, name, uid };
     const named = `[${owner.apiVersion}/${owner.kind}, namespace: ${namespace}, name: ${owner.name}, uid: ${owner.uid}]`;
@@ -179,7 +181,7 @@ export class GarbageCollector implements Controller {
   async #deleteDependents({ resource, object }: Known): Promise<void> {
     const { uid } = object.metadata;
     const waiting = this.#graph.dependentsOf(uid);
-    this.#queue.rest(uid, waiting.length);
+    this.#queue.throttle(uid, waiting.length);
     for (const dependent of waiting) this.#queue.add(dependent.object.metadata.uid);
     if (waiting.some((dependent) => blocks(dependent.object, uid))) return;
     await this.#dropFinalizer({ resource, object }, FOREGROUND);
@@ -203,13 +205,15 @@ export class GarbageCollector implements Controller {
 
   async #setOwners({ resource, object }: Known, owners: readonly OwnerReference[]): Promise<void> {
     const metadata = { ownerReferences: owners };
-    await patchThis(this.#context.client, resource, object, { metadata });
+    await patchIfUnchanged(this.#context.client, resource, object, { metadata });
   }
 
   async #dropFinalizer({ resource, object }: Known, finalizer: string): Promise<void> {
     const { finalizers = [] } = object.metadata;
     const kept = finalizers.filter((one) => one !== finalizer);
-    await patchThis(this.#context.client, resource, object, { metadata: { finalizers: kept } });
+    await patchIfUnchanged(this.#context.client, resource, object, {
+      metadata: { finalizers: kept },
+    });
   }
 }
 

@@ -12,7 +12,7 @@ export interface Judgement {
  * The result of the first matching rule. Undefined if no rule matches; then the failure counts as
  * without a policy.
  */
-export function judgeFailure({ spec }: Job, pod: Pod): Judgement | undefined {
+export function matchPodFailurePolicy({ spec }: Job, pod: Pod): Judgement | undefined {
   for (const [at, rule] of (spec?.podFailurePolicy?.rules ?? []).entries()) {
     const what = matchOf(rule, pod);
     if (what !== undefined)
@@ -26,7 +26,7 @@ export function judgeFailure({ spec }: Job, pod: Pod): Judgement | undefined {
 
 /** Whether the failure counts towards the job's limits. */
 export function isCounted(job: Job, pod: Pod): boolean {
-  return judgeFailure(job, pod)?.action !== "Ignore";
+  return matchPodFailurePolicy(job, pod)?.action !== "Ignore";
 }
 
 function matchOf(

@@ -4,7 +4,7 @@ import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Container, Pod, PodTemplateSpec } from "@sagong/api/gen/core-v1";
 import { isActive, isTerminating } from "@sagong/api/types";
 import type { WantedPod } from "@sagong/client/controller";
-import { inDeletionOrder } from "../replica-set/deletion-order.js";
+import { sortForDeletion } from "../replica-set/deletion-order.js";
 import { type Failures, retryAtMs } from "./backoff.js";
 import { isCounted } from "./failure-policy.js";
 import { firstFree, hasIndex, type Indexes, union } from "./indexes.js";
@@ -134,7 +134,7 @@ function surplus(
   active: readonly Stored<Pod>[],
   { count, nowMs }: { readonly count: number; readonly nowMs: number },
 ): readonly Stored<Pod>[] {
-  const ordered = inDeletionOrder(active, { related: active, nowMs });
+  const ordered = sortForDeletion(active, { related: active, nowMs });
   if (!isIndexed(job)) return ordered.slice(0, Math.max(0, count));
   // If several pods have the same index, the last one in deletion order is kept.
   const keepers = new Map(ordered.map((pod) => [indexOf(pod, job), pod]));

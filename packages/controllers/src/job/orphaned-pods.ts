@@ -26,7 +26,7 @@ export class OrphanedPods {
     this.#context = context;
     this.#jobs = context.informer(JOBS);
     this.#pods = context.informer(PODS);
-    this.#queue = new WorkQueue((key) => this.#look(key), context.queue("job_orphan_pod"));
+    this.#queue = new WorkQueue((key) => this.#syncOrphan(key), context.queue("job_orphan_pod"));
   }
 
   start(): void {
@@ -65,7 +65,7 @@ export class OrphanedPods {
       );
   }
 
-  async #look(key: string): Promise<void> {
+  async #syncOrphan(key: string): Promise<void> {
     const pod = this.#pods.get(key);
     if (!pod || !isTracked(pod) || this.#ownerOf(pod) || (await this.#hasOwner(pod))) return;
     await releasePod(this.#context.client, pod);

@@ -2,7 +2,7 @@
 import type { Job, JobSpec } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { isBackoffLimitExceeded } from "./backoff-limit.js";
-import { judgeFailure } from "./failure-policy.js";
+import { matchPodFailurePolicy } from "./failure-policy.js";
 import { countCommon, countOf, parseIndexes } from "./indexes.js";
 import { hasFailed } from "./job-pod.js";
 import type { PodCounts } from "./pod-counts.js";
@@ -75,7 +75,7 @@ function failure(reason: string, message: string): Outcome {
 function byFailurePolicy(job: Job, pods: readonly Pod[]): Outcome | undefined {
   if (!job.spec?.podFailurePolicy) return undefined;
   for (const pod of pods) {
-    const judgement = hasFailed(pod, job) ? judgeFailure(job, pod) : undefined;
+    const judgement = hasFailed(pod, job) ? matchPodFailurePolicy(job, pod) : undefined;
     if (judgement?.action === "FailJob") return failure("PodFailurePolicy", judgement.why);
   }
   return undefined;

@@ -13,8 +13,8 @@
 import type { Stored } from "@sagong/api";
 import type { Job } from "@sagong/api/gen/batch-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
-import { isCounted, judgeFailure } from "./failure-policy.js";
-import { type Indexes, countOf, parseIndexes, union } from "./indexes.js";
+import { isCounted, matchPodFailurePolicy } from "./failure-policy.js";
+import { countOf, type Indexes, parseIndexes, union } from "./indexes.js";
 import {
   countAnnotation,
   hasFailed,
@@ -95,7 +95,7 @@ export function countPods(job: Job, pods: readonly Stored<Pod>[]): PodCounts {
 /** Whether the failure of this pod makes its whole index fail. */
 function failsIndex(job: Job, pod: Pod): boolean {
   if (!hasFailed(pod, job)) return false;
-  const action = judgeFailure(job, pod)?.action;
+  const action = matchPodFailurePolicy(job, pod)?.action;
   if (action === "FailIndex") return true;
   const limit = job.spec?.backoffLimitPerIndex ?? 0;
   return action !== "Ignore" && countAnnotation(pod, INDEX_FAILURES) >= limit;

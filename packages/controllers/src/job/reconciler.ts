@@ -66,7 +66,7 @@ export class JobController implements Controller {
     this.#jobs.onChange((now, _before, latest) => {
       if (!now) this.#failures.delete(latest.metadata.uid);
     });
-    this.#pods.follow((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.#queue.add(key));
     this.#orphans.start();
   }
 
@@ -79,7 +79,7 @@ export class JobController implements Controller {
     if (!job || isManagedByOthers(job)) return;
     const { uid } = job.metadata;
     const pods = await this.#pods.claim(job);
-    this.#queue.rest(key, pods.length);
+    this.#queue.throttle(key, pods.length);
     if (isFinished(job)) {
       this.#failures.delete(uid);
       return this.#release(pods.filter(isTracked));
@@ -120,8 +120,8 @@ export class JobController implements Controller {
   async #writeStatus(job: Stored<Job>, wanted: Job["status"]): Promise<void> {
     const { client } = this.#context;
     const written = await writeStatus(client, JOBS, { object: job, wanted, onlyThisVersion: true });
-    this.#written.wrote(written);
-    this.#tell(written, job);
+    this.#written.cacheWrite(written);
+    this.#recordEvents(written, job);
   }
 
   async #release(pods: readonly Stored<Pod>[]): Promise<void> {
@@ -143,7 +143,7 @@ export class JobController implements Controller {
     for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
 
-  #tell(now: Job, before: Job): void {
+  #recordEvents(now: Job, before: Job): void {
     const about = referenceTo(JOBS, now);
     const suspended = suspensionOf(now);
     if (suspended && suspended.status !== (suspensionOf(before)?.status ?? "False")) {

@@ -50,7 +50,7 @@ export class LoadBalancerController implements Controller {
       const key = keyText(keyOf(service));
       const had =
         before !== undefined && isOurs(before) && addressesOf(before).some(this.#isOfPool);
-      if (had && !(now && isOurs(now))) this.#tellOfEnd(service);
+      if (had && !(now && isOurs(now))) this.#recordDeletion(service);
       if (now && isOurs(now)) this.#queue.add(key);
       else this.#promised.delete(key);
     });
@@ -70,11 +70,11 @@ export class LoadBalancerController implements Controller {
       return;
     }
     const isNew = !this.#promised.has(key);
-    if (isNew) this.#tell(service, "EnsuringLoadBalancer", "Ensuring load balancer");
+    if (isNew) this.#recordEvent(service, "EnsuringLoadBalancer", "Ensuring load balancer");
     const found = this.#promised.get(key) ?? this.#choose(service);
     if (typeof found === "string") {
       const message = `Error syncing load balancer: failed to ensure load balancer: ${found}`;
-      this.#tell(service, "SyncLoadBalancerFailed", message);
+      this.#recordEvent(service, "SyncLoadBalancerFailed", message);
       return this.#queue.addAfter(key, RETRY_MS);
     }
     this.#promised.set(key, found);
@@ -82,7 +82,7 @@ export class LoadBalancerController implements Controller {
     const wanted = { ...service.status, loadBalancer: { ingress } };
     try {
       await writeStatus(this.#context.client, SERVICES, { object: service, wanted });
-      this.#tell(service, "EnsuredLoadBalancer", "Ensured load balancer");
+      this.#recordEvent(service, "EnsuredLoadBalancer", "Ensured load balancer");
     } catch (error) {
       // The service is gone, was replaced, or has another type now. The informer reports each of
       // these changes.
@@ -108,12 +108,12 @@ export class LoadBalancerController implements Controller {
     return addresses.length > 0 ? addresses : `no address for ${ipFamilies.join(", ")} is free`;
   }
 
-  #tellOfEnd(service: Service): void {
-    this.#tell(service, "DeletingLoadBalancer", "Deleting load balancer");
-    this.#tell(service, "DeletedLoadBalancer", "Deleted load balancer");
+  #recordDeletion(service: Service): void {
+    this.#recordEvent(service, "DeletingLoadBalancer", "Deleting load balancer");
+    this.#recordEvent(service, "DeletedLoadBalancer", "Deleted load balancer");
   }
 
-  #tell({ metadata }: Service, reason: string, message: string): void {
+  #recordEvent({ metadata }: Service, reason: string, message: string): void {
     const { namespace = "", name = "", uid = "", resourceVersion } = metadata;
     const about = { apiVersion: "v1", kind: "Service", namespace, name, uid, resourceVersion };
     const type = reason === "SyncLoadBalancerFailed" ? "Warning" : "Normal";

@@ -56,7 +56,7 @@ export class NamespaceController implements Controller {
         if (resource.namespaced) await this.#empty(name, resource, content);
       }
     }
-    await this.#tell(namespace, content);
+    await this.#updateConditions(namespace, content);
     const undiscovered = discoveryFailure(content.unknown) ?? [];
     const failures = content.failures.concat(undiscovered);
     if (failures.length > 0) throw new Error(failures.join("; "));
@@ -110,7 +110,7 @@ export class NamespaceController implements Controller {
     }
   }
 
-  async #tell(namespace: Namespace, content: Content): Promise<void> {
+  async #updateConditions(namespace: Namespace, content: Content): Promise<void> {
     const nowMs = this.#context.clock.wallMs();
     const before = namespace.status?.conditions ?? [];
     const conditions: readonly NamespaceCondition[] = contentConditions(before, content, nowMs);

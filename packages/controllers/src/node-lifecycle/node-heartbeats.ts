@@ -18,8 +18,8 @@ const MISSED_LOOKS = 3;
 
 export class NodeHeartbeats {
   readonly #periodMs: number;
-  readonly #heard = new Map<string, Heard>();
-  #lookedMs = Number.POSITIVE_INFINITY;
+  readonly #lastHeartbeats = new Map<string, Heard>();
+  #checkedMs = Number.POSITIVE_INFINITY;
 
   /** `periodMs`: time between two checks. */
   constructor(periodMs: number) {
@@ -28,8 +28,8 @@ export class NodeHeartbeats {
 
   /** Starts a check of all nodes. Call it before `silentMs`. */
   look(nowMs: number): void {
-    if (nowMs - this.#lookedMs > MISSED_LOOKS * this.#periodMs) this.restart(nowMs);
-    this.#lookedMs = nowMs;
+    if (nowMs - this.#checkedMs > MISSED_LOOKS * this.#periodMs) this.restart(nowMs);
+    this.#checkedMs = nowMs;
   }
 
   /** Time since the node's last heartbeat. A new node starts with 0. */
@@ -37,18 +37,19 @@ export class NodeHeartbeats {
     const uid = node.metadata.uid;
     const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
     const text = `${lease?.spec?.renewTime ?? ""}/${ready?.lastHeartbeatTime ?? ""}`;
-    const known = this.#heard.get(uid);
+    const known = this.#lastHeartbeats.get(uid);
     if (known?.text === text) return nowMs - known.atMs;
-    this.#heard.set(uid, { text, atMs: nowMs });
+    this.#lastHeartbeats.set(uid, { text, atMs: nowMs });
     return 0;
   }
 
   forget(uid: string): void {
-    this.#heard.delete(uid);
+    this.#lastHeartbeats.delete(uid);
   }
 
   /** Resets the silence of all nodes, because heartbeats could not be observed for a while. */
   restart(nowMs: number): void {
-    for (const [uid, { text }] of this.#heard) this.#heard.set(uid, { text, atMs: nowMs });
+    for (const [uid, { text }] of this.#lastHeartbeats)
+      this.#lastHeartbeats.set(uid, { text, atMs: nowMs });
   }
 }

@@ -49,7 +49,7 @@ export class NodePods {
     { taints, pods }: { readonly taints: readonly Taint[]; readonly pods: readonly Pod[] },
   ): Promise<number | undefined> {
     const nowMs = this.#context.clock.monotonicMs();
-    const seen = this.#seeTaints(node.metadata.uid, taints, nowMs);
+    const seen = this.#observeTaints(node.metadata.uid, taints, nowMs);
     let waitMs: number | undefined;
     for (const pod of pods) {
       if (pod.metadata.deletionTimestamp !== undefined) continue;
@@ -66,7 +66,11 @@ export class NodePods {
     this.#taintsSeen.delete(nodeUid);
   }
 
-  #seeTaints(uid: string, taints: readonly Taint[], nowMs: number): ReadonlyMap<string, number> {
+  #observeTaints(
+    uid: string,
+    taints: readonly Taint[],
+    nowMs: number,
+  ): ReadonlyMap<string, number> {
     const before = this.#taintsSeen.get(uid);
     const keys = taints.filter(({ effect }) => effect === "NoExecute").map(taintKey);
     const seen = new Map(keys.map((key) => [key, before?.get(key) ?? nowMs]));

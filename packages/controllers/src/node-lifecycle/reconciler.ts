@@ -11,7 +11,7 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  patchThis,
+  patchIfUnchanged,
   WorkQueue,
 } from "@sagong/client/controller";
 import {
@@ -119,13 +119,13 @@ export class NodeLifecycleController implements Controller {
       nodes.map((node) => this.#healthOf(node)),
       nowMs,
     );
-    this.#tellDisruption(wasNoneReady, nowMs);
+    this.#logDisruption(wasNoneReady, nowMs);
     for (const { metadata } of nodes) this.#queue.add(metadata.name);
     if (this.#closed) return;
     this.#timer = this.#context.clock.schedule(monitorMs, () => this.#monitor());
   }
 
-  #tellDisruption(wasNoneReady: boolean, nowMs: number): void {
+  #logDisruption(wasNoneReady: boolean, nowMs: number): void {
     const { logger } = this.#context;
     const { isNoneReady } = this.#pace;
     if (isNoneReady && !wasNoneReady) {
@@ -187,7 +187,7 @@ export class NodeLifecycleController implements Controller {
       const message = `Node ${name} status is now: NodeNotReady`;
       this.#events.record({ about: about(node), type: "Normal", reason: "NodeNotReady", message });
     }
-    if (taints) await patchThis(client, NODES, present, { spec: { taints } });
+    if (taints) await patchIfUnchanged(client, NODES, present, { spec: { taints } });
   }
 
   #nodeEvent(node: Node, reason: string, text: string): void {

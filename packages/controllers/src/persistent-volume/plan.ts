@@ -20,7 +20,7 @@ import {
   VOLUME_PROTECTION,
   waitsForConsumer,
 } from "@sagong/api/types";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 
 /**
  * Annotation of a volume that this controller has bound to a claim. Such a volume may be bound to
@@ -58,7 +58,7 @@ export interface ClaimEvent {
 
 export function planClaim(observation: ClaimObservation): ClaimPlan {
   const { claim, defaultClass, storageClass, isUsed } = observation;
-  if (isGoing(claim)) {
+  if (isBeingDeleted(claim)) {
     const { finalizers = [] } = claim.metadata;
     if (isUsed || !finalizers.includes(CLAIM_PROTECTION)) return { kind: "nothing" };
     return { kind: "release", finalizers: finalizers.filter((one) => one !== CLAIM_PROTECTION) };
@@ -146,7 +146,7 @@ export function planVolume(
   const isElsewhere = Boolean(taken) && taken !== metadata.name;
   const isTakenBack = isElsewhere && annotations[BOUND_BY_CONTROLLER] !== undefined;
   const status = { ...volume.status, ...phaseOf() };
-  const isFree = isGoing(volume) && status.phase !== "Bound";
+  const isFree = isBeingDeleted(volume) && status.phase !== "Bound";
   const isLeft = isFree && finalizers.includes(VOLUME_PROTECTION);
   const rest = finalizers.filter((one) => one !== VOLUME_PROTECTION);
   return { status, isTakenBack, ...(isLeft ? { finalizers: rest } : {}) };

@@ -29,7 +29,7 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  patchThis,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
   writeStatus,
@@ -128,12 +128,12 @@ export class PersistentVolumeController implements Controller {
         return;
       case "release": {
         const { finalizers } = plan;
-        await patchThis(client, CLAIMS, claim, { metadata: { finalizers } });
+        await patchIfUnchanged(client, CLAIMS, claim, { metadata: { finalizers } });
         return;
       }
       case "set-class": {
         const spec = { storageClassName: plan.name };
-        await patchThis(client, CLAIMS, claim, { spec });
+        await patchIfUnchanged(client, CLAIMS, claim, { spec });
         return;
       }
       case "bind":
@@ -142,16 +142,16 @@ export class PersistentVolumeController implements Controller {
         const wanted = { ...claim.status, phase: "Lost" };
         await writeStatus(client, CLAIMS, { object: claim, wanted, onlyThisVersion: true });
         const message = "Bound claim has lost its PersistentVolume. Data on the volume is lost!";
-        this.#tell(claim, { type: "Warning", reason: "ClaimLost", message });
+        this.#recordEvent(claim, { type: "Warning", reason: "ClaimLost", message });
         return;
       }
       case "ask": {
         const metadata = { annotations: plan.annotations };
-        await patchThis(client, CLAIMS, claim, { metadata });
+        await patchIfUnchanged(client, CLAIMS, claim, { metadata });
         return; // The new version triggers the next run.
       }
       case "wait":
-        this.#tell(claim, plan.event);
+        this.#recordEvent(claim, plan.event);
     }
   }
 
@@ -165,7 +165,7 @@ export class PersistentVolumeController implements Controller {
         ...(volume.spec?.claimRef ? {} : { annotations: { [BOUND_BY_CONTROLLER]: "yes" } }),
       };
       const spec = { claimRef: referenceTo(CLAIMS, claim) };
-      await patchThis(client, VOLUMES, volume, { metadata, spec });
+      await patchIfUnchanged(client, VOLUMES, volume, { metadata, spec });
     }
     const patch = bindingPatch(claim, volume.metadata.name);
     const bound = patch ? await client.patch(CLAIMS, keyOf(claim), patch, MERGE) : claim;
@@ -181,16 +181,16 @@ export class PersistentVolumeController implements Controller {
         return;
       case "grow-volume": {
         const { storage } = plan;
-        await patchThis(client, VOLUMES, volume, { spec: { capacity: { storage } } });
+        await patchIfUnchanged(client, VOLUMES, volume, { spec: { capacity: { storage } } });
         return; // The volume's new version triggers the next run.
       }
       case "grow-claim": {
         const { status: wanted } = plan;
         await writeStatus(client, CLAIMS, { object: claim, wanted, onlyThisVersion: true });
-        return this.#tell(claim, EXPANDED);
+        return this.#recordEvent(claim, EXPANDED);
       }
       case "wait":
-        this.#tell(claim, plan.event);
+        this.#recordEvent(claim, plan.event);
     }
   }
 
@@ -201,12 +201,12 @@ export class PersistentVolumeController implements Controller {
     const plan = planVolume(volume, await this.#claimOf(volume));
     if (plan.isTakenBack) {
       const metadata = { annotations: { [BOUND_BY_CONTROLLER]: null } };
-      await patchThis(client, VOLUMES, volume, { metadata, spec: { claimRef: null } });
+      await patchIfUnchanged(client, VOLUMES, volume, { metadata, spec: { claimRef: null } });
       return; // The new version triggers the next run.
     }
     if (plan.finalizers) {
       const { finalizers } = plan;
-      await patchThis(client, VOLUMES, volume, { metadata: { finalizers } });
+      await patchIfUnchanged(client, VOLUMES, volume, { metadata: { finalizers } });
       return;
     }
     await writeStatus(client, VOLUMES, {
@@ -229,7 +229,7 @@ export class PersistentVolumeController implements Controller {
     return claim?.metadata.uid === uid ? claim : undefined;
   }
 
-  #tell(claim: PersistentVolumeClaim, event: ClaimEvent): void {
+  #recordEvent(claim: PersistentVolumeClaim, event: ClaimEvent): void {
     this.#events.record({ about: referenceTo(CLAIMS, claim), ...event });
   }
 }

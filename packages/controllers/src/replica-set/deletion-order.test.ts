@@ -2,7 +2,7 @@ import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
-import { inDeletionOrder } from "./deletion-order.js";
+import { sortForDeletion } from "./deletion-order.js";
 
 const NOW = Date.parse("2026-01-02T00:00:00Z");
 const HOUR = 3_600_000;
@@ -51,9 +51,9 @@ const order = (
   pods: readonly Stored<Pod>[],
   related: readonly Pod[] = pods,
 ): (string | undefined)[] =>
-  inDeletionOrder(pods, { related, nowMs: NOW }).map(({ metadata }) => metadata.name);
+  sortForDeletion(pods, { related, nowMs: NOW }).map(({ metadata }) => metadata.name);
 
-describe("inDeletionOrder()", () => {
+describe("sortForDeletion()", () => {
   // In each pair the first pod must go first, although all later rules prefer the second.
   it.each<[string, Traits, Traits]>([
     ["unassigned before assigned", { node: "" }, { phase: "Pending", readyMs: -1 }],
@@ -74,7 +74,7 @@ describe("inDeletionOrder()", () => {
     const other = pod("other", { node: "crowded" });
     const fresh = pod("z", { node: "alone", readyMs: 4_000 });
     const related = [available, other, fresh];
-    const sorted = inDeletionOrder([available, fresh], { related, nowMs: NOW, minReadyMs: 5_000 });
+    const sorted = sortForDeletion([available, fresh], { related, nowMs: NOW, minReadyMs: 5_000 });
     expect(sorted).toEqual([fresh, available]);
   });
 

@@ -20,7 +20,7 @@ export interface DeletionContext {
 }
 
 /** Sorts pods so that the first one should be deleted first. */
-export function inDeletionOrder(
+export function sortForDeletion(
   pods: readonly Stored<Pod>[],
   { related, nowMs, minReadyMs = 0 }: DeletionContext,
 ): readonly Stored<Pod>[] {

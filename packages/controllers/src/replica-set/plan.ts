@@ -10,7 +10,7 @@ import {
   isReady,
   nextAvailableAtMs,
 } from "@sagong/api/types";
-import { inDeletionOrder } from "./deletion-order.js";
+import { sortForDeletion } from "./deletion-order.js";
 
 /** Common fields of replica sets and replication controllers. Only their selectors differ. */
 export interface Replicated extends KubeObject {
@@ -70,7 +70,7 @@ export function planReplicaSet(observation: ReplicaSetObservation): ReplicaSetPl
     remove:
       surplus === 0
         ? []
-        : inDeletionOrder(active, { related: related(), nowMs, minReadyMs }).slice(0, surplus),
+        : sortForDeletion(active, { related: related(), nowMs, minReadyMs }).slice(0, surplus),
     status: {
       ...statusOf(replicaSet, active, { minReadyMs, nowMs }),
       terminatingReplicas: terminating,

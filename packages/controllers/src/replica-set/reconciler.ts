@@ -8,12 +8,12 @@ import type { Pod } from "@sagong/api/gen/core-v1";
 import { isActive } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import {
-  asBefore,
   BY_CONTROLLER,
   type Controller,
   type ControllerContext,
   controllerOf,
   type EventRecorder,
+  keepObservedGeneration,
   PodControl,
   type PodOwners,
   WorkQueue,
@@ -52,7 +52,7 @@ export class ReplicatedController<O extends Replicated> implements Controller {
   }
 
   start(): void {
-    this.#pods.follow((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.#queue.add(key));
   }
 
   close(): Promise<void> {
@@ -63,16 +63,17 @@ export class ReplicatedController<O extends Replicated> implements Controller {
     const replicaSet = this.#replicaSets.get(key);
     if (!replicaSet) return;
     const pods = await this.#pods.claim(replicaSet);
-    this.#queue.rest(key, pods.length);
-    const related = (): readonly Pod[] => this.#related(replicaSet, pods);
+    this.#queue.throttle(key, pods.length);
+    const related = (): readonly Pod[] => this.#relatedPods(replicaSet, pods);
     const { resource, tellsTerminating } = this.#kind;
     const terminating = tellsTerminating ? this.#pods.countTerminating(replicaSet) : undefined;
     const nowMs = this.#context.clock.wallMs();
     const observation = { replicaSet, pods, related, terminating, nowMs };
     const plan = planReplicaSet(observation);
     const waitMs = this.#pods.waitMs(replicaSet);
-    const failure = waitMs === 0 ? await this.#manage(replicaSet, plan) : undefined;
-    const seen = waitMs === 0 ? plan.status : asBefore(plan.status, replicaSet.status);
+    const failure = waitMs === 0 ? await this.#manageReplicas(replicaSet, plan) : undefined;
+    const seen =
+      waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, replicaSet.status);
     const wanted = withFailure(observation, seen, failure?.condition);
     await writeStatus<Replicated>(this.#context.client, resource, { object: replicaSet, wanted });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
@@ -81,7 +82,7 @@ export class ReplicatedController<O extends Replicated> implements Controller {
   }
 
   /** Creates and deletes pods. Returns the failure, if there is any, in the form for the status. */
-  async #manage(
+  async #manageReplicas(
     replicaSet: Stored<O>,
     { create, remove }: ReplicaSetPlan,
   ): Promise<{ readonly condition: ReplicaSetFailure; readonly error: unknown } | undefined> {
@@ -96,7 +97,7 @@ export class ReplicatedController<O extends Replicated> implements Controller {
   }
 
   /** Active pods of this replica set and of its owner's other replica sets. */
-  #related(replicaSet: O, pods: readonly Pod[]): readonly Pod[] {
+  #relatedPods(replicaSet: O, pods: readonly Pod[]): readonly Pod[] {
     const owner = controllerOf(replicaSet)?.uid;
     if (owner === undefined) return pods;
     const siblings = this.#replicaSets.index(BY_CONTROLLER).get(owner);

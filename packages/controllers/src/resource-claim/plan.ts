@@ -16,7 +16,7 @@ import {
   isMadeFor,
   isReservedFor,
 } from "@sagong/api/types";
-import { controllerOf, controllerRef, isGoing } from "@sagong/client/controller";
+import { controllerOf, controllerRef, isBeingDeleted } from "@sagong/client/controller";
 
 /**
  * Annotation of a claim that was created for a pod: the name of the entry in the pod's
@@ -43,7 +43,7 @@ export function lackingClaims(
   /** Existing claims that the pod owns. */
   owned: readonly ResourceClaim[],
 ): readonly LackingClaim[] {
-  if (isGoing(pod) || isDoneWithClaims(pod)) return [];
+  if (isBeingDeleted(pod) || isDoneWithClaims(pod)) return [];
   return (pod.spec?.resourceClaims ?? []).flatMap((entry) => {
     if (!entry.resourceClaimTemplateName) return [];
     const known = claimNameOf(pod, entry);
@@ -96,7 +96,7 @@ export function claimStatuses(
 /** The claim's status with the pod added to `reservedFor`. Undefined if no change is needed. */
 export function reservation(claim: ResourceClaim, pod: Pod): ResourceClaimStatus | undefined {
   // For a pod without a node the scheduler makes the reservation.
-  if (!pod.spec?.nodeName || isGoing(pod) || isDoneWithClaims(pod)) return undefined;
+  if (!pod.spec?.nodeName || isBeingDeleted(pod) || isDoneWithClaims(pod)) return undefined;
   if (!claim.status?.allocation || isReservedFor(claim, pod) || !canBeReserved(claim))
     return undefined;
   const { reservedFor = [] } = claim.status;
@@ -131,13 +131,15 @@ export function planClaim(
   const { finalizers = [] } = claim.metadata;
   const isUnused = users.length === 0;
   const isDeallocated =
-    isUnused && finalizers.includes(CLAIM_FINALIZER) && (reservedFor.length > 0 || isGoing(claim));
+    isUnused &&
+    finalizers.includes(CLAIM_FINALIZER) &&
+    (reservedFor.length > 0 || isBeingDeleted(claim));
   const isMade = controllerOf(claim)?.kind === "Pod";
   const isOwnerDone = owner !== undefined && (!isMadeFor(claim, owner) || isDoneWithClaims(owner));
   const hasChanged = users.length < reservedFor.length || (isDeallocated && allocation);
   return {
     ...(hasChanged ? { status: isDeallocated ? {} : { ...claim.status, reservedFor: users } } : {}),
     ...(isDeallocated ? { finalizers: finalizers.filter((one) => one !== CLAIM_FINALIZER) } : {}),
-    isDeleted: isUnused && isMade && isOwnerDone && !isGoing(claim),
+    isDeleted: isUnused && isMade && isOwnerDone && !isBeingDeleted(claim),
   };
 }

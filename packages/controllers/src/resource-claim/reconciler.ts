@@ -21,7 +21,7 @@ import {
   type ControllerContext,
   controllerOf,
   type EventRecorder,
-  patchThis,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
   writeStatus,
@@ -30,8 +30,8 @@ import type { IndexDefinition } from "@sagong/client/informer";
 import {
   claimFromTemplate,
   claimStatuses,
-  lackingClaims,
   type LackingClaim,
+  lackingClaims,
   planClaim,
   reservation,
 } from "./plan.js";
@@ -146,18 +146,18 @@ export class ResourceClaimController implements Controller {
     const template = this.#templates.get(keyText({ namespace, name }));
     if (!template) {
       const missing = `resourceclaimtemplate.resource.k8s.io "${name}" not found`;
-      this.#tellFailure(pod, entry, `resource claim template "${name}": ${missing}`);
+      this.#recordFailure(pod, entry, `resource claim template "${name}": ${missing}`);
       return undefined;
     }
     try {
       return await client.create(CLAIMS, claimFromTemplate(pod, entry, template));
     } catch (error) {
-      this.#tellFailure(pod, entry, `create ResourceClaim: ${errorText(error)}`);
+      this.#recordFailure(pod, entry, `create ResourceClaim: ${errorText(error)}`);
       throw error;
     }
   }
 
-  #tellFailure(pod: Pod, { name }: PodResourceClaim, why: string): void {
+  #recordFailure(pod: Pod, { name }: PodResourceClaim, why: string): void {
     const message = `PodResourceClaim ${name}: ${why}`;
     const about = referenceTo(PODS, pod);
     this.#events.record({ about, type: "Warning", reason: "FailedResourceClaimCreation", message });
@@ -186,7 +186,7 @@ export class ResourceClaimController implements Controller {
     const { uid } = latest.metadata;
     try {
       const { finalizers } = plan;
-      if (finalizers) await patchThis(client, CLAIMS, latest, { metadata: { finalizers } });
+      if (finalizers) await patchIfUnchanged(client, CLAIMS, latest, { metadata: { finalizers } });
       if (plan.isDeleted) await client.delete(CLAIMS, keyOf(claim), { preconditions: { uid } });
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error; // Another client has deleted the claim.

@@ -21,7 +21,7 @@ import { type AwaitedWorkload, parseWaitFor, WAIT_FOR } from "@sagong/api/types"
 import {
   type Controller,
   type ControllerContext,
-  patchThis,
+  patchIfUnchanged,
   WorkQueue,
 } from "@sagong/client/controller";
 import { isFulfilled } from "./plan.js";
@@ -53,7 +53,7 @@ export class StartOrderController implements Controller {
     const changed = (now: KubeObject | undefined, before: KubeObject | undefined): void =>
       this.#check((now ?? before)?.metadata.namespace);
     this.#pods.onChange((now, before) => {
-      this.#note(now, before);
+      this.#onPodChange(now, before);
       changed(now, before);
     });
     this.#deployments.onChange(changed);
@@ -66,7 +66,7 @@ export class StartOrderController implements Controller {
     return this.#queue.close();
   }
 
-  #note(now: Pod | undefined, before: Pod | undefined): void {
+  #onPodChange(now: Pod | undefined, before: Pod | undefined): void {
     const pod = now ?? before;
     if (!pod) return;
     const { namespace = "" } = pod.metadata;
@@ -93,7 +93,7 @@ export class StartOrderController implements Controller {
       ({ name }) => name !== WAIT_FOR,
     );
     try {
-      await patchThis(this.#context.client, PODS, pod, { spec: { schedulingGates } });
+      await patchIfUnchanged(this.#context.client, PODS, pod, { spec: { schedulingGates } });
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error;
     }

@@ -3,7 +3,7 @@ import { isApiError, keyOf, keyText, PERSISTENT_VOLUME_CLAIMS, type Stored } fro
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
-import { type ControllerContext, patchThis } from "@sagong/client/controller";
+import { type ControllerContext, patchIfUnchanged } from "@sagong/client/controller";
 import { claimsOf, isClaimGoing, newOwnersOf } from "./claims.js";
 import { ordinalOf } from "./identity.js";
 
@@ -13,11 +13,11 @@ export class ClaimControl {
   readonly #context: ControllerContext;
   readonly #claims;
 
-  readonly #tell: TellOfSet;
+  readonly #recordEvent: TellOfSet;
 
   constructor(context: ControllerContext, tell: TellOfSet) {
     this.#context = context;
-    this.#tell = tell;
+    this.#recordEvent = tell;
     this.#claims = context.informer(PERSISTENT_VOLUME_CLAIMS);
   }
 
@@ -32,11 +32,11 @@ export class ClaimControl {
       if (claim) continue;
       try {
         await this.#context.client.create(PERSISTENT_VOLUME_CLAIMS, wanted);
-        this.#tell(set, "SuccessfulCreate", `Created claim: ${wanted.metadata.name}`);
+        this.#recordEvent(set, "SuccessfulCreate", `Created claim: ${wanted.metadata.name}`);
       } catch (error) {
         if (isApiError(error, "AlreadyExists")) continue; // The informer is late.
         const message = `Error creating claim ${wanted.metadata.name}: ${errorText(error)}`;
-        this.#tell(set, "FailedCreate", message);
+        this.#recordEvent(set, "FailedCreate", message);
         throw error;
       }
     }
@@ -52,7 +52,9 @@ export class ClaimControl {
         const ownerReferences = claim && newOwnersOf(set, { claim, pod, ordinal });
         if (!ownerReferences) continue;
         const { client } = this.#context;
-        await patchThis(client, PERSISTENT_VOLUME_CLAIMS, claim, { metadata: { ownerReferences } });
+        await patchIfUnchanged(client, PERSISTENT_VOLUME_CLAIMS, claim, {
+          metadata: { ownerReferences },
+        });
       }
     }
   }

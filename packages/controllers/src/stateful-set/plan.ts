@@ -21,7 +21,7 @@ import {
   isReady,
   nextAvailableAtMs,
 } from "@sagong/api/types";
-import { isGoing } from "@sagong/client/controller";
+import { isBeingDeleted } from "@sagong/client/controller";
 import { firstOrdinalOf, ordinalOf, revisionOf } from "./identity.js";
 
 export interface StatefulSetObservation {
@@ -91,7 +91,7 @@ function membersOf(observation: StatefulSetObservation, availability: Availabili
   const end = first + (set.spec?.replicas ?? 1);
   const all = pods.flatMap((pod): Member[] => {
     const ordinal = ordinalOf(set, pod);
-    const isWell = !isGoing(pod) && isAvailable(pod, availability);
+    const isWell = !isBeingDeleted(pod) && isAvailable(pod, availability);
     return ordinal === undefined ? [] : [{ ordinal, pod, isWell }];
   });
   const sorted = all.toSorted((a, b) => b.ordinal - a.ordinal);
@@ -133,7 +133,7 @@ function allAtOnce(members: Members): StatefulSetChange {
 }
 
 function staying(members: readonly Member[]): readonly Stored<Pod>[] {
-  return members.map(({ pod }) => pod).filter((pod) => !isGoing(pod));
+  return members.map(({ pod }) => pod).filter((pod) => !isBeingDeleted(pod));
 }
 
 /**
@@ -162,7 +162,7 @@ function outdated({ observation, first, end, byOrdinal }: Members): readonly Sto
   }
   for (let ordinal = end - 1; ordinal >= from; ordinal--) {
     const member = byOrdinal.get(ordinal);
-    if (member && isOld(member) && !isGoing(member.pod)) return [member.pod];
+    if (member && isOld(member) && !isBeingDeleted(member.pod)) return [member.pod];
     if (!member?.isWell) return [];
   }
   return [];
@@ -173,7 +173,7 @@ function statusOf(
   availability: Availability,
 ): StatefulSetStatus {
   const [before, after] = [current.metadata.name ?? "", update.metadata.name ?? ""];
-  const lasting = pods.filter((pod) => !isGoing(pod));
+  const lasting = pods.filter((pod) => !isBeingDeleted(pod));
   const readyReplicas = pods.filter(isReady).length;
   const updatedReplicas = lasting.filter((pod) => revisionOf(pod) === after).length;
   const wanted = set.spec?.replicas ?? 1;

@@ -5,11 +5,11 @@
 import { STATEFUL_SETS, type Stored } from "@sagong/api";
 import type { StatefulSet } from "@sagong/api/gen/apps-v1";
 import {
-  asBefore,
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
+  isBeingDeleted,
+  keepObservedGeneration,
   PodControl,
   RevisionHistory,
   WorkQueue,
@@ -44,7 +44,7 @@ export class StatefulSetController implements Controller {
       // set.
       isCandidate: (pod, set) => ordinalOf(set, pod) !== undefined,
     });
-    this.#claims = new ClaimControl(context, (...event) => this.#pods.event(...event));
+    this.#claims = new ClaimControl(context, (...event) => this.#pods.recordEvent(...event));
     this.#history = new RevisionHistory(context, {
       resource: STATEFUL_SETS,
       hashLabel: "controller.kubernetes.io/hash",
@@ -53,7 +53,7 @@ export class StatefulSetController implements Controller {
   }
 
   start(): void {
-    this.#pods.follow((key) => this.#queue.add(key));
+    this.#pods.watch((key) => this.#queue.add(key));
   }
 
   close(): Promise<void> {
@@ -63,18 +63,18 @@ export class StatefulSetController implements Controller {
   async #reconcile(key: string): Promise<void> {
     const set = this.#sets.get(key);
     // New objects would delay the deletion of the set.
-    if (!set || isGoing(set)) return this.#successors.forget(key);
-    const revisions = await this.#history.follow(set);
+    if (!set || isBeingDeleted(set)) return this.#successors.forget(key);
+    const revisions = await this.#history.sync(set);
     if (!revisions) return; // The status change triggers the next run.
     const { present: update, all } = revisions;
     const { currentRevision } = set.status ?? {};
     const current = all.find(({ metadata }) => metadata.name === currentRevision) ?? update;
     const pods = await this.#pods.claim(set);
-    this.#queue.rest(key, pods.length);
+    this.#queue.throttle(key, pods.length);
     const nowMs = this.#context.clock.wallMs();
     const plan = planStatefulSet({ set, pods, current, update, nowMs });
     const waitMs = this.#pods.waitMs(set);
-    const wanted = waitMs === 0 ? plan.status : asBefore(plan.status, set.status);
+    const wanted = waitMs === 0 ? plan.status : keepObservedGeneration(plan.status, set.status);
     await writeStatus(this.#context.client, STATEFUL_SETS, { object: set, wanted });
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
     if (waitMs > 0) return this.#queue.addAfter(key, waitMs);
@@ -90,7 +90,7 @@ export class StatefulSetController implements Controller {
     const live = [current.metadata.name, ...pods.map(revisionOf)].filter(
       (name) => name !== undefined,
     );
-    await this.#history.trim(set, revisions, new Set(live));
+    await this.#history.truncate(set, revisions, new Set(live));
   }
 
   /** Creates and deletes pods. Returns false if a pod must wait for a claim. */

@@ -51,7 +51,7 @@ describe("TokenSecretController", () => {
     });
     const token = textOf(secret, "token");
     const userOf = async (audience = API_AUDIENCE) =>
-      (await tokens.userOf(token, [audience]))?.user.name;
+      (await tokens.authenticate(token, [audience]))?.user.name;
     expect(await userOf()).toBe("system:serviceaccount:default:robot");
     // Kubernetes' controller manager deletes tokens that nobody has used for a year.
     const labels = {
@@ -73,7 +73,7 @@ describe("TokenSecretController", () => {
     await client.patch(SECRETS, KEY, { metadata: { labels } }, { type: "merge" });
     const dependencies = { client, clock, logger: silentLogger, newUid: randomUUID };
     const tokens = new ServiceAccountTokens({ ...dependencies, openKey: () => privateKey });
-    await expect(tokens.userOf(token, [])).rejects.toThrow("has been marked invalid");
+    await expect(tokens.authenticate(token, [])).rejects.toThrow("has been marked invalid");
   });
 
   it("deletes a secret whose account does not exist", async () => {

@@ -25,7 +25,7 @@ import {
   SECRET_NAMESPACE,
   SOURCE_PROTECTION,
 } from "@sagong/api/types";
-import { isGoing, referenceTo } from "@sagong/client/controller";
+import { isBeingDeleted, referenceTo } from "@sagong/client/controller";
 import { secretReference, SecretTemplateError } from "./secret-reference.js";
 
 export interface SnapshotObservation {
@@ -72,7 +72,7 @@ const NOTHING: SnapshotPlan = { kind: "nothing" };
 
 export function planSnapshot(observation: SnapshotObservation): SnapshotPlan {
   const { snapshot, content } = observation;
-  if (isGoing(snapshot)) return planDeletion(observation);
+  if (isBeingDeleted(snapshot)) return planDeletion(observation);
   const isReady = snapshot.status?.readyToUse === true;
   const isKnown = snapshot.status?.boundVolumeSnapshotContentName !== undefined;
   const isGiven = snapshot.spec.source.volumeSnapshotContentName !== undefined;
@@ -183,7 +183,7 @@ function planCreation(observation: SnapshotObservation): SnapshotPlan {
   if (!claim) return refuse(`${updating} ${name} on API server: cannot get claim from snapshot`);
   const { finalizers = [] } = claim.metadata;
   if (!finalizers.includes(CLAIM_AS_SOURCE)) {
-    if (!isGoing(claim))
+    if (!isBeingDeleted(claim))
       return { kind: "set-claim-finalizers", finalizers: [...finalizers, CLAIM_AS_SOURCE] };
     const why = "cannot add finalizer on claim because it is being deleted";
     return refuse(`${updating} ${claim.metadata.name} on API server: ${why}`);
@@ -299,7 +299,7 @@ const NS_PER_MS = 1e6;
 /** Removes the finalizer from the claim when no snapshot needs it any more. */
 function planRelease({ snapshot, claim, isClaimShared }: SnapshotObservation): SnapshotPlan {
   const { finalizers = [] } = claim?.metadata ?? {};
-  const isNeeded = isClaimShared || (!isGoing(snapshot) && !snapshot.status?.readyToUse);
+  const isNeeded = isClaimShared || (!isBeingDeleted(snapshot) && !snapshot.status?.readyToUse);
   if (isNeeded || !finalizers.includes(CLAIM_AS_SOURCE)) return NOTHING;
   return {
     kind: "set-claim-finalizers",
@@ -325,7 +325,7 @@ function planDeletion(observation: SnapshotObservation): SnapshotPlan {
   if (content && content.metadata.annotations?.[BEING_DELETED] === undefined)
     return { kind: "mark-content" };
   const isTaken = content?.spec.deletionPolicy === "Delete";
-  if (isTaken && !isGoing(content)) return { kind: "delete-content" };
+  if (isTaken && !isBeingDeleted(content)) return { kind: "delete-content" };
   const release = planRelease(observation);
   if (release.kind !== "nothing") return release;
   const gone = isTaken ? [SOURCE_PROTECTION] : own;

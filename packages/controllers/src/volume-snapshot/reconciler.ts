@@ -20,7 +20,7 @@ import {
   type Controller,
   type ControllerContext,
   type EventRecorder,
-  patchThis,
+  patchIfUnchanged,
   referenceTo,
   WorkQueue,
   writeStatus,
@@ -134,20 +134,20 @@ export class VolumeSnapshotController implements Controller {
       case "nothing":
         return;
       case "wait":
-        return this.#tell(snapshot, plan.event);
+        return this.#recordEvent(snapshot, plan.event);
       case "set-class": {
         const spec = { volumeSnapshotClassName: plan.name };
-        await patchThis(client, SNAPSHOTS, snapshot, { spec });
+        await patchIfUnchanged(client, SNAPSHOTS, snapshot, { spec });
         return;
       }
       case "set-finalizers": {
         const { finalizers } = plan;
-        await patchThis(client, SNAPSHOTS, snapshot, { metadata: { finalizers } });
+        await patchIfUnchanged(client, SNAPSHOTS, snapshot, { metadata: { finalizers } });
         return;
       }
       case "set-claim-finalizers": {
         const { finalizers } = plan;
-        if (claim) await patchThis(client, CLAIMS, claim, { metadata: { finalizers } });
+        if (claim) await patchIfUnchanged(client, CLAIMS, claim, { metadata: { finalizers } });
         return;
       }
       case "create-content": {
@@ -155,7 +155,7 @@ export class VolumeSnapshotController implements Controller {
           if (!isApiError(error, "AlreadyExists")) throw error; // The informer is late.
         });
         const message = `Waiting for a snapshot ${key} to be created by the CSI driver.`;
-        return this.#tell(snapshot, { type: "Normal", reason: "CreatingSnapshot", message });
+        return this.#recordEvent(snapshot, { type: "Normal", reason: "CreatingSnapshot", message });
       }
       case "bind-content":
         await client.patch(CONTENTS, { name: contentName }, { spec: plan.spec }, MERGE);
@@ -173,7 +173,7 @@ export class VolumeSnapshotController implements Controller {
       case "report": {
         const { status: wanted, events } = plan;
         await writeStatus(client, SNAPSHOTS, { object: snapshot, wanted, onlyThisVersion: true });
-        for (const event of events) this.#tell(snapshot, event);
+        for (const event of events) this.#recordEvent(snapshot, event);
         return;
       }
       case "fail": {
@@ -182,7 +182,7 @@ export class VolumeSnapshotController implements Controller {
         const error = { time: this.#context.nowText(), message };
         const wanted = { ...snapshot.status, readyToUse: false, error };
         await writeStatus(client, SNAPSHOTS, { object: snapshot, wanted, onlyThisVersion: true });
-        this.#tell(snapshot, { type: "Warning", reason, message });
+        this.#recordEvent(snapshot, { type: "Warning", reason, message });
       }
     }
   }
@@ -191,10 +191,10 @@ export class VolumeSnapshotController implements Controller {
     const content = this.#contents.get(name);
     const finalizers = content && contentFinalizers(content);
     if (!finalizers) return;
-    await patchThis(this.#context.client, CONTENTS, content, { metadata: { finalizers } });
+    await patchIfUnchanged(this.#context.client, CONTENTS, content, { metadata: { finalizers } });
   }
 
-  #tell(snapshot: VolumeSnapshot, event: SnapshotEvent): void {
+  #recordEvent(snapshot: VolumeSnapshot, event: SnapshotEvent): void {
     this.#events.record({ about: referenceTo(SNAPSHOTS, snapshot), ...event });
   }
 }

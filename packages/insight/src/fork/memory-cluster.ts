@@ -15,7 +15,12 @@ import { loadSchema } from "@sagong/api/load-schema";
 import { ServerSchema } from "@sagong/api/schema";
 import type { AdmissionChain } from "@sagong/apiserver";
 import { InProcessClient, Registry } from "@sagong/apiserver/registry";
-import { MemoryStorage, objectKey, storable, toStored } from "@sagong/apiserver/storage";
+import {
+  MemoryStorage,
+  objectKey,
+  toStored,
+  withoutResourceVersion,
+} from "@sagong/apiserver/storage";
 import { type Clock, seededRandom, silentLogger } from "@sagong/base";
 
 export interface MemoryCluster {
@@ -73,7 +78,7 @@ export async function openMemoryCluster({
     for (const object of items) {
       await storage.create(
         objectKey(kind, keyOf(object)),
-        storable(toStored(schema, kind, object)),
+        withoutResourceVersion(toStored(schema, kind, object)),
       );
     }
   }

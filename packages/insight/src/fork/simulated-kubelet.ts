@@ -45,7 +45,7 @@ export class SimulatedKubelet {
     const { pods } = this.#dependencies;
     for (const pod of pods.list()) if (pod.spec?.nodeName) this.#started.add(uidOf(pod));
     pods.onChange((now) => {
-      if (now?.spec?.nodeName) this.#look(now);
+      if (now?.spec?.nodeName) this.#syncPod(now);
     });
   }
 
@@ -53,7 +53,7 @@ export class SimulatedKubelet {
     return this.#tasks.settled();
   }
 
-  #look(pod: Stored<Pod>): void {
+  #syncPod(pod: Stored<Pod>): void {
     const { clock } = this.#dependencies;
     const uid = uidOf(pod);
     if (pod.metadata.deletionTimestamp !== undefined) {

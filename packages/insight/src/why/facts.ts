@@ -138,7 +138,7 @@ export class Facts {
     resource: Resource<T>,
     namespace?: string,
   ): readonly Stored<T>[] | undefined {
-    const reply = this.#ask({ kind: "list", resource, namespace });
+    const reply = this.#replyTo({ kind: "list", resource, namespace });
     return reply?.kind === "objects" ? (reply.items as readonly Stored<T>[]) : undefined; // The reply has this type.
   }
 
@@ -147,7 +147,7 @@ export class Facts {
     resource: Resource<T>,
     key: ObjectKey,
   ): Stored<T> | "absent" | undefined {
-    const reply = this.#ask({ kind: "object", resource, key });
+    const reply = this.#replyTo({ kind: "object", resource, key });
     if (reply?.kind !== "objects") return undefined;
     return (reply.items[0] as Stored<T> | undefined) ?? "absent"; // The reply contains an object of this resource.
   }
@@ -160,7 +160,7 @@ export class Facts {
 
   /** Events about an object, oldest first. */
   events(about: KubeObject): readonly Event[] {
-    const reply = this.#ask({ kind: "events", about });
+    const reply = this.#replyTo({ kind: "events", about });
     const events = reply?.kind === "objects" ? (reply.items as readonly Event[]) : []; // The reply contains events.
     return events.map((event) =>
       event.message?.startsWith(COMBINED)
@@ -171,29 +171,29 @@ export class Facts {
 
   /** Free resources of a node. Undefined if the node does not respond. */
   room(node: string): NodeRoom | undefined {
-    const reply = this.#ask({ kind: "room", node });
+    const reply = this.#replyTo({ kind: "room", node });
     return reply?.kind === "room" ? reply.room : undefined;
   }
 
   /** Changes of an object, oldest first. Empty if the server stores no history. */
   changes(resource: Resource, key: ObjectKey): readonly PastChange[] {
-    const reply = this.#ask({ kind: "changes", resource, key });
+    const reply = this.#replyTo({ kind: "changes", resource, key });
     return reply?.kind === "changes" ? reply.changes : [];
   }
 
   /** The last lines of a container's log. */
   log(of: ContainerLog): readonly string[] {
-    const reply = this.#ask({ kind: "log", of });
+    const reply = this.#replyTo({ kind: "log", of });
     return reply?.kind === "lines" ? reply.lines : [];
   }
 
   /** Listeners of a pod. Undefined if they are unknown. */
   listeners(of: PodPlace): readonly Listener[] | undefined {
-    const reply = this.#ask({ kind: "listeners", of });
+    const reply = this.#replyTo({ kind: "listeners", of });
     return reply?.kind === "listeners" ? reply.listeners : undefined;
   }
 
-  #ask(question: Question): Reply | undefined {
+  #replyTo(question: Question): Reply | undefined {
     const key = questionKey(question);
     const reply = this.#replies.get(key);
     if (!reply) this.#open.set(key, question);

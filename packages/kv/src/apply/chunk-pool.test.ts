@@ -7,18 +7,18 @@ describe("ChunkPool", () => {
     const pool = new ChunkPool(new VirtualClock());
     const [first, second] = [pool.take(), pool.take()];
     expect(first).not.toBe(second);
-    pool.giveBack([first]);
+    pool.release([first]);
     expect(pool.take()).toBe(first);
     expect(pool.take()).not.toBe(second);
   });
 
-  it("giveBack() keeps at most 32 MiB, and frees it after ten idle seconds", () => {
+  it("release() keeps at most 32 MiB, and frees it after ten idle seconds", () => {
     const clock = new VirtualClock();
     const pool = new ChunkPool(clock);
-    pool.giveBack(Array.from({ length: 600 }, () => new Uint8Array(CHUNK_BYTES)));
+    pool.release(Array.from({ length: 600 }, () => new Uint8Array(CHUNK_BYTES)));
     expect(pool.freeBytes).toBe(32 * 1024 * 1024);
     clock.advance(9_000);
-    pool.giveBack([pool.take()]);
+    pool.release([pool.take()]);
     clock.advance(9_000);
     expect(pool.freeBytes).toBeGreaterThan(0);
     clock.advance(1_000);
@@ -28,9 +28,9 @@ describe("ChunkPool", () => {
   it("close() frees all chunks, including those returned later", () => {
     const pool = new ChunkPool(new VirtualClock());
     const [first, second] = [pool.take(), pool.take()];
-    pool.giveBack([first]);
+    pool.release([first]);
     pool.close();
-    pool.giveBack([second]);
+    pool.release([second]);
     expect(pool.freeBytes).toBe(0);
   });
 });

@@ -36,7 +36,7 @@ export class ChunkPool {
   }
 
   /** Takes back chunks from `take`. Each chunk may be given back only once, and nobody may read it afterwards. */
-  giveBack(chunks: readonly Uint8Array[]): void {
+  release(chunks: readonly Uint8Array[]): void {
     if (this.#isClosed) return;
     for (const chunk of chunks) {
       if (this.freeBytes < KEPT_BYTES_MAX) this.#free.push(chunk);

@@ -25,11 +25,11 @@ import type { KeyHistory } from "../mvcc/key-history.js";
 import { keyRange } from "../mvcc/key-index.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 import {
-  deletionReadsMuch,
+  isLargeDeletion,
+  isLargeTxn,
   type Postponed,
   postponeRange,
   readOfDeleted,
-  txnReadsMuch,
 } from "./postponed-reads.js";
 import { range, type RangeOptions } from "./range.js";
 import { chooseTxnPath, isReadOnlyTxn, operationsOn, runTxn, type TxnPath } from "./txn.js";
@@ -51,7 +51,7 @@ export class KeyOperations {
 
   deleteRange(
     request: DeleteRangeRequest,
-    postpones: boolean = deletionReadsMuch(request),
+    postpones: boolean = isLargeDeletion(request),
   ): Postponed<DeleteRangeResponse> {
     this.#store.operations.deletes++;
     const keys = keyRange(toBinaryString(request.key), toBinaryString(request.rangeEnd));
@@ -76,14 +76,14 @@ export class KeyOperations {
     if (isReadOnlyTxn(request)) return this.evaluate(request);
     const path = chooseTxnPath(this.#store, request);
     this.#checkTxn(request, path);
-    const postpones = txnReadsMuch(request);
+    const postpones = isLargeTxn(request);
     return runTxn(request, path, (op) => this.#runOp(op, postpones));
   }
 
   /** Answers a read-only transaction from the current state, without the log. */
   evaluate(request: TxnRequest, options: Pick<RangeOptions, "hidden"> = {}): TxnResponse {
     const path = chooseTxnPath(this.#store, request);
-    const postpones = txnReadsMuch(request);
+    const postpones = isLargeTxn(request);
     return runTxn(request, path, (op) => this.#runRead(op, postpones, options));
   }
 
@@ -102,7 +102,7 @@ export class KeyOperations {
     operations.putBytes += request.key.length + request.value.length;
     const key = this.#store.index.textOf(request.key);
     const wantsPrevious = request.prevKv || request.ignoreValue || request.ignoreLease;
-    const previous = wantsPrevious ? this.#previous(key) : undefined;
+    const previous = wantsPrevious ? this.#prevKv(key) : undefined;
     const lease = request.ignoreLease ? (previous?.lease ?? 0n) : request.lease;
     this.#store.put(key, {
       value: request.ignoreValue ? (previous?.value ?? request.value) : request.value,
@@ -113,7 +113,7 @@ export class KeyOperations {
   }
 
   /** The current pair, including changes by earlier operations of the same transaction. */
-  #previous(key: string): KeyValue | undefined {
+  #prevKv(key: string): KeyValue | undefined {
     return this.#store.get(key, this.#store.writeRevision);
   }
 

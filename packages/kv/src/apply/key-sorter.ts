@@ -28,8 +28,8 @@ export class KeySorter {
 
   add(key: string, rank: Rank): void {
     const one = { key, rank, order: this.#added++ };
-    if (this.#heap.length < this.#limit) this.#rise(one);
-    else if (this.#isAfter(this.#at(0), one)) this.#sink(one);
+    if (this.#heap.length < this.#limit) this.#siftUp(one);
+    else if (this.#isAfter(this.#at(0), one)) this.#siftDown(one);
   }
 
   /** Puts one more key into its place. Returns false if all keys are sorted. Call it after the last `add`. */
@@ -38,7 +38,7 @@ export class KeySorter {
     const last = this.#heap.pop();
     if (top === undefined || last === undefined) return false;
     this.#reversed.push(top.key);
-    if (last !== top) this.#sink(last);
+    if (last !== top) this.#siftDown(last);
     return true;
   }
 
@@ -48,7 +48,7 @@ export class KeySorter {
   }
 
   /** Adds a key at the bottom of the heap, and moves it up to its place. */
-  #rise(one: RankedKey): void {
+  #siftUp(one: RankedKey): void {
     let at = this.#heap.length;
     while (at > 0 && this.#isAfter(one, this.#at((at - 1) >> 1))) {
       this.#heap[at] = this.#at((at - 1) >> 1);
@@ -58,7 +58,7 @@ export class KeySorter {
   }
 
   /** Replaces the top of the heap by a key, and moves it down to its place. */
-  #sink(one: RankedKey): void {
+  #siftDown(one: RankedKey): void {
     const { length } = this.#heap;
     let at = 0;
     for (let child = 1; child < length; child = 2 * at + 1) {

@@ -58,7 +58,7 @@ export class PairWriter {
   toMessage(parts: readonly Uint8Array[]): EncodedMessage {
     const [pool, lent] = [this.#pool, this.#lent];
     if (pool === undefined || lent.length === 0) return new EncodedMessage(parts);
-    return new EncodedMessage(parts, () => pool.giveBack(lent.splice(0)));
+    return new EncodedMessage(parts, () => pool.release(lent.splice(0)));
   }
 
   /** Begins a pair of `length` bytes, and makes room for the `copied` bytes of it. */

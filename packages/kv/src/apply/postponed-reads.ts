@@ -24,11 +24,11 @@ export type Postponed<Response extends RangeResponse | DeleteRangeResponse> = Re
 /** Maximum number of single keys that a transaction reads while it is applied. */
 const IMMEDIATE_KEYS_MAX = 16;
 
-export function deletionReadsMuch({ prevKv, rangeEnd }: DeleteRangeRequest): boolean {
+export function isLargeDeletion({ prevKv, rangeEnd }: DeleteRangeRequest): boolean {
   return prevKv && rangeEnd.length > 0;
 }
 
-export function txnReadsMuch(request: TxnRequest): boolean {
+export function isLargeTxn(request: TxnRequest): boolean {
   return keysReadMax(request) > IMMEDIATE_KEYS_MAX;
 }
 

@@ -222,13 +222,15 @@ describe("RangeCursor", () => {
     const fixture = filled(2_000, 10);
     const before = range(fixture.store, rangeRequest("key", ALL));
     const twin = filled(2_000, 10);
-    const response = run(fixture, rangeRequest("key", ALL), () => fixture.store.adopt(twin.store));
+    const response = run(fixture, rangeRequest("key", ALL), () =>
+      fixture.store.replaceWith(twin.store),
+    );
     expect(response.kvs).toEqual(before.kvs);
     const ahead = filled(2_000, 10);
     ahead.put("key", "ahead");
     ahead.compact(2_002);
     expect(() =>
-      run(fixture, rangeRequest("key", ALL), () => fixture.store.adopt(ahead.store)),
+      run(fixture, rangeRequest("key", ALL), () => fixture.store.replaceWith(ahead.store)),
     ).toThrow("mvcc: required revision has been compacted");
     expect(fixture.store.isCleanUpHeld).toBe(false);
   });

@@ -33,7 +33,7 @@ import { type Version, versionBytesMax, VersionHead, writeVersion } from "../mvc
 import type { ChunkPool } from "./chunk-pool.js";
 import { KeySorter, type Rank } from "./key-sorter.js";
 import { PairWriter } from "./pair-writer.js";
-import { fetchCount, isFiltered, limitOf, passes, sorts } from "./range.js";
+import { fetchCount, isFiltered, limitOf, matchesFilters, needsSort } from "./range.js";
 
 export interface ReadableState {
   readonly store: MvccStore;
@@ -122,7 +122,7 @@ export class RangeCursor {
     this.#isFiltered = isFiltered(request);
     this.#limit = request.countOnly ? 0 : limitOf(request);
     const isDescending = request.sortOrder === SortOrder.DESCEND;
-    if (sorts(request)) this.#sorter = new KeySorter({ isDescending, limit: this.#limit });
+    if (needsSort(request)) this.#sorter = new KeySorter({ isDescending, limit: this.#limit });
     this.#fetch = this.#sorter || this.#isFiltered ? fetchCount(request) : this.#limit;
     this.#loads = store.loads;
     const isPresent = upTo.sub === Infinity && store.isPresent(upTo.main);
@@ -195,7 +195,7 @@ export class RangeCursor {
     return this.#upTo.sub === Infinity ? this.#upTo.main : this.#upTo.main - 1;
   }
 
-  /** An image has replaced the content of the store. It still holds this revision, unless it has been compacted. */
+  /** A snapshot has replaced the content of the store. It still holds this revision, unless it has been compacted. */
   #checkLoads(): void {
     const { loads, compactRevision } = this.#store;
     if (loads !== this.#loads && this.#oldestRevision < compactRevision) {
@@ -235,7 +235,7 @@ export class RangeCursor {
   }
 
   #consider(history: KeyHistory, position: number): void {
-    if (this.#isFiltered && !passes(this.#request, this.#headAt(history, position))) return;
+    if (this.#isFiltered && !matchesFilters(this.#request, this.#headAt(history, position))) return;
     this.#matching++;
     if (this.#sorter) this.#sorter.add(history.key, this.#rankAt(history, position));
     else if (this.#taken < this.#limit) this.#take(history, position);

@@ -44,18 +44,18 @@ export function range(
       return known !== undefined && found.length >= fetch;
     });
   }
-  return arrange(request, { found, count });
+  return sortAndLimit(request, { found, count });
 }
 
 /** Builds the response to `request` from the first `fetchCount` pairs of its keys and the number of all its keys. */
-export function arrange(
+export function sortAndLimit(
   request: RangeRequest,
   { found, count }: { readonly found: KeyValue[]; readonly count: number },
 ): RangeResponse {
   if (request.countOnly) return RangeResponse.create({ count });
   const filtered = isFiltered(request);
-  const passing = filtered ? found.filter((kv) => passes(request, kv)) : found;
-  const result = sorts(request) ? sort(passing, request) : passing;
+  const passing = filtered ? found.filter((kv) => matchesFilters(request, kv)) : found;
+  const result = needsSort(request) ? sort(passing, request) : passing;
   const matching = filtered ? result.length : count;
   const kvs = result.slice(0, Math.min(limitOf(request), result.length));
   return RangeResponse.create({
@@ -74,7 +74,7 @@ export function fetchCount(request: RangeRequest): number {
   const limit = limitOf(request);
   if (request.countOnly) return 0;
   if (isFiltered(request) || request.sortOrder !== SortOrder.NONE) return Number.POSITIVE_INFINITY;
-  return sorts(request) ? limit + 1 : limit;
+  return needsSort(request) ? limit + 1 : limit;
 }
 
 export function limitOf({ limit }: RangeRequest): number {
@@ -96,7 +96,7 @@ export function isFiltered(request: RangeRequest): boolean {
   );
 }
 
-export function passes(
+export function matchesFilters(
   request: RangeRequest,
   kv: Pick<KeyValue, "modRevision" | "createRevision">,
 ): boolean {
@@ -109,19 +109,19 @@ export function passes(
 }
 
 /** Keys are already in ascending order. */
-export function sorts({ sortOrder, sortTarget }: RangeRequest): boolean {
+export function needsSort({ sortOrder, sortTarget }: RangeRequest): boolean {
   if (sortTarget === SortTarget.KEY) return sortOrder === SortOrder.DESCEND;
   return true;
 }
 
 function sort(kvs: KeyValue[], { sortOrder, sortTarget }: RangeRequest): KeyValue[] {
-  const compare = comparison(sortTarget);
+  const compare = comparatorOf(sortTarget);
   // The order NONE with a target other than the key sorts ascending (a quirk of etcd that we keep).
   const sign = sortOrder === SortOrder.DESCEND ? -1 : 1;
   return kvs.sort((a, b) => sign * compare(a, b));
 }
 
-function comparison(target: number): (a: KeyValue, b: KeyValue) => number {
+function comparatorOf(target: number): (a: KeyValue, b: KeyValue) => number {
   switch (target) {
     case SortTarget.VERSION:
       return (a, b) => a.version - b.version;

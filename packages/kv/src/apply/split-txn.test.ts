@@ -17,7 +17,7 @@ import { contains, keyRange } from "../mvcc/key-index.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { rangeRequest, StateFixture, text } from "../testing/state-fixture.js";
 import { openRange } from "./range-cursor.js";
-import { arrange, fetchCount, range } from "./range.js";
+import { fetchCount, range, sortAndLimit } from "./range.js";
 import { joinTxn, splitTxn } from "./split-txn.js";
 
 const HIDDEN = { start: "c", end: "e" };
@@ -40,7 +40,7 @@ function expected(fixture: StateFixture, request: RangeRequest): RangeResponse {
     const name = toBinaryString(key);
     return contains(asked, name) && !contains(HIDDEN, name);
   });
-  return arrange(request, { found: kvs.slice(0, fetchCount(request)), count: kvs.length });
+  return sortAndLimit(request, { found: kvs.slice(0, fetchCount(request)), count: kvs.length });
 }
 
 function byCursor(fixture: StateFixture, request: RangeRequest): RangeResponse {

@@ -18,7 +18,7 @@ import {
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
 import { type KeyRange, keyRange, overlaps, without } from "../mvcc/key-index.js";
 import type { Asked } from "./guarded-keys.js";
-import { arrange, fetchCount } from "./range.js";
+import { fetchCount, sortAndLimit } from "./range.js";
 
 /**
  * Returns the transaction to commit instead of `request`. `joinTxn` turns its answer into the
@@ -107,7 +107,7 @@ function joinRange(request: RangeRequest, { responses }: TxnResponse): RangeResp
   );
   const found = parts.flatMap(({ kvs }) => kvs).slice(0, fetchCount(request));
   const count = parts.reduce((sum, part) => sum + part.count, 0);
-  return { ...arrange(request, { found, count }), header: parts.at(-1)?.header };
+  return { ...sortAndLimit(request, { found, count }), header: parts.at(-1)?.header };
 }
 
 function joinDeleteRange({ responses }: TxnResponse): DeleteRangeResponse {

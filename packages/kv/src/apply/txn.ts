@@ -29,7 +29,7 @@ export interface TxnPath {
 const NONE_NESTED: ReadonlyMap<number, TxnPath> = new Map();
 
 export function chooseTxnPath(store: MvccStore, request: TxnRequest): TxnPath {
-  const succeeded = request.compare.every((compare) => holds(store, compare));
+  const succeeded = request.compare.every((compare) => evaluateCompare(store, compare));
   const ops = succeeded ? request.success : request.failure;
   if (!ops.some(({ request: op }) => op?.kind === "requestTxn"))
     return { succeeded, nested: NONE_NESTED };
@@ -98,21 +98,25 @@ export function isSerializableTxn({ success, failure }: TxnRequest): boolean {
  * Whether all keys of the range satisfy the comparison. If the range contains no key, the
  * comparison is evaluated for a missing key.
  */
-function holds(store: MvccStore, compare: Compare): boolean {
+function evaluateCompare(store: MvccStore, compare: Compare): boolean {
   const key = toBinaryString(compare.key);
-  if (compare.rangeEnd.length === 0) return holdsFor(store, compare, store.index.get(key));
+  if (compare.rangeEnd.length === 0) return evaluateCompareOn(store, compare, store.index.get(key));
   let all = true;
   let any = false;
   const keys = keyRange(key, toBinaryString(compare.rangeEnd));
   store.forEachAt(keys, store.revision, (_key, history) => {
     any = true;
-    all = holdsFor(store, compare, history);
+    all = evaluateCompareOn(store, compare, history);
     return !all;
   });
-  return any ? all : holdsFor(store, compare, undefined);
+  return any ? all : evaluateCompareOn(store, compare, undefined);
 }
 
-function holdsFor(store: MvccStore, compare: Compare, history: KeyHistory | undefined): boolean {
+function evaluateCompareOn(
+  store: MvccStore,
+  compare: Compare,
+  history: KeyHistory | undefined,
+): boolean {
   const difference = differenceOf(store, compare, history);
   // A value comparison with a missing key is never true, not even NOT_EQUAL.
   if (difference === undefined) return false;

@@ -132,7 +132,7 @@ export class AuthStore {
     }
   }
 
-  /** Returns a store without users, to load an image into. */
+  /** Returns a store without users, to load a snapshot into. */
   empty(): AuthStore {
     return new AuthStore(this.#backend);
   }

@@ -176,7 +176,7 @@ describe("BlockFiles", () => {
     await files.close();
   });
 
-  it("sparse() lists small files left by restarts, even if all their blocks are live", async () => {
+  it("findSparseFiles() lists small files left by restarts, even if all their blocks are live", async () => {
     let references: readonly BlockReference[] = [];
     for (let i = 0; i < 3; i++) {
       const files = await open();
@@ -185,11 +185,11 @@ describe("BlockFiles", () => {
     }
     const files = await open();
     references = references.concat(await files.append([block(3)]));
-    expect([...files.sparse(keepAll(references))]).toEqual([1, 3]);
+    expect([...files.findSparseFiles(keepAll(references))]).toEqual([1, 3]);
     await files.close();
   });
 
-  it("sparse() lists mostly dead files, and ends the current file if it is one of them", async () => {
+  it("findSparseFiles() lists mostly dead files, and ends the current file if it is one of them", async () => {
     const files = await open(900);
     const references = await files.append(Array.from({ length: 8 }, (_, i) => block(i)));
     const live = keepAll(references);
@@ -197,14 +197,14 @@ describe("BlockFiles", () => {
     drop(0);
     drop(1); // A third of the first file is left.
     drop(3); // Two thirds of the second.
-    expect([...files.sparse(live)]).toEqual([1]);
+    expect([...files.findSparseFiles(live)]).toEqual([1]);
     drop(6);
-    expect([...files.sparse(live)]).toEqual([1]);
+    expect([...files.findSparseFiles(live)]).toEqual([1]);
     const [next] = await files.append([block(9, 400)]);
     expect(next?.file).toBe(3);
     live.keep(next as BlockReference);
     drop(7);
-    expect([...files.sparse(live)]).toEqual([1, 3]);
+    expect([...files.findSparseFiles(live)]).toEqual([1, 3]);
     const [other] = await files.append([block(9)]);
     expect(other?.file).toBe(4);
     await files.close();

@@ -10,7 +10,7 @@
  *    never read.
  * F2 a file's name is on disk before anything refers to the file. The name of a removed file may
  *    reappear after a power loss. Nothing refers to it, so it is removed again.
- * F3 no file is removed while an image or a copy reads it (`pin`).
+ * F3 no file is removed while a snapshot or a copy reads it (`pin`).
  */
 import { BackendError } from "./backend-error.js";
 import type { BlockReference } from "./block-reference.js";
@@ -87,7 +87,7 @@ export class BlockFiles {
   async append(blocks: readonly Uint8Array[]): Promise<readonly BlockReference[]> {
     const references: BlockReference[] = [];
     while (references.length < blocks.length) {
-      const into = await this.#writable();
+      const into = await this.#openWritable();
       const from = references.length;
       let end = into.sizeBytes;
       for (const { length } of blocks.slice(from)) {
@@ -103,7 +103,7 @@ export class BlockFiles {
     return references;
   }
 
-  async #writable(): Promise<OpenFile> {
+  async #openWritable(): Promise<OpenFile> {
     if (this.#current && this.#current.sizeBytes < this.#fileBytesMax) return this.#current;
     const number = this.#lastNumber + 1;
     this.#hasUnsyncedNames = true;
@@ -180,7 +180,7 @@ export class BlockFiles {
    * an earlier process left it almost empty. The current file is ended if it is mostly dead.
    * The live blocks of the returned files have at most `bytesMax`. The emptiest files come first.
    */
-  sparse(live: LiveBytes, bytesMax: number = Infinity): ReadonlySet<number> {
+  findSparseFiles(live: LiveBytes, bytesMax: number = Infinity): ReadonlySet<number> {
     const current = this.#current;
     if (current && 2 * live.of(current.number) < current.sizeBytes) this.#current = undefined;
     const sparse = new Set<number>();

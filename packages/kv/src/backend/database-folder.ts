@@ -6,7 +6,7 @@
  *
  * D1 LevelDB never refers to a block that is not on disk: `write` with `sync` syncs the files
  *    first, and a caller with staged references writes with `sync`. The only exception is the
- *    database of an image, because nobody opens it before it is synced as a whole.
+ *    database of a snapshot, because nobody opens it before it is synced as a whole.
  * D2 all staged writes are written in one batch. If a key was written several times, the last write
  *    counts.
  * D3 a file is removed after the batch that removed the last reference to it has been synced.
@@ -116,7 +116,7 @@ export class DatabaseFolder {
   async *scan(): AsyncGenerator<readonly Pair[]> {
     const census =
       this.#census || this.#hasWritten ? undefined : { live: new LiveBytes(), highest: "" };
-    yield* this.#resolved(pairsOf(this.db.iterator()), (key, reference) => {
+    yield* this.#resolveReferences(pairsOf(this.db.iterator()), (key, reference) => {
       census?.live.keep(reference);
       if (census) census.highest = toBinaryString(key);
     });
@@ -136,7 +136,7 @@ export class DatabaseFolder {
     const iterator = snapshot.iterator();
     return {
       get: (key) => snapshot.getSync(key),
-      pairs: this.#resolved(pairsOf(iterator), () => {}),
+      pairs: this.#resolveReferences(pairsOf(iterator), () => {}),
       close: async () => {
         try {
           await iterator.close();
@@ -149,7 +149,7 @@ export class DatabaseFolder {
   }
 
   /** Replaces references by their blocks. */
-  async *#resolved(
+  async *#resolveReferences(
     batches: AsyncIterable<readonly Pair[]>,
     visit: (key: Uint8Array, reference: BlockReference) => void,
   ): AsyncGenerator<readonly Pair[]> {
@@ -259,7 +259,9 @@ export class DatabaseFolder {
 
   /** Returns files that are less than half live. Their live blocks have at most `bytesMax`. */
   sparseFiles(bytesMax: number): ReadonlySet<number> {
-    return this.#census ? this.#files.sparse(this.#census.live, bytesMax) : new Set<number>();
+    return this.#census
+      ? this.#files.findSparseFiles(this.#census.live, bytesMax)
+      : new Set<number>();
   }
 
   /** Yields the live blocks of these files, in batches. */

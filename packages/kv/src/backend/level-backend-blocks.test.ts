@@ -335,13 +335,13 @@ describe("LevelBackend.reclaim() with blocks", () => {
   it("keeps the block files of an open snapshot", async () => {
     const backend = await open("store", SMALL);
     commit(backend, ...many(0, 40));
-    const image = await backend.openImage();
+    const snapshot = await backend.openSnapshot();
     for (let n = 0; n < 40; n++) commit(backend, [n]);
     await backend.reclaim();
     const pinned = blockFilesIn().length;
     const other = await open("other", SMALL);
-    await other.installImage(image.chunks, NO_STEPS);
-    await image.close();
+    await other.installSnapshot(snapshot.chunks, NO_STEPS);
+    await snapshot.close();
     expect((await contents(other)).size).toBe(40);
     expect(pinned).toBe(10);
     await backend.reclaim();
@@ -351,11 +351,11 @@ describe("LevelBackend.reclaim() with blocks", () => {
   it("stores a snapshot's blocks in files that survive a restart and are reclaimed later", async () => {
     const from = await open("from", SMALL);
     commit(from, ...many(0, 40));
-    const image = await from.openImage();
+    const snapshot = await from.openSnapshot();
     const backend = await open("store", SMALL);
     commit(backend, ...many(100, 120));
-    await backend.installImage(image.chunks, NO_STEPS);
-    await image.close();
+    await backend.installSnapshot(snapshot.chunks, NO_STEPS);
+    await snapshot.close();
     expect(blockFilesIn()).toHaveLength(10);
     for (let n = 0; n < 40; n++) if (n % 10 !== 0) commit(backend, [n]);
     await backend.reclaim();
@@ -396,9 +396,9 @@ describe("LevelBackend.reclaim() with blocks", () => {
           backend = await reopened(backend, SMALL);
           found.push([await contents(backend), new Map(model)]);
         } else if (below(4) === 0) {
-          const image = await backend.openImage();
-          await backend.installImage(image.chunks, NO_STEPS);
-          await image.close();
+          const snapshot = await backend.openSnapshot();
+          await backend.installSnapshot(snapshot.chunks, NO_STEPS);
+          await snapshot.close();
         }
         const n = below(60);
         const there = backend.get(blockKey(n, 0));

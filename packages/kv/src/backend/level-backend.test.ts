@@ -3,12 +3,12 @@ import { cp, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { encodeUtf8, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { ImageRefusedError } from "@sagong/raft";
+import { SnapshotRefusedError } from "@sagong/raft";
 import { ClassicLevel } from "classic-level";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { APPLIED_MARK_KEY } from "../mvcc/backend.js";
 import { backendSuite } from "../testing/backend-suite.js";
-import { encodeImage } from "./image-format.js";
+import { encodeSnapshot } from "./snapshot-format.js";
 import { LevelBackend } from "./level-backend.js";
 import { levelDatabases } from "./level-databases.js";
 
@@ -41,7 +41,7 @@ async function* batches(pairs: readonly Pair[]): AsyncGenerator<readonly Pair[]>
 }
 
 const pair = (key: string, value: string): Pair => [encodeUtf8(key), encodeUtf8(value)];
-const IMAGE = [pair("new", "1"), pair("newer", "2")];
+const SNAPSHOT = [pair("new", "1"), pair("newer", "2")];
 const VALUE_BYTES = 64 * 1024;
 const NO_STEPS = { inspect: async () => {}, beforeSwap: () => {} };
 
@@ -104,7 +104,10 @@ describe("LevelBackend", () => {
     };
     commit();
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
-    await backend.installImage(encodeImage(batches(IMAGE)), { ...NO_STEPS, beforeSwap: commit });
+    await backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), {
+      ...NO_STEPS,
+      beforeSwap: commit,
+    });
     commit();
     await vi.waitFor(() => expect(backend.backlogBytes).toBe(0));
     await backend.close();
@@ -127,25 +130,25 @@ describe("LevelBackend", () => {
     backend.put(...pair("a", "1"));
     backend.put(APPLIED_MARK_KEY, encodeUtf8("mark 1"));
     backend.commit();
-    const image = await backend.openImage();
+    const snapshot = await backend.openSnapshot();
     backend.put(...pair("a", "2"));
     backend.put(APPLIED_MARK_KEY, encodeUtf8("mark 2"));
     backend.commit();
     await backend.flush();
-    expect(Buffer.from(image.mark ?? []).toString()).toBe("mark 1");
+    expect(Buffer.from(snapshot.mark ?? []).toString()).toBe("mark 1");
     const other = await open(`${dir}/other`);
-    await other.installImage(image.chunks, NO_STEPS);
-    await image.close();
+    await other.installSnapshot(snapshot.chunks, NO_STEPS);
+    await snapshot.close();
     expect(await contents(other)).toEqual({ a: "1", ma: "mark 1" });
     await other.close();
     await backend.close();
   });
 
-  it("installImage() replaces everything, including writes in progress", async () => {
+  it("installSnapshot() replaces everything, including writes in progress", async () => {
     const backend = await open();
     backend.put(...pair("old", "1"));
     backend.commit();
-    await backend.installImage(encodeImage(batches(IMAGE)), {
+    await backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), {
       ...NO_STEPS,
       beforeSwap: () => {
         backend.put(...pair("clean-up", "1"));
@@ -226,15 +229,15 @@ describe("LevelBackend", () => {
   });
 
   const broken: [string, () => AsyncIterable<Uint8Array>][] = [
-    ["is truncated", () => firstOf(encodeImage(batches(IMAGE)))],
-    ["cannot be received", () => failing(encodeImage(batches(IMAGE)))],
+    ["is truncated", () => firstOf(encodeSnapshot(batches(SNAPSHOT)))],
+    ["cannot be received", () => failing(encodeSnapshot(batches(SNAPSHOT)))],
   ];
   it.each(broken)("keeps the old state if the snapshot %s", async (_why, chunks) => {
     const backend = await open();
     backend.put(...pair("old", "1"));
     backend.commit();
-    const installed = backend.installImage(chunks(), NO_STEPS);
-    await expect(installed).rejects.toBeInstanceOf(ImageRefusedError);
+    const installed = backend.installSnapshot(chunks(), NO_STEPS);
+    await expect(installed).rejects.toBeInstanceOf(SnapshotRefusedError);
     backend.put(...pair("old 2", "1"));
     backend.commit();
     await backend.close();
@@ -267,7 +270,7 @@ describe("LevelBackend", () => {
     backend.commit();
     const inspect = (): Promise<void> => Promise.reject(new RangeError("not what was said"));
     await expect(
-      backend.installImage(encodeImage(batches(IMAGE)), { ...NO_STEPS, inspect }),
+      backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), { ...NO_STEPS, inspect }),
     ).rejects.toThrow("Cannot take the image: not what was said");
     await backend.flush();
     expect(await contents(backend)).toEqual({ old: "1" });
@@ -276,28 +279,28 @@ describe("LevelBackend", () => {
 
   it("fails permanently if the snapshot cannot replace the database", async () => {
     const backend = await open();
-    const installed = backend.installImage(encodeImage(batches(IMAGE)), {
+    const installed = backend.installSnapshot(encodeSnapshot(batches(SNAPSHOT)), {
       ...NO_STEPS,
-      // The image vanishes: it cannot be moved.
+      // The snapshot vanishes: it cannot be moved.
       beforeSwap: () => renameSync(`${dir}/store.new`, `${dir}/elsewhere`),
     });
-    await expect(installed).rejects.not.toBeInstanceOf(ImageRefusedError);
+    await expect(installed).rejects.not.toBeInstanceOf(SnapshotRefusedError);
     expect(failures).toHaveLength(1);
     await expect(backend.flush()).rejects.toThrow("Cannot write the database");
   });
 });
 
 describe("LevelBackend.open() after a crash during snapshot installation", () => {
-  /** The old database in `store`, the image's in `store.new`. */
+  /** The old database in `store`, the snapshot's in `store.new`. */
   beforeEach(async () => {
     const old = await open();
     old.put(...pair("old", "1"));
     old.commit();
     await old.close();
-    const image = await open(`${dir}/store.new`);
-    for (const [key, value] of IMAGE) image.put(key, value);
-    image.commit();
-    await image.close();
+    const snapshot = await open(`${dir}/store.new`);
+    for (const [key, value] of SNAPSHOT) snapshot.put(key, value);
+    snapshot.commit();
+    await snapshot.close();
   });
 
   const steps: [string, () => Promise<unknown>, "old" | "new"][] = [

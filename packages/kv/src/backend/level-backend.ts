@@ -20,7 +20,7 @@
  *    `flush` would promise too much.
  */
 import { type Clock, errorText, type Timer } from "@sagong/base";
-import { ImageRefusedError } from "@sagong/raft";
+import { SnapshotRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { BackendError } from "./backend-error.js";
@@ -30,19 +30,19 @@ import {
   type DatabaseFolder,
   LAST_KEY,
 } from "./database-folder.js";
-import { encodeImage } from "./image-format.js";
+import { encodeSnapshot } from "./snapshot-format.js";
 import {
   bufferedBytesMax,
   finishSwap,
   type FolderPlace,
+  isCorruptionError,
   openFolder,
-  removeAside,
-  setAside,
-  tellsOfDamage,
-  writeImage,
+  quarantine,
+  removeQuarantined,
+  writeSnapshot,
 } from "./open-folder.js";
 import { PendingBatch } from "./pending-batch.js";
-import type { ImageSteps, Pair, StateMedium } from "./state-medium.js";
+import type { Pair, SnapshotSteps, StateMedium } from "./state-medium.js";
 
 export interface LevelBackendOptions extends FolderPlace {
   readonly clock: Clock;
@@ -50,7 +50,7 @@ export interface LevelBackendOptions extends FolderPlace {
   /** Called with the duration of each write in seconds. */
   readonly onWritten?: ((seconds: number) => void) | undefined;
   /**
-   * The stored database is damaged: begin with an empty one, and keep the old one until an image
+   * The stored database is damaged: begin with an empty one, and keep the old one until a snapshot
    * has been installed.
    */
   readonly startsAnew?: boolean | undefined;
@@ -82,7 +82,7 @@ export class LevelBackend implements StateMedium {
   #writing: PendingBatch = new PendingBatch();
   /** Adds its own writes to every batch. */
   #late: LateWriter | undefined;
-  #gathering: Timer | undefined;
+  #writeTimer: Timer | undefined;
   #pump: Promise<void> | undefined;
   #writeStartedMs = 0;
   #flushWanted = false;
@@ -107,7 +107,7 @@ export class LevelBackend implements StateMedium {
   /** Rejects with `BackendError` if the database is damaged or another process has it open. */
   static async open(options: LevelBackendOptions): Promise<LevelBackend> {
     await finishSwap(options);
-    if (options.startsAnew) await setAside(options);
+    if (options.startsAnew) await quarantine(options);
     return new LevelBackend(options, await openFolder(options));
   }
 
@@ -139,7 +139,7 @@ export class LevelBackend implements StateMedium {
   commit(): void {
     this.#waiting.take(this.#open);
     this.#late?.onCommit();
-    this.#gather();
+    this.#scheduleWrite();
   }
 
   join(writer: LateWriter): void {
@@ -184,7 +184,7 @@ export class LevelBackend implements StateMedium {
       const why = errorText(error);
       throw new BackendError(`Cannot read the database: ${why}`, {
         cause: error,
-        isDamage: tellsOfDamage(error),
+        isDamage: isCorruptionError(error),
       });
     }
   }
@@ -195,10 +195,10 @@ export class LevelBackend implements StateMedium {
   }
 
   /**
-   * Opens an image of the state that is committed at this moment. Later writes do not affect it.
-   * `mark` is the applied mark in the image.
+   * Opens a snapshot of the state that is committed at this moment. Later writes do not affect it.
+   * `mark` is the applied mark in the snapshot.
    */
-  async openImage(): Promise<{
+  async openSnapshot(): Promise<{
     readonly mark: Uint8Array | undefined;
     readonly group: Uint8Array | undefined;
     readonly chunks: AsyncIterable<Uint8Array>;
@@ -209,24 +209,26 @@ export class LevelBackend implements StateMedium {
     return {
       mark: snapshot.get(APPLIED_MARK_KEY),
       group: snapshot.get(GROUP_KEY),
-      chunks: encodeImage(snapshot.pairs),
+      chunks: encodeSnapshot(snapshot.pairs),
       close: () => snapshot.close(),
     };
   }
 
   /**
-   * Replaces the whole database by an image. After a crash at any point, either the old or the new
+   * Replaces the whole database by a snapshot. After a crash at any point, either the old or the new
    * database is complete.
    */
-  async installImage(chunks: AsyncIterable<Uint8Array>, steps: ImageSteps): Promise<void> {
+  async installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void> {
     const fresh = `${this.#options.dir}.new`;
     let census: BlockCensus | undefined;
     try {
       const place = { ...this.#options, dir: fresh };
-      census = await writeImage(place, { chunks, inspect: steps.inspect });
+      census = await writeSnapshot(place, { chunks, inspect: steps.inspect });
       await this.flush();
     } catch (error) {
-      throw new ImageRefusedError(`Cannot take the image: ${errorText(error)}`, { cause: error });
+      throw new SnapshotRefusedError(`Cannot take the image: ${errorText(error)}`, {
+        cause: error,
+      });
     }
     this.#isSwapping = true;
     steps.beforeSwap();
@@ -240,13 +242,13 @@ export class LevelBackend implements StateMedium {
   async #swap(fresh: string, census: BlockCensus | undefined): Promise<void> {
     const { dir, databases } = this.#options;
     await this.#pump;
-    // The caller that started it gets the error. The same applies to the compaction.
+    // Errors of the move and of the compaction go to the callers that started them.
     await this.#moving?.catch(() => {});
     await this.#compaction?.catch(() => {});
     await this.#folder.close();
     await databases.rename(fresh, `${dir}.ready`);
     await finishSwap(this.#options);
-    await removeAside(this.#options);
+    await removeQuarantined(this.#options);
     this.#folder = await openFolder(this.#options, census);
     // Remaining writes of a clean-up of the old state do not belong to the new one.
     this.#waiting.clear();
@@ -258,14 +260,14 @@ export class LevelBackend implements StateMedium {
 
   /** Frees the space of deleted pairs. Runs beside reads and writes, outside the main thread. */
   async reclaim(): Promise<void> {
-    if (this.#isSwapping) return; // The database of a new image has no deleted pairs.
-    await this.#moveLiving();
+    if (this.#isSwapping) return; // The database of a new snapshot has no deleted pairs.
+    await this.#moveLiveBlocks();
     if (this.#isSwapping || this.#isClosing) return;
     await this.#compact(Uint8Array.of(0), LAST_KEY);
   }
 
   /** Copies the live blocks out of block files with much garbage. The files are removed after the next sync. */
-  #moveLiving(): Promise<void> {
+  #moveLiveBlocks(): Promise<void> {
     const before = this.#moving?.catch(() => {}) ?? Promise.resolve();
     const moving = before
       .then(() => this.#moveInRounds())
@@ -324,7 +326,7 @@ export class LevelBackend implements StateMedium {
   async close(): Promise<void> {
     this.#isClosing = true;
     try {
-      // The caller that started it gets the error. The same applies to the compaction.
+      // Errors of the move and of the compaction go to the callers that started them.
       await this.#moving?.catch(() => {});
       do {
         if (!this.#failed) await this.flush();
@@ -338,24 +340,24 @@ export class LevelBackend implements StateMedium {
   }
 
   /** Starts a write at once if enough data is waiting, or after a short delay if there is any. */
-  #gather(): void {
+  #scheduleWrite(): void {
     if (this.#waitingBytes() >= GATHER_BYTES) return this.#start();
     if (!this.#hasWaiting() || this.#pump) return;
-    this.#gathering ??= this.#options.clock.schedule(GATHER_MS, () => {
-      this.#gathering = undefined; // The timer has fired, whether or not a write may begin now.
+    this.#writeTimer ??= this.#options.clock.schedule(GATHER_MS, () => {
+      this.#writeTimer = undefined; // The timer has fired, whether or not a write may begin now.
       this.#start();
     });
   }
 
   #start(): void {
     if (this.#pump || this.#failed || this.#isSwapping) return;
-    this.#gathering?.cancel();
-    this.#gathering = undefined;
+    this.#writeTimer?.cancel();
+    this.#writeTimer = undefined;
     if (!this.#hasWaiting() && !this.#flushWanted && this.#moves.length === 0) return;
     this.#pump = this.#write().finally(() => {
       this.#pump = undefined;
       if (this.#flushWanted) this.#start();
-      else this.#gather();
+      else this.#scheduleWrite();
     });
   }
 

@@ -6,7 +6,7 @@ import { encodeUtf8 } from "@sagong/base";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { databasesSuite } from "../testing/databases-suite.js";
 import { levelDatabases } from "./level-databases.js";
-import { endOfSoundLog } from "./level-log.js";
+import { endOfValidLog } from "./level-log.js";
 
 databasesSuite("levelDatabases", async () => {
   const dir = await mkdtemp(`${tmpdir()}/sagong-databases-`);
@@ -51,10 +51,10 @@ describe("levelDatabases.open() with a damaged log", () => {
 
   it("reads an undamaged log to its end, or to any point of truncation", () => {
     const log = readFileSync(path);
-    expect(endOfSoundLog(log)).toBe(log.length);
+    expect(endOfValidLog(log)).toBe(log.length);
     const ends = new Set<number>();
     for (let length = 0; length < log.length; length += 997) {
-      const end = endOfSoundLog(log.subarray(0, length));
+      const end = endOfValidLog(log.subarray(0, length));
       expect(end).toBeLessThanOrEqual(length);
       ends.add(end);
     }

@@ -12,7 +12,7 @@ import type {
   DatabaseSnapshot,
 } from "./databases.js";
 
-import { endOfSoundLog } from "./level-log.js";
+import { endOfValidLog } from "./level-log.js";
 import { nodeDatabaseFiles } from "./node-database-files.js";
 
 const require = createRequire(import.meta.url);
@@ -38,7 +38,7 @@ async function openDatabase(
   { writeBufferBytes }: { readonly writeBufferBytes: number },
 ): Promise<Database> {
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  await cutLog(dir);
+  await truncateLog(dir);
   const { ClassicLevel } = loadLibrary();
   const db = new ClassicLevel<Uint8Array, Uint8Array>(dir, {
     keyEncoding: "view",
@@ -63,12 +63,12 @@ function loadLibrary(): typeof Library {
  * the middle. Earlier logs were completely on disk before the last one began, so a fault in one of
  * them is damage.
  */
-async function cutLog(dir: string): Promise<void> {
+async function truncateLog(dir: string): Promise<void> {
   const names = (await readdir(dir)).filter((name) => name.endsWith(".log")).toSorted();
   for (const [i, name] of names.entries()) {
     const path = join(dir, name);
     const log = await readFile(path);
-    const end = endOfSoundLog(log);
+    const end = endOfValidLog(log);
     if (end === log.length) continue;
     if (i < names.length - 1) {
       throw new Error(`${path} is damaged at offset ${end} of ${log.length}, with a log behind it`);

@@ -16,7 +16,7 @@ const HEAD_BYTES = 7;
 const MASK_DELTA = 0xa282ead8;
 
 /** Returns the offset of the first incomplete or damaged record, or the length of the log if there is none. */
-export function endOfSoundLog(log: Uint8Array): number {
+export function endOfValidLog(log: Uint8Array): number {
   const view = new DataView(log.buffer, log.byteOffset, log.length);
   for (let at = 0; ;) {
     const leftInBlock = BLOCK_BYTES - (at % BLOCK_BYTES);
@@ -27,12 +27,12 @@ export function endOfSoundLog(log: Uint8Array): number {
     const isInBlock = end <= at - (at % BLOCK_BYTES) + BLOCK_BYTES;
     if (!isInBlock || end > log.length) return at;
     const crc = crc32c(log, 0, at + HEAD_BYTES - 1, end);
-    if (masked(crc) !== view.getUint32(at, true)) return at;
+    if (maskCrc(crc) !== view.getUint32(at, true)) return at;
     at = end;
   }
 }
 
 /** A CRC of data that contains CRCs is weak. Therefore LevelDB rotates it and adds a constant. */
-function masked(crc: number): number {
+function maskCrc(crc: number): number {
   return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0;
 }

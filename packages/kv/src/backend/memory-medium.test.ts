@@ -1,5 +1,5 @@
 import { decodeUtf8, encodeUtf8 } from "@sagong/base";
-import { ImageRefusedError } from "@sagong/raft";
+import { SnapshotRefusedError } from "@sagong/raft";
 import { describe, expect, it } from "vitest";
 import { backendSuite } from "../testing/backend-suite.js";
 import { MemoryMedium } from "./memory-medium.js";
@@ -20,14 +20,14 @@ backendSuite("MemoryMedium", async () => {
 });
 
 describe("MemoryMedium", () => {
-  it("installImage() replaces all its data with another medium's snapshot", async () => {
+  it("installSnapshot() replaces all its data with another medium's snapshot", async () => {
     const [from, to] = [new MemoryMedium(), new MemoryMedium()];
     put(from, "a", "1");
     put(to, "b", "2");
-    const image = await from.openImage();
+    const snapshot = await from.openSnapshot();
     put(from, "late", "3");
     const steps: string[] = [];
-    await to.installImage(image.chunks, {
+    await to.installSnapshot(snapshot.chunks, {
       inspect: async (pairs) => {
         for await (const some of pairs) steps.push(...some.map(([key]) => decodeUtf8(key)));
       },
@@ -38,15 +38,15 @@ describe("MemoryMedium", () => {
     expect(await to.sizeBytes()).toBe(2);
   });
 
-  it("installImage() changes nothing if the snapshot is rejected", async () => {
+  it("installSnapshot() changes nothing if the snapshot is rejected", async () => {
     const [from, to] = [new MemoryMedium(), new MemoryMedium()];
     put(to, "b", "2");
-    const { chunks } = await from.openImage();
-    const refused = to.installImage(chunks, {
+    const { chunks } = await from.openSnapshot();
+    const refused = to.installSnapshot(chunks, {
       inspect: () => Promise.reject(new RangeError("no mark")),
       beforeSwap: () => expect.unreachable(),
     });
-    await expect(refused).rejects.toThrow(ImageRefusedError);
+    await expect(refused).rejects.toThrow(SnapshotRefusedError);
     expect(to.get(encodeUtf8("b"))).toEqual(encodeUtf8("2"));
   });
 });

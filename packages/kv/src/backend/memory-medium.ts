@@ -3,13 +3,13 @@
  * ends. Blocks of versions are written as soon as enough versions wait to fill one.
  */
 import { compareText, errorText } from "@sagong/base";
-import { ImageRefusedError } from "@sagong/raft";
+import { SnapshotRefusedError } from "@sagong/raft";
 import { APPLIED_MARK_KEY, GROUP_KEY, type LateWriter } from "../mvcc/backend.js";
 import { fromBinaryString, toBinaryString } from "../mvcc/binary-string.js";
-import { decodeImage, encodeImage } from "./image-format.js";
-import type { ImageSteps, Pair, StateMedium } from "./state-medium.js";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
+import type { Pair, SnapshotSteps, StateMedium } from "./state-medium.js";
 
-/** The same amount of data waits for a write to a disk (see level-backend.ts). */
+/** Equal to the batch size of level-backend.ts. */
 const GATHER_BYTES = 512 * 1024;
 
 export class MemoryMedium implements StateMedium {
@@ -66,7 +66,7 @@ export class MemoryMedium implements StateMedium {
   /** The garbage collector frees the space. */
   async reclaim(): Promise<void> {}
 
-  async openImage(): Promise<{
+  async openSnapshot(): Promise<{
     readonly mark: Uint8Array | undefined;
     readonly group: Uint8Array | undefined;
     readonly chunks: AsyncIterable<Uint8Array>;
@@ -77,20 +77,22 @@ export class MemoryMedium implements StateMedium {
     return {
       mark: this.get(APPLIED_MARK_KEY),
       group: this.get(GROUP_KEY),
-      chunks: encodeImage(inOne(pairs)),
+      chunks: encodeSnapshot(inOne(pairs)),
       close: async () => {},
     };
   }
 
-  async installImage(chunks: AsyncIterable<Uint8Array>, steps: ImageSteps): Promise<void> {
+  async installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void> {
     const fresh = new MemoryMedium();
     try {
-      for await (const pairs of decodeImage(chunks)) {
+      for await (const pairs of decodeSnapshot(chunks)) {
         for (const [key, value] of pairs) fresh.put(key, value);
       }
       await steps.inspect(fresh.scan());
     } catch (error) {
-      throw new ImageRefusedError(`Cannot take the image: ${errorText(error)}`, { cause: error });
+      throw new SnapshotRefusedError(`Cannot take the image: ${errorText(error)}`, {
+        cause: error,
+      });
     }
     steps.beforeSwap();
     this.#values = fresh.#values;

@@ -66,15 +66,15 @@ class NodeDatabaseFile implements DatabaseFile {
 
   async read(parts: readonly Uint8Array[], position: number): Promise<number> {
     const { bytesRead } = await this.#handle.readv(parts, position);
-    return this.#written(bytesRead, position);
+    return this.#dataBytes(bytesRead, position);
   }
 
   readSync(bytes: Uint8Array, position: number): number {
-    return this.#written(readSync(this.#handle.fd, bytes, 0, bytes.length, position), position);
+    return this.#dataBytes(readSync(this.#handle.fd, bytes, 0, bytes.length, position), position);
   }
 
   /** Returns how many of the bytes that were read are written data and not the padding of a block. */
-  #written(bytesRead: number, position: number): number {
+  #dataBytes(bytesRead: number, position: number): number {
     return Math.max(0, Math.min(bytesRead, this.#end - position));
   }
 

@@ -1,5 +1,5 @@
 /**
- * Opens databases, and replaces a database by that of an image. The new database is written beside
+ * Opens databases, and replaces a database by that of a snapshot. The new database is written beside
  * the old one. It takes the old one's name when it is completely on disk. After a crash at any
  * point, either the old or the new database is complete.
  *
@@ -10,8 +10,8 @@ import { BackendError } from "./backend-error.js";
 import { BlockFiles } from "./block-files.js";
 import { type BlockCensus, DatabaseFolder, type DatabasePlace } from "./database-folder.js";
 import type { Database } from "./databases.js";
-import { decodeImage } from "./image-format.js";
-import type { ImageSteps } from "./state-medium.js";
+import { decodeSnapshot } from "./snapshot-format.js";
+import type { SnapshotSteps } from "./state-medium.js";
 
 export interface FolderPlace extends DatabasePlace {
   /**
@@ -39,7 +39,7 @@ export async function openFolder(
   } catch (error) {
     const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
     const why = errorText(cause);
-    const isDamage = tellsOfDamage(error);
+    const isDamage = isCorruptionError(error);
     const advice = isDamage ? "; restore this member from its peers or a backup" : "";
     throw new BackendError(`Cannot open the database in ${place.dir}: ${why}${advice}`, {
       cause: error,
@@ -49,7 +49,7 @@ export async function openFolder(
 }
 
 /** Whether `error` or one of its causes reports damaged or missing files. */
-export function tellsOfDamage(error: unknown): boolean {
+export function isCorruptionError(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if (DAMAGED.test(cause.message)) return true;
     if (cause instanceof BackendError && cause.isDamage) return true;
@@ -72,19 +72,22 @@ async function open(place: FolderPlace, census?: BlockCensus): Promise<DatabaseF
   }
 }
 
-/** Writes an image into a database of its own. The database is on disk when this resolves. */
-export async function writeImage(
+/** Writes a snapshot into a database of its own. The database is on disk when this resolves. */
+export async function writeSnapshot(
   place: FolderPlace,
-  image: { readonly chunks: AsyncIterable<Uint8Array>; readonly inspect: ImageSteps["inspect"] },
+  snapshot: {
+    readonly chunks: AsyncIterable<Uint8Array>;
+    readonly inspect: SnapshotSteps["inspect"];
+  },
 ): Promise<BlockCensus | undefined> {
   await place.databases.remove(place.dir);
   const folder = await openFolder(place);
   try {
-    for await (const pairs of decodeImage(image.chunks)) {
+    for await (const pairs of decodeSnapshot(snapshot.chunks)) {
       await folder.stage(pairs.map(([key, value]) => ({ key, value })));
       await folder.write({ sync: false });
     }
-    await image.inspect(folder.scan());
+    await snapshot.inspect(folder.scan());
   } finally {
     await folder.close();
   }
@@ -93,26 +96,26 @@ export async function writeImage(
 }
 
 /**
- * Renames the damaged database, and keeps it until an image has been installed: it may be the last
+ * Renames the damaged database, and keeps it until a snapshot has been installed: it may be the last
  * copy of the data.
  */
-export async function setAside({ dir, databases }: FolderPlace): Promise<void> {
-  const aside = asideOf(dir);
+export async function quarantine({ dir, databases }: FolderPlace): Promise<void> {
+  const aside = quarantinePath(dir);
   if (await databases.exists(aside)) await databases.remove(dir);
   else if (await databases.exists(dir)) await databases.rename(dir, aside);
   await databases.syncNames(dir);
 }
 
-/** Removes the damaged database. A complete image has replaced it, so nobody needs it any more. */
-export async function removeAside({ dir, databases }: FolderPlace): Promise<void> {
-  if (await databases.exists(asideOf(dir))) await databases.remove(asideOf(dir));
+/** Removes the damaged database. A complete snapshot has replaced it, so nobody needs it any more. */
+export async function removeQuarantined({ dir, databases }: FolderPlace): Promise<void> {
+  if (await databases.exists(quarantinePath(dir))) await databases.remove(quarantinePath(dir));
 }
 
-function asideOf(dir: string): string {
+function quarantinePath(dir: string): string {
   return `${dir}.damaged`;
 }
 
-/** Completes an installation that had reached `<dir>.ready`: that image is complete. */
+/** Completes an installation that had reached `<dir>.ready`: that snapshot is complete. */
 export async function finishSwap({ dir, databases }: FolderPlace): Promise<void> {
   await databases.remove(`${dir}.new`);
   if (!(await databases.exists(`${dir}.ready`))) return;

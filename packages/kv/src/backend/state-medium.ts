@@ -1,14 +1,14 @@
 /**
  * The storage of the state machine. In addition to the backend that MVCC needs, it can be opened,
- * made durable, and copied as an image of the whole state. `LevelBackend` is the real
+ * made durable, and copied as a snapshot of the whole state. `LevelBackend` is the real
  * implementation. An in-memory implementation serves tests that need no disk.
  */
 import type { Backend } from "../mvcc/backend.js";
 
 export type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
-export interface ImageSteps {
-  /** Reads all pairs of the image in the order of their keys. The image is refused if this rejects. */
+export interface SnapshotSteps {
+  /** Reads all pairs of the snapshot in the order of their keys. The snapshot is refused if this rejects. */
   readonly inspect: (pairs: AsyncIterable<readonly Pair[]>) => Promise<void>;
   /** Called before the old database is closed. Nothing may be read from then on until the installation has ended. */
   readonly beforeSwap: () => void;
@@ -25,8 +25,8 @@ export interface StateMedium extends Backend {
   sizeBytes(): Promise<number>;
   /** Frees the space of deleted pairs, beside reads and writes. */
   reclaim(): Promise<void>;
-  /** `mark` is the applied mark in the image. */
-  openImage(): Promise<{
+  /** `mark` is the applied mark in the snapshot. */
+  openSnapshot(): Promise<{
     readonly mark: Uint8Array | undefined;
     /** The value of `GROUP_KEY`. */
     readonly group: Uint8Array | undefined;
@@ -34,10 +34,10 @@ export interface StateMedium extends Backend {
     close(): Promise<void>;
   }>;
   /**
-   * Replaces the whole state by an image, which is on disk when this resolves. Rejects with
-   * `ImageRefusedError` if the old state is still in use. After any other error, the medium is
+   * Replaces the whole state by a snapshot, which is on disk when this resolves. Rejects with
+   * `SnapshotRefusedError` if the old state is still in use. After any other error, the medium is
    * unusable.
    */
-  installImage(chunks: AsyncIterable<Uint8Array>, steps: ImageSteps): Promise<void>;
+  installSnapshot(chunks: AsyncIterable<Uint8Array>, steps: SnapshotSteps): Promise<void>;
   close(): Promise<void>;
 }

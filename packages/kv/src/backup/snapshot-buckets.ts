@@ -47,7 +47,7 @@ export function openSnapshot(state: SnapshotState): OpenSnapshot {
   const unpin = store.pin(compactRevision);
   const check = (): void => {
     if (isClosed) throw new StoreError("timeout");
-    // An image has replaced the content of the store, which may now have other revisions.
+    // A snapshot has replaced the content of the store, which may now have other revisions.
     if (store.loads !== loads) throw new StoreError("leaderChanged");
   };
   const versions = (): AsyncIterable<readonly Pair[]> =>

@@ -73,7 +73,7 @@ export class Endpoints {
     this.#urls = usable;
     this.#channels = usable.map((url) => this.#channelTo(url));
     this.#current = Math.max(0, this.#channels.indexOf(current));
-    if (this.current !== current) this.#tellPreferred();
+    if (this.current !== current) this.#notifyPreferred();
     return usable;
   }
 
@@ -87,7 +87,7 @@ export class Endpoints {
     const index = this.#channels.indexOf(channel);
     if (index < 0 || index === this.#current) return;
     this.#current = index;
-    this.#tellPreferred();
+    this.#notifyPreferred();
   }
 
   /** Calls `listener` when another endpoint is preferred. Returns a function that removes the listener. */
@@ -132,7 +132,7 @@ export class Endpoints {
     return channel;
   }
 
-  #tellPreferred(): void {
+  #notifyPreferred(): void {
     for (const tell of this.#listeners) tell();
   }
 }

@@ -36,7 +36,7 @@ const BootstrapService: {
 interface BootstrapWitness {
   /** Whether this member has no data itself and is waiting like the member that asks. */
   readonly isNew: (asking: bigint) => boolean;
-  readonly meetRejoining: (memberId: bigint) => LogPoint;
+  readonly handleRejoin: (memberId: bigint) => LogPoint;
   readonly knowsMember: (memberId: bigint) => boolean;
   /** Whether the member was removed and is no longer needed (membership.ts). */
   readonly mayLeave: (memberId: bigint) => boolean;
@@ -58,7 +58,7 @@ export function createBootstrapService(
       if (witness.isNew(memberId)) return BootstrapResponse.create({ isNew: true });
       return {
         isNew: false,
-        ...witness.meetRejoining(memberId),
+        ...witness.handleRejoin(memberId),
         knowsMember: witness.knowsMember(memberId),
         removed: witness.mayLeave(memberId),
       };

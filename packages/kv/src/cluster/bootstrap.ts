@@ -101,7 +101,7 @@ export class Bootstrap implements Gate {
     // An answer of the member itself is newer than a question that took long to arrive.
     if (!peer || this.#answers.get(peer.name)?.kind !== "silent") return;
     this.#answers.set(peer.name, { kind: "new" });
-    this.#look();
+    this.#decide();
   }
 
   /** Called when the other members can reach this one, because they will ask it in turn. */
@@ -109,15 +109,15 @@ export class Bootstrap implements Gate {
     if (this.#over.signal.aborted) return; // All other members have already asked this one.
     const { identity, clock, logger } = this.#options;
     const peers = identity.members.filter(({ id }) => id !== identity.memberId);
-    for (const peer of peers) this.#tasks.run(`ask ${peer.name}`, () => this.#ask(peer));
+    for (const peer of peers) this.#tasks.run(`ask ${peer.name}`, () => this.#queryPeer(peer));
     this.#timers = [
       clock.schedule(PATIENCE_MS, () => {
         this.#hasWaited = true;
-        this.#look();
+        this.#decide();
       }),
     ];
     logger.info("this member has no data: asking the other members before joining the cluster");
-    this.#tellIn(TELL_MS);
+    this.#scheduleProgressLog(TELL_MS);
   }
 
   async close(): Promise<void> {
@@ -126,7 +126,7 @@ export class Bootstrap implements Gate {
     await this.#tasks.settled();
   }
 
-  async #ask(peer: MemberIdentity): Promise<void> {
+  async #queryPeer(peer: MemberIdentity): Promise<void> {
     const { identity, connectPeer, clock } = this.#options;
     const { signal } = this.#over;
     const channel = connectPeer(peer);
@@ -137,7 +137,7 @@ export class Bootstrap implements Gate {
         const answer = await askToBootstrap(channel, identity, { timeoutMs: TIMEOUT_MS, signal });
         if (signal.aborted) return;
         this.#answers.set(peer.name, answer);
-        this.#look();
+        this.#decide();
         // Only the end of the search interrupts the delay.
         await sleep(clock, backoff.nextMs(), signal);
       }
@@ -146,7 +146,7 @@ export class Bootstrap implements Gate {
     }
   }
 
-  #look(): void {
+  #decide(): void {
     if (this.#over.signal.aborted) return;
     const decision = decideBootstrap(this.#question);
     if (decision.kind === "wait") return;
@@ -173,7 +173,7 @@ export class Bootstrap implements Gate {
     return { answers: this.#answers, mayHaveBegun, hasWaited: this.#hasWaited };
   }
 
-  #tellIn(ms: number): void {
+  #scheduleProgressLog(ms: number): void {
     const { clock, logger } = this.#options;
     const timer = clock.schedule(ms, () => {
       const decision = decideBootstrap(this.#question);
@@ -182,7 +182,7 @@ export class Bootstrap implements Gate {
       logger.warn("this member has no data and is waiting for other members", {
         waitsFor: decision.for,
       });
-      this.#tellIn(TELL_AGAIN_MS);
+      this.#scheduleProgressLog(TELL_AGAIN_MS);
     });
     this.#timers.push(timer);
   }

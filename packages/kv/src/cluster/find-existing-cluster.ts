@@ -52,7 +52,7 @@ type Answer =
 export function createNewcomerService(config: StoreConfig): ServiceImplementation {
   return createBootstrapService(identify(config), {
     isNew: () => true,
-    meetRejoining: () => ({ term: 0, lastTerm: 0, lastIndex: 0 }),
+    handleRejoin: () => ({ term: 0, lastTerm: 0, lastIndex: 0 }),
     knowsMember: () => false,
     mayLeave: () => false,
   });

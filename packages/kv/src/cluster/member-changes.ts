@@ -93,7 +93,7 @@ export class MemberChanges {
       peerUrls: peerUrls.toSorted(), // etcd sorts the URLs of a new member, too.
       check: (view) => checkAdd(view, request),
     };
-    const answer = await this.#carryOut<MemberAddResponse>(plan, (channel, options) =>
+    const answer = await this.#applyPlan<MemberAddResponse>(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberAdd, request, options),
     );
     if ("member" in answer) return answer;
@@ -103,7 +103,7 @@ export class MemberChanges {
   remove(request: MemberRemoveRequest): Promise<MemberRemoveResponse> {
     const { id } = request;
     const plan: Plan = { kind: "remove", id, check: (view) => checkRemove(view, id) };
-    return this.#carryOut(plan, (channel, options) =>
+    return this.#applyPlan(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberRemove, request, options),
     );
   }
@@ -116,7 +116,7 @@ export class MemberChanges {
       peerUrls,
       check: (view) => checkUpdate(view, request),
     };
-    return this.#carryOut(plan, (channel, options) =>
+    return this.#applyPlan(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberUpdate, request, options),
     );
   }
@@ -124,7 +124,7 @@ export class MemberChanges {
   promote(request: MemberPromoteRequest): Promise<MemberPromoteResponse> {
     const { id } = request;
     const plan: Plan = { kind: "promote", id, check: (view) => checkPromote(view, id) };
-    return this.#carryOut(plan, (channel, options) =>
+    return this.#applyPlan(plan, (channel, options) =>
       channel.unary(ClusterService.methods.memberPromote, request, options),
     );
   }
@@ -138,7 +138,7 @@ export class MemberChanges {
     this.#closing.abort(new StoreError("stopped"));
   }
 
-  async #carryOut<Response extends Answer>(
+  async #applyPlan<Response extends Answer>(
     plan: Plan,
     forward: Forward<Response>,
   ): Promise<Response | Answer> {

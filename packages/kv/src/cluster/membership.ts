@@ -85,7 +85,7 @@ export class Membership {
     this.#backend.put(key, sealValue(key, MemberAttributes.encode(attributes)));
   }
 
-  /** Returns a membership without published attributes, to load an image into. */
+  /** Returns a membership without published attributes, to load a snapshot into. */
   empty(): Membership {
     return new Membership(this.#identity, this.#backend);
   }
@@ -101,7 +101,7 @@ export class Membership {
     return this.#confStateOf(this.#group);
   }
 
-  /** Returns the raft group of an image. `record` is undefined if the image has none. */
+  /** Returns the raft group of a snapshot. `record` is undefined if the snapshot has none. */
   confStateIn(record: Uint8Array | undefined): ConfState {
     return this.#confStateOf(record && readGroup(record));
   }

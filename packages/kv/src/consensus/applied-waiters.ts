@@ -26,19 +26,19 @@ export class AppliedWaiters {
   }
 
   /** Resolves when `index` has been applied. Rejects if the member closes first. */
-  until(index: number): Promise<void> {
+  waitFor(index: number): Promise<void> {
     if (index <= this.#applied) return Promise.resolve();
     if (this.#closed) return Promise.reject(this.#closed);
     return new Promise((resolve, reject) => this.#waiters.push({ index, resolve, reject }));
   }
 
-  /** Like `until`, but rejects with "request timed out" after `timeoutMs`. A hung log applies nothing. */
-  async within(
+  /** Like `waitFor`, but rejects with "request timed out" after `timeoutMs`. A hung log applies nothing. */
+  async waitWithTimeout(
     index: number,
     { clock, timeoutMs }: { readonly clock: Clock; readonly timeoutMs: number },
   ): Promise<void> {
-    if (index <= this.#applied || this.#closed) return await this.until(index);
-    const applied = this.until(index);
+    if (index <= this.#applied || this.#closed) return await this.waitFor(index);
+    const applied = this.waitFor(index);
     const waiter = this.#waiters.at(-1);
     const timer = clock.schedule(timeoutMs, () => {
       this.#waiters = this.#waiters.filter((other) => other !== waiter);

@@ -9,7 +9,7 @@ function setup() {
   const left: number[] = [];
   const state = { requests: 0, underWay: 0 };
   const offer = (): void => {
-    if (delay.holds({ ...state, bytes: state.requests * BYTES })) return;
+    if (delay.tryDelay({ ...state, bytes: state.requests * BYTES })) return;
     left.push(state.requests);
     state.underWay += state.requests;
     state.requests = 0;
@@ -27,7 +27,7 @@ function setup() {
 }
 
 describe("BatchDelay", () => {
-  it("holds() merges groups of clients that would alternate into one batch", () => {
+  it("tryDelay() merges groups of clients that would alternate into one batch", () => {
     const { clock, left, request, answer } = setup();
     request(50);
     request(50);
@@ -44,7 +44,7 @@ describe("BatchDelay", () => {
     expect(left).toEqual([50, 100, 100]);
   });
 
-  it("holds() does not delay a few clients or a large batch", () => {
+  it("tryDelay() does not delay a few clients or a large batch", () => {
     const { left, request } = setup();
     request(1);
     request(14);
@@ -52,7 +52,7 @@ describe("BatchDelay", () => {
     expect(left).toEqual([1, 14, 400]);
   });
 
-  it("holds() waits only a limited time for responses", () => {
+  it("tryDelay() waits only a limited time for responses", () => {
     const { clock, left, request } = setup();
     request(20);
     request(20);
@@ -62,7 +62,7 @@ describe("BatchDelay", () => {
     expect(left).toEqual([20, 20]);
   });
 
-  it("holds() waits half a batch's duration for more requests, at most 10 ms", () => {
+  it("tryDelay() waits half a batch's duration for more requests, at most 10 ms", () => {
     for (const [batchMs, returnMs] of [
       [0, 1],
       [8, 4],
@@ -80,7 +80,7 @@ describe("BatchDelay", () => {
     }
   });
 
-  it("holds() backs off longer after each failure, and less after each success", () => {
+  it("tryDelay() backs off longer after each failure, and less after each success", () => {
     const { clock, left, request, answer } = setup();
     /** Sends requests of new clients, while 20 others wait, until one is delayed. Returns the batches before. */
     const untilDelayed = (): number => {

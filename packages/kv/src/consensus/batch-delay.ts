@@ -18,12 +18,18 @@ const REQUESTS_MIN = 16;
 const LARGE_BYTES = 32 * 1024;
 /** Maximum milliseconds to wait for the answers to earlier requests. */
 const ANSWERS_MS = 25;
-/** Limits in milliseconds for the next requests of clients that were answered. Between them, half of the time of a batch. */
+/**
+ * Minimum and maximum wait for the next requests of answered clients, in milliseconds. Within these
+ * limits, the wait is half the duration of a batch.
+ */
 const RETURN_MIN_MS = 1;
 const RETURN_MAX_MS = 10;
 /** Share of the clients that makes a batch complete. */
 const RETURNED_MIN = 7 / 8;
-/** Number of batches without a delay after one that was in vain. Each failure multiplies it, and each success divides it. */
+/**
+ * Number of batches that leave at once after a useless delay. Each failure multiplies it, and each
+ * success divides it.
+ */
 const UNDELAYED_FACTOR = 4;
 /** A failure costs at most the time of a few batches, so one in 256 is not noticeable. */
 const UNDELAYED_MAX = 256;
@@ -56,10 +62,10 @@ export class BatchDelay {
   }
 
   /**
-   * Whether the gathered requests should wait. Otherwise the caller sends them as a batch. To be
-   * called again when there are more of them, and when all earlier ones are answered.
+   * Starts or continues a delay. Returns false if the caller must send the gathered requests now.
+   * Call it again after each new request, and when all earlier requests are answered.
    */
-  holds({ requests, bytes, underWay }: GatheredBatch): boolean {
+  tryDelay({ requests, bytes, underWay }: GatheredBatch): boolean {
     const waiting = requests + underWay;
     this.#clients = Math.max(this.#clients, waiting);
     const isComplete = underWay === 0 && requests >= RETURNED_MIN * this.#clients;
@@ -68,7 +74,7 @@ export class BatchDelay {
       this.#waitFor(underWay > 0 ? "answers" : "requests");
       return true;
     }
-    this.#judge();
+    this.#recordOutcome();
     this.stop();
     this.#clients = waiting;
     this.#leftMs = this.#clock.monotonicMs();
@@ -93,8 +99,8 @@ export class BatchDelay {
     });
   }
 
-  /** Learns from the delay of the batch that leaves now. */
-  #judge(): void {
+  /** Records whether the delay of the current batch was useful. */
+  #recordOutcome(): void {
     if (this.#isDue) {
       this.#undelayed = Math.min(UNDELAYED_FACTOR ** ++this.#failures, UNDELAYED_MAX);
     } else if (this.#undelayed > 0) this.#undelayed--;

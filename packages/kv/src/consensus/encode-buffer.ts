@@ -15,7 +15,7 @@ export class EncodeBuffer {
    * Returns at least `bytes` bytes, valid until the next call. Returns undefined if that is more
    * than the maximum.
    */
-  room(bytes: number): Uint8Array | undefined {
+  reserve(bytes: number): Uint8Array | undefined {
     if (bytes > this.#bytesMax) return undefined;
     if (bytes > this.#bytes.length) {
       this.#bytes = new Uint8Array(Math.min(2 * bytes, this.#bytesMax));

@@ -20,14 +20,14 @@ const MISSING_ELECTION_TIMEOUTS = 3;
 export class LeaderPresenceMonitor {
   readonly #options: LeaderPresenceOptions;
   readonly #listeners = new Set<() => void>();
-  readonly #forget: () => void;
+  readonly #unsubscribe: () => void;
   #leaderId: bigint | undefined;
   #timer: Timer | undefined;
 
   constructor(options: LeaderPresenceOptions) {
     this.#options = options;
     this.#leaderId = options.raft.status().leaderId;
-    this.#forget = options.raft.onLeaderChange((status) => this.#changed(status));
+    this.#unsubscribe = options.raft.onLeaderChange((status) => this.#onLeaderChange(status));
     if (this.#leaderId === undefined) this.#startTimer();
   }
 
@@ -43,12 +43,12 @@ export class LeaderPresenceMonitor {
   }
 
   close(): void {
-    this.#forget();
+    this.#unsubscribe();
     this.#timer?.cancel();
     this.#listeners.clear();
   }
 
-  #changed({ leaderId }: RaftStatus): void {
+  #onLeaderChange({ leaderId }: RaftStatus): void {
     if (leaderId === this.#leaderId) return;
     this.#leaderId = leaderId;
     this.#timer?.cancel();

@@ -43,29 +43,29 @@ const READERS_MAX = 100_000;
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   /** Reads for the next round, which has not begun yet. */
-  #gathered: Reader[] = [];
+  #nextReaders: Reader[] = [];
   #round: Round | undefined;
   #isBeginning = false;
   #closed = false;
-  readonly #forgetLeaderChange: () => void;
+  readonly #unsubscribe: () => void;
   /** Number of rounds that have failed, and of rounds that had to be requested again. */
   readonly counts: RoundCounts = { failed: 0, slow: 0 };
   readonly #begin = (): void => this.#beginRound();
 
   constructor(options: LinearizableReadsOptions) {
     this.#options = options;
-    this.#forgetLeaderChange = options.raft.onLeaderChange((status) => {
-      if (status.leaderId !== undefined) this.#round?.ask();
+    this.#unsubscribe = options.raft.onLeaderChange((status) => {
+      if (status.leaderId !== undefined) this.#round?.requestReadIndex();
     });
   }
 
   /** Calls `reader` when the local state may be read, or refuses it with `StoreError`. */
   whenReadable(reader: Reader): void {
     if (this.#closed) return reader.refused(new StoreError("stopped"));
-    if (this.#gathered.length >= READERS_MAX) {
+    if (this.#nextReaders.length >= READERS_MAX) {
       return reader.refused(new StoreError("tooManyRequests"));
     }
-    this.#gathered.push(reader);
+    this.#nextReaders.push(reader);
     if (this.#round || this.#isBeginning) return;
     // All reads of the same turn of the event loop join the same round.
     this.#isBeginning = true;
@@ -82,18 +82,18 @@ export class LinearizableReads {
   /** Makes the current round and all waiting reads fail with "server stopped". */
   close(): void {
     this.#closed = true;
-    this.#forgetLeaderChange();
+    this.#unsubscribe();
     const stopped = new StoreError("stopped");
-    refuse(this.#gathered, stopped);
-    this.#gathered = [];
+    refuse(this.#nextReaders, stopped);
+    this.#nextReaders = [];
     this.#round?.fail(stopped);
   }
 
   #beginRound(): void {
     this.#isBeginning = false;
-    const readers = this.#gathered;
+    const readers = this.#nextReaders;
     if (readers.length === 0) return; // close() has refused all readers.
-    this.#gathered = [];
+    this.#nextReaders = [];
     const round = new Round(this.#options, this.counts);
     this.#round = round;
     void this.#serve(round, readers);
@@ -104,7 +104,7 @@ export class LinearizableReads {
     try {
       const index = await this.#end(round);
       const { applied } = this.#options;
-      if (index > applied.appliedIndex) await applied.within(index, this.#options);
+      if (index > applied.appliedIndex) await applied.waitWithTimeout(index, this.#options);
     } catch (error) {
       return refuse(readers, error);
     }
@@ -117,7 +117,7 @@ export class LinearizableReads {
       return await round.index;
     } finally {
       this.#round = undefined;
-      if (this.#gathered.length > 0) this.#beginRound();
+      if (this.#nextReaders.length > 0) this.#beginRound();
     }
   }
 }
@@ -153,10 +153,10 @@ class Round {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    this.ask();
+    this.requestReadIndex();
   }
 
-  ask(): void {
+  requestReadIndex(): void {
     if (this.#ended) return;
     const leftMs = this.#deadlineMs - this.#clock.monotonicMs();
     if (leftMs <= 0) return this.fail(new StoreError("timeout"));
@@ -164,7 +164,7 @@ class Round {
     this.#timer = this.#clock.schedule(Math.min(RETRY_MS, leftMs), () => {
       if (!this.#isSlow) this.#counts.slow++;
       this.#isSlow = true;
-      this.ask();
+      this.requestReadIndex();
     });
     // A refusal (no leader, leader changed) is not final. The timer or a new leader causes another
     // request.

@@ -79,10 +79,10 @@ export class Proposals<Result, Response> {
   /** The time when the current leader was first seen, for etcd's more specific timeout message. */
   #leaderSinceMs = Number.NEGATIVE_INFINITY;
   #leaderId: bigint | undefined;
-  readonly #forgetLeaderChange: () => void;
+  readonly #unsubscribe: () => void;
   readonly #flush = (): void => {
     this.#isFlushing = false;
-    if (this.#gathering && !this.#holdsGathered()) this.#offerGathered();
+    if (this.#gathering && !this.#tryDelayBatch()) this.#proposeGathered();
   };
 
   constructor(options: ProposalsOptions<Result, Response>) {
@@ -90,7 +90,7 @@ export class Proposals<Result, Response> {
     this.#pending = new SequenceTable(options.firstId);
     this.#delay = new BatchDelay(options.clock, this.#flush);
     this.#leaderId = options.raft.status().leaderId;
-    this.#forgetLeaderChange = options.raft.onLeaderChange((status) => this.#leaderChanged(status));
+    this.#unsubscribe = options.raft.onLeaderChange((status) => this.#onLeaderChange(status));
   }
 
   get pendingCount(): number {
@@ -116,7 +116,7 @@ export class Proposals<Result, Response> {
   complete(id: number, result: Result): boolean {
     const pending = this.#pending.take(id);
     if (!pending) return false;
-    // Nothing is under way any more, so the gathered requests may leave.
+    // No request is in flight, so the gathered requests can be proposed.
     if (this.#gathering && this.#pending.size === this.#gathered.length) this.#flushSoon();
     try {
       pending.resolve(this.#options.respond(result));
@@ -143,7 +143,7 @@ export class Proposals<Result, Response> {
 
   close(error: Error): void {
     this.#closed = error;
-    this.#forgetLeaderChange();
+    this.#unsubscribe();
     this.#timer?.cancel();
     this.#delay.stop();
     this.#waiting = [];
@@ -162,7 +162,7 @@ export class Proposals<Result, Response> {
     const startedMs = this.#options.clock.monotonicMs();
     const batch: Batch = { firstId, startedMs, endId: firstId, data: undefined };
     this.#gathering = batch;
-    this.#forgetAnswered();
+    this.#dropAnswered();
     this.#batches.push(batch);
     this.#timer ??= this.#options.clock.schedule(this.#options.timeoutMs, () => this.#expire());
     return batch;
@@ -174,13 +174,13 @@ export class Proposals<Result, Response> {
     this.#options.afterCurrent(this.#flush);
   }
 
-  #holdsGathered(): boolean {
+  #tryDelayBatch(): boolean {
     const requests = this.#gathered.length;
     const underWay = this.#pending.size - requests;
-    return this.#delay.holds({ requests, bytes: this.#gatheredBytes, underWay });
+    return this.#delay.tryDelay({ requests, bytes: this.#gatheredBytes, underWay });
   }
 
-  #forgetAnswered(): void {
+  #dropAnswered(): void {
     let answered = 0;
     const { oldestId } = this.#pending;
     for (const { endId } of this.#batches) {
@@ -190,7 +190,7 @@ export class Proposals<Result, Response> {
     if (answered > 0) this.#batches.splice(0, answered);
   }
 
-  #offerGathered(): void {
+  #proposeGathered(): void {
     const batch = this.#gathering;
     if (!batch) return;
     const { memberId } = this.#options;
@@ -202,21 +202,21 @@ export class Proposals<Result, Response> {
     this.#gathering = undefined;
     this.#gathered = [];
     this.#gatheredBytes = 0;
-    this.#offer(batch, data);
+    this.#proposeBatch(batch, data);
   }
 
-  #offer(batch: Batch, data: Uint8Array): void {
+  #proposeBatch(batch: Batch, data: Uint8Array): void {
     // The batch waits behind other waiting batches, to keep the order of requests.
-    if (this.#waiting.length > 0) return this.#wait(batch, data);
+    if (this.#waiting.length > 0) return this.#queueUntilLeader(batch, data);
     try {
       this.#options.raft.propose(data);
     } catch (error) {
-      if (this.#options.isRetryable(error)) return this.#wait(batch, data);
+      if (this.#options.isRetryable(error)) return this.#queueUntilLeader(batch, data);
       this.#refuse(batch, new StoreError("tooManyRequests", { cause: error }));
     }
   }
 
-  #wait(batch: Batch, data: Uint8Array): void {
+  #queueUntilLeader(batch: Batch, data: Uint8Array): void {
     batch.data = data.slice(); // The next batch will overwrite this memory.
     this.#waiting.push(batch);
   }
@@ -225,7 +225,7 @@ export class Proposals<Result, Response> {
     for (let id = firstId; id < endId; id++) this.#pending.take(id)?.reject(error);
   }
 
-  #leaderChanged(status: RaftStatus): void {
+  #onLeaderChange(status: RaftStatus): void {
     if (status.leaderId !== this.#leaderId) {
       this.#leaderId = status.leaderId;
       if (status.leaderId !== undefined) this.#leaderSinceMs = this.#options.clock.monotonicMs();
@@ -236,7 +236,7 @@ export class Proposals<Result, Response> {
     for (const batch of waiting) {
       const { data } = batch;
       batch.data = undefined;
-      if (data !== undefined) this.#offer(batch, data);
+      if (data !== undefined) this.#proposeBatch(batch, data);
     }
   }
 
@@ -244,7 +244,7 @@ export class Proposals<Result, Response> {
     this.#timer = undefined;
     const { clock, timeoutMs } = this.#options;
     const nowMs = clock.monotonicMs();
-    this.#forgetAnswered();
+    this.#dropAnswered();
     for (let batch = this.#batches[0]; batch; batch = this.#batches[0]) {
       const leftMs = batch.startedMs + timeoutMs - nowMs;
       if (leftMs > 0) {

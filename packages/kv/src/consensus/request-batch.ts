@@ -41,7 +41,7 @@ export function encodeBatch(
     bytesMax += body.length + FRAME_BYTES_MAX;
     if (requester) bytesMax += requester.length + FRAME_BYTES_MAX;
   }
-  const writer = new Writer(bytesMax, buffer?.room(bytesMax));
+  const writer = new Writer(bytesMax, buffer?.reserve(bytesMax));
   writer.uint32(MEMBER_ID_TAG);
   writer.uint64Big(memberId);
   writer.uint32(FIRST_SEQUENCE_TAG);

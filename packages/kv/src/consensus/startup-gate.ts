@@ -44,7 +44,7 @@ const WAITERS_MAX = 100_000;
 export class StartupGate {
   readonly #options: StartupGateOptions;
   readonly #waiters = new Set<Waiter>();
-  readonly #forgetLeaderChange: () => void;
+  readonly #unsubscribe: () => void;
   #timer: Timer;
   #phase: "behind" | "open" | "closed" = "behind";
   #isReading = false;
@@ -52,7 +52,7 @@ export class StartupGate {
 
   constructor(options: StartupGateOptions) {
     this.#options = options;
-    this.#forgetLeaderChange = options.raft.onLeaderChange(() => void this.#read());
+    this.#unsubscribe = options.raft.onLeaderChange(() => void this.#read());
     this.#timer = this.#scheduleCheck();
     void this.#read();
   }
@@ -123,7 +123,7 @@ export class StartupGate {
   #end(phase: "open" | "closed"): void {
     if (this.#phase !== "behind") return;
     this.#phase = phase;
-    this.#forgetLeaderChange();
+    this.#unsubscribe();
     this.#timer.cancel();
     for (const { resolve, reject, timer } of this.#waiters) {
       timer.cancel();

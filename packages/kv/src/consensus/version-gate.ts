@@ -8,7 +8,10 @@ import { type Clock, delay } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";
 import { StoreError } from "../errors/store-error.js";
 
-/** Interval of the checks whether all members have been met. Needed only in the first seconds after a start. */
+/**
+ * How often to check whether the versions of all members are known. Needed only in the first
+ * seconds after a start.
+ */
 const LOOK_MS = 50;
 
 /** Rejects with etcd's "not capable" if there is an older member. */

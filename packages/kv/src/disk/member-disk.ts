@@ -5,10 +5,10 @@
  */
 import type { Clock, DiskReserve } from "@sagong/base";
 import {
-  WriteAheadLog,
-  type WriteAheadLogOptions,
   type LogFiles,
   type LogStorage,
+  WriteAheadLog,
+  type WriteAheadLogOptions,
 } from "@sagong/raft";
 import type { StateMedium } from "../backend/state-medium.js";
 
@@ -57,7 +57,7 @@ export interface MediumOptions {
   readonly onWritten?: (seconds: number) => void;
   /**
    * The existing state is damaged. Begins with an empty one, and keeps the damaged one until an
-   * image has been installed.
+   * snapshot has been installed.
    */
   readonly startsAnew?: boolean;
 }

@@ -123,7 +123,7 @@ export class HashChecks {
 
   /**
    * Acts only if a second comparison confirms the result. Between the answers of two members, one
-   * of them may have installed an image.
+   * of them may have installed a snapshot.
    */
   async #checkNow({ mayStopWrites } = { mayStopWrites: true }): Promise<Comparison> {
     const { logger, compare, report, alarmAll } = this.#options;

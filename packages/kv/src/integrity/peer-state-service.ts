@@ -1,6 +1,6 @@
 /**
  * The service on the peer port by which members request each other's state: its hash at a revision,
- * checksums of what it serves, or an image of all of it.
+ * checksums of what it serves, or a snapshot of all of it.
  */
 import type { SnapshotMetadata, StateMachine } from "@sagong/raft";
 import {
@@ -51,7 +51,7 @@ interface PeerState {
   readonly servedAt: (comparisonId: number) => Promise<ServedChecksums>;
   readonly machine: Pick<StateMachine, "openSnapshot">;
   readonly reads: Pick<LinearizableReads, "wait">;
-  readonly applied: Pick<AppliedWaiters, "until">;
+  readonly applied: Pick<AppliedWaiters, "waitFor">;
   /** Whether this member's state may be damaged. */
   readonly isDamaged: () => boolean;
 }
@@ -87,15 +87,15 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
       return await state.servedAt(comparisonId);
     },
     image: async function* ({ index }) {
-      await applied.until(index);
+      await applied.waitFor(index);
       checkSound();
-      const image = await machine.openSnapshot();
+      const snapshot = await machine.openSnapshot();
       try {
-        const { voters, learners = [] } = image.confState;
-        yield ImagePart.create({ index: image.index, term: image.term, voters, learners });
-        for await (const chunk of image.chunks) yield ImagePart.create({ chunk });
+        const { voters, learners = [] } = snapshot.confState;
+        yield ImagePart.create({ index: snapshot.index, term: snapshot.term, voters, learners });
+        for await (const chunk of snapshot.chunks) yield ImagePart.create({ chunk });
       } finally {
-        await image.close();
+        await snapshot.close();
       }
     },
   });
@@ -118,20 +118,20 @@ export function askServed(
   return channel.unary(PeerStateService.methods.served, { comparisonId }, options);
 }
 
-interface PeerImage {
+interface PeerSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly chunks: AsyncIterable<Uint8Array>;
 }
 
 /**
- * Requests an image that includes entry `index`. Rejects with `RpcError` if the member cannot
+ * Requests a snapshot that includes entry `index`. Rejects with `RpcError` if the member cannot
  * provide one. `signal` ends the request.
  */
-export async function askImage(
+export async function askSnapshot(
   channel: Channel,
   index: number,
   signal: AbortSignal,
-): Promise<PeerImage> {
+): Promise<PeerSnapshot> {
   const parts = channel
     .serverStream(PeerStateService.methods.image, { index }, { signal })
     [Symbol.asyncIterator]();

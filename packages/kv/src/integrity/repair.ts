@@ -5,14 +5,14 @@
  * why that is enough.
  */
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
-import { ImageRefusedError, type RaftNode } from "@sagong/raft";
+import { type RaftNode, SnapshotRefusedError } from "@sagong/raft";
 import type { AlarmsAndDowngrade } from "../apply/alarms-and-downgrade.js";
 import { idText } from "../cluster/identity.js";
 import type { Membership } from "../cluster/membership.js";
 import type { PeerChannels } from "../cluster/peer-channels.js";
 import type { DamageReport } from "../gen/store.js";
 import type { ResettableStateMachine } from "../state/resettable-state-machine.js";
-import { askImage } from "./peer-state-service.js";
+import { askSnapshot } from "./peer-state-service.js";
 
 interface RepairOptions {
   readonly memberId: bigint;
@@ -31,16 +31,16 @@ interface RepairOptions {
 }
 
 const RETRY_MS = 500;
-/** Number of attempts after which the log repeats that no member has an image. */
+/** Number of attempts after which the log repeats that no member has a snapshot. */
 const TELL_EVERY = 120;
-/** Maximum time without new data. After that, the transfer of the image is given up. */
+/** Maximum time without new data. After that, the transfer of the snapshot is given up. */
 const SILENCE_MS = 30_000;
 
 export class Repair {
   readonly #options: RepairOptions;
   readonly #over = new AbortController();
   readonly #tasks: TaskGroup;
-  #isUnderWay = false;
+  #isRunning = false;
 
   constructor(options: RepairOptions) {
     this.#options = options;
@@ -60,7 +60,7 @@ export class Repair {
   /** Called after each batch of applied entries. */
   applied(): void {
     const { declarations, memberId, refillable } = this.#options;
-    if (declarations.damaged.length === 0 || this.#isUnderWay || this.#over.signal.aborted) return;
+    if (declarations.damaged.length === 0 || this.#isRunning || this.#over.signal.aborted) return;
     if (!declarations.damaged.includes(memberId)) return;
     refillable.hold();
     this.#begin();
@@ -73,11 +73,11 @@ export class Repair {
   }
 
   #begin(): void {
-    if (this.#isUnderWay) return;
-    this.#isUnderWay = true;
+    if (this.#isRunning) return;
+    this.#isRunning = true;
     this.#tasks.run("repair", async () => {
       await this.#repair();
-      this.#isUnderWay = false;
+      this.#isRunning = false;
     });
   }
 
@@ -90,10 +90,10 @@ export class Repair {
     const startedMs = clock.monotonicMs();
     const isKnown = declarations.damaged.includes(memberId);
     const told = isKnown ? undefined : this.#report({ damaged: [memberId], repaired: [] });
-    await this.#handOver();
+    await this.#transferLeadership();
     await this.#saveState();
     for (let attempt = 0; refillable.isHeld && !signal.aborted; attempt++) {
-      await this.#handOver();
+      await this.#transferLeadership();
       if (await this.#refill(attempt % TELL_EVERY === 0)) break;
       await this.#pause();
     }
@@ -128,7 +128,7 @@ export class Repair {
     }
   }
 
-  /** Installs an image from the first member that has one. Returns true if it is installed. */
+  /** Installs a snapshot from the first member that has one. Returns true if it is installed. */
   async #refill(isTold: boolean): Promise<boolean> {
     const { membership, memberId, logger, refillable } = this.#options;
     const refusals: string[] = [];
@@ -161,14 +161,16 @@ export class Repair {
       timer = clock.schedule(SILENCE_MS, end);
     };
     try {
-      const { metadata, chunks } = await askImage(channel, refillable.floor, silence.signal);
+      const { metadata, chunks } = await askSnapshot(channel, refillable.floor, silence.signal);
       logger.info("taking the state of another member", {
         from: idText(id),
         index: metadata.index,
       });
-      return await refillable.refill(metadata, watched(chunks, heard)).catch((error: unknown) => {
-        throw error instanceof ImageRefusedError ? error : new StateError(error);
-      });
+      return await refillable
+        .restoreFromPeer(metadata, watched(chunks, heard))
+        .catch((error: unknown) => {
+          throw error instanceof SnapshotRefusedError ? error : new StateError(error);
+        });
     } finally {
       timer.cancel();
       this.#over.signal.removeEventListener("abort", end);
@@ -180,7 +182,7 @@ export class Repair {
    * Transfers leadership. The member with the longest log may have to lead for a moment, so that
    * the others receive the log.
    */
-  async #handOver(): Promise<void> {
+  async #transferLeadership(): Promise<void> {
     const { raft, membership, memberId, logger } = this.#options;
     for (const { id, isLearner } of membership.list()) {
       if (raft.status().role !== "leader") return;

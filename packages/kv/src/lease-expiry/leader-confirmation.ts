@@ -26,7 +26,7 @@ interface LeaderConfirmationOptions {
 
 export class LeaderConfirmation {
   readonly #options: LeaderConfirmationOptions;
-  readonly #forgetLeaderChange: () => void;
+  readonly #unsubscribe: () => void;
   #confirmedMs = Number.NEGATIVE_INFINITY;
   /** The same moment by the wall clock. The monotonic clock stops while a machine is suspended. */
   #confirmedWallMs = Number.NEGATIVE_INFINITY;
@@ -35,7 +35,7 @@ export class LeaderConfirmation {
 
   constructor(options: LeaderConfirmationOptions) {
     this.#options = options;
-    this.#forgetLeaderChange = options.raft.onLeaderChange(({ term }) => {
+    this.#unsubscribe = options.raft.onLeaderChange(({ term }) => {
       // The leader of the first term has no predecessor.
       if (term > 1) this.#leaderChangedMs = options.clock.monotonicMs();
     });
@@ -73,7 +73,7 @@ export class LeaderConfirmation {
   }
 
   close(): void {
-    this.#forgetLeaderChange();
+    this.#unsubscribe();
   }
 
   /** Never rejects. */

@@ -25,7 +25,7 @@ interface LeaseExpiryOptions {
   readonly lessor: Lessor;
   readonly raft: Pick<RaftNode, "status" | "onLeaderChange">;
   readonly confirmation: Pick<LeaderConfirmation, "checkCurrent" | "confirm">;
-  readonly applied: Pick<AppliedWaiters, "until">;
+  readonly applied: Pick<AppliedWaiters, "waitFor">;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly electionTimeoutMs: number;
@@ -54,7 +54,7 @@ export class LeaseExpiry {
   /** Functions that refuse the waiting requests. */
   readonly #waiting = new Set<(error: Error) => void>();
   readonly #queue: bigint[] = [];
-  readonly #forgetLeaderChange: () => void;
+  readonly #unsubscribe: () => void;
   #timer: Timer | undefined;
   /** The term in which this member is the leader and has promoted its lessor. */
   #leadingTerm: number | undefined;
@@ -62,8 +62,8 @@ export class LeaseExpiry {
 
   constructor(options: LeaseExpiryOptions) {
     this.#options = options;
-    this.#forgetLeaderChange = options.raft.onLeaderChange((status) => this.#changed(status));
-    this.#changed(options.raft.status());
+    this.#unsubscribe = options.raft.onLeaderChange((status) => this.#onStatusChange(status));
+    this.#onStatusChange(options.raft.status());
     this.#scheduleCheck();
   }
 
@@ -106,7 +106,7 @@ export class LeaseExpiry {
 
   close(): void {
     this.#closed = true;
-    this.#forgetLeaderChange();
+    this.#unsubscribe();
     this.#timer?.cancel();
     this.#queue.length = 0;
   }
@@ -132,7 +132,7 @@ export class LeaseExpiry {
     return this.#leadingTerm;
   }
 
-  #changed(status: RaftStatus): void {
+  #onStatusChange(status: RaftStatus): void {
     const leads = status.role === "leader";
     if (leads && this.#leadingTerm === status.term) return;
     if (this.#leadingTerm !== undefined) this.#demote();
@@ -151,7 +151,7 @@ export class LeaseExpiry {
   async #promote(term: number, lastIndex: number): Promise<void> {
     const { applied, raft, lessor, clock, electionTimeoutMs, logger } = this.#options;
     try {
-      await applied.until(lastIndex);
+      await applied.waitFor(lastIndex);
     } catch {
       return; // The member is closing.
     }

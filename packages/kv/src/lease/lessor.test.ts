@@ -128,11 +128,11 @@ describe("Lessor", () => {
   });
 
   it("adopt() takes over leases and keys, without expiry times if it is not the leader", () => {
-    const [lessor, image] = [new Lessor(), new Lessor()];
+    const [lessor, snapshot] = [new Lessor(), new Lessor()];
     lessor.grant(1n, 5, 0);
-    image.grant(2n, 5, 0);
-    image.attach("a", 2n);
-    lessor.adopt(image);
+    snapshot.grant(2n, 5, 0);
+    snapshot.attach("a", 2n);
+    lessor.adopt(snapshot);
     expect(lessor.get(1n)).toBeUndefined();
     expect(lessor.revoke(2n)).toEqual(["a"]);
   });

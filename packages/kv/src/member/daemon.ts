@@ -144,7 +144,7 @@ class Store implements RunningStore {
   }
 
   services(): readonly ServiceImplementation[] {
-    return this.#started(this.#member).parts.services;
+    return this.#requireStarted(this.#member).parts.services;
   }
 
   memoryChannel(): Channel {
@@ -152,7 +152,7 @@ class Store implements RunningStore {
   }
 
   status(): RaftStatus {
-    return this.#started(this.#member).raft.status();
+    return this.#requireStarted(this.#member).raft.status();
   }
 
   onFatal(listener: (error: unknown) => void): () => void {
@@ -301,7 +301,7 @@ class Store implements RunningStore {
     for (const listener of this.#fatalListeners) listener(error);
   }
 
-  #started<T>(part: T | undefined): T {
+  #requireStarted<T>(part: T | undefined): T {
     if (part === undefined) throw new Error("Cannot use the store: it has not started");
     return part;
   }

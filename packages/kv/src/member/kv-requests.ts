@@ -12,7 +12,7 @@ import { AnswerCursor } from "../apply/answer-cursor.js";
 import type { Applier } from "../apply/applier.js";
 import type { ChunkPool } from "../apply/chunk-pool.js";
 import type { GuardedKeys } from "../apply/guarded-keys.js";
-import { deletionReadsMuch, txnReadsMuch } from "../apply/postponed-reads.js";
+import { isLargeDeletion, isLargeTxn } from "../apply/postponed-reads.js";
 import { openRange, type ReadableState } from "../apply/range-cursor.js";
 import { joinTxn, splitTxn } from "../apply/split-txn.js";
 import { isReadOnlyTxn, isSerializableTxn } from "../apply/txn.js";
@@ -101,7 +101,7 @@ export class KvRequests implements KvApi {
     const hidden = this.#closedTo(caller)?.hiddenFrom(request);
     if (hidden) return this.#deleteAround(hidden, request, caller);
     const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
-    return deletionReadsMuch(request) ? this.#completeWrite(applied, caller) : applied;
+    return isLargeDeletion(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
@@ -117,13 +117,13 @@ export class KvRequests implements KvApi {
             ...applier.keys.evaluate(request, { hidden }),
             header: this.#parts.header(),
           };
-          return txnReadsMuch(request) ? this.#complete(response, caller) : response;
+          return isLargeTxn(request) ? this.#complete(response, caller) : response;
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
     if (hidden) return this.#txnAround(hidden, request, caller);
     const applied = log.propose("txn", request, caller, caller?.encodedRequest);
-    return txnReadsMuch(request) ? this.#completeWrite(applied, caller) : applied;
+    return isLargeTxn(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
   async #deleteAround(
@@ -150,7 +150,7 @@ export class KvRequests implements KvApi {
   ): Promise<TxnResponse> {
     const split = splitTxn(request, hidden);
     const applied = this.#parts.log.propose("txn", split, caller);
-    if (!txnReadsMuch(split)) return joinTxn(request, await applied);
+    if (!isLargeTxn(split)) return joinTxn(request, await applied);
     const answer = await this.#completeWrite(applied, caller);
     return joinTxn(request, TxnResponse.decode(answer.toBytes()));
   }
@@ -163,7 +163,7 @@ export class KvRequests implements KvApi {
     try {
       return await this.#complete(response, caller);
     } catch (error) {
-      // An image has replaced the pairs. "compacted" would tell the client that nothing was written.
+      // A snapshot has replaced the pairs. "compacted" would tell the client that nothing was written.
       const isLost = error instanceof StoreError && error.code === "compacted";
       throw isLost ? new StoreError("timeout", { cause: error }) : error;
     }
@@ -203,7 +203,7 @@ export class KvRequests implements KvApi {
     return response;
   }
 
-  /** Reads immediately, except while an image replaces the database. */
+  /** Reads immediately, except while a snapshot replaces the database. */
   #whenReadable<T>(read: () => T | Promise<T>): T | Promise<T> {
     const replacement = this.#parts.replacement();
     return replacement ? replacement.then(() => this.#whenReadable(read)) : read();

@@ -45,7 +45,7 @@ interface MemberListenersOptions {
 const PEER_MESSAGE_BYTES_MAX = 512 * 1024 * 1024;
 /**
  * Limits for callers that have not named the cluster yet. They have no reason to send large
- * messages, because images between members are sent in parts of 64 KiB.
+ * messages, because snapshots between members are sent in parts of 64 KiB.
  */
 const PEER_STRANGERS: StrangerLimits = {
   requestBytesMax: 1024 * 1024,
@@ -80,7 +80,7 @@ export class MemberListeners {
     const shared: SharedOptions = {
       transport: config.transport,
       reusesPort: config.socketReusePort,
-      onFull: tellOfFull({ clock, logger }),
+      onFull: createLimitWarning({ clock, logger }),
     };
     const source: HttpHandlerOptions = {
       source: member.parts.http,
@@ -189,7 +189,7 @@ function gatewayTo(
  * Logs that the maximum number of connections is reached. It does so only occasionally, so that a
  * flood of connections does not fill the log.
  */
-function tellOfFull({
+function createLimitWarning({
   clock,
   logger,
 }: {

@@ -159,7 +159,7 @@ function gated(
       bootstrap.asked(asking);
       return true;
     },
-    meetRejoining: (id) => raft.meetRejoining(id),
+    handleRejoin: (id) => raft.handleRejoin(id),
     knowsMember: (id) => state.membership.hasServed(id),
     mayLeave: (id) => state.membership.mayLeave(id),
   });
@@ -228,7 +228,7 @@ async function startRaft(
       storage: around.aroundLog?.(state.log) ?? state.log,
       transport,
       stateMachine: state.refillable,
-      imageBytes: () => state.store.log.directory.bytes,
+      snapshotBytes: () => state.store.log.directory.bytes,
       stateWriteMs: () => state.medium.writingMs,
       isStateBackedUp: () => state.medium.backlogBytes > BACKLOG_BYTES_MAX,
       isRemoved: (id) => state.membership.isRemoved(id),

@@ -41,8 +41,8 @@ export function openBackground(context: MemberContext): Background {
     defer,
     pauseMs: CATCH_UP_PAUSE_MS,
     step: () => {
-      if (!watchable.hasBehind) return "idle";
-      return !machine.replacement && watchable.catchUp() ? "more" : "later";
+      if (!watchable.hasUnsynced) return "idle";
+      return !machine.replacement && watchable.syncWatchers() ? "more" : "later";
     },
     onError: onFatal,
   });
@@ -56,7 +56,7 @@ export function openBackground(context: MemberContext): Background {
     compaction,
     catchUp,
     applied: () => {
-      if (watchable.hasBehind) catchUp.wake();
+      if (watchable.hasUnsynced) catchUp.wake();
       if (store.wantsCleanUp) compaction.wake();
     },
     close: () => {

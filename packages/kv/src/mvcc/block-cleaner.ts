@@ -70,7 +70,7 @@ export class BlockCleaner {
   }
 
   /** Marks a version as dead. Nobody may read it any more. Its block keeps it until the next sweep. */
-  kill(main: number, sub: number): void {
+  markDead(main: number, sub: number): void {
     assert(this.#at === undefined, "Cannot kill a version while a sweep is under way");
     const entry = this.#directory.at(this.#directory.find(main, sub));
     (entry.dying ??= []).push(main, sub);
@@ -87,7 +87,7 @@ export class BlockCleaner {
     this.#begin();
     const before = check.sum;
     try {
-      return this.#goOn(versionsMax);
+      return this.#continueSweep(versionsMax);
     } finally {
       if (check.sum !== before) this.#backend.put(BLOCKS_CHECK_KEY, check.encode());
       this.#backend.commit();
@@ -100,13 +100,13 @@ export class BlockCleaner {
     // first. They need a batch of their own. If the sweep fails, the applied mark may still be
     // written, and it depends on these blocks.
     if (this.#dying > 0) {
-      this.#log.handOver();
+      this.#log.flushToBackend();
       this.#backend.commit();
     }
     this.#at = this.#dying > 0 ? 0 : Math.max(0, this.#sweptBlocks - SMALL_BLOCKS_MIN);
   }
 
-  #goOn(versionsMax: number): boolean {
+  #continueSweep(versionsMax: number): boolean {
     let cost = 0;
     let at = this.#at ?? 0;
     while (cost < versionsMax) {
@@ -127,7 +127,7 @@ export class BlockCleaner {
 
   #piece(at: number, end: number): { readonly next: number; readonly cost: number } {
     const entry = this.#directory.at(at);
-    if (entry.dying) return this.#bury(at, entry);
+    if (entry.dying) return this.#recordDead(at, entry);
     const to = this.#smallRun(at, end);
     if (to === at) return { next: at + 1, cost: LOOK_COST };
     return this.#rewrite(at, to);
@@ -139,7 +139,7 @@ export class BlockCleaner {
     let bytes = 0;
     for (; to < end && to - from < RUN_BLOCKS_MAX && bytes < RUN_BYTES_MAX; to++) {
       const entry = this.#directory.at(to);
-      const living = livingBytes(entry);
+      const living = liveBytes(entry);
       if (living >= SMALL_BYTES || entry.dying) break;
       bytes += living;
     }
@@ -147,7 +147,7 @@ export class BlockCleaner {
     return isWorth ? to : from;
   }
 
-  #bury(at: number, entry: BlockEntry): { readonly next: number; readonly cost: number } {
+  #recordDead(at: number, entry: BlockEntry): { readonly next: number; readonly cost: number } {
     const dying = entry.dying ?? [];
     const dead = entry.dead + dying.length / 2;
     if (dead < entry.count && 2 * dead <= entry.count) {
@@ -188,7 +188,7 @@ export class BlockCleaner {
     const old: BlockEntry[] = [];
     for (let i = from; i < to; i++) old.push(this.#directory.at(i));
     const isHeld = old.every(({ held }) => held !== undefined);
-    const copies = this.#copyLiving(old);
+    const copies = this.#copyLive(old);
     for (const entry of old) this.#remove(entry);
     const fresh = copies.map((block) => newEntry(block.first, block));
     for (const [i, entry] of fresh.entries()) {
@@ -205,7 +205,7 @@ export class BlockCleaner {
     return { next: from + fresh.length, cost };
   }
 
-  #copyLiving(entries: readonly BlockEntry[]): VersionBlock[] {
+  #copyLive(entries: readonly BlockEntry[]): VersionBlock[] {
     const copier = new BlockCopier(this.#log.copies);
     for (const entry of entries) {
       const dead = mergeRevisions(this.#deadIn(entry), entry.dying ?? []);
@@ -232,6 +232,6 @@ export class BlockCleaner {
   }
 }
 
-function livingBytes({ bytes, count, dead }: BlockEntry): number {
+function liveBytes({ bytes, count, dead }: BlockEntry): number {
   return (bytes * (count - dead)) / count;
 }

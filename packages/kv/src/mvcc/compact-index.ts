@@ -22,7 +22,7 @@ export class IndexCompaction {
   #isAgainNeeded = false;
   /** Heap of the keys that stay only for their deletion at the compacted revision, after the last walk. */
   keptDeletionBytes = 0;
-  /** The same for the keys that the current walk has visited. */
+  /** Like `keptDeletionBytes`, for the keys that the current walk has visited. */
   #deletionBytes = 0;
 
   constructor(options: IndexWalkOptions) {
@@ -62,7 +62,7 @@ export class IndexCompaction {
       }
       const from = key === start ? this.#killed : 0;
       this.#killed = 0;
-      const killed = this.#kill(history, from, versionsMax - seen);
+      const killed = this.#markDead(history, from, versionsMax - seen);
       seen += 1 + killed - from;
       if (killed < history.keepFrom(this.#options.revision())) {
         this.#cursor = key;
@@ -88,7 +88,7 @@ export class IndexCompaction {
    * Marks superseded revisions as dead, and returns the position after the last one. Reads at these
    * revisions are already refused.
    */
-  #kill(history: KeyHistory, from: number, versionsMax: number): number {
+  #markDead(history: KeyHistory, from: number, versionsMax: number): number {
     const { revision, kill } = this.#options;
     const to = Math.min(history.keepFrom(revision()), from + versionsMax);
     for (let at = from; at < to; at++) kill(history.mainAt(at), history.subAt(at));

@@ -155,7 +155,7 @@ export class KeyIndex {
   }
 
   /** Takes over all keys of `other`, which must not be used afterwards. */
-  adopt(other: KeyIndex): void {
+  replaceWith(other: KeyIndex): void {
     this.#tree = other.#tree;
     this.#table = other.#table;
     this.#heapBytes = other.#heapBytes;

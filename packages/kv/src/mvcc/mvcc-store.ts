@@ -56,7 +56,7 @@ export class MvccStore {
   #compactRevision = 0;
   /** Revisions that are being read in steps, with the number of their readers. */
   readonly #pins = new Map<number, number>();
-  /** Number of times that an image has replaced the content. */
+  /** Number of times that a snapshot has replaced the content. */
   #loads = 0;
   #sub = 0;
   #changes: Change[] = [];
@@ -74,7 +74,7 @@ export class MvccStore {
       revision: () => this.#compactRevision,
       kill: (main, sub) => {
         this.operations.compactedVersions++;
-        this.#cleaner.kill(main, sub);
+        this.#cleaner.markDead(main, sub);
       },
     });
   }
@@ -111,11 +111,11 @@ export class MvccStore {
   }
 
   /**
-   * Takes over the content of `other`, which was loaded from a new image. This happens in one step,
+   * Takes over the content of `other`, which was loaded from a new snapshot. This happens in one step,
    * so that no reader sees a partly loaded store.
    */
-  adopt(other: MvccStore): void {
-    this.index.adopt(other.index);
+  replaceWith(other: MvccStore): void {
+    this.index.replaceWith(other.index);
     this.#log = other.#log;
     this.#cleaner = other.#cleaner;
     this.#revision = other.#revision;

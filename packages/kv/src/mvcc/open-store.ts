@@ -48,8 +48,8 @@ export class StoreLoader {
   /** Throws `DamagedDatabaseError`, like `finish`. */
   load(pairs: Iterable<readonly [key: Uint8Array, value: Uint8Array]>): void {
     for (const [key, value] of pairs) {
-      if (key[0] === SPACE_BLOCK) this.#block(key, value);
-      else if (key[0] === SPACE_REVISION) this.#pair(revisionOfKey(key), value);
+      if (key[0] === SPACE_BLOCK) this.#loadBlock(key, value);
+      else if (key[0] === SPACE_REVISION) this.#loadPair(revisionOfKey(key), value);
       else if (key[0] === SPACE_LEASE) {
         // Leases are loaded before revisions, so they exist when the keys that are attached to them
         // are loaded.
@@ -77,7 +77,7 @@ export class StoreLoader {
     return this.#mark;
   }
 
-  #block(key: Uint8Array, bytes: Uint8Array): void {
+  #loadBlock(key: Uint8Array, bytes: Uint8Array): void {
     const first = revisionOfKey(key);
     if (key[BLOCK_KEY_BYTES - 1] === KIND_DEAD) {
       this.#list = bytes;
@@ -86,13 +86,13 @@ export class StoreLoader {
     const list = this.#list;
     this.#list = undefined;
     this.#store.log.restoreBlock(first, { bytes, list }, (place, head) =>
-      this.#version(place, head),
+      this.#loadVersion(place, head),
     );
   }
 
-  #pair(place: Revision, bytes: Uint8Array): void {
+  #loadPair(place: Revision, bytes: Uint8Array): void {
     try {
-      this.#store.log.restorePair(place, bytes, (_place, head) => this.#version(place, head));
+      this.#store.log.restorePair(place, bytes, (_place, head) => this.#loadVersion(place, head));
     } catch (error) {
       if (!(error instanceof MessageDecodeError)) throw error;
       const why = `revision ${place.main}.${place.sub}: ${error.message}`;
@@ -100,7 +100,7 @@ export class StoreLoader {
     }
   }
 
-  #version(place: Revision, head: VersionHead): void {
+  #loadVersion(place: Revision, head: VersionHead): void {
     if (place.main > this.#mark.compactRevision) this.#revisions.add(place.main);
     const key = this.#store.restoreVersion(place, head);
     if (key === undefined) return;

@@ -117,7 +117,7 @@ export class UnfinishedBlock implements VersionSource {
     const bytes = source.uncheckedAt(position);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.length;
-    this.#sum();
+    this.#computeChecksums();
     this.#addEntry(main, sub);
     this.#entries[NUMBERS * this.#summed++ + 3] = source.checksumAt(position);
     this.#hasCopies = true;
@@ -136,7 +136,7 @@ export class UnfinishedBlock implements VersionSource {
   }
 
   /** Computes the missing checksums. */
-  #sum(): void {
+  #computeChecksums(): void {
     for (let i = this.#summed; i < this.#count; i++) {
       const start = i === 0 ? 0 : this.#endAt(i - 1);
       this.#entries[NUMBERS * i + 3] = crc32c(this.#bytes, 0, start, this.#endAt(i));
@@ -172,14 +172,14 @@ export class UnfinishedBlock implements VersionSource {
   }
 
   checksumAt(position: number): number {
-    this.#sum();
+    this.#computeChecksums();
     return this.#number(NUMBERS * position + 3);
   }
 
   /** Appends the entries and checksums. The block cannot be changed afterwards. */
   finish(): VersionBlock {
     assert(this.#count > 0, "Cannot finish a block without versions");
-    this.#sum();
+    this.#computeChecksums();
     const bytes = this.#bytes.subarray(0, this.byteLength);
     let at = this.#length;
     for (let i = 0; i < NUMBERS * this.#count; i++) {

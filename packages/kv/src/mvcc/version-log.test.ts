@@ -204,9 +204,9 @@ describe("BlockCleaner", () => {
   it("drops dead blocks, rewrites mostly dead ones, and lists dead versions for the rest", () => {
     const { backend, log, cleaner } = filled(30);
     const [first = [], second = [], third = []] = written(backend);
-    for (const main of first) cleaner.kill(main, 0);
-    for (const main of second.slice(2)) cleaner.kill(main, 0);
-    cleaner.kill(third[4] ?? 0, 0);
+    for (const main of first) cleaner.markDead(main, 0);
+    for (const main of second.slice(2)) cleaner.markDead(main, 0);
+    cleaner.markDead(third[4] ?? 0, 0);
     sweep(cleaner, backend);
     expect(cleaner.dyingCount).toBe(0);
     expect(written(backend)).toEqual([second.slice(0, 2), third]);
@@ -216,7 +216,7 @@ describe("BlockCleaner", () => {
       expect(mainOf(log.bytesAt(main, 0))).toBe(main);
     }
     // More dies: the list grows, and goes with its block.
-    for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.kill(main, 0);
+    for (const main of [third[3] ?? 0, ...third.slice(5)]) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
     expect(written(backend).flat()).toEqual([...second.slice(0, 2), ...third.slice(0, 3)]);
     expect(writtenPairs(backend).filter(([key]) => key.at(-1) === 0)).toEqual([]);
@@ -231,7 +231,7 @@ describe("BlockCleaner", () => {
     backend.put(key, damaged);
     log.release(log.directory.at(0));
     expect(mainOf(log.bytesAt(2, 0))).toBe(2); // Held from now on, damage and all.
-    for (let main = 4; main < 12; main++) cleaner.kill(main, 0);
+    for (let main = 4; main < 12; main++) cleaner.markDead(main, 0);
     sweep(cleaner, backend);
     expect(written(backend)).toEqual([[2, 3]]);
     expect(mainOf(log.bytesAt(2, 0))).toBe(2);

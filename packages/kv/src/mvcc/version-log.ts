@@ -13,14 +13,14 @@
 import { assert } from "@sagong/base";
 import { BlockCopier } from "./block-copier.js";
 import type { Backend, LateWriter } from "./backend.js";
-import { type BlockEntry, BlockDirectory } from "./block-directory.js";
+import { BlockDirectory, type BlockEntry } from "./block-directory.js";
 import { BLOCKS_CHECK_KEY, BlocksCheck } from "./blocks-check.js";
 import { DamagedDatabaseError } from "./damaged-database-error.js";
 import { deadListChecksum, decodeDeadList } from "./dead-list.js";
-import { BLOCK_BYTES, BlockArena, type UnfinishedBlock, openBlockFor } from "./unfinished-block.js";
+import { BLOCK_BYTES, BlockArena, openBlockFor, type UnfinishedBlock } from "./unfinished-block.js";
 import { blockKey, type Revision, revisionKey } from "./revision.js";
 import { LoneVersion, VersionBlock, type VersionSource } from "./version-block.js";
-import { type Version, VersionHead, versionBytesMax } from "./version-bytes.js";
+import { type Version, versionBytesMax, VersionHead } from "./version-bytes.js";
 
 /**
  * Maximum size of the blocks that are held in memory. Together with the index, they need less
@@ -118,7 +118,7 @@ export class VersionLog implements LateWriter {
     const count = this.#committedBlocks;
     if (count === 0) return;
     const last = this.#pending[count - 1] as BlockEntry; // Committed blocks are always pending.
-    if (this.#committedInLast < last.count) this.#cut(last, this.#committedInLast);
+    if (this.#committedInLast < last.count) this.#splitBlock(last, this.#committedInLast);
     const leaving = this.#pending.slice(0, count);
     for (const entry of leaving) {
       if (entry.open) this.#finish(entry, entry.open);
@@ -139,13 +139,13 @@ export class VersionLog implements LateWriter {
   }
 
   /** Hands over all versions immediately. Call it only if all of them are committed or will be committed next. */
-  handOver(): void {
+  flushToBackend(): void {
     this.onCommit();
     this.onWrite((key, value) => this.#backend.put(key, value));
   }
 
   /** Splits a block into its committed and uncommitted versions. An interrupted transaction leaves such a block. */
-  #cut(entry: BlockEntry, count: number): void {
+  #splitBlock(entry: BlockEntry, count: number): void {
     const source = entry.held as VersionSource; // Held until it is handed over (V2).
     const index = this.directory.find(entry.first.main, entry.first.sub);
     const at = this.#pending.indexOf(entry);
@@ -286,7 +286,7 @@ export class VersionLog implements LateWriter {
     const checksum = block.checksum + (list ? deadListChecksum(list) : 0);
     const entry = { ...newEntry(first, block), dead: dead.length / 2, checksum };
     this.check.change(checksum);
-    this.#restored(entry);
+    this.#addRestored(entry);
     if (this.#heldBytes + entry.bytes <= this.heldBytesMax) this.#count(entry);
     else entry.held = undefined;
     let next = 0;
@@ -311,11 +311,11 @@ export class VersionLog implements LateWriter {
     const head = new VersionHead(bytes);
     head.read(0, bytes.length);
     const one = { ...newEntry(first, new LoneVersion(bytes, first)), held: undefined };
-    this.#restored({ ...one, isPair: true });
+    this.#addRestored({ ...one, isPair: true });
     visit(first, head);
   }
 
-  #restored(entry: BlockEntry): void {
+  #addRestored(entry: BlockEntry): void {
     if (entry.bytes < SMALL_BYTES) this.smallBlocks++;
     this.directory.append(entry);
   }

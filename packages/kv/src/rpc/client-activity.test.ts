@@ -7,7 +7,7 @@ it("is idle a second after the last call, and not while a watch stream is open",
   const clock = new VirtualClock();
   const use = new ClientActivity(clock);
   expect(use.isIdle).toBe(true);
-  use.called(clock.monotonicMs());
+  use.recordCall(clock.monotonicMs());
   clock.advance(1_000);
   expect(use.isIdle).toBe(false);
   clock.advance(1);

@@ -6,7 +6,7 @@
 import type { Clock } from "@sagong/base";
 import type { WatchSession } from "./watch-session.js";
 
-/** Time after a call during which another one is expected, in milliseconds. */
+/** How long a member counts as active after a call, in milliseconds. */
 const EXPECTED_MS = 1_000;
 
 export class ClientActivity {
@@ -20,7 +20,7 @@ export class ClientActivity {
   }
 
   /** Records a call of any kind. `nowMs` comes from a monotonic clock. */
-  called(nowMs: number): void {
+  recordCall(nowMs: number): void {
     this.#calledMs = nowMs;
   }
 

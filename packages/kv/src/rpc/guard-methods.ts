@@ -38,8 +38,8 @@ export function guardMethods(
     // `implement` has checked that the handler exists.
     const handler = handlers[name] as AnyHandler;
     const isUnary = kind === "unary";
-    const answer = authenticated(handler, { access, isUnary }, guard.access);
-    const refuse = refusalOf(path, access, guard);
+    const answer = withAuthentication(handler, { access, isUnary }, guard.access);
+    const refuse = createAccessCheck(path, access, guard);
     // The function is called only with requests of its own method.
     const isLocal = access.isLocal as ((request: unknown) => boolean) | undefined;
     const serve: AnyHandler = (input, call) => {
@@ -56,7 +56,7 @@ export function guardMethods(
 }
 
 /** Returns a function that throws if this member does not serve the method, or not for this caller. */
-function refusalOf(
+function createAccessCheck(
   path: string,
   { isOpen, alsoOn }: MethodAccess,
   { isLearner, isDamaged, isClosedTo }: MethodGuard,
@@ -74,7 +74,7 @@ function refusalOf(
 }
 
 /** Checks the caller's permission, after the work that identifies the caller. */
-function authenticated(
+function withAuthentication(
   handler: AnyHandler,
   { access, isUnary }: { readonly access: MethodAccess; readonly isUnary: boolean },
   { authenticator, authorization }: Access,
@@ -100,10 +100,10 @@ function answerAfter(settled: Promise<void>, answer: () => unknown, isUnary: boo
   if (isUnary) return settled.then(answer);
   settled.catch(() => {}); // The stream reports the error, unless its client has left before.
   // Only handlers of streams reach this line, and they return an async iterable.
-  return later(settled, () => answer() as AsyncIterable<unknown>);
+  return deferStream(settled, () => answer() as AsyncIterable<unknown>);
 }
 
-async function* later(
+async function* deferStream(
   settled: Promise<void>,
   answer: () => AsyncIterable<unknown>,
 ): AsyncGenerator<unknown> {

@@ -28,7 +28,7 @@ export interface InterceptorDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Notified of every call. Undefined if the callers are members. */
-  readonly clientUse?: Pick<ClientActivity, "called">;
+  readonly clientUse?: Pick<ClientActivity, "recordCall">;
   /** Called when a request has found that the database is damaged or cannot be read. The member must stop. */
   readonly onUnreadable: (error: unknown) => void;
 }
@@ -56,12 +56,12 @@ export function intercept(
     switch (method.kind) {
       case "unary":
         // `implement` has checked the handler against the method's kind.
-        handlers[name] = unary(handler as AnyUnary, observer, dependencies);
+        handlers[name] = interceptUnary(handler as AnyUnary, observer, dependencies);
         break;
       case "server-stream":
       case "duplex":
-        // The same check applies. Both kinds return an async iterable.
-        handlers[name] = stream(handler as AnyStream, observer, dependencies);
+        // `implement` has checked the handler. Both kinds of streams return an async iterable.
+        handlers[name] = interceptStream(handler as AnyStream, observer, dependencies);
         break;
       case "client-stream":
         throw new Error(`Cannot serve ${method.path}: etcd has no client streams`);
@@ -73,15 +73,15 @@ export function intercept(
 type AnyUnary = (request: unknown, call: ServerCall) => unknown;
 type AnyStream = (input: unknown, call: ServerCall) => AsyncIterable<unknown>;
 
-function unary(
+function interceptUnary(
   handler: AnyUnary,
   observer: MethodObserver,
   { leader, clock, clientUse }: InterceptorDependencies,
 ): AnyUnary {
   return (request, call) => {
     const startedMs = clock.monotonicMs();
-    observer.started();
-    clientUse?.called(startedMs);
+    observer.recordStart();
+    clientUse?.recordCall(startedMs);
     try {
       // Reading metadata is expensive, and it matters only if there is no leader.
       if (!leader.hasLeader()) requireLeader(call);
@@ -91,75 +91,75 @@ function unary(
         return answer;
       }
       if (!(answer instanceof Promise)) {
-        observer.resolved(startedMs);
+        observer.recordSuccess(startedMs);
         return answer;
       }
       return answer.then(
         (response: unknown) => {
-          observer.resolved(startedMs);
+          observer.recordSuccess(startedMs);
           return response;
         },
         (error: unknown) => {
-          throw observer.rejected(error, startedMs);
+          throw observer.recordError(error, startedMs);
         },
       );
     } catch (error) {
-      throw observer.rejected(error, startedMs);
+      throw observer.recordError(error, startedMs);
     }
   };
 }
 
-function stream(
+function interceptStream(
   handler: AnyStream,
   observer: MethodObserver,
   { leader, clock, clientUse }: InterceptorDependencies,
 ): AnyStream {
   return (input, call) => {
     const startedMs = clock.monotonicMs();
-    observer.started();
-    clientUse?.called(startedMs);
+    observer.recordStart();
+    clientUse?.recordCall(startedMs);
     try {
       if (!leader.hasLeader()) requireLeader(call);
       const needsLeader = requiresLeader(call);
-      const responses = handler(observer.counted(input), call);
+      const responses = handler(observer.countRequests(input), call);
       if (!(responses instanceof Outbox)) {
-        const bounded = needsLeader ? untilLeaderMissing(responses, leader) : responses;
-        return observed(bounded, observer, startedMs);
+        const bounded = needsLeader ? endOnLeaderLoss(responses, leader) : responses;
+        return observeStream(bounded, observer, startedMs);
       }
       const forget = needsLeader
         ? leader.onLeaderMissing(() => responses.abandon(new StoreError("noLeader")))
         : undefined;
       responses.observe({
-        sent: (count) => observer.sent(count),
+        sent: (count) => observer.recordSent(count),
         ended: () => {
           forget?.();
-          observer.resolved(startedMs);
+          observer.recordSuccess(startedMs);
         },
         failed: (error) => {
           forget?.();
-          return observer.rejected(error, startedMs);
+          return observer.recordError(error, startedMs);
         },
       });
       return responses;
     } catch (error) {
-      throw observer.rejected(error, startedMs);
+      throw observer.recordError(error, startedMs);
     }
   };
 }
 
-async function* observed(
+async function* observeStream(
   responses: AsyncIterable<unknown>,
   observer: MethodObserver,
   startedMs: number,
 ): AsyncGenerator<unknown> {
   try {
     for await (const response of responses) {
-      observer.sent(1);
+      observer.recordSent(1);
       yield response;
     }
-    observer.resolved(startedMs);
+    observer.recordSuccess(startedMs);
   } catch (error) {
-    throw observer.rejected(error, startedMs);
+    throw observer.recordError(error, startedMs);
   }
 }
 
@@ -185,7 +185,7 @@ function countEach(messages: AsyncIterable<unknown>, counter: Counter): AsyncIte
 }
 
 /** Rejects with "no leader" when the member has had no leader for too long. */
-async function* untilLeaderMissing(
+async function* endOnLeaderLoss(
   responses: AsyncIterable<unknown>,
   leader: LeaderPresence,
 ): AsyncGenerator<unknown> {
@@ -255,7 +255,7 @@ class MethodObserver implements Tap {
     this.#kind = kind;
     this.#received = messages("received");
     this.#sent = messages("sent");
-    this.#ok = this.#handled(StatusCode.ok);
+    this.#ok = this.#handledCounter(StatusCode.ok);
     if (!dependencies.timesRequests) return;
     this.#seconds = dependencies.metrics.histogram(
       {
@@ -267,33 +267,33 @@ class MethodObserver implements Tap {
     );
   }
 
-  started(): void {
+  recordStart(): void {
     this.#started.increment();
     if (this.#kind !== "duplex") this.#received.increment();
   }
 
   /** Returns the input of a call. A stream of requests is counted as the handler reads it. */
-  counted(input: unknown): unknown {
+  countRequests(input: unknown): unknown {
     // The input of a duplex method is its stream of requests.
     return this.#kind === "duplex"
       ? countEach(input as AsyncIterable<unknown>, this.#received)
       : input;
   }
 
-  sent(count: number): void {
+  recordSent(count: number): void {
     this.#sent.increment(count);
   }
 
-  resolved(startedMs: number): void {
+  recordSuccess(startedMs: number): void {
     this.#ok.increment();
     if (this.#kind === "unary") this.#sent.increment();
     this.#observe(startedMs);
   }
 
   /** Counts `error` and returns the error for the client. */
-  rejected(error: unknown, startedMs: number): RpcError {
+  recordError(error: unknown, startedMs: number): RpcError {
     const status = toRpcError(error);
-    this.#handled(status.code).increment();
+    this.#handledCounter(status.code).increment();
     this.#observe(startedMs);
     // If a service itself returns Unknown, like etcd's locks, the status is intentional.
     if (status.code === StatusCode.unknown && status !== error) {
@@ -310,7 +310,7 @@ class MethodObserver implements Tap {
     this.#seconds?.observe((this.#dependencies.clock.monotonicMs() - startedMs) / 1_000);
   }
 
-  #handled(code: number): Counter {
+  #handledCounter(code: number): Counter {
     return this.#dependencies.metrics.counter(
       {
         name: "grpc_server_handled_total",

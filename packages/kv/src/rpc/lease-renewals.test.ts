@@ -2,7 +2,7 @@ import { delay } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { describe, expect, it } from "vitest";
 import type { LeaseKeepAliveRequest, LeaseKeepAliveResponse } from "../gen/rpc.js";
-import { renewals, type Renew } from "./lease-renewals.js";
+import { type Renew, streamRenewals } from "./lease-renewals.js";
 
 const answer = (id: bigint): LeaseKeepAliveResponse => ({ header: undefined, id, ttl: 5 });
 const idsTo = (count: number): bigint[] => Array.from({ length: count }, (_, i) => BigInt(i));
@@ -16,7 +16,7 @@ async function* requestsOf(ids: readonly bigint[]): AsyncGenerator<LeaseKeepAliv
 async function run(ids: readonly bigint[], renew: Renew) {
   const seen: bigint[] = [];
   const read = async (): Promise<void> => {
-    for await (const response of renewals(requestsOf(ids), renew)) {
+    for await (const response of streamRenewals(requestsOf(ids), renew)) {
       seen.push((response as LeaseKeepAliveResponse).id); // Nothing is encoded here.
     }
   };
@@ -24,7 +24,7 @@ async function run(ids: readonly bigint[], renew: Renew) {
   return { seen, error };
 }
 
-describe("renewals()", () => {
+describe("streamRenewals()", () => {
   it("answers renewals in request order, whether they finish at once or later", async () => {
     const waiting: (() => void)[] = [];
     const renew: Renew = ({ id }) => {
@@ -72,7 +72,7 @@ describe("renewals()", () => {
   it("stops reading when its client disconnects", async () => {
     let asked = 0;
     const never = new Promise<LeaseKeepAliveResponse>(() => {});
-    const outbox = renewals(requestsOf(idsTo(300)), () => {
+    const outbox = streamRenewals(requestsOf(idsTo(300)), () => {
       asked++;
       return never;
     });

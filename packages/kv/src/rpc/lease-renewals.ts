@@ -15,7 +15,7 @@ export type Renew = (
 const UNDER_WAY_MAX = 128;
 
 /** The stream ends after the last request or the first refusal. */
-export function renewals(
+export function streamRenewals(
   requests: AsyncIterable<LeaseKeepAliveRequest>,
   renew: Renew,
 ): Outbox<LeaseKeepAliveResponse> {
@@ -50,11 +50,11 @@ class Renewals {
   async #receive(requests: AsyncIterable<LeaseKeepAliveRequest>): Promise<void> {
     try {
       for await (const request of requests) {
-        this.#ask(request);
-        while (this.#isFull && !this.#outbox.isClosed) await this.#room();
+        this.#startRenewal(request);
+        while (this.#isFull && !this.#outbox.isClosed) await this.#waitForRoom();
         if (this.#outbox.isClosed) return;
       }
-      while (this.#answers.length > 0 && !this.#outbox.isClosed) await this.#room();
+      while (this.#answers.length > 0 && !this.#outbox.isClosed) await this.#waitForRoom();
       this.#outbox.end();
     } catch (error) {
       this.#outbox.abandon(error);
@@ -65,7 +65,7 @@ class Renewals {
     return this.#answers.length + this.#outbox.waitingCount >= UNDER_WAY_MAX;
   }
 
-  #ask(request: LeaseKeepAliveRequest): void {
+  #startRenewal(request: LeaseKeepAliveRequest): void {
     const renewed = this.#tryRenew(request);
     if ("response" in renewed && this.#answers.length === 0) {
       this.#outbox.send([renewed.response]);
@@ -79,8 +79,8 @@ class Renewals {
     }
     this.#answers.push(undefined);
     renewed.promise.then(
-      (response) => this.#answered(number, { response }),
-      (error: unknown) => this.#answered(number, { error }),
+      (response) => this.#setAnswer(number, { response }),
+      (error: unknown) => this.#setAnswer(number, { error }),
     );
   }
 
@@ -95,7 +95,7 @@ class Renewals {
     }
   }
 
-  #answered(number: number, answer: Answer): void {
+  #setAnswer(number: number, answer: Answer): void {
     this.#answers[number - this.#first] = answer;
     if (number === this.#first) this.#sendAnswered();
   }
@@ -120,7 +120,7 @@ class Renewals {
     this.#wake();
   }
 
-  #room(): Promise<void> {
+  #waitForRoom(): Promise<void> {
     return new Promise((resolve) => {
       this.#onRoom = resolve;
     });

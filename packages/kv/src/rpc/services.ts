@@ -7,7 +7,7 @@ import {
   LeaseService,
   MaintenanceService,
 } from "../gen/rpc.js";
-import { renewals } from "./lease-renewals.js";
+import { streamRenewals } from "./lease-renewals.js";
 import type { AuthApi, ClusterApi, KvApi, LeaseApi, MaintenanceApi } from "./store-api.js";
 
 /** etcdserverpb.KV. RangeStream is not implemented: clients use Range if they get Unimplemented. */
@@ -27,7 +27,7 @@ export function createLeaseService(lease: LeaseApi): ServiceImplementation {
     leaseGrant: (request, call) => lease.grant(request, call),
     leaseRevoke: (request, call) => lease.revoke(request, call),
     leaseKeepAlive: (requests, call) =>
-      renewals(requests, (request) => lease.keepAlive(request, call)),
+      streamRenewals(requests, (request) => lease.keepAlive(request, call)),
     leaseTimeToLive: (request, call) => lease.timeToLive(request, call),
     leaseLeases: (_request, call) => lease.leases(call),
   });

@@ -90,7 +90,7 @@ async function receive(
     if (!startup.isOpen) await startup.wait();
     for await (const request of requests) {
       session.handle(request);
-      await session.room();
+      await session.waitForRoom();
     }
   } catch (error) {
     session.outbox.abandon(error);

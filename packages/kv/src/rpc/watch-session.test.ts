@@ -151,7 +151,7 @@ describe("WatchSession", () => {
     create({ key, startRevision: 2 });
     progress();
     expect(drain()).toMatchObject([{ created: true }]); // Behind.
-    while (watchable.hasBehind) watchable.catchUp();
+    while (watchable.hasUnsynced) watchable.syncWatchers();
     progress();
     const [event, answer] = drain();
     expect(event?.events).toHaveLength(1);
@@ -191,16 +191,16 @@ describe("WatchSession", () => {
     create({ key });
     drain();
     for (let i = 0; i < 40; i++) put(["k"], 500_000);
-    expect(watchable.hasBehind).toBe(true);
+    expect(watchable.hasUnsynced).toBe(true);
     const seen: (number | undefined)[] = [];
     const before = wakes();
     for (let i = 0; i < 4; i++) {
       for (const { events } of drain()) seen.push(...events.map((e) => e.kv?.modRevision));
-      watchable.catchUp();
+      watchable.syncWatchers();
     }
     expect(seen).toEqual(Array.from({ length: 40 }, (_, i) => i + 2));
     expect(wakes()).toBeGreaterThan(before);
-    expect(watchable.hasBehind).toBe(false);
+    expect(watchable.hasUnsynced).toBe(false);
   });
 
   it("stops buffering for a blocked stream while the shared budget is exceeded", () => {
@@ -210,9 +210,9 @@ describe("WatchSession", () => {
     budget.add(1e12);
     // The first is on its way, the second waits here, the third is not taken.
     for (let i = 0; i < 3; i++) put(["k"]);
-    expect(watchable.hasBehind).toBe(true);
+    expect(watchable.hasUnsynced).toBe(true);
     expect(drain()).toHaveLength(2);
-    watchable.catchUp();
+    watchable.syncWatchers();
     expect(drain()).toHaveLength(1);
   });
 
@@ -223,8 +223,8 @@ describe("WatchSession", () => {
     slowDown(); // Each look at the time takes longer than a turn.
     put(["k"]);
     progress();
-    expect(watchable.hasBehind).toBe(true);
-    while (watchable.hasBehind) watchable.catchUp();
+    expect(watchable.hasUnsynced).toBe(true);
+    while (watchable.hasUnsynced) watchable.syncWatchers();
     const responses = drain();
     expect(responses).toHaveLength(201);
     expect(responses.at(-1)).toMatchObject({ watchId: -1, events: [], header: { revision: 2 } });
@@ -235,7 +235,7 @@ describe("WatchSession", () => {
     for (let i = 0; i < 5; i++) put(["k"]);
     store.compact(5);
     create({ key, startRevision: 2 });
-    while (watchable.hasBehind) watchable.catchUp();
+    while (watchable.hasUnsynced) watchable.syncWatchers();
     expect(drain()).toMatchObject([
       { created: true, canceled: false },
       { canceled: true, compactRevision: 5, cancelReason: "", header: { revision: 0 } },
@@ -248,7 +248,7 @@ describe("WatchSession", () => {
     store.compact(5);
     create({ key });
     create({ key, startRevision: 2, watchId: 1 });
-    while (watchable.hasBehind) watchable.catchUp();
+    while (watchable.hasUnsynced) watchable.syncWatchers();
     drain();
     create({ key });
     create({ key, watchId: 1 });
@@ -264,10 +264,10 @@ describe("WatchSession", () => {
   it("close() removes all watchers, and later requests create none", () => {
     const { create, session, watchable } = setup();
     create({ key, startRevision: 1 });
-    expect(watchable.hasBehind).toBe(true);
+    expect(watchable.hasUnsynced).toBe(true);
     session.outbox.close(new Error("gone"));
     create({ key, startRevision: 1 });
-    expect(watchable.hasBehind).toBe(false);
+    expect(watchable.hasUnsynced).toBe(false);
     expect(session.watchCount).toBe(0);
   });
 });

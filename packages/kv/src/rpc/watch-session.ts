@@ -11,7 +11,7 @@
  * WS3 events are refused while too much data waits for the client or in the whole member. The
  *     watcher then lags behind and catches up later. Responses to the client's own requests are
  *     always accepted. They are limited at their source: no further request is read in the meantime
- *     (`room`).
+ *     (`waitForRoom`).
  */
 import type { Clock, Counter, Random, Timer } from "@sagong/base";
 import { compareBytes, randomBelow } from "@sagong/base";
@@ -20,10 +20,10 @@ import type { GuardedKeys } from "../apply/guarded-keys.js";
 import { StoreError } from "../errors/store-error.js";
 import {
   FilterType,
+  type ResponseHeader,
   type WatchCreateRequest,
   type WatchRequest,
   WatchResponse,
-  type ResponseHeader,
 } from "../gen/rpc.js";
 import { toBinaryString } from "../mvcc/binary-string.js";
 import { type KeyRange, keyRange } from "../mvcc/key-index.js";
@@ -136,7 +136,7 @@ export class WatchSession implements WatchSink {
   get slowCount(): number {
     let count = 0;
     for (const watch of this.#watches.values()) {
-      if (!this.#dependencies.watchable.isNearlyCurrent(watch)) count++;
+      if (!this.#dependencies.watchable.isNearlySynced(watch)) count++;
     }
     return count;
   }
@@ -149,14 +149,14 @@ export class WatchSession implements WatchSink {
       case "cancelRequest":
         return this.#cancel(requestUnion.value.watchId);
       case "progressRequest":
-        return this.#progress();
+        return this.#handleProgressRequest();
       case undefined:
         return; // An empty request is ignored, as in etcd.
     }
   }
 
   /** Resolves when there is room for more responses, or when the stream has ended. */
-  async room(): Promise<void> {
+  async waitForRoom(): Promise<void> {
     while (this.isFull && !this.#closed) {
       await new Promise<void>((resolve) => {
         this.#onRoom = resolve;
@@ -198,11 +198,11 @@ export class WatchSession implements WatchSink {
     this.#taken = [];
     this.#takenBytes = 0;
     this.outbox.send(taken);
-    this.#count();
+    this.#updateBudget();
   }
 
   onCompacted(watcher: Watcher, compactRevision: number): void {
-    this.#forget(watcher as Watch); // The same applies here.
+    this.#forget(watcher as Watch); // A session creates only watchers of this type.
     this.#endCompacted((watcher as Watch).id, compactRevision);
   }
 
@@ -215,14 +215,14 @@ export class WatchSession implements WatchSink {
     // Clients recognise this case by its compact_revision, its empty reason, and the missing
     // revision in its header.
     const header = this.#dependencies.header(0);
-    this.#answer(WatchResponse.create({ header, watchId, canceled: true, compactRevision }));
+    this.#queueResponse(WatchResponse.create({ header, watchId, canceled: true, compactRevision }));
   }
 
   // ── Requests ─────────────────────────────────────────────────────────────────────────────────
 
   #create(request: WatchCreateRequest): void {
     const { revision, watchable } = this.#dependencies;
-    const refusal = this.#refusal(request);
+    const refusal = this.#validateCreate(request);
     if (refusal !== undefined) {
       this.#send(NO_WATCH, { created: true, canceled: true, cancelReason: refusal });
       return;
@@ -257,7 +257,7 @@ export class WatchSession implements WatchSink {
    * Returns etcd's text if the watch is refused, otherwise undefined. If there are several reasons,
    * returns the one that etcd finds first.
    */
-  #refusal(request: WatchCreateRequest): string | undefined {
+  #validateCreate(request: WatchCreateRequest): string | undefined {
     const { key, rangeEnd, watchId } = request;
     if (request.startRevision < 0) return new StoreError("compacted").message;
     const { closed, refusalOf } = this.#dependencies;
@@ -313,37 +313,37 @@ export class WatchSession implements WatchSink {
    * Handles a WatchProgressRequest. There is one response for the whole stream, if every watch has
    * received all events.
    */
-  #progress(): void {
+  #handleProgressRequest(): void {
     if (this.#watches.size === 0 || this.#isProgressWanted) return;
     const { watchable, revision } = this.#dependencies;
     for (const watch of this.#watches.values()) {
-      if (revision() < watch.requestedStart || !watchable.isNearlyCurrent(watch)) return;
+      if (revision() < watch.requestedStart || !watchable.isNearlySynced(watch)) return;
     }
     // Events that are being delivered must be sent first. The situation may change in the meantime.
     this.#isProgressWanted = true;
-    watchable.whenCurrent(() => {
+    watchable.whenSynced(() => {
       this.#isProgressWanted = false;
       if (this.#closed) return;
-      for (const watch of this.#watches.values()) if (!this.#isCurrent(watch)) return;
+      for (const watch of this.#watches.values()) if (!this.#isSynced(watch)) return;
       this.#send(NO_WATCH, {});
     });
   }
 
-  #isCurrent(watch: Watch): boolean {
+  #isSynced(watch: Watch): boolean {
     const { watchable, revision } = this.#dependencies;
-    return revision() >= watch.requestedStart && watchable.isCurrent(watch);
+    return revision() >= watch.requestedStart && watchable.isSynced(watch);
   }
 
   #send(watchId: number, fields: Partial<WatchResponse>): void {
     const header = this.#dependencies.header(this.#dependencies.revision());
-    this.#answer(WatchResponse.create({ ...fields, header, watchId }));
+    this.#queueResponse(WatchResponse.create({ ...fields, header, watchId }));
   }
 
   /** Sends the response after the accepted events, together with them. */
-  #answer(response: WatchResponse): void {
+  #queueResponse(response: WatchResponse): void {
     this.flush();
     this.outbox.send([response]);
-    this.#count();
+    this.#updateBudget();
   }
 
   #take(response: EncodedMessage): void {
@@ -352,7 +352,7 @@ export class WatchSession implements WatchSink {
   }
 
   /** Reports the size of the waiting responses to the budget. */
-  #count(): void {
+  #updateBudget(): void {
     const bytes = this.outbox.waitingBytes;
     if (bytes === this.#countedBytes) return;
     this.#dependencies.budget.add(bytes - this.#countedBytes);
@@ -360,10 +360,10 @@ export class WatchSession implements WatchSink {
   }
 
   #hasRoom(): void {
-    this.#count();
+    this.#updateBudget();
     this.#onRoom?.();
     this.#onRoom = undefined;
-    if (this.#dependencies.watchable.hasBehind) this.#dependencies.wakeCatchUp();
+    if (this.#dependencies.watchable.hasUnsynced) this.#dependencies.wakeCatchUp();
   }
 
   #close(): void {
@@ -401,7 +401,7 @@ export class WatchSession implements WatchSink {
       wanted = true;
       const quiet = !watch.active;
       watch.active = false;
-      if (quiet && this.#isCurrent(watch)) this.#send(id, {});
+      if (quiet && this.#isSynced(watch)) this.#send(id, {});
     }
     if (wanted) this.#startProgressTimer();
   }

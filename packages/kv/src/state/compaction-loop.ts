@@ -63,7 +63,7 @@ class CompactionWorker {
     const nowMs = clock.monotonicMs();
     // Every applied entry wakes this loop, but the pause for requests must still be kept.
     if (nowMs - this.#pausedMs < PAUSE_MS) return "later";
-    // Nothing can be read while an image replaces the database.
+    // Nothing can be read while a snapshot replaces the database.
     if (machine.replacement || store.isCleanUpHeld) return "later";
     if (medium.backlogBytes > BACKLOG_BYTES_MAX) return "later";
     if (store.isCompacting) this.#startedMs ??= nowMs;
@@ -73,11 +73,11 @@ class CompactionWorker {
     medium.commit();
     this.#pausedMs = clock.monotonicMs();
     if (this.#startedMs !== undefined) this.#options.onSlice(this.#pausedMs - nowMs);
-    if (this.#startedMs !== undefined && !store.isCompacting) this.#finished(this.#startedMs);
+    if (this.#startedMs !== undefined && !store.isCompacting) this.#onFinished(this.#startedMs);
     return done ? "idle" : "later";
   }
 
-  #finished(startedMs: number): void {
+  #onFinished(startedMs: number): void {
     const { store, clock, logger, onFinished } = this.#options;
     const tookMs = Math.round(clock.monotonicMs() - startedMs);
     logger.info("compaction finished", { revision: store.compactRevision, tookMs });

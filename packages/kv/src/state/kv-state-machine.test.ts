@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { decodeUtf8, encodeUtf8, toHex } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
-import { encodeProposals, type Entry, ImageRefusedError } from "@sagong/raft";
+import { encodeProposals, type Entry, SnapshotRefusedError } from "@sagong/raft";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { Applier } from "../apply/applier.js";
 import { range } from "../apply/range.js";
@@ -102,14 +102,14 @@ const values = ({ store }: Opened): string[] =>
     decodeUtf8(value),
   );
 
-/** The image of `from` into `to`. */
+/** The snapshot of `from` into `to`. */
 async function transfer(from: Opened, to: Opened): Promise<void> {
-  const image = await from.machine.openSnapshot();
-  const { index, term, chunks } = image;
+  const snapshot = await from.machine.openSnapshot();
+  const { index, term, chunks } = snapshot;
   try {
     await to.machine.installSnapshot({ index, term, confState: { voters: [1n] } }, chunks);
   } finally {
-    await image.close();
+    await snapshot.close();
   }
 }
 
@@ -213,13 +213,13 @@ describe("KvStateMachine.installSnapshot()", () => {
     to.machine.apply(puts(11, 20));
     const catchUp = async (): Promise<void> => {
       while (to.machine.appliedIndex === 20) {
-        if (!to.machine.replacement) to.watchable.catchUp();
+        if (!to.machine.replacement) to.watchable.syncWatchers();
         await new Promise((resolve) => setImmediate(resolve));
       }
     };
     await Promise.all([transfer(from, to), catchUp()]);
     behind.hasRoom = fromStart.hasRoom = true;
-    while (to.watchable.hasBehind) to.watchable.catchUp();
+    while (to.watchable.hasUnsynced) to.watchable.syncWatchers();
     to.machine.apply(puts(101, 103));
     expect(synced.revisions).toEqual(upTo(12, 104));
     expect(behind.revisions).toEqual(upTo(5, 104));
@@ -232,14 +232,14 @@ describe("KvStateMachine.installSnapshot()", () => {
     from.machine.apply(puts(1, 30));
     to.machine.apply(puts(1, 5));
     const before = await hash(to);
-    const image = await from.machine.openSnapshot();
+    const snapshot = await from.machine.openSnapshot();
     const wrong = { index: 31, term: 1, confState: { voters: [1n] } };
-    const installed = to.machine.installSnapshot(wrong, image.chunks);
-    await expect(installed).rejects.toBeInstanceOf(ImageRefusedError);
+    const installed = to.machine.installSnapshot(wrong, snapshot.chunks);
+    await expect(installed).rejects.toBeInstanceOf(SnapshotRefusedError);
     await expect(installed).rejects.toThrow(
       "the image is of index 30 and term 1, expected 31 and 1",
     );
-    await image.close();
+    await snapshot.close();
     expect(to.machine).toMatchObject({ appliedIndex: 5, replacement: undefined });
     expect(await hash(to)).toEqual(before);
     to.machine.apply(puts(6, 10));

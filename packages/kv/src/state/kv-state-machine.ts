@@ -19,7 +19,7 @@ import {
   proposalsOf,
   type SnapshotMetadata,
   type StateMachine,
-  type StateMachineImage,
+  type StateMachineSnapshot,
 } from "@sagong/raft";
 import type { Applier, ApplyResult } from "../apply/applier.js";
 import type { ApplyContext } from "../apply/request-types.js";
@@ -62,7 +62,7 @@ interface ApplyObserver {
     results: readonly ApplyResult[],
   ): void;
   /**
-   * Called when the cluster's members or their URLs have changed. `changes` is empty if an image
+   * Called when the cluster's members or their URLs have changed. `changes` is empty if a snapshot
    * contained the change.
    */
   onMembers(changes: readonly MemberChange[]): void;
@@ -125,7 +125,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Defined while an image replaces the database and nothing can be read. Readers must wait for it.
+   * Defined while a snapshot replaces the database and nothing can be read. Readers must wait for it.
    * Rejects if the member is about to stop.
    */
   get replacement(): Promise<void> | undefined {
@@ -197,11 +197,11 @@ export class KvStateMachine implements StateMachine {
     return index;
   }
 
-  async openSnapshot(): Promise<StateMachineImage> {
-    const image = await this.#parts.medium.openImage();
-    const { index, term } = image.mark ? readMark(image.mark) : { index: 0, term: 0 };
-    const confState = this.#parts.membership.confStateIn(image.group);
-    return { index, term, confState, chunks: image.chunks, close: () => image.close() };
+  async openSnapshot(): Promise<StateMachineSnapshot> {
+    const snapshot = await this.#parts.medium.openSnapshot();
+    const { index, term } = snapshot.mark ? readMark(snapshot.mark) : { index: 0, term: 0 };
+    const confState = this.#parts.membership.confStateIn(snapshot.group);
+    return { index, term, confState, chunks: snapshot.chunks, close: () => snapshot.close() };
   }
 
   async installSnapshot(
@@ -211,7 +211,7 @@ export class KvStateMachine implements StateMachine {
   ): Promise<void> {
     const { medium, store, lessor, auth, watchable, membership, applier } = this.#parts;
     let mark = AppliedMark.create();
-    // The new state is loaded separately. Until the image has replaced the database, readers use
+    // The new state is loaded separately. Until the snapshot has replaced the database, readers use
     // the old state.
     const next = {
       store: new MvccStore(medium, store.log.heldBytesMax, store.index.hashSeed),
@@ -221,7 +221,7 @@ export class KvStateMachine implements StateMachine {
     };
     const ends = { resolve: (): void => {}, reject: (_error: unknown): void => {} };
     try {
-      await medium.installImage(chunks, {
+      await medium.installSnapshot(chunks, {
         inspect: async (pairs) => {
           mark = await load(next, pairs);
           checkMark(mark, metadata);
@@ -238,7 +238,7 @@ export class KvStateMachine implements StateMachine {
       ends.reject(error);
       throw error;
     }
-    store.adopt(next.store);
+    store.replaceWith(next.store);
     lessor.adopt(next.lessor);
     auth.adopt(next.auth);
     membership.adopt(next.membership);

@@ -18,8 +18,8 @@ it("lets Raft halt before the leader's snapshot replaces the state", async () =>
     },
     defer: setImmediate,
   });
-  const image = { index: 9, term: 1, confState: { voters: [1n] } };
+  const snapshot = { index: 9, term: 1, confState: { voters: [1n] } };
   async function* chunks(): AsyncGenerator<Uint8Array> {}
-  await machine.installSnapshot(image, chunks(), async () => void steps.push("halted"));
+  await machine.installSnapshot(snapshot, chunks(), async () => void steps.push("halted"));
   expect(steps).toEqual(["halted", "replaced"]);
 });

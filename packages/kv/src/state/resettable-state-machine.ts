@@ -2,12 +2,12 @@
  * A state machine whose state can be discarded and restored from another member. Meanwhile, this
  * member continues to store its log, to acknowledge entries and to vote (docs/decisions/0018):
  *
- *     applying ──hold──▶ held: entries wait ──an image, then the waiting entries──▶ applying
+ *     applying ──hold──▶ held: entries wait ──a snapshot, then the waiting entries──▶ applying
  *
- * F1 entries wait in order and without a gap after the point F. An image is accepted if it is from
+ * F1 entries wait in order and without a gap after the point F. A snapshot is accepted if it is from
  *    F or later, and if this member's log has its last entry: the log knows every entry that the
  *    database reports as applied.
- * F2 while entries are held, this member provides no images, and its log is not truncated.
+ * F2 while entries are held, this member provides no snapshots, and its log is not truncated.
  */
 import type {
   ConfState,
@@ -15,20 +15,20 @@ import type {
   LogIndex,
   SnapshotMetadata,
   StateMachine,
-  StateMachineImage,
+  StateMachineSnapshot,
   Term,
 } from "@sagong/raft";
 import type { KvStateMachine } from "./kv-state-machine.js";
 
 interface ResettableStateMachineOptions {
   readonly machine: Pick<KvStateMachine, keyof StateMachine>;
-  /** Defined if there is no state. Raft's log begins at this point, and an image must reach it. */
+  /** Defined if there is no state. Raft's log begins at this point, and a snapshot must reach it. */
   readonly emptyBefore?: SnapshotMetadata | undefined;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
 }
 
-/** Maximum size of the waiting entries. If there are more, they are dropped, and a later image is needed. */
+/** Maximum size of the waiting entries. If there are more, they are dropped, and a later snapshot is needed. */
 const HELD_BYTES_MAX = 256 * 1024 * 1024;
 /** Maximum size of the entries that are applied in one turn, as in raft. */
 const TURN_BYTES = 256 * 1024;
@@ -42,7 +42,7 @@ export class ResettableStateMachine implements StateMachine {
   /** The point F, immediately before the first waiting entry. */
   #floor: LogIndex = 0;
   #last: LogIndex = 0;
-  /** Ensures that only one image is installed at a time, whether it comes from raft or was requested here. */
+  /** Ensures that only one snapshot is installed at a time, whether it comes from raft or was requested here. */
   #installing: Promise<void> = Promise.resolve();
   /** Callbacks that wait for more entries or for the end of holding. */
   #waiting: (() => void)[] = [];
@@ -58,7 +58,7 @@ export class ResettableStateMachine implements StateMachine {
     return this.#held !== undefined;
   }
 
-  /** The earliest entry up to which an image is useful. */
+  /** The earliest entry up to which a snapshot is useful. */
   get floor(): LogIndex {
     return this.#floor;
   }
@@ -100,22 +100,22 @@ export class ResettableStateMachine implements StateMachine {
       this.#last = entry.index;
     }
     if (this.#heldBytes > HELD_BYTES_MAX) this.#drop(this.#last);
-    this.#tell();
+    this.#wakeWaiters();
   }
 
   /** Waits until the state is restored, so that the log is not truncated before. */
   async flush(): Promise<LogIndex> {
-    while (this.#held && !this.#isClosed) await this.#change();
+    while (this.#held && !this.#isClosed) await this.#waitForChange();
     return await this.#machine.flush();
   }
 
-  openSnapshot(): Promise<StateMachineImage> {
+  openSnapshot(): Promise<StateMachineSnapshot> {
     if (!this.#held) return this.#machine.openSnapshot();
     return Promise.reject(new Error("this member is restoring its own data from other members"));
   }
 
   /**
-   * Installs an image that raft's leader has sent because this member lags far behind. It also
+   * Installs a snapshot that raft's leader has sent because this member lags far behind. It also
    * restores a discarded state.
    */
   installSnapshot(
@@ -123,7 +123,7 @@ export class ResettableStateMachine implements StateMachine {
     chunks: AsyncIterable<Uint8Array>,
     onWhole: () => Promise<void>,
   ): Promise<void> {
-    return this.#alone(async () => {
+    return this.#runExclusively(async () => {
       await this.#machine.installSnapshot(metadata, chunks, onWhole);
       if (!this.#held) return;
       this.#drop(metadata.index);
@@ -133,12 +133,16 @@ export class ResettableStateMachine implements StateMachine {
 
   /**
    * Installs the state of another member, and then applies the waiting entries. Rejects with
-   * `ImageRefusedError` if the image is incomplete. Any other error stops the member. Returns false
-   * if a later image is needed.
+   * `SnapshotRefusedError` if the snapshot is incomplete. Any other error stops the member. Returns false
+   * if a later snapshot is needed.
    */
-  async refill(metadata: SnapshotMetadata, chunks: AsyncIterable<Uint8Array>): Promise<boolean> {
-    while (this.#held && this.#last < metadata.index && !this.#isClosed) await this.#change();
-    return await this.#alone(async () => {
+  async restoreFromPeer(
+    metadata: SnapshotMetadata,
+    chunks: AsyncIterable<Uint8Array>,
+  ): Promise<boolean> {
+    while (this.#held && this.#last < metadata.index && !this.#isClosed)
+      await this.#waitForChange();
+    return await this.#runExclusively(async () => {
       if (!this.#held || this.#isClosed) return true;
       if (metadata.index < this.#floor) return false;
       await this.#machine.installSnapshot(metadata, chunks);
@@ -152,7 +156,7 @@ export class ResettableStateMachine implements StateMachine {
   /** Ends all waits. */
   close(): void {
     this.#isClosed = true;
-    this.#tell();
+    this.#wakeWaiters();
   }
 
   /** Applies the entries in several turns, so that this member can still receive messages from its leader. */
@@ -185,10 +189,10 @@ export class ResettableStateMachine implements StateMachine {
   #release(): void {
     this.#held = undefined;
     this.#heldBytes = 0;
-    this.#tell();
+    this.#wakeWaiters();
   }
 
-  #alone<T>(action: () => Promise<T>): Promise<T> {
+  #runExclusively<T>(action: () => Promise<T>): Promise<T> {
     const done = this.#installing.then(action);
     this.#installing = done.then(
       () => {},
@@ -197,11 +201,11 @@ export class ResettableStateMachine implements StateMachine {
     return done;
   }
 
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #tell(): void {
+  #wakeWaiters(): void {
     for (const look of this.#waiting.splice(0)) look();
   }
 }

@@ -79,7 +79,7 @@ export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTl
       protocol,
       // Omitted without rules, to save the time in each handshake.
       ...(hasRules || !takesFromEverywhere ? { refusalOf: refusal } : {}),
-      onRefused: telling(side, owner),
+      onRefused: createRefusalLogger(side, owner),
     },
     channel: {
       ...clientPair(),
@@ -194,7 +194,10 @@ const REFUSALS_MAX = 1_000;
  * Logs refusals with etcd's texts, because operators search for them. Data from a certificate is
  * logged in separate fields, where it is quoted.
  */
-function telling(side: TlsSide, { clock, logger }: TlsOwner): (client: RefusedClient) => void {
+function createRefusalLogger(
+  side: TlsSide,
+  { clock, logger }: TlsOwner,
+): (client: RefusedClient) => void {
   const toldMs = new Map<string, number>();
   return ({ address, reason, certificate }) => {
     const refusal = `${address} ${certificate?.fingerprint256} ${reason}`;

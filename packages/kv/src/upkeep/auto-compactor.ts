@@ -43,12 +43,12 @@ export class AutoCompactor {
   #schedule(): void {
     if (this.#isClosed) return;
     this.#timer = this.#options.clock.schedule(this.#plan.intervalMs, () => {
-      void this.#look().then(() => this.#schedule());
+      void this.#compactIfDue().then(() => this.#schedule());
     });
   }
 
   /** Never rejects. */
-  async #look(): Promise<void> {
+  async #compactIfDue(): Promise<void> {
     const { isLeader, compact, clock, logger, policy, compactRevision } = this.#options;
     const revision = this.#plan.due(this.#now);
     if (revision === undefined || !isLeader()) return;

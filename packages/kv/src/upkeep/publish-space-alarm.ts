@@ -38,7 +38,7 @@ export class SpaceAlarmPublisher {
   /** On the leader: since when each member with the alarm is down. */
   #downSinceMs = new Map<bigint, number>();
   #isDeclared = false;
-  #isTelling = false;
+  #isPublishing = false;
   #isAsking = false;
   #othersHaveSpace = false;
   #isClosed = false;
@@ -74,11 +74,11 @@ export class SpaceAlarmPublisher {
    */
   look(): void {
     if (this.#isClosed || this.#isAsking) return;
-    if (this.#options.quota.isAlarmedByDisk) void this.#askOthers();
+    if (this.#options.quota.isAlarmedByDisk) void this.#queryPeers();
     else this.#update();
   }
 
-  async #askOthers(): Promise<void> {
+  async #queryPeers(): Promise<void> {
     this.#isAsking = true;
     this.#othersHaveSpace = await this.#options.othersHaveSpace();
     this.#isAsking = false;
@@ -86,7 +86,7 @@ export class SpaceAlarmPublisher {
   }
 
   #update(): void {
-    if (this.#isClosed || this.#isTelling) return;
+    if (this.#isClosed || this.#isPublishing) return;
     const { memberId, quota } = this.#options;
     const isOn = quota.isAlarmed && !this.isFullAlone;
     if (isOn !== this.#isDeclared) {
@@ -117,7 +117,7 @@ export class SpaceAlarmPublisher {
 
   #publish(action: number, memberId: bigint): void {
     const { change, logger } = this.#options;
-    this.#isTelling = true;
+    this.#isPublishing = true;
     change({ action, memberId, alarm: AlarmType.NOSPACE })
       .catch((error: unknown) => {
         if (this.#isClosed) return;
@@ -126,7 +126,7 @@ export class SpaceAlarmPublisher {
         logger.debug("failed to publish the alarm NOSPACE", { error: errorText(error) });
       })
       .finally(() => {
-        this.#isTelling = false;
+        this.#isPublishing = false;
       });
   }
 

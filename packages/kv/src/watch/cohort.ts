@@ -44,7 +44,7 @@ export class Cohort {
   #jobs: Job[] = [];
   /** The last revision of the current slice. */
   #to: number | undefined;
-  #looked = 0;
+  #visited = 0;
 
   constructor(position: number, services: CohortServices) {
     this.#position = position;
@@ -81,7 +81,7 @@ export class Cohort {
   }
 
   /** Removes and returns all watchers, with their `from` up to date. */
-  disband(): Watcher[] {
+  removeAll(): Watcher[] {
     const watchers: Watcher[] = [];
     this.#index.forEach((watcher) => watchers.push(watcher));
     for (const watcher of watchers) {
@@ -157,7 +157,7 @@ export class Cohort {
         watcher.from = Math.max(watcher.from, this.#position);
         this.#services.onRefused(watcher);
       }
-      if (++this.#looked % WATCHERS_A_LOOK === 0 && isTimeUp()) return false;
+      if (++this.#visited % WATCHERS_A_LOOK === 0 && isTimeUp()) return false;
     }
     return true;
   }

@@ -100,9 +100,9 @@ export class UnsyncedWatchers {
   }
 
   /** Removes and returns all watchers except those that wait for their sinks. Their `from` is up to date. */
-  disband(): Watcher[] {
+  removeAll(): Watcher[] {
     const cohorts = [...this.#busy, ...this.#waiting.values()];
-    const watchers = [...this.#alone, ...cohorts.flatMap((cohort) => cohort.disband())];
+    const watchers = [...this.#alone, ...cohorts.flatMap((cohort) => cohort.removeAll())];
     this.#busy = [];
     this.#waiting.clear();
     this.#alone.clear();
@@ -167,7 +167,7 @@ export class UnsyncedWatchers {
       // Watchers of single keys were added when the recent changes still contained their position.
       // Now each of them continues alone.
       if (cohort.position < store.compactRevision || cohort.hasSingleKeys) {
-        this.placeAll(cohort.disband());
+        this.placeAll(cohort.removeAll());
         return true;
       }
       const end = recent.isEmpty ? store.revision : recent.first - 1;
@@ -223,7 +223,7 @@ export class UnsyncedWatchers {
       return;
     }
     const other = this.#waiting.get(cohort.position);
-    if (cohort.position > store.revision) this.placeAll(cohort.disband());
+    if (cohort.position > store.revision) this.placeAll(cohort.removeAll());
     else if (other) this.#merge(cohort, other);
     else this.#waiting.set(cohort.position, cohort);
   }
@@ -231,7 +231,7 @@ export class UnsyncedWatchers {
   /** Merges two cohorts at the same position. */
   #merge(a: Cohort, b: Cohort): void {
     const [small, large] = a.size < b.size ? [a, b] : [b, a];
-    for (const watcher of small.disband()) large.add(watcher);
+    for (const watcher of small.removeAll()) large.add(watcher);
     this.#waiting.set(large.position, large);
   }
 

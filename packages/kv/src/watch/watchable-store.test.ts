@@ -60,7 +60,7 @@ function watch(fixture: StateFixture, more: Partial<WatcherOptions> = {}): Seen 
 }
 
 function catchUp({ watchable }: StateFixture): void {
-  while (watchable.hasBehind && watchable.catchUp());
+  while (watchable.hasUnsynced && watchable.syncWatchers());
 }
 
 describe("WatchableStore", () => {
@@ -217,14 +217,14 @@ describe("WatchableStore", () => {
     const delivered = (): number => seens.filter(({ events }) => events.length === 2).length;
     for (const key of ["a", "b"]) fixture.put(key, "1");
     let calls: string[] = [];
-    fixture.watchable.whenCurrent(() => calls.push("current"));
+    fixture.watchable.whenSynced(() => calls.push("current"));
     expect(delivered()).toBeLessThan(200);
     expect(calls).toEqual([]);
     catchUp(fixture);
     expect(delivered()).toBe(200);
     expect(calls).toEqual(["current"]);
     calls = [];
-    fixture.watchable.whenCurrent(() => calls.push("at once"));
+    fixture.watchable.whenSynced(() => calls.push("at once"));
     expect(calls).toEqual(["at once"]);
   });
 
@@ -253,7 +253,7 @@ describe("WatchableStore", () => {
       fixture.watchable.create(watcher);
     }
     for (let i = 0; i < 3; i++) fixture.put("a", "1");
-    while (fixture.watchable.hasBehind) fixture.watchable.catchUp();
+    while (fixture.watchable.hasUnsynced) fixture.watchable.syncWatchers();
     const whole = ["+a@2", "+a@3", "+a@4"];
     expect(all.filter(({ watcher }) => watcher.isCancelled).length).toBeGreaterThan(100);
     const wrong = all.filter(({ watcher, sink }) => {
@@ -321,7 +321,7 @@ describe("WatchableStore", () => {
           if (one.kind === "put") fixture.put(one.key, "x");
           else if (one.kind === "delete") fixture.delete(one.key, one.end);
           else if (one.kind === "batch") fixture.isBatching = true;
-          else if (one.kind === "step") watchable.catchUp();
+          else if (one.kind === "step") watchable.syncWatchers();
           else if (one.kind === "room") {
             const seen = all[one.which % Math.max(1, all.length)]?.sink;
             if (seen) seen.room = one.room;
@@ -344,7 +344,7 @@ describe("WatchableStore", () => {
         }
         for (const { sink: seen } of all) seen.room = Number.POSITIVE_INFINITY;
         watchable.flush();
-        while (watchable.hasBehind) watchable.catchUp();
+        while (watchable.hasUnsynced) watchable.syncWatchers();
         const changes = store.changesBetween(EVERYTHING.range, { from: 1, to: store.revision });
         for (const { sink: seen, options, watcher: made } of all) {
           const wanted = changes.filter(

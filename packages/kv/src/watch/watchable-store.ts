@@ -40,12 +40,12 @@ export class WatchableStore {
   readonly #recent: RecentChanges;
   /** Watchers that have received everything that was flushed. */
   readonly #head: Cohort;
-  readonly #behind: UnsyncedWatchers;
+  readonly #unsynced: UnsyncedWatchers;
   #unflushedBytes = 0;
   /** Sinks that have accepted events since they were last flushed. */
   #offered = new Set<WatchSink>();
   #lastOffered: WatchSink | undefined;
-  #onCurrent: (() => void)[] = [];
+  #onSynced: (() => void)[] = [];
   #turnEndMs = 0;
   #offers = 0;
   readonly #isTimeUp = (): boolean => {
@@ -62,10 +62,10 @@ export class WatchableStore {
       seed: store.index.hashSeed,
       previous: (change) => store.bytesBefore(change),
       offer: (watcher, block) => this.#offer(watcher, block),
-      onRefused: (watcher) => this.#behind.stall(watcher),
+      onRefused: (watcher) => this.#unsynced.stall(watcher),
     };
     this.#head = new Cohort(0, cohorts);
-    this.#behind = new UnsyncedWatchers({
+    this.#unsynced = new UnsyncedWatchers({
       store,
       recent: this.#recent,
       cohorts,
@@ -80,42 +80,42 @@ export class WatchableStore {
     });
   }
 
-  /** Whether `catchUp` has work to do, now or as soon as a sink has room. */
-  get hasBehind(): boolean {
-    return !this.#behind.isEmpty || !this.#isHeadCurrent();
+  /** Whether `syncWatchers` has work to do, now or as soon as a sink has room. */
+  get hasUnsynced(): boolean {
+    return !this.#unsynced.isEmpty || !this.#isHeadSynced();
   }
 
   create(watcher: Watcher): void {
     if (watcher.from <= 0) watcher.from = this.#store.revision + 1;
-    this.#behind.place(watcher);
+    this.#unsynced.place(watcher);
     this.#flushSinks();
   }
 
   cancel(watcher: Watcher): void {
     watcher.isCancelled = true;
     if (watcher.place === this.#head) this.#head.remove(watcher);
-    else this.#behind.remove(watcher);
+    else this.#unsynced.remove(watcher);
   }
 
   /** Whether the watcher has received everything up to the store's revision. */
-  isCurrent(watcher: Watcher): boolean {
-    return watcher.place === this.#head && this.#isHeadCurrent();
+  isSynced(watcher: Watcher): boolean {
+    return watcher.place === this.#head && this.#isHeadSynced();
   }
 
-  /** Whether the watcher has received everything except the events that are being delivered. See `whenCurrent`. */
-  isNearlyCurrent(watcher: Watcher): boolean {
+  /** Whether the watcher has received everything except the events that are being delivered. See `whenSynced`. */
+  isNearlySynced(watcher: Watcher): boolean {
     return watcher.place === this.#head;
   }
 
   /** Calls `callback` once, when all applied changes have been offered to the watchers in the head cohort. */
-  whenCurrent(callback: () => void): void {
-    if (this.#isHeadCurrent()) callback();
-    else this.#onCurrent.push(callback);
+  whenSynced(callback: () => void): void {
+    if (this.#isHeadSynced()) callback();
+    else this.#onSynced.push(callback);
   }
 
   /** Records the changes of a transaction immediately after it was applied. */
   notify(changes: readonly Change[], revision: number): void {
-    if (this.#head.size === 0 && this.#behind.isEmpty) {
+    if (this.#head.size === 0 && this.#unsynced.isEmpty) {
       // Without watchers, changes are not kept, because that would noticeably increase the garbage
       // collection for every write.
       if (!this.#recent.isEmpty) this.#recent.clear();
@@ -129,7 +129,7 @@ export class WatchableStore {
   flush(): void {
     this.#unflushedBytes = 0;
     if (this.#head.size === 0) this.#head.skipTo(this.#store.revision + 1);
-    if (this.#head.size === 0 && this.#onCurrent.length === 0) return;
+    if (this.#head.size === 0 && this.#onSynced.length === 0) return;
     this.#beginTurn();
     this.#advanceHead();
     this.#flushSinks();
@@ -137,14 +137,14 @@ export class WatchableStore {
 
   /**
    * Lets watchers that lag behind catch up for a few milliseconds. Returns true if any of them made
-   * progress. While `hasBehind` is true, it must be called again: immediately after progress,
+   * progress. While `hasUnsynced` is true, it must be called again: immediately after progress,
    * otherwise later.
    */
-  catchUp(): boolean {
+  syncWatchers(): boolean {
     this.#beginTurn();
-    const isHeadBehind = !this.#isHeadCurrent();
+    const isHeadBehind = !this.#isHeadSynced();
     if (isHeadBehind) this.#advanceHead();
-    const hasMoved = this.#behind.run() || isHeadBehind;
+    const hasMoved = this.#unsynced.run() || isHeadBehind;
     this.#flushSinks();
     return hasMoved;
   }
@@ -154,18 +154,18 @@ export class WatchableStore {
     this.#recent.expire();
   }
 
-  /** Called when an image has replaced the store. All watchers continue to read from their positions. */
+  /** Called when a snapshot has replaced the store. All watchers continue to read from their positions. */
   resyncAll(): void {
-    const watchers = [...this.#head.disband(), ...this.#behind.disband()];
+    const watchers = [...this.#head.removeAll(), ...this.#unsynced.removeAll()];
     this.#recent.clear();
     this.#unflushedBytes = 0;
     this.#head.skipTo(this.#store.revision + 1);
-    this.#behind.placeAll(watchers);
-    this.#tellCurrent();
+    this.#unsynced.placeAll(watchers);
+    this.#notifySynced();
     this.#flushSinks();
   }
 
-  #isHeadCurrent(): boolean {
+  #isHeadSynced(): boolean {
     const head = this.#head;
     return head.size === 0 || (!head.isBusy && head.position > this.#store.revision);
   }
@@ -180,13 +180,13 @@ export class WatchableStore {
   #advanceHead(): void {
     const head = this.#head;
     const recent = this.#recent;
-    while (!this.#isHeadCurrent()) {
+    while (!this.#isHeadSynced()) {
       if (!head.isBusy && !recent.has(head.position)) {
         // The head cohort lags so far behind that the next changes are no longer in memory. Its
         // watchers must catch up individually.
-        const watchers = head.disband();
+        const watchers = head.removeAll();
         head.skipTo(this.#store.revision + 1);
-        this.#behind.placeAll(watchers);
+        this.#unsynced.placeAll(watchers);
         continue;
       }
       if (!head.isBusy) {
@@ -194,13 +194,13 @@ export class WatchableStore {
       }
       if (!head.run(this.#isTimeUp)) return;
     }
-    this.#tellCurrent();
+    this.#notifySynced();
   }
 
-  #tellCurrent(): void {
-    if (this.#onCurrent.length === 0) return;
-    const callbacks = this.#onCurrent;
-    this.#onCurrent = [];
+  #notifySynced(): void {
+    if (this.#onSynced.length === 0) return;
+    const callbacks = this.#onSynced;
+    this.#onSynced = [];
     // Events that were accepted are sent first.
     this.#flushSinks();
     for (const callback of callbacks) callback();

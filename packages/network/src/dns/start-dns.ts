@@ -88,7 +88,7 @@ export async function startDns(
   const metricsServer = metricsAt && (await metrics.serve(metricsAt, { logger }));
   const service = published.clusterIp === undefined ? undefined : dnsService(context, published);
   const { host: address, port } = listener.address;
-  service?.listensAt({ address, ports: { dns: port, "dns-tcp": port } });
+  service?.setAddress({ address, ports: { dns: port, "dns-tcp": port } });
   const synced = context.synced().then(() => {
     isReady = true;
     service?.start();

@@ -68,7 +68,7 @@ export async function startIngress(
       writesStatus: true,
       onListening: (open) => {
         ports = open;
-        parts.service.listensAt({ address: reachable(hosts.at(-1)), ports: open });
+        parts.service.setAddress({ address: reachable(hosts.at(-1)), ports: open });
       },
     },
     dependencies,

@@ -119,7 +119,7 @@ class Agent implements NodeAgent {
       ...this.#dependencies,
       readPlugged: () => devices.resources,
       readPressure: () => evictions.pressure,
-      readNetworkObstacle: () => runtime.networkObstacle?.(),
+      readNetworkNotReadyReason: () => runtime.networkNotReadyReason?.(),
       readCheckFailure: () => this.#podCheck.failure,
       readImages: () => images.list,
       onCondition: (reason) => nodeEvents.conditionChanged(reason),
@@ -210,11 +210,11 @@ class Agent implements NodeAgent {
     await Promise.race([Promise.all(ready), closed]);
     if (signal.aborted || !pods) return;
     nodeEvents.started(this.#dependencies.runtime.features);
-    assignedPods.onChange((now, _before, latest) => pods.take(latest.metadata.uid, now));
+    assignedPods.onChange((now, _before, latest) => pods.onPodChange(latest.metadata.uid, now));
     assignedPods.start();
     await Promise.race([assignedPods.synced(), closed]);
     if (signal.aborted) return;
-    services.onChange(() => pods.servicesChanged());
+    services.onChange(() => pods.onServicesChanged());
     await pods.endOrphans();
     pods.watchHostProcesses();
     this.#podCheck.start();

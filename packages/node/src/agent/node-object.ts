@@ -98,7 +98,7 @@ export type PluggedResources = Readonly<
 export interface NodeStatusInput {
   readonly pressure: NodePressure;
   /** Reason why pods cannot have a network yet. */
-  readonly networkObstacle?: string | undefined;
+  readonly networkNotReadyReason?: string | undefined;
   readonly isShuttingDown?: boolean;
   /** The current conditions in the API. */
   readonly before: readonly NodeCondition[];
@@ -163,10 +163,10 @@ const READY = {
   message: "kubelet is posting ready status",
 };
 
-function readiness({ networkObstacle, isShuttingDown }: NodeStatusInput): typeof READY {
+function readiness({ networkNotReadyReason, isShuttingDown }: NodeStatusInput): typeof READY {
   const obstacles: string[] = [];
-  if (networkObstacle !== undefined) {
-    const found = `NetworkReady=false reason:NetworkPluginNotReady message:${networkObstacle}`;
+  if (networkNotReadyReason !== undefined) {
+    const found = `NetworkReady=false reason:NetworkPluginNotReady message:${networkNotReadyReason}`;
     obstacles.push(`container runtime network not ready: ${found}`);
   }
   if (isShuttingDown) obstacles.push("node is shutting down");

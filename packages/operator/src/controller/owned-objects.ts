@@ -22,7 +22,7 @@ import {
   controllerOf,
   controllerRef,
   hashText,
-  isGoing,
+  isBeingDeleted,
   MutationCache,
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
@@ -126,7 +126,7 @@ export class OwnedObjects {
     }
     const how = { type: "apply", fieldManager: this.#options.name, force: true } as const;
     const object = await client.patch(resource, key, configuration, how);
-    cache.wrote(object);
+    cache.cacheWrite(object);
     applied.set(text, hash);
     return { resource, object };
   }
@@ -137,7 +137,7 @@ export class OwnedObjects {
     for (const { resource, cache } of this.#resources) {
       for (const object of cache.index(BY_CONTROLLER).get(metadata.uid)) {
         const { uid } = object.metadata;
-        if (kept.has(uid) || isGoing(object)) continue;
+        if (kept.has(uid) || isBeingDeleted(object)) continue;
         const how = { preconditions: { uid }, propagationPolicy: "Background" } as const;
         this.#pruned.add(uid);
         await ifFound(client.delete(resource, keyOf(object), how));

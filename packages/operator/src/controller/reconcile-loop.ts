@@ -16,7 +16,7 @@ import {
   type Controller as ControlLoop,
   type ControllerContext,
   type EventRecorder,
-  isGoing,
+  isBeingDeleted,
   MutationCache,
   referenceTo,
   WorkQueue,
@@ -127,7 +127,7 @@ export class ReconcileLoop implements ControlLoop {
     const finalizers = object.metadata.finalizers ?? [];
     const isHeld = finalizers.includes(this.#finalizer);
     const needsCleanup = this.#controller.options.cleanup !== undefined;
-    if (isGoing(object)) {
+    if (isBeingDeleted(object)) {
       if (!isHeld) return;
       if (needsCleanup) await this.#run(object, (tools) => this.#cleanUp(object, tools));
       await this.#setFinalizers(
@@ -218,7 +218,7 @@ export class ReconcileLoop implements ControlLoop {
     const change = { object, wanted, onlyThisVersion: true };
     try {
       const written = await writeStatus(client, this.#controller.kind, change);
-      if (written !== object) this.#objects.wrote(written);
+      if (written !== object) this.#objects.cacheWrite(written);
     } catch (error) {
       if (!isApiError(error, "NotFound")) throw error; // The object was deleted during the run.
     }
@@ -237,7 +237,7 @@ export class ReconcileLoop implements ControlLoop {
     const { client } = this.#dependencies.context;
     const { kind } = this.#controller;
     const written = await client.patch(kind, keyOf(object), patch, { type: "merge" });
-    this.#objects.wrote(written);
+    this.#objects.cacheWrite(written);
     return written;
   }
 }

@@ -1,7 +1,7 @@
 /** Serves the health and metrics of a process with controllers over HTTP, for probes and Prometheus. */
 import { createServer } from "node:http";
 import { type MetricsRegistry, PROMETHEUS_TEXT } from "@sagong/base";
-import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
+import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 
 const HEALTH: readonly (string | undefined)[] = ["/healthz", "/livez", "/readyz"];
 
@@ -19,5 +19,5 @@ export function serveHealth(
     if (path === "/metrics") return answer(200, metrics.render(), PROMETHEUS_TEXT);
     answer(404, "404 page not found\n");
   });
-  return listening(server, address);
+  return listen(server, address);
 }

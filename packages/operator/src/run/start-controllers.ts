@@ -64,7 +64,7 @@ export function startControllers(
     pending: () =>
       started ? loops.flatMap((loop) => loop.pending()) : ["the controllers have not started"],
     failures: () => loops.flatMap((loop) => loop.failures()),
-    reach: async (version) => started?.reach(version, new AbortController().signal),
+    reach: async (version) => started?.waitForVersion(version, new AbortController().signal),
     close: () => running.close(),
   };
 }

@@ -4,7 +4,7 @@ import { createServer } from "node:https";
 import { isTree, readJson, writeJson } from "@sagong/api/codec";
 import { errorText, type Logger } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
-import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
+import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
 import { convertObjects } from "./convert-objects.js";
 import {
@@ -42,7 +42,7 @@ export async function serveWebhooks(
       response.end(`${errorText(error)}\n`);
     });
   });
-  const listener = await listening(server, address);
+  const listener = await listen(server, address);
   return { ...listener, renewCertificate: (latest) => server.setSecureContext(latest) };
 }
 

@@ -64,10 +64,10 @@ export class RestartingStore {
     const store = await this.#options.start();
     this.#store = store;
     this.#current = store.memoryChannel();
-    store.onFatal((error) => this.#ended(error));
+    store.onFatal((error) => this.#onStopped(error));
   }
 
-  #ended(error: unknown): void {
+  #onStopped(error: unknown): void {
     const { name, report } = this.#options;
     const how = `${name} stopped because ${errorText(error)}`;
     const channel = this.#current;
@@ -89,7 +89,7 @@ export class RestartingStore {
     try {
       await this.#start();
     } catch (error) {
-      this.#ended(error);
+      this.#onStopped(error);
     }
   }
 }

@@ -13,11 +13,11 @@ interface Answerer {
  * Appends the leader's entries and returns the response. The response confirms that the entries are
  * on disk, so the caller must sync before it sends the response.
  */
-export function takeAppend(follower: Answerer, message: Append): AppendResponse {
+export function handleAppendEntries(follower: Answerer, message: Append): AppendResponse {
   const { log } = follower;
   const { prevIndex, prevTerm, entries } = message;
   // An old message: everything it could confirm is already committed here.
-  if (prevIndex < log.committed) return accepts(follower, message.from, log.committed);
+  if (prevIndex < log.committed) return successResponse(follower, message.from, log.committed);
   if (log.termAt(prevIndex) !== prevTerm) {
     const hint = log.findConflict(prevIndex, prevTerm);
     return {
@@ -34,7 +34,7 @@ export function takeAppend(follower: Answerer, message: Append): AppendResponse 
   log.merge(entries);
   const last = prevIndex + entries.length;
   log.commitTo(Math.min(message.commit, last));
-  return accepts(follower, message.from, last);
+  return successResponse(follower, message.from, last);
 }
 
 /**
@@ -43,7 +43,7 @@ export function takeAppend(follower: Answerer, message: Append): AppendResponse 
  * proof: a member whose disk was replaced by an older one may have other entries than it once
  * acknowledged.
  */
-export function commitShared(
+export function commitFromHeartbeat(
   { log, term }: Pick<Answerer, "log" | "term">,
   commit: LogIndex,
 ): void {
@@ -51,7 +51,7 @@ export function commitShared(
 }
 
 /** The response that confirms that this member's log agrees with the leader's up to `index`. */
-export function accepts(
+export function successResponse(
   { id, term }: Pick<Answerer, "id" | "term">,
   to: NodeId,
   index: LogIndex,

@@ -1,31 +1,31 @@
 import { describe, expect, it } from "vitest";
 import { Configuration } from "./configuration.js";
-import { changed, encodeChange, readChange } from "./configuration-change.js";
+import { applyChange, encodeChange, readChange } from "./configuration-change.js";
 
 const GROUP = new Configuration({ voters: [1n, 2n], learners: [3n] });
 
-describe("changed()", () => {
+describe("applyChange()", () => {
   it("adds, promotes and removes one member", () => {
-    expect(changed(GROUP, { kind: "add-voter", id: 4n }).voters).toEqual([1n, 2n, 4n]);
-    expect(changed(GROUP, { kind: "add-learner", id: 4n }).learners).toEqual([3n, 4n]);
-    expect(changed(GROUP, { kind: "promote", id: 3n })).toEqual({
+    expect(applyChange(GROUP, { kind: "add-voter", id: 4n }).voters).toEqual([1n, 2n, 4n]);
+    expect(applyChange(GROUP, { kind: "add-learner", id: 4n }).learners).toEqual([3n, 4n]);
+    expect(applyChange(GROUP, { kind: "promote", id: 3n })).toEqual({
       voters: [1n, 2n, 3n],
       learners: [],
     });
-    expect(changed(GROUP, { kind: "remove", id: 1n }).voters).toEqual([2n]);
-    expect(changed(GROUP, { kind: "update", id: 1n })).toBe(GROUP.state);
+    expect(applyChange(GROUP, { kind: "remove", id: 1n }).voters).toEqual([2n]);
+    expect(applyChange(GROUP, { kind: "update", id: 1n })).toBe(GROUP.state);
   });
 
   it("rejects an invalid change with a named reason", () => {
     const single = new Configuration({ voters: [1n] });
-    expect(() => changed(GROUP, { kind: "add-voter", id: 3n })).toThrow(
+    expect(() => applyChange(GROUP, { kind: "add-voter", id: 3n })).toThrow(
       "Cannot add-voter member 3: expected the id of a new member",
     );
-    expect(() => changed(GROUP, { kind: "promote", id: 1n })).toThrow("expected a learner");
-    expect(() => changed(GROUP, { kind: "remove", id: 9n })).toThrow(
+    expect(() => applyChange(GROUP, { kind: "promote", id: 1n })).toThrow("expected a learner");
+    expect(() => applyChange(GROUP, { kind: "remove", id: 9n })).toThrow(
       "expected a member of the cluster",
     );
-    expect(() => changed(single, { kind: "remove", id: 1n })).toThrow(
+    expect(() => applyChange(single, { kind: "remove", id: 1n })).toThrow(
       "expected at least one other voting member",
     );
   });

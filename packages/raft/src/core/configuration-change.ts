@@ -14,7 +14,7 @@ export interface MemberChange {
 }
 
 /** The configuration after `change`. Throws `RangeError` if the change does not fit the member's current role. */
-export function changed(configuration: Configuration, { kind, id }: MemberChange): ConfState {
+export function applyChange(configuration: Configuration, { kind, id }: MemberChange): ConfState {
   const { voters, learners } = configuration;
   const expect = (isSo: boolean, expected: string): void => {
     if (isSo) return;

@@ -2,7 +2,7 @@
 export interface DiskWaits {
   /** Ticks that have passed during the log's current write; 0 if there is none. */
   readonly logTicks: number;
-  /** The same for the state machine's current write. */
+  /** Duration of the state machine's current write, in ticks. */
   readonly stateTicks: number;
 }
 

@@ -49,11 +49,11 @@ describe("ElectionTimer", () => {
     const timer = timerOf(10n);
     timer.restart();
     for (let i = 1; i < TICKS; i++) timer.tick();
-    expect(timer.heardLately).toBe(true);
+    expect(timer.isInLease).toBe(true);
     timer.tick();
-    expect(timer.heardLately).toBe(false);
-    timer.rewind();
-    expect(timer.heardLately).toBe(true);
+    expect(timer.isInLease).toBe(false);
+    timer.resetElapsed();
+    expect(timer.isInLease).toBe(true);
   });
 
   it("suspectLeader() releases the vote and shortens the wait, only on the first call", () => {
@@ -61,18 +61,18 @@ describe("ElectionTimer", () => {
     timer.restart();
     timer.tick();
     timer.suspectLeader();
-    expect(timer.heardLately).toBe(false);
+    expect(timer.isInLease).toBe(false);
     timer.tick();
     timer.suspectLeader();
     expect(ticksUntilDue(timer)).toBe(3);
   });
 
-  it("rewind() clears the suspicion that the leader has failed", () => {
+  it("resetElapsed() clears the suspicion that the leader has failed", () => {
     const timer = timerOf(10n);
     timer.restart();
     timer.suspectLeader();
-    timer.rewind();
-    expect(timer.heardLately).toBe(true);
+    timer.resetElapsed();
+    expect(timer.isInLease).toBe(true);
     expect(ticksUntilDue(timer)).toBeGreaterThanOrEqual(TICKS);
   });
 

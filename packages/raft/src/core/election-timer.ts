@@ -37,7 +37,7 @@ export class ElectionTimer {
     this.#config = config;
     this.#group = group;
     const isSlow = config.startsSlowly || config.preVote === false;
-    this.#timeout = isSlow ? this.#longWait() : this.#shortWait();
+    this.#timeout = isSlow ? this.#randomizedTimeout() : this.#rankedTimeout();
   }
 
   /** Ticks since the last restart or the last message from the leader. */
@@ -50,7 +50,7 @@ export class ElectionTimer {
   }
 
   /** Whether the leader's lease on our vote is still valid (thesis §6.4). */
-  get heardLately(): boolean {
+  get isInLease(): boolean {
     return !this.#suspected && this.#elapsed < this.#config.electionTicks;
   }
 
@@ -62,11 +62,11 @@ export class ElectionTimer {
   restart(): void {
     this.#elapsed = 0;
     this.#suspected = false;
-    this.#timeout = this.#longWait();
+    this.#timeout = this.#randomizedTimeout();
   }
 
   /** Starts the same timeout again: the leader was heard, or this member granted its vote. */
-  rewind(): void {
+  resetElapsed(): void {
     if (this.#suspected) this.restart();
     else this.#elapsed = 0;
   }
@@ -74,15 +74,15 @@ export class ElectionTimer {
   suspectLeader(): void {
     if (this.#suspected) return;
     this.#suspected = true;
-    this.#timeout = Math.min(this.#timeout, this.#elapsed + this.#shortWait());
+    this.#timeout = Math.min(this.#timeout, this.#elapsed + this.#rankedTimeout());
   }
 
-  #longWait(): number {
+  #randomizedTimeout(): number {
     const { electionTicks, random } = this.#config;
     return electionTicks + randomBelow(random, electionTicks);
   }
 
-  #shortWait(): number {
+  #rankedTimeout(): number {
     const { nodeId, electionTicks } = this.#config;
     const { voters } = this.#group.configuration;
     const rank = voters.filter((voter) => voter < nodeId).length;

@@ -43,11 +43,11 @@ export function mayVoteFor(voter: Voter, message: Vote): boolean {
  * leader itself may allow the election, to transfer its role.
  */
 export function isHeldByLease(
-  { leader, heardLately }: { readonly leader: NodeId | undefined; readonly heardLately: boolean },
+  { leader, isInLease }: { readonly leader: NodeId | undefined; readonly isInLease: boolean },
   message: Message,
 ): boolean {
   if (message.kind !== "vote" && message.kind !== "pre-vote") return false;
-  return leader !== undefined && heardLately && !message.transfer;
+  return leader !== undefined && isInLease && !message.transfer;
 }
 
 /**
@@ -60,7 +60,7 @@ export function precedes({ id, log }: Pick<Candidate, "id" | "log">, rival: Vote
 }
 
 /** Asks all other voters for their votes in `term`. */
-export function askForVotes(
+export function requestVotes(
   candidate: Candidate,
   campaign: Pick<Vote, "kind" | "term"> & { readonly transfer?: boolean },
 ): void {
@@ -76,7 +76,7 @@ export function askForVotes(
  * Commits up to the candidate's commit index if the logs agree there (§5.3). Without a leader no
  * other message carries it, and the member with the longest log may not know yet that it is a voter.
  */
-export function commitOfCandidate(log: RaftLog, { commit, commitTerm }: Vote): void {
+export function commitFromCandidate(log: RaftLog, { commit, commitTerm }: Vote): void {
   if (commitTerm > 0 && log.termAt(commit) === commitTerm) log.commitTo(commit);
 }
 

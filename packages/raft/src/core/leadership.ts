@@ -5,7 +5,7 @@
  *
  * Call the methods only while this member leads, between `begin` and `end`.
  */
-import { changed, encodeChange, type MemberChange } from "./configuration-change.js";
+import { applyChange, encodeChange, type MemberChange } from "./configuration-change.js";
 import type { ElectionTimer } from "./election-timer.js";
 import { ProposalRefusedError } from "./errors.js";
 import { LeaderReads } from "./leader-reads.js";
@@ -55,7 +55,7 @@ export class Leadership {
 
   begin(): void {
     const { configuration, id, log } = this.#member;
-    this.#electionTimer.rewind();
+    this.#electionTimer.resetElapsed();
     this.#heartbeatElapsed = 0;
     this.replication.begin();
     this.#resignation.begin();
@@ -78,8 +78,8 @@ export class Leadership {
     this.replication.tick();
     this.#heartbeatElapsed++;
     if (this.#electionTimer.elapsed >= config.electionTicks) {
-      this.#electionTimer.rewind();
-      this.#transferTarget = undefined; // The target's time is up.
+      this.#electionTimer.resetElapsed();
+      this.#transferTarget = undefined; // The leadership transfer has timed out.
     }
     const reason = this.#resignation.tick();
     if (reason !== undefined) return this.#resign(reason);
@@ -127,14 +127,14 @@ export class Leadership {
         "another change of the group is under way",
       );
     }
-    this.#append([encodeChange(changed(configuration, change), context)], "conf-change");
+    this.#append([encodeChange(applyChange(configuration, change), context)], "conf-change");
     this.replication.broadcast();
   }
 
   /** Called when the member's configuration has changed. */
-  changeGroup(): void {
+  applyConfChange(): void {
     const { configuration, id } = this.#member;
-    this.replication.changeGroup();
+    this.replication.applyConfChange();
     if (!configuration.isVoter(id)) this.#prepareToLeave();
     // With fewer voters, the existing answers may already be a majority.
     this.maybeCommit();
@@ -161,11 +161,11 @@ export class Leadership {
   // ── Answers of followers ─────────────────────────────────────────────────────────────────────
 
   onAppendResponse(message: AppendResponse): void {
-    const progress = this.replication.answered(message);
+    const progress = this.replication.handleAppendResponse(message);
     if (!progress) return;
     this.maybeCommit();
     if (!this.#member.isLeader) return; // A removed leader has stepped down.
-    this.replication.goOn(message.from, progress);
+    this.replication.maybeSendAppends(message.from, progress);
     if (this.#transferTarget === message.from && progress.match === this.#member.log.lastIndex) {
       this.#sendTimeoutNow(message.from);
     }
@@ -174,13 +174,13 @@ export class Leadership {
   onHeartbeatResponse(message: HeartbeatResponse): void {
     const { from, round } = message;
     if (!this.replication.progress.has(from)) return;
-    this.replication.heard(message);
+    this.replication.handleHeartbeatResponse(message);
     if (round > 0) this.reads.confirm(from, round);
   }
 
   /** Commits what a majority has. */
   maybeCommit(): void {
-    const index = this.replication.committable();
+    const index = this.replication.committableIndex();
     if (index === undefined) return;
     this.#member.log.commitTo(index);
     if (this.#leavesAt !== undefined && index >= this.#leavesAt) return this.#leave();
@@ -193,9 +193,9 @@ export class Leadership {
   transfer(target: NodeId): void {
     const progress = this.replication.progress.get(target);
     if (!progress) return;
-    this.replication.hasClients(target); // Clients will use it.
+    this.replication.markActive(target); // The target is about to get clients.
     this.#transferTarget = target;
-    this.#electionTimer.rewind();
+    this.#electionTimer.resetElapsed();
     if (progress.match === this.#member.log.lastIndex) this.#sendTimeoutNow(target);
     else this.replication.probe(target);
   }

@@ -14,7 +14,7 @@ function probing(match: number): Progress {
 describe("Progress", () => {
   it("lowers the next index if a probed follower lacks an entry", () => {
     const progress = new Progress(11, LIMITS);
-    progress.sent(10, 0);
+    progress.onSent(10, 0);
     expect(progress.maybeDecrease(10, 4)).toBe(true);
     expect(progress.next).toBe(5);
     expect(progress.isPaused).toBe(false);
@@ -22,7 +22,7 @@ describe("Progress", () => {
 
   it("lowers the match index and resends if a follower has lost acknowledged entries", () => {
     const progress = probing(7);
-    progress.sent(9, 0);
+    progress.onSent(9, 0);
     expect(progress.maybeDecrease(7, 2)).toBe(true);
     expect([progress.match, progress.next]).toEqual([2, 3]);
     expect(progress.isPaused).toBe(false);
@@ -30,7 +30,7 @@ describe("Progress", () => {
 
   it("does not treat a reply to an older probe as lost entries", () => {
     const progress = probing(7);
-    progress.sent(9, 0);
+    progress.onSent(9, 0);
     expect(progress.maybeDecrease(5, 2)).toBe(false);
     expect([progress.match, progress.next]).toEqual([7, 8]);
   });

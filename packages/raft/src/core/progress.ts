@@ -79,7 +79,7 @@ export class Progress {
     this.pendingSnapshot = index;
   }
 
-  sent(lastIndex: LogIndex, bytes: number): void {
+  onSent(lastIndex: LogIndex, bytes: number): void {
     if (this.state === "probe") {
       this.probing = true;
       return;

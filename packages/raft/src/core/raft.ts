@@ -14,18 +14,18 @@
  * As in etcd, check-quorum is always on (thesis §6.2), and pre-vote is on by default (§9.6).
  */
 import { AssertionError, bytesOf, unreachable } from "@sagong/base";
-import { accepts, commitShared, takeAppend } from "./append-entries.js";
+import { commitFromHeartbeat, handleAppendEntries, successResponse } from "./append-entries.js";
 import type { RaftConfig } from "./raft-config.js";
 import { Configuration } from "./configuration.js";
 import { type MemberChange, readChange } from "./configuration-change.js";
 import { type DiskWaits, isLogLate, isLogStalled, isStalled, NO_WAITS } from "./disk-waits.js";
 import {
-  askForVotes,
-  commitOfCandidate,
+  commitFromCandidate,
   Election,
   isHeldByLease,
   mayVoteFor,
   precedes,
+  requestVotes,
 } from "./election.js";
 import { ElectionTimer } from "./election-timer.js";
 import { ProposalRefusedError, ReadIndexRefusedError } from "./errors.js";
@@ -101,11 +101,11 @@ export class Raft {
     this.#rejoinPoint = point;
     if (point.term <= this.term) return;
     this.term = point.term;
-    this.vote = this.id; // Maybe voted before the disk was lost: no second vote (J2).
+    this.vote = this.id; // This member may have voted before it lost its disk, so it must not vote again (J2).
   }
 
   /** Tells a member without its disk how far this one is. A leader forgets the member's progress. */
-  meetRejoining(id: NodeId): LogPoint {
+  handleRejoin(id: NodeId): LogPoint {
     this.replication.restart(id);
     const { term, log } = this;
     const own = { term, lastTerm: log.lastTerm, lastIndex: log.lastIndex };
@@ -149,7 +149,7 @@ export class Raft {
   /** The reason why `bytes` of proposals cannot be accepted now. A later attempt may succeed. */
   refusalOf(bytes: number): Refusal | undefined {
     if (this.role === "leader") return this.#leadership.refusalOf(bytes);
-    return this.#proposalsGoTo === undefined ? "no-leader" : undefined;
+    return this.#proposalTarget === undefined ? "no-leader" : undefined;
   }
 
   /** Appends one entry per item of `data`; a follower sends them to its leader. */
@@ -158,13 +158,13 @@ export class Raft {
     if (refusal !== undefined) throw refusedError(refusal);
     if (this.role === "leader") {
       this.#leadership.propose(data);
-    } else if (this.#proposalsGoTo !== undefined) {
+    } else if (this.#proposalTarget !== undefined) {
       const { id: from, term } = this;
-      this.send({ kind: "propose", from, to: this.#proposalsGoTo, term, data });
+      this.send({ kind: "propose", from, to: this.#proposalTarget, term, data });
     }
   }
 
-  get #proposalsGoTo(): NodeId | undefined {
+  get #proposalTarget(): NodeId | undefined {
     return this.leader ?? this.#successor;
   }
 
@@ -177,9 +177,9 @@ export class Raft {
   }
 
   /** Applies a committed membership change when its entry is handed out for applying, as in etcd. */
-  changeGroup(entry: Entry): void {
+  applyConfChange(entry: Entry): void {
     this.configuration = new Configuration(readChange(entry).confState);
-    if (this.role === "leader") this.#leadership.changeGroup();
+    if (this.role === "leader") this.#leadership.applyConfChange();
   }
 
   /** Requests a read index. Throws `ReadIndexRefusedError` if no leader is known. */
@@ -200,24 +200,24 @@ export class Raft {
   }
 
   /** Called when the state machine holds the snapshot that `metadata` describes (§7). */
-  restored(metadata: SnapshotMetadata, from: NodeId): void {
+  onSnapshotRestored(metadata: SnapshotMetadata, from: NodeId): void {
     if (metadata.index > this.log.committed) {
       this.log.restore(metadata);
       this.configuration = new Configuration(metadata.confState);
     }
-    this.send(accepts(this, from, this.log.committed));
+    this.send(successResponse(this, from, this.log.committed));
   }
 
   /** Entries up to (index, term) are on disk. A leader then counts itself (thesis §10.2.1). */
-  persisted(index: LogIndex, term: Term): void {
+  onPersisted(index: LogIndex, term: Term): void {
     this.log.stableTo(index, term);
     if (this.role === "leader") this.#leadership.maybeCommit();
   }
 
   step(message: Message): void {
     if (message.term > this.term) {
-      const { heardLately } = this.#electionTimer;
-      if (isHeldByLease({ leader: this.leader, heardLately }, message)) return;
+      const { isInLease } = this.#electionTimer;
+      if (isHeldByLease({ leader: this.leader, isInLease }, message)) return;
       this.#adoptTerm(message);
     } else if (message.term < this.term) {
       return this.#refuseOldTerm(message);
@@ -233,7 +233,7 @@ export class Raft {
         this.#follow(message.from);
         // Entries for a stalled log would collect in memory. The leader sends them again.
         if (isLogStalled(this.diskWaits, this.config.electionTicks)) return;
-        return this.send(takeAppend(this, message));
+        return this.send(handleAppendEntries(this, message));
       case "commit":
         this.#follow(message.from);
         if (this.log.termAt(message.index) === message.logTerm) {
@@ -249,9 +249,9 @@ export class Raft {
         if (this.role === "leader") this.#leadership.onHeartbeatResponse(message);
         return;
       case "propose":
-        this.replication.hasClients(message.from);
-        // The follower still takes this member for its leader: this member was asked to take over,
-        // and the request was lost.
+        this.replication.markActive(message.from);
+        // The follower regards this member as its leader, because a leadership transfer to this
+        // member was lost.
         if (message.from === this.leader) return this.#campaign("vote", { transfer: true });
         // Dropped otherwise: the owner keeps proposals that this member cannot accept
         // (start-raft-node.ts).
@@ -260,7 +260,7 @@ export class Raft {
         }
         return;
       case "read-index":
-        this.replication.hasClients(message.from);
+        this.replication.markActive(message.from);
         if (this.role === "leader") this.reads.add(message);
         return;
       case "read-index-response":
@@ -277,7 +277,7 @@ export class Raft {
 
   #onHeartbeat({ from, commit, round, resigns }: Heartbeat): void {
     this.#follow(from);
-    commitShared(this, commit);
+    commitFromHeartbeat(this, commit);
     if (resigns) {
       this.#becomeFollower(this.term, undefined);
       if (!this.isStalled) this.#electionTimer.suspectLeader();
@@ -299,7 +299,7 @@ export class Raft {
   /** Tells a deposed leader or a lagging candidate our term (§5.1). */
   #refuseOldTerm(message: Message): void {
     if (isOfLeader(message)) {
-      this.send(accepts(this, message.from, this.log.committed));
+      this.send(successResponse(this, message.from, this.log.committed));
     } else if (message.kind === "vote" || message.kind === "pre-vote") {
       const { id: from, term } = this;
       const kind = message.kind === "vote" ? "vote-response" : "pre-vote-response";
@@ -312,7 +312,7 @@ export class Raft {
       throw new AssertionError(`two leaders in term ${this.term}: ${this.id} and ${leader}`);
     }
     if (this.role !== "follower" || this.leader !== leader) this.#becomeFollower(this.term, leader);
-    this.#electionTimer.rewind();
+    this.#electionTimer.resetElapsed();
   }
 
   #becomeFollower(term: Term, leader: NodeId | undefined): void {
@@ -350,7 +350,7 @@ export class Raft {
       // This member cannot win, but it needs the answers: it may have been removed without being
       // told.
       if (this.isRejoining || this.#isLearner)
-        askForVotes(this, { kind: "pre-vote", term: this.term + 1 });
+        requestVotes(this, { kind: "pre-vote", term: this.term + 1 });
       return;
     }
     this.leader = undefined;
@@ -364,7 +364,7 @@ export class Raft {
     }
     const election = kind === "vote" ? this.#election : this.#preElection;
     election.begin(this.id);
-    if (!this.#isDecided(election)) askForVotes(this, { kind, term, transfer });
+    if (!this.#applyElectionResult(election)) requestVotes(this, { kind, term, transfer });
   }
 
   /**
@@ -382,11 +382,11 @@ export class Raft {
   }
 
   #onVote(message: Vote): void {
-    commitOfCandidate(this.log, message);
+    commitFromCandidate(this.log, message);
     const granted = !this.isRejoining && mayVoteFor(this, message);
     if (granted && message.kind === "vote") {
       this.vote = message.from;
-      this.#electionTimer.rewind();
+      this.#electionTimer.resetElapsed();
     }
     // After a split vote one of the rivals asks again soon, instead of after a whole timeout.
     const isRival = this.role === "candidate" && message.kind === "vote";
@@ -408,11 +408,11 @@ export class Raft {
     if (isPreVote && message.granted && message.term !== this.term + 1) return;
     const election = isPreVote ? this.#preElection : this.#election;
     election.count(message.from, message.granted);
-    this.#isDecided(election);
+    this.#applyElectionResult(election);
   }
 
-  /** Acts on the election's result. Returns false while the election is undecided. */
-  #isDecided(election: Election): boolean {
+  /** Changes the role according to the election's result. Returns false while the election is undecided. */
+  #applyElectionResult(election: Election): boolean {
     switch (election.result(this.configuration)) {
       case "won":
         if (election === this.#preElection) this.#campaign("vote");

@@ -77,15 +77,15 @@ export class RawNode {
    * after it must stay, because this member may have acknowledged them (§7: "retain log entries
    * following it").
    */
-  needsImage({ index, term }: SnapshotMetadata): boolean {
+  needsSnapshot({ index, term }: SnapshotMetadata): boolean {
     const { log } = this.raft;
     return index > log.committed && log.termAt(index) !== term;
   }
 
   /** Called when the state machine holds the snapshot that `metadata` describes, or did not need it (§7). */
-  restored(metadata: SnapshotMetadata, from: NodeId): void {
-    if (!this.needsImage(metadata)) this.raft.log.commitTo(metadata.index);
-    this.raft.restored(metadata, from);
+  onSnapshotRestored(metadata: SnapshotMetadata, from: NodeId): void {
+    if (!this.needsSnapshot(metadata)) this.raft.log.commitTo(metadata.index);
+    this.raft.onSnapshotRestored(metadata, from);
   }
 
   /** Proposes entries. Throws `ProposalRefusedError`. */
@@ -133,7 +133,7 @@ export class RawNode {
     const entries = this.raft.log.applicable();
     const last = entries.at(-1);
     if (last) this.raft.log.appliedTo(last.index);
-    for (const entry of entries) if (entry.kind === "conf-change") this.raft.changeGroup(entry);
+    for (const entry of entries) if (entry.kind === "conf-change") this.raft.applyConfChange(entry);
     return entries;
   }
 
@@ -168,7 +168,7 @@ export class RawNode {
     const last = entries.at(-1);
     if (hardState) this.#stableTerm = hardState.term;
     this.#pending = undefined;
-    if (last) this.raft.persisted(last.index, last.term);
+    if (last) this.raft.onPersisted(last.index, last.term);
   }
 
   /** Whether `ready()` would return any effect. */

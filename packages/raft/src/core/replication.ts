@@ -51,7 +51,7 @@ export class Replication {
    * Adapts to a membership change: new members are sent entries. Removed members are sent the entry
    * that removes them, and are then forgotten.
    */
-  changeGroup(): void {
+  applyConfChange(): void {
     const { configuration, id } = this.#leader;
     for (const [peer, progress] of this.progress) {
       if (configuration.has(peer)) continue;
@@ -121,7 +121,7 @@ export class Replication {
   }
 
   /** Called when clients use member `id`: its appends are no longer delayed until it reports that it is idle. */
-  hasClients(id: NodeId): void {
+  markActive(id: NodeId): void {
     const progress = this.progress.get(id);
     if (!progress?.isIdle) return;
     progress.isIdle = progress.isDelayed = false;
@@ -155,7 +155,7 @@ export class Replication {
   }
 
   /** Handles the answer to an append. Returns the progress if the follower's log agrees with ours. */
-  answered(message: AppendResponse): Progress | undefined {
+  handleAppendResponse(message: AppendResponse): Progress | undefined {
     const { from } = message;
     const progress = this.progress.get(from);
     if (!progress) return undefined;
@@ -181,15 +181,15 @@ export class Replication {
   }
 
   /** Sends new entries as far as the window allows. */
-  goOn(to: NodeId, progress: Progress): void {
+  maybeSendAppends(to: NodeId, progress: Progress): void {
     this.#sendAll(to, progress);
   }
 
   /** Handles the answer to a heartbeat: entries that were lost on the way are sent again. */
-  heard({ from, idle: isIdle, stalled = false }: HeartbeatResponse): void {
+  handleHeartbeatResponse({ from, idle: isIdle, stalled = false }: HeartbeatResponse): void {
     const progress = this.progress.get(from);
     if (!progress) return;
-    if (!isIdle) this.hasClients(from);
+    if (!isIdle) this.markActive(from);
     progress.isIdle = isIdle;
     progress.isStalled = stalled;
     progress.silentTicks = 0;
@@ -201,7 +201,7 @@ export class Replication {
   }
 
   /** The highest index that may be committed by counting: a majority has it, and it is of our own term. */
-  committable(): LogIndex | undefined {
+  committableIndex(): LogIndex | undefined {
     const { log, term, configuration } = this.#leader;
     const index = configuration.quorumIndex(this.#matchOf);
     // Only entries of our own term are counted. Earlier entries are committed with them (§5.4.2).
@@ -213,7 +213,7 @@ export class Replication {
     voter === this.#leader.id ? this.#leader.log.stable : (this.progress.get(voter)?.match ?? 0);
 
   /** Whether a follower could be sent a newer commit index. */
-  get hasNews(): boolean {
+  get hasUnsentCommit(): boolean {
     const { committed } = this.#leader.log;
     for (const progress of this.progress.values()) {
       const { state, sentCommit } = progress;
@@ -223,7 +223,7 @@ export class Replication {
   }
 
   /** Whether a follower that clients use could be sent a newer commit index. */
-  get hasNewsForClients(): boolean {
+  get hasUnsentCommitForClients(): boolean {
     const { committed } = this.#leader.log;
     for (const { state, sentCommit, isIdle } of this.progress.values())
       if (!isIdle && state === "replicate" && sentCommit < committed) return true;
@@ -284,7 +284,7 @@ export class Replication {
     }
     const entries = log.slice(progress.next, config.maxAppendBytes);
     const last = prevIndex + entries.length;
-    if (entries.length > 0) progress.sent(last, log.bytesIn(prevIndex, last));
+    if (entries.length > 0) progress.onSent(last, log.bytesIn(prevIndex, last));
     else if (progress.state === "probe") progress.probing = true;
     const commit = log.committed;
     progress.sentCommit = commit;

@@ -49,17 +49,17 @@ export class Resignation {
     if (this.#guessPauseTicks > 0) this.#guessPauseTicks--;
     const { id, configuration, diskWaits, config } = this.#leader;
     const { electionTicks } = config;
-    if (!configuration.hasMajority((voter) => voter === id || this.#answers(voter))) {
+    if (!configuration.hasMajority((voter) => voter === id || this.#isResponsive(voter))) {
       return "no-majority";
     }
     if (isLogStalled(diskWaits, electionTicks) && this.#hasFasterVoter()) return "log-stalled";
     if (
       isStateStalled(diskWaits, electionTicks) &&
-      configuration.hasMajority((voter) => this.#works(voter))
+      configuration.hasMajority((voter) => this.#isHealthy(voter))
     ) {
       return "state-stalled";
     }
-    if (this.#guessPauseTicks > 0 || !this.#isCutOffFromWorking()) return undefined;
+    if (this.#guessPauseTicks > 0 || !this.#lacksHealthyQuorum()) return undefined;
     this.#guessPauseTicks = GUESS_ELECTION_TIMEOUTS * electionTicks;
     return "followers-stalled";
   }
@@ -91,25 +91,26 @@ export class Resignation {
     return [...this.#writes.values()].some(({ count }) => count >= FASTER_WRITES);
   }
 
-  #isCutOffFromWorking(): boolean {
+  #lacksHealthyQuorum(): boolean {
     const { id, configuration, diskWaits, config } = this.#leader;
     const isWorking = !isStalled(diskWaits, config.electionTicks);
-    const mayWork = (voter: NodeId): boolean => this.#works(voter) || !this.#answers(voter);
+    const mayWork = (voter: NodeId): boolean =>
+      this.#isHealthy(voter) || !this.#isResponsive(voter);
     return (
       isWorking &&
-      !configuration.hasMajority((voter) => voter === id || this.#works(voter)) &&
+      !configuration.hasMajority((voter) => voter === id || this.#isHealthy(voter)) &&
       configuration.hasMajority((voter) => voter !== id && mayWork(voter))
     );
   }
 
   /** Whether a follower has answered within an election timeout. */
-  #answers(id: NodeId): boolean {
+  #isResponsive(id: NodeId): boolean {
     const silentTicks = this.#followers.get(id)?.silentTicks ?? Infinity;
     return silentTicks < this.#leader.config.electionTicks;
   }
 
   /** Whether a follower answers and reports no stalled disk. */
-  #works(id: NodeId): boolean {
-    return this.#answers(id) && this.#followers.get(id)?.isStalled === false;
+  #isHealthy(id: NodeId): boolean {
+    return this.#isResponsive(id) && this.#followers.get(id)?.isStalled === false;
   }
 }

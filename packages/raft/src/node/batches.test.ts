@@ -9,7 +9,7 @@ import type { Transport, TransportReceiver } from "../transport/transport.js";
 import type { RaftNode } from "./raft-node.js";
 import type { RaftNodeDependencies, RaftNodeOptions } from "./raft-node-options.js";
 import { startRaftNode } from "./start-raft-node.js";
-import type { StateMachine, StateMachineImage } from "./state-machine.js";
+import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
 
 class Machine implements StateMachine {
   appliedIndex: LogIndex = 0;
@@ -32,7 +32,7 @@ class Machine implements StateMachine {
     return Promise.resolve(this.appliedIndex);
   }
 
-  openSnapshot(): Promise<StateMachineImage> {
+  openSnapshot(): Promise<StateMachineSnapshot> {
     return Promise.reject(new Error("there is no image"));
   }
 
@@ -86,7 +86,7 @@ async function start(
   more: {
     readonly options?: Partial<RaftNodeOptions>;
     readonly logger?: Logger;
-    readonly imageBytes?: () => number;
+    readonly snapshotBytes?: () => number;
     readonly isIdle?: () => boolean;
     readonly state?: Pick<RaftNodeDependencies, "stateWriteMs" | "isStateBackedUp">;
   } = {},
@@ -109,7 +109,7 @@ async function start(
       storage,
       transport: peers,
       stateMachine: machine,
-      ...(more.imageBytes ? { imageBytes: more.imageBytes } : {}),
+      ...(more.snapshotBytes ? { snapshotBytes: more.snapshotBytes } : {}),
       ...(more.isIdle ? { isIdle: more.isIdle } : {}),
       ...more.state,
       defer: setImmediate,
@@ -188,8 +188,8 @@ describe("a leader", () => {
   });
 
   it("compacts entries older than a minute if the snapshot is small", async () => {
-    let imageBytes = 100_000_000;
-    const fixture = await startAlone({ imageBytes: () => imageBytes });
+    let snapshotBytes = 100_000_000;
+    const fixture = await startAlone({ snapshotBytes: () => snapshotBytes });
     const { node, machine, storage, clock } = fixture;
     const propose = async (bytes: number): Promise<void> => {
       const next = machine.texts.length + 1;
@@ -202,7 +202,7 @@ describe("a leader", () => {
       await propose(1);
     }
     expect(storage.stored.snapshot.index).toBe(0);
-    imageBytes = 1_000_000;
+    snapshotBytes = 1_000_000;
     clock.advance(61_000);
     await propose(1);
     await vi.waitFor(() => expect(storage.stored.snapshot.index).toBeGreaterThan(1));

@@ -15,27 +15,27 @@ function setup() {
 describe("CommitNotices", () => {
   it("delays commit notices by two milliseconds, and fires once for all of them", () => {
     const { clock, notices, seen } = setup();
-    notices.turned(true, USED);
+    notices.afterTurn(true, USED);
     clock.advance(1);
-    notices.turned(true, USED);
+    notices.afterTurn(true, USED);
     expect([notices.areHeld, seen.due]).toEqual([true, 0]);
     clock.advance(1);
     expect([notices.areHeld, seen.due]).toEqual([false, 1]);
-    notices.turned(false, UNUSED); // That turn told it.
+    notices.afterTurn(false, UNUSED); // That turn told it.
     clock.advance(10);
     expect([notices.areHeld, seen.due]).toEqual([true, 1]);
   });
 
   it("delays notices to idle followers longer, until a client uses one", () => {
     const { clock, notices, seen } = setup();
-    notices.turned(true, UNUSED);
+    notices.afterTurn(true, UNUSED);
     clock.advance(24);
     expect(seen.due).toBe(0);
     clock.advance(1);
     expect(seen.due).toBe(1);
-    notices.turned(true, UNUSED);
+    notices.afterTurn(true, UNUSED);
     clock.advance(10);
-    notices.turned(true, USED);
+    notices.afterTurn(true, USED);
     clock.advance(2);
     expect(seen.due).toBe(2);
     clock.advance(100);
@@ -44,7 +44,7 @@ describe("CommitNotices", () => {
 
   it("does not delay notices for a second after a follower forwards a write", () => {
     const { clock, notices } = setup();
-    notices.forwarded();
+    notices.onForwarded();
     expect(notices.areHeld).toBe(false);
     clock.advance(1_000);
     expect(notices.areHeld).toBe(false);
@@ -54,7 +54,7 @@ describe("CommitNotices", () => {
 
   it("does not fire after it is stopped", () => {
     const { clock, notices, seen } = setup();
-    notices.turned(true, USED);
+    notices.afterTurn(true, USED);
     notices.stop();
     clock.advance(10);
     expect(seen.due).toBe(0);

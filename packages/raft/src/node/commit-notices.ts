@@ -36,7 +36,7 @@ export class CommitNotices {
   }
 
   /** Called when a follower has forwarded a write of its clients. */
-  forwarded(): void {
+  onForwarded(): void {
     this.#forwardedMs = this.#clock.monotonicMs();
   }
 
@@ -48,7 +48,7 @@ export class CommitNotices {
    * Called after the messages of a turn are sent. `hasUntold`: some follower does not know the
    * commit index yet. `hasClients`: clients use such a follower.
    */
-  turned(hasUntold: boolean, { hasClients }: { readonly hasClients: boolean }): void {
+  afterTurn(hasUntold: boolean, { hasClients }: { readonly hasClients: boolean }): void {
     this.#isDue = false;
     if (!hasUntold) return;
     const heldMs = hasClients ? HELD_MS : this.#idleMs;

@@ -18,7 +18,7 @@ export class DelayedAppends {
   }
 
   /** Called after a turn. `hasHeld`: entries are held back for some follower. */
-  turned(hasHeld: boolean): void {
+  afterTurn(hasHeld: boolean): void {
     if (!hasHeld) return;
     this.#timer ??= this.#clock.schedule(this.#heldMs, () => {
       this.#timer = undefined;

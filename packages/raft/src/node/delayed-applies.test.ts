@@ -6,7 +6,7 @@ import { DelayedApplies } from "./delayed-applies.js";
 function afterApply() {
   const [clock, onDue] = [new VirtualClock(), vi.fn<() => void>()];
   const applies = new DelayedApplies(clock, onDue);
-  expect(applies.holds(100)).toBe(false);
+  expect(applies.tryDelay(100)).toBe(false);
   return { clock, onDue, applies };
 }
 
@@ -14,14 +14,14 @@ describe("DelayedApplies", () => {
   it("does not delay an entry that follows a pause", () => {
     const { clock, applies } = afterApply();
     clock.advance(10);
-    expect(applies.holds(100)).toBe(false);
+    expect(applies.tryDelay(100)).toBe(false);
   });
 
   it("releases small entries after 10 ms, however many follow", () => {
     const { clock, onDue, applies } = afterApply();
     for (let ms = 0; ms < 10; ms++) {
       expect(onDue).not.toHaveBeenCalled();
-      expect(applies.holds(100 * (ms + 1))).toBe(true);
+      expect(applies.tryDelay(100 * (ms + 1))).toBe(true);
       clock.advance(1);
     }
     expect(onDue).toHaveBeenCalledOnce();
@@ -29,15 +29,15 @@ describe("DelayedApplies", () => {
 
   it("releases the waiting entries when they are large enough", () => {
     const { clock, onDue, applies } = afterApply();
-    expect(applies.holds(16_000)).toBe(true);
-    expect(applies.holds(17_000)).toBe(false);
+    expect(applies.tryDelay(16_000)).toBe(true);
+    expect(applies.tryDelay(17_000)).toBe(false);
     clock.advance(100);
     expect(onDue).not.toHaveBeenCalled();
   });
 
   it("does not call back after stop()", () => {
     const { clock, onDue, applies } = afterApply();
-    applies.holds(100);
+    applies.tryDelay(100);
     applies.stop();
     clock.advance(100);
     expect(onDue).not.toHaveBeenCalled();

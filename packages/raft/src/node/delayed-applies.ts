@@ -25,8 +25,8 @@ export class DelayedApplies {
     this.#onDue = onDue;
   }
 
-  /** Whether `bytes` of committed entries should wait. Otherwise the caller applies them. */
-  holds(bytes: number): boolean {
+  /** Delays `bytes` of committed entries if possible. Returns false if the caller must apply them now. */
+  tryDelay(bytes: number): boolean {
     const nowMs = this.#clock.monotonicMs();
     if (nowMs >= this.#dueMs || bytes >= ENOUGH_BYTES) {
       this.stop();

@@ -1,4 +1,4 @@
-/** Measures how long the disk has worked on its current writes, and logs when it stalls and returns. */
+/** Measures the duration of the current disk writes. Logs when the disk stalls and when it recovers. */
 import { type DiskWaits, isLogStalled, isStateStalled } from "../core/disk-waits.js";
 import type { MemberHost } from "./member-host.js";
 

@@ -5,7 +5,7 @@ import type { RaftStatus } from "./raft-node.js";
 
 export class LeaderWatch {
   readonly #listeners = new Set<(status: RaftStatus) => void>();
-  /** Listeners that wait for a member to lead. Called when a peer cannot be reached. */
+  /** Callbacks of `waitForLeader`, called when a peer is unreachable. */
   readonly #losses = new Set<(peer: NodeId) => void>();
   #leader: NodeId | undefined;
   #term = 0;
@@ -15,7 +15,7 @@ export class LeaderWatch {
   }
 
   /** Returns what changed since the last call. */
-  notice(leader: NodeId | undefined, term: number): "nothing" | "term" | "leader" {
+  update(leader: NodeId | undefined, term: number): "nothing" | "term" | "leader" {
     if (leader === this.#leader && term === this.#term) return "nothing";
     const isOther = leader !== this.#leader;
     this.#leader = leader;
@@ -23,11 +23,11 @@ export class LeaderWatch {
     return isOther ? "leader" : "term";
   }
 
-  tell(status: RaftStatus): void {
+  notify(status: RaftStatus): void {
     for (const listener of this.#listeners) listener(status);
   }
 
-  lose(peer: NodeId): void {
+  onUnreachable(peer: NodeId): void {
     for (const listener of this.#losses) listener(peer);
   }
 
@@ -37,7 +37,10 @@ export class LeaderWatch {
   }
 
   /** Resolves when `target` leads. Rejects after `timeoutMs`, or once `target` cannot be reached. */
-  until(target: NodeId, { clock, timeoutMs }: { clock: Clock; timeoutMs: number }): Promise<void> {
+  waitForLeader(
+    target: NodeId,
+    { clock, timeoutMs }: { clock: Clock; timeoutMs: number },
+  ): Promise<void> {
     return new Promise((resolve, reject) => {
       const stop = (): void => {
         stopListening();

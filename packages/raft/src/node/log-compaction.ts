@@ -2,27 +2,27 @@
  * Drops log entries that the state machine has applied (§7), except those that followers which are
  * slightly behind still need. Both a number of entries and a number of bytes limit what is kept.
  *
- * Entries of more than a minute ago are dropped earlier if an image of the state is small. A
- * follower that was away for so long gets the image instead, in about a second.
+ * Entries of more than a minute ago are dropped earlier if a snapshot of the state is small. A
+ * follower that was away for so long gets the snapshot instead, in about a second.
  *
  * On a nearly full disk, all applied entries are dropped from the disk. They stay in memory for the
- * followers, because an image would need much more space on their disks.
+ * followers, because a snapshot would need much more space on their disks.
  */
 import type { LogIndex } from "../core/types.js";
 import type { LogStorage } from "../storage/log-storage.js";
 import type { MemberHost } from "./member-host.js";
 import { LOG_BYTES } from "./raft-node-options.js";
 
-/** Minimum time for which entries are kept if an image is small. */
+/** Minimum time for which entries are kept if a snapshot is small. */
 const RECENT_MS = 60_000;
-const SMALL_IMAGE_BYTES = 64 * 1024 * 1024;
+const SMALL_SNAPSHOT_BYTES = 64 * 1024 * 1024;
 /** Fewer bytes of old entries are not worth a compaction. */
 const OLD_BYTES_MIN = 1024 * 1024;
 
 export class LogCompaction {
   readonly #host: MemberHost;
   #isRunning = false;
-  #nextLookMs = 0;
+  #nextCheckMs = 0;
   /** The last entry that was applied when `#findOld` last looked. */
   #seen: LogIndex = 0;
   /** The last entry that `shrink` has dropped from the disk. */
@@ -33,7 +33,7 @@ export class LogCompaction {
   }
 
   /** Starts a compaction if enough entries can be dropped. */
-  maybe(): void {
+  maybeCompact(): void {
     if (this.#isRunning) return;
     const old = this.#findOld();
     if (old === 0 && !this.#isDue()) return;
@@ -68,18 +68,21 @@ export class LogCompaction {
     );
   }
 
-  /** The last old entry if the old ones are worth a compaction, otherwise 0. Looks once per `RECENT_MS`. */
+  /**
+   * Returns the index of the last old entry, or 0 if a compaction is not worthwhile. Checks once
+   * per `RECENT_MS`.
+   */
   #findOld(): LogIndex {
-    const { clock, imageBytes } = this.#host.dependencies;
+    const { clock, snapshotBytes } = this.#host.dependencies;
     const nowMs = clock.monotonicMs();
-    if (imageBytes === undefined || nowMs < this.#nextLookMs) return 0;
-    this.#nextLookMs = nowMs + RECENT_MS;
+    if (snapshotBytes === undefined || nowMs < this.#nextCheckMs) return 0;
+    this.#nextCheckMs = nowMs + RECENT_MS;
     const { log } = this.#host.raw.raft;
     const old = this.#seen;
     this.#seen = log.applied;
     if (old <= log.snapshot.index) return 0;
     const bytes = log.bytesIn(log.snapshot.index, old);
-    return bytes >= OLD_BYTES_MIN && imageBytes() <= SMALL_IMAGE_BYTES ? old : 0;
+    return bytes >= OLD_BYTES_MIN && snapshotBytes() <= SMALL_SNAPSHOT_BYTES ? old : 0;
   }
 
   async #compact(storage: LogStorage, durable: LogIndex, old: LogIndex): Promise<void> {

@@ -37,7 +37,7 @@ export class LogDisk {
   /** Wakes up everyone who waits for the disk. After a failed batch the disk would stay busy forever. */
   stop(): void {
     this.#isStopped = true;
-    this.#letLook();
+    this.#wakeWaiters();
   }
 
   /** Writes a batch. The disk must be idle. It is idle again when this resolves, and never after a rejection. */
@@ -49,13 +49,13 @@ export class LogDisk {
   }
 
   async idle(): Promise<void> {
-    while (this.#isBusy && !this.#isStopped) await this.#change();
+    while (this.#isBusy && !this.#isStopped) await this.#waitForChange();
   }
 
   /** Runs `action` between two batches. Does nothing if the member has stopped. */
   async exclusively(action: (storage: LogStorage) => Promise<void>): Promise<void> {
     // No await is allowed between the last check and taking the disk.
-    while (this.#isBusy && !this.#isStopped) await this.#change();
+    while (this.#isBusy && !this.#isStopped) await this.#waitForChange();
     if (this.#isStopped) return;
     this.#isBusy = true;
     try {
@@ -68,15 +68,15 @@ export class LogDisk {
   #release(): void {
     this.#isBusy = false;
     this.#busyTicks = 0;
-    this.#letLook();
+    this.#wakeWaiters();
   }
 
   /** Waits without polling: a stalled disk can take seconds. */
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #letLook(): void {
+  #wakeWaiters(): void {
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
     this.#waiting = [];

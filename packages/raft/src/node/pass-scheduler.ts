@@ -19,7 +19,7 @@ export class PassScheduler {
   }
 
   /** Schedules a pass in the next turn. The node's own work uses this, so that it never starves I/O. */
-  next(): void {
+  scheduleNextTurn(): void {
     if (this.#isDeferred) return;
     this.#isDeferred = true;
     this.#dependencies.defer(() => {
@@ -32,9 +32,9 @@ export class PassScheduler {
    * Schedules a pass for input from outside. A single request does not wait for the event loop to
    * turn. Many requests do wait, because more of them will then be in the batch.
    */
-  soon({ isMuch }: { readonly isMuch: boolean }): void {
+  scheduleSoon({ isMuch }: { readonly isMuch: boolean }): void {
     const { afterCurrent } = this.#dependencies;
-    if (afterCurrent === undefined || isMuch) return this.next();
+    if (afterCurrent === undefined || isMuch) return this.scheduleNextTurn();
     if (this.#isNear) return;
     this.#isNear = true;
     afterCurrent(() => {

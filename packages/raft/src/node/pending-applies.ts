@@ -17,7 +17,7 @@ export class PendingApplies {
   #bytes = 0;
   #isDeferred = false;
 
-  /** `onApplied` is called after each share that `soon` has applied. */
+  /** `onApplied` is called after each share that `applySoon` has applied. */
   constructor(
     stateMachine: StateMachine,
     defer: (callback: () => void) => void,
@@ -48,7 +48,7 @@ export class PendingApplies {
   }
 
   /** Applies one turn's share. The rest follows in the next turns. */
-  now(): void {
+  applyNow(): void {
     if (this.#entries.length === 0) return;
     let [count, bytes] = [0, 0];
     for (const { data } of this.#entries) {
@@ -61,11 +61,11 @@ export class PendingApplies {
     this.#entries = isAll ? [] : this.#entries.slice(count);
     this.#bytes -= bytes;
     this.#stateMachine.apply(share);
-    this.soon();
+    this.applySoon();
   }
 
   /** Applies a share in the next turn, so that data for the network and the disk leaves at the end of this one. */
-  soon(): void {
+  applySoon(): void {
     if (this.#entries.length === 0 || this.#isDeferred) return;
     this.#isDeferred = true;
     this.#defer(() => {
@@ -75,8 +75,8 @@ export class PendingApplies {
   }
 
   /** Applies everything. Used before a snapshot replaces the state machine. */
-  all(): void {
-    while (this.#entries.length > 0) this.now();
+  applyAll(): void {
+    while (this.#entries.length > 0) this.applyNow();
   }
 
   clear(): void {

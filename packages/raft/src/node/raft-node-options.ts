@@ -20,7 +20,10 @@ export interface RaftNodeOptions {
   readonly snapshotCount: number;
   /** Number of entries kept after a compaction, for followers that are slightly behind. */
   readonly catchUpEntries: number;
-  /** The same two limits in bytes of data. The limit that is reached first applies. Default: `LOG_BYTES` each. */
+  /**
+   * The limits on applied and kept entries, in bytes of data. The limit that is reached first
+   * applies. Default: `LOG_BYTES` each.
+   */
   readonly snapshotBytes?: number;
   readonly catchUpBytes?: number;
   /** Default: `RAFT_DEFAULTS.idleFollowers`. */
@@ -54,10 +57,10 @@ export interface RaftNodeDependencies {
   readonly transport: Transport;
   readonly stateMachine: StateMachine;
   /**
-   * Approximate size of an image of the state. If it is small, old entries are dropped from the
+   * Approximate size of a snapshot of the state. If it is small, old entries are dropped from the
    * log. Default: the age of entries does not matter.
    */
-  readonly imageBytes?: () => number;
+  readonly snapshotBytes?: () => number;
   /** Milliseconds since the state machine began its current write to the disk. Default: 0, as without one. */
   readonly stateWriteMs?: () => number;
   /** Whether the state machine's unwritten data has reached its limit in memory. Default: false. */

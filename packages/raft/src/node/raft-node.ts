@@ -56,7 +56,7 @@ export interface RaftNode {
    */
   admit(point?: LogPoint): void;
   /** Answers a member that has lost its disk with how far this member is. */
-  meetRejoining(id: NodeId): LogPoint;
+  handleRejoin(id: NodeId): LogPoint;
   /** Starts to drop all applied entries from the disk. The owner repeats the call while the disk is nearly full. */
   shrinkLog(): void;
   status(): RaftStatus;

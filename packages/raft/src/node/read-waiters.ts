@@ -36,7 +36,7 @@ export class ReadWaiters {
   }
 
   /** Sends one request for all callers since the last time. `question` may throw to refuse it. */
-  ask(question: (context: number) => void): void {
+  sendRequest(question: (context: number) => void): void {
     if (this.#new.length === 0) return;
     const waiters = this.#new;
     this.#new = [];
@@ -44,7 +44,7 @@ export class ReadWaiters {
     try {
       question(context);
       this.#open.set(context, waiters);
-      this.#forgetOld();
+      this.#rejectOldest();
     } catch (error) {
       for (const waiter of waiters) waiter.reject(error);
     }
@@ -62,13 +62,13 @@ export class ReadWaiters {
   }
 
   /** Rejects the requests that were sent to a former leader: they may never be answered. */
-  refuseAsked(error: ReadIndexRefusedError): void {
+  rejectSent(error: ReadIndexRefusedError): void {
     for (const waiter of [...this.#open.values()].flat()) waiter.reject(error);
     this.#open.clear();
   }
 
-  refuseAll(error: ReadIndexRefusedError): void {
-    this.refuseAsked(error);
+  rejectAll(error: ReadIndexRefusedError): void {
+    this.rejectSent(error);
     for (const waiter of this.#new) waiter.reject(error);
     this.#new = [];
   }
@@ -77,7 +77,7 @@ export class ReadWaiters {
    * Rejects the oldest requests. A request that was lost on its way to the leader is never
    * answered, so the caller must retry.
    */
-  #forgetOld(): void {
+  #rejectOldest(): void {
     for (const [context, waiters] of this.#open) {
       if (this.#open.size <= MAX_OPEN) return;
       this.#open.delete(context);

@@ -1,5 +1,5 @@
 /**
- * Snapshots of the state machine ("images"), sent to and received from peers whose next entry is
+ * Snapshots of the state machine, sent to and received from peers whose next entry is
  * compacted (§7). While a snapshot arrives, the member takes part as usual: its vote may be needed,
  * and a slow snapshot takes minutes. The member pauses only while the snapshot replaces its state.
  */
@@ -8,7 +8,7 @@ import type { SnapshotNeeded } from "../core/message.js";
 import type { SnapshotMetadata } from "../core/types.js";
 import type { IncomingSnapshot } from "../transport/transport.js";
 import type { MemberHost } from "./member-host.js";
-import { ImageRefusedError } from "./state-machine.js";
+import { SnapshotRefusedError } from "./state-machine.js";
 
 /**
  * Maximum number of snapshots sent at once. Each one reads the whole database while clients wait,
@@ -69,20 +69,20 @@ export class SnapshotTraffic {
   async #send({ to, term }: SnapshotNeeded): Promise<void> {
     const { options, dependencies, raw, closing } = this.#host;
     const { stateMachine, transport, logger } = dependencies;
-    const image = await stateMachine.openSnapshot();
+    const snapshot = await stateMachine.openSnapshot();
     try {
       const metadata: SnapshotMetadata = {
-        index: image.index,
-        term: image.term,
-        confState: image.confState,
+        index: snapshot.index,
+        term: snapshot.term,
+        confState: snapshot.confState,
       };
       const progress = raw.raft.replication.progress.get(to);
-      if (progress?.state === "snapshot") progress.pendingSnapshot = image.index;
-      logger.info("sending an image to a peer", { peer: to.toString(16), index: image.index });
+      if (progress?.state === "snapshot") progress.pendingSnapshot = snapshot.index;
+      logger.info("sending an image to a peer", { peer: to.toString(16), index: snapshot.index });
       const envelope = { from: options.nodeId, to, term, metadata };
-      await transport.sendSnapshot({ ...envelope, chunks: image.chunks }, closing);
+      await transport.sendSnapshot({ ...envelope, chunks: snapshot.chunks }, closing);
     } finally {
-      await image.close();
+      await snapshot.close();
     }
   }
 
@@ -94,9 +94,9 @@ export class SnapshotTraffic {
     if (this.#isReceiving || host.isStopped) throw new Error("another image is being installed");
     if (term < raw.status.term) throw new Error(`the image is of the old term ${term}`);
     host.guard(() => raw.step({ kind: "snapshot", from, to: options.nodeId, term, metadata }));
-    if (!raw.needsImage(metadata)) {
+    if (!raw.needsSnapshot(metadata)) {
       // The leader has missed our answers; this one tells it where to continue.
-      raw.restored(metadata, from);
+      raw.onSnapshotRestored(metadata, from);
       return host.wake();
     }
     this.#isReceiving = true;
@@ -108,7 +108,7 @@ export class SnapshotTraffic {
       ended?.(false);
       // The log and the state machine may belong to different histories now. Only a restart can
       // reconcile them.
-      if (!(error instanceof ImageRefusedError)) host.fatal(error);
+      if (!(error instanceof SnapshotRefusedError)) host.fatal(error);
       throw error;
     } finally {
       this.#isReceiving = false;
@@ -123,19 +123,21 @@ export class SnapshotTraffic {
       index: metadata.index,
       from: from.toString(16),
     });
-    await dependencies.stateMachine.installSnapshot(metadata, chunks, () => this.#stand(metadata));
+    await dependencies.stateMachine.installSnapshot(metadata, chunks, () =>
+      this.#pauseLoop(metadata),
+    );
     await disk.exclusively(async (storage) => {
       await storage.reset(metadata);
-      raw.restored(metadata, from);
+      raw.onSnapshotRestored(metadata, from);
     });
   }
 
   /** Stops the loop: committed entries are applied first, and the disk finishes its batch. */
-  async #stand(metadata: SnapshotMetadata): Promise<void> {
+  async #pauseLoop(metadata: SnapshotMetadata): Promise<void> {
     const host = this.#host;
     if (host.isStopped) throw new Error("this member is closed");
-    if (!host.raw.needsImage(metadata)) throw new Error("the log has caught up in the meantime");
-    host.guard(() => host.applies.all());
+    if (!host.raw.needsSnapshot(metadata)) throw new Error("the log has caught up in the meantime");
+    host.guard(() => host.applies.applyAll());
     this.#isInstalling = true;
     await host.disk.idle();
   }

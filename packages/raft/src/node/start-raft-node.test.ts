@@ -12,9 +12,9 @@ import { WriteAheadLog } from "../storage/write-ahead-log.js";
 import { RpcTransport } from "../transport/rpc-transport.js";
 import type { RaftNode } from "./raft-node.js";
 import { startRaftNode } from "./start-raft-node.js";
-import type { StateMachine, StateMachineImage } from "./state-machine.js";
+import type { StateMachine, StateMachineSnapshot } from "./state-machine.js";
 
-/** A list of texts; its image is the list. */
+/** A list of texts; its snapshot is the list. */
 class TextMachine implements StateMachine {
   appliedIndex: LogIndex = 0;
   appliedTerm: Term = 0;
@@ -36,7 +36,7 @@ class TextMachine implements StateMachine {
     return Promise.resolve(this.appliedIndex);
   }
 
-  openSnapshot(): Promise<StateMachineImage> {
+  openSnapshot(): Promise<StateMachineSnapshot> {
     const bytes = new TextEncoder().encode(JSON.stringify(this.texts));
     async function* chunks(): AsyncGenerator<Uint8Array> {
       for (let at = 0; at < bytes.length; at += 1000) yield bytes.subarray(at, at + 1000);
@@ -56,7 +56,7 @@ class TextMachine implements StateMachine {
   ): Promise<void> {
     const parts: Uint8Array[] = [];
     for await (const chunk of chunks) parts.push(chunk);
-    this.texts = JSON.parse(Buffer.concat(parts).toString("utf8")) as string[]; // Our own image.
+    this.texts = JSON.parse(Buffer.concat(parts).toString("utf8")) as string[]; // Our own snapshot.
     this.appliedIndex = metadata.index;
     this.appliedTerm = metadata.term;
     this.confState = metadata.confState;

@@ -5,7 +5,7 @@
  * is one entry: the proposals of a turn are encoded, sent, checksummed and written together.
  *
  * The only await point of the loop is the log's append. Messages, ticks, reads and the application
- * of committed entries are handled in parallel. Their promises about the disk wait for the next
+ * of committed entries are handled in parallel. Responses that depend on the disk wait for the next
  * append. The order within a pass keeps network and disk busy while this thread computes:
  *
  *   pass        send appends ─▶ begin to write ─▶ end of turn: both are on their way
@@ -68,7 +68,7 @@ class Node implements RaftNode, MemberHost {
   readonly #notices: CommitNotices;
   readonly #held: DelayedAppends;
   readonly #delayedApplies: DelayedApplies;
-  readonly #images: SnapshotTraffic;
+  readonly #snapshots: SnapshotTraffic;
   readonly #compaction: LogCompaction;
   readonly #firstElection = new FirstElection(this);
   readonly #diskWatch = new DiskWatch(this);
@@ -79,7 +79,7 @@ class Node implements RaftNode, MemberHost {
   readonly #proposals: WaitingProposals;
   readonly #closing = new AbortController();
   /** The last message of each peer, kept while this member does not take part yet. */
-  #early: Map<NodeId, Message> | undefined;
+  #earlyMessages: Map<NodeId, Message> | undefined;
   readonly #ticker = new Ticker(this, (count) => this.#tick(count));
   #isStopped = false;
 
@@ -89,13 +89,13 @@ class Node implements RaftNode, MemberHost {
     restored: RestoredState,
   ) {
     const { stateMachine, random, defer, clock } = dependencies;
-    const pass = (): void => this.guard(() => this.#pass());
+    const pass = (): void => this.guard(() => this.#runPass());
     this.options = options;
     this.dependencies = dependencies;
     this.tasks = new TaskGroup((error) => this.fatal(error));
     this.raw = new RawNode(raftConfig(options, random), restored);
     if (options.rejoinPoint) this.raw.raft.rejoin(options.rejoinPoint);
-    this.#early = options.awaitsAdmission ? new Map() : undefined;
+    this.#earlyMessages = options.awaitsAdmission ? new Map() : undefined;
     this.disk = new LogDisk(dependencies);
     this.raw.raft.diskWaits = this.#diskWatch;
     this.applies = new PendingApplies(stateMachine, defer, () => this.#applyInTurn());
@@ -104,7 +104,7 @@ class Node implements RaftNode, MemberHost {
     this.#notices = new CommitNotices(clock, { idleMs: heldMs, onDue: pass });
     this.#held = new DelayedAppends(clock, heldMs, () => this.#releaseHeld());
     this.#delayedApplies = new DelayedApplies(clock, () => this.#applyInTurn());
-    this.#images = new SnapshotTraffic(this);
+    this.#snapshots = new SnapshotTraffic(this);
     this.#compaction = new LogCompaction(this);
     this.#reads = new ReadWaiters(random);
     this.#proposals = new WaitingProposals(dependencies);
@@ -122,9 +122,9 @@ class Node implements RaftNode, MemberHost {
     this.dependencies.transport.start({
       receive: (message) => this.#receive(message),
       receiveSnapshot: (snapshot) => {
-        if (this.#early)
+        if (this.#earlyMessages)
           return Promise.reject(new Error("this member has not joined the cluster yet"));
-        return this.#images.receive(snapshot);
+        return this.#snapshots.receive(snapshot);
       },
       isRemoved: (id) => this.dependencies.isRemoved?.(id) ?? false,
       mayLeave: (id) => this.dependencies.mayLeave?.(id) ?? false,
@@ -133,31 +133,31 @@ class Node implements RaftNode, MemberHost {
       },
       unreachable: (peer) => {
         this.raw.raft.reportUnreachable(peer);
-        // A message that was dropped because a queue was full is no reason to give up.
-        if (!this.dependencies.transport.isReachable(peer)) this.#leaderWatch.lose(peer);
+        // A peer still counts as reachable if a full queue has dropped a message.
+        if (!this.dependencies.transport.isReachable(peer)) this.#leaderWatch.onUnreachable(peer);
       },
-      // For callers that wait for a reachable leader, this counts as a new one.
+      // Callers that wait for a reachable leader are notified as if the leader had changed.
       reachable: (peer) => {
-        if (peer === this.#leaderWatch.leader) this.#leaderWatch.tell(this.status());
+        if (peer === this.#leaderWatch.leader) this.#leaderWatch.notify(this.status());
       },
     });
-    if (!this.#early) this.#takePart();
+    if (!this.#earlyMessages) this.#joinGroup();
   }
 
   admit(point?: LogPoint): void {
-    const early = this.#early;
+    const early = this.#earlyMessages;
     if (!early || this.#isStopped) return;
-    this.#early = undefined;
+    this.#earlyMessages = undefined;
     if (point) this.raw.raft.rejoin(point);
-    this.#takePart();
+    this.#joinGroup();
     for (const message of early.values()) this.#receive(message);
   }
 
-  meetRejoining(id: NodeId): LogPoint {
-    return this.raw.raft.meetRejoining(id);
+  handleRejoin(id: NodeId): LogPoint {
+    return this.raw.raft.handleRejoin(id);
   }
 
-  #takePart(): void {
+  #joinGroup(): void {
     this.dependencies.transport.reconnect?.();
     this.#ticker.start();
     // A single member has nobody to wait for.
@@ -218,7 +218,10 @@ class Node implements RaftNode, MemberHost {
 
   async transferLeadership(target: NodeId): Promise<void> {
     const { clock } = this.dependencies;
-    const taken = this.#leaderWatch.until(target, { clock, timeoutMs: this.options.electionMs });
+    const taken = this.#leaderWatch.waitForLeader(target, {
+      clock,
+      timeoutMs: this.options.electionMs,
+    });
     this.raw.raft.transferLeadership(target);
     this.wake();
     await taken;
@@ -229,7 +232,7 @@ class Node implements RaftNode, MemberHost {
   }
 
   shrinkLog(): void {
-    if (!this.#isStopped && !this.#images.isInstalling) this.#compaction.shrink();
+    if (!this.#isStopped && !this.#snapshots.isInstalling) this.#compaction.shrink();
   }
 
   status(): RaftStatus {
@@ -273,38 +276,38 @@ class Node implements RaftNode, MemberHost {
   // ── The loop ─────────────────────────────────────────────────────────────────────────────────
 
   wake(): void {
-    if (!this.#isStopped) this.#passes.next();
+    if (!this.#isStopped) this.#passes.scheduleNextTurn();
   }
 
   #wakeSoon(): void {
     if (this.#isStopped) return;
     const { log } = this.raw.raft;
     const underWay = this.#proposals.bytes + log.bytesIn(log.committed, log.lastIndex);
-    this.#passes.soon({ isMuch: underWay > LITTLE_BYTES });
+    this.#passes.scheduleSoon({ isMuch: underWay > LITTLE_BYTES });
   }
 
   /** One pass: feeds collected proposals, sends messages, starts the disk if it is idle, and applies entries. */
-  #pass(): void {
+  #runPass(): void {
     if (this.#isStopped) return;
-    this.#reads.ask((context) => this.raw.readIndex(context));
+    this.#reads.sendRequest((context) => this.raw.readIndex(context));
     this.raw.holdsCommit = this.#notices.areHeld;
     this.#feedProposals();
     let isBusy = this.#dispatch(this.raw.takeMessages());
     this.#reads.answer(this.raw.takeReads());
-    if (!this.#images.isInstalling) {
+    if (!this.#snapshots.isInstalling) {
       if (!this.disk.isBusy && this.raw.hasReady) {
-        isBusy = this.#carryOut(this.raw.ready()) || isBusy;
+        isBusy = this.#handleReady(this.raw.ready()) || isBusy;
       }
       this.applies.add(this.raw.takeCommitted());
       // A membership change produces messages that must be sent at once.
       if (this.raw.raft.outbox.length > 0) this.wake();
     }
-    const { hasNews, hasNewsForClients, hasHeld } = this.raw.raft.replication;
-    this.#notices.turned(hasNews, { hasClients: hasNewsForClients });
-    this.#held.turned(hasHeld);
-    this.#noticeLeader();
+    const { hasUnsentCommit, hasUnsentCommitForClients, hasHeld } = this.raw.raft.replication;
+    this.#notices.afterTurn(hasUnsentCommit, { hasClients: hasUnsentCommitForClients });
+    this.#held.afterTurn(hasHeld);
+    this.#checkLeaderChange();
     this.#apply(isBusy);
-    this.#compaction.maybe();
+    this.#compaction.maybeCompact();
   }
 
   /**
@@ -315,20 +318,20 @@ class Node implements RaftNode, MemberHost {
     const { applies } = this;
     if (applies.isEmpty) return;
     if (this.raw.raft.role === "follower" && !applies.hasChange && this.#isIdle()) {
-      if (!this.#delayedApplies.holds(applies.bytes)) applies.soon();
-    } else if (isBusy && applies.bytes > LITTLE_BYTES) applies.soon();
-    else applies.now();
+      if (!this.#delayedApplies.tryDelay(applies.bytes)) applies.applySoon();
+    } else if (isBusy && applies.bytes > LITTLE_BYTES) applies.applySoon();
+    else applies.applyNow();
   }
 
   #releaseHeld(): void {
     this.guard(() => {
       this.raw.raft.replication.releaseHeld();
-      this.#pass();
+      this.#runPass();
     });
   }
 
   /** Carries out the effects. Returns true if the network or the disk got work. */
-  #carryOut(ready: Ready): boolean {
+  #handleReady(ready: Ready): boolean {
     let isBusy = this.#dispatch(ready.messages);
     this.applies.add(ready.committed);
     this.#reads.answer(ready.reads);
@@ -346,7 +349,7 @@ class Node implements RaftNode, MemberHost {
       if (this.#isStopped) return;
       this.#dispatch(afterPersist);
       this.raw.advance();
-      this.guard(() => this.#pass());
+      this.guard(() => this.#runPass());
     });
     return true;
   }
@@ -365,8 +368,8 @@ class Node implements RaftNode, MemberHost {
     if (bytes === 0) return;
     if (raft.role === "leader" && this.disk.isBusy && !isLogLate(this.#diskWatch)) return;
     const refusal = raft.refusalOf(bytes);
-    if (refusal === "no-leader") return this.#proposals.missLeader();
-    this.#proposals.meetLeader();
+    if (refusal === "no-leader") return this.#proposals.onNoLeader();
+    this.#proposals.onLeader();
     if (refusal === undefined) this.raw.propose(this.#proposals.take());
   }
 
@@ -376,21 +379,22 @@ class Node implements RaftNode, MemberHost {
     let outgoing = messages;
     if (messages.some(({ kind }) => kind === "snapshot")) {
       outgoing = messages.filter(({ kind }) => kind !== "snapshot");
-      for (const message of messages) if (message.kind === "snapshot") this.#images.send(message);
+      for (const message of messages)
+        if (message.kind === "snapshot") this.#snapshots.send(message);
     }
     if (outgoing.length > 0) this.dependencies.transport.send(outgoing);
     return true;
   }
 
   #applyInTurn(): void {
-    if (!this.#isStopped) this.guard(() => this.applies.now());
+    if (!this.#isStopped) this.guard(() => this.applies.applyNow());
   }
 
   #receive(message: Message): void {
-    if (this.#early) return void this.#early.set(message.from, message);
-    if (this.#isStopped || this.#images.isInstalling) return;
+    if (this.#earlyMessages) return void this.#earlyMessages.set(message.from, message);
+    if (this.#isStopped || this.#snapshots.isInstalling) return;
     this.guard(() => {
-      if (message.kind === "propose") return this.#takeIn(message);
+      if (message.kind === "propose") return this.#queueForwarded(message);
       // The leader sends these entries again, like lost ones.
       if (message.kind === "append" && this.#diskWatch.isStateFull) return;
       if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle();
@@ -408,21 +412,21 @@ class Node implements RaftNode, MemberHost {
    * them only once, to the leader that it knew. If this member no longer leads, it forwards them.
    * The core sees the message without the proposals.
    */
-  #takeIn(message: Propose): void {
+  #queueForwarded(message: Propose): void {
     const { role, term } = this.raw.raft;
-    this.#notices.forwarded();
-    this.raw.raft.replication.hasClients(message.from);
+    this.#notices.onForwarded();
+    this.raw.raft.replication.markActive(message.from);
     this.#proposals.addForwarded(message);
     const isLeading = role === "leader" && message.term <= term;
     if (!isLeading) this.raw.step({ ...message, data: [] });
   }
 
-  #noticeLeader(): void {
+  #checkLeaderChange(): void {
     const { leader, term } = this.raw.raft;
-    const change = this.#leaderWatch.notice(leader, term);
+    const change = this.#leaderWatch.update(leader, term);
     if (change === "nothing") return;
     if (change === "leader") {
-      this.#reads.refuseAsked(new ReadIndexRefusedError("the leader changed"));
+      this.#reads.rejectSent(new ReadIndexRefusedError("the leader changed"));
     }
     const status = this.status();
     const resigned = this.raw.raft.takeResignation();
@@ -432,7 +436,7 @@ class Node implements RaftNode, MemberHost {
       role: status.role,
       ...(resigned && { resigned }),
     });
-    this.#leaderWatch.tell(status);
+    this.#leaderWatch.notify(status);
   }
 
   #tick(count: number): void {
@@ -440,7 +444,7 @@ class Node implements RaftNode, MemberHost {
       this.#diskWatch.tick();
       this.raw.tick();
     }
-    this.#pass();
+    this.#runPass();
   }
 
   #hardState(): HardState {
@@ -475,7 +479,7 @@ class Node implements RaftNode, MemberHost {
     this.#held.stop();
     this.#delayedApplies.stop();
     this.#closing.abort(error);
-    this.#reads.refuseAll(new ReadIndexRefusedError("this member is closed", { cause: error }));
+    this.#reads.rejectAll(new ReadIndexRefusedError("this member is closed", { cause: error }));
     this.#proposals.clear();
     this.applies.clear();
   }

@@ -22,12 +22,12 @@ export interface StateMachine {
   /** Makes everything that is applied durable. Resolves with the applied index that this covers. */
   flush(): Promise<LogIndex>;
   /** Opens a consistent snapshot at the current applied index. Later applies do not affect it. */
-  openSnapshot(): Promise<StateMachineImage>;
+  openSnapshot(): Promise<StateMachineSnapshot>;
   /**
    * Replaces the whole state by a snapshot, which is on disk when this resolves. While the snapshot
    * arrives, entries are applied as usual. `onWhole` is called when it is complete and valid. From
    * then on nothing is applied; if `onWhole` rejects, the snapshot is refused. Rejects with
-   * `ImageRefusedError` if the snapshot is incomplete or was refused; the old state is then
+   * `SnapshotRefusedError` if the snapshot is incomplete or was refused; the old state is then
    * unchanged. Any other rejection stops the member.
    */
   installSnapshot(
@@ -37,7 +37,7 @@ export interface StateMachine {
   ): Promise<void>;
 }
 
-export interface StateMachineImage {
+export interface StateMachineSnapshot {
   readonly index: LogIndex;
   readonly term: Term;
   /** The configuration at `index`. */
@@ -48,6 +48,6 @@ export interface StateMachineImage {
 }
 
 /** The snapshot is incomplete or invalid. The old state is unchanged. */
-export class ImageRefusedError extends Error {
-  override readonly name: string = "ImageRefusedError";
+export class SnapshotRefusedError extends Error {
+  override readonly name: string = "SnapshotRefusedError";
 }

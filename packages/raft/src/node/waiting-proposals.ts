@@ -73,7 +73,7 @@ export class WaitingProposals {
   }
 
   /** Called in each pass without a leader. Drops the proposals after `LEADERLESS_MS`. */
-  missLeader(): void {
+  onNoLeader(): void {
     const nowMs = this.#dependencies.clock.monotonicMs();
     this.#leaderlessSinceMs ??= nowMs;
     if (nowMs - this.#leaderlessSinceMs < LEADERLESS_MS) return;
@@ -82,7 +82,7 @@ export class WaitingProposals {
   }
 
   /** Called in each pass with a leader. */
-  meetLeader(): void {
+  onLeader(): void {
     this.#leaderlessSinceMs = undefined;
   }
 

@@ -30,7 +30,7 @@ export function mayStart({ random, members }: SimulatedGroup, member: SimulatedM
   if (open.length > 0) {
     const asked = pick(random, open);
     // A member that is itself without a disk has nothing to answer.
-    const point = asked.answers ? NOTHING : asked.node?.raft.meetRejoining(member.id);
+    const point = asked.answers ? NOTHING : asked.node?.raft.handleRejoin(member.id);
     if (point) answers.set(asked.id, point);
   }
   if (others.some(({ id }) => !answers.has(id))) return false;

@@ -144,13 +144,13 @@ export class SimulatedMember {
     return true;
   }
 
-  /** Replaces the state machine by that of a snapshot. The log follows with `markImage()`. */
-  takeImage(applied: readonly Entry[], { index }: SnapshotMetadata): void {
+  /** Replaces the state machine by that of a snapshot. The log follows with `markSnapshot()`. */
+  takeSnapshot(applied: readonly Entry[], { index }: SnapshotMetadata): void {
     this.applied = [...applied];
     this.#flushed = index;
   }
 
-  markImage(metadata: SnapshotMetadata): void {
+  markSnapshot(metadata: SnapshotMetadata): void {
     this.#snapshot = metadata;
     this.#log = [];
   }

@@ -62,7 +62,7 @@ class Simulation {
   readonly #isChanging: boolean;
   readonly #network: LossyNetwork;
   /** Snapshots that members were asked to send. Each has its own stream, whose end is noticed. */
-  readonly #images: Message[] = [];
+  readonly #snapshots: Message[] = [];
   #isHealed = false;
   #nextRead = 0;
   #nextValue = 0;
@@ -179,18 +179,18 @@ class Simulation {
   }
 
   /** Sends the leader's snapshot to the member that needs it. It arrives complete or not at all. */
-  #sendImage({ from, to, term }: Message): void {
+  #sendSnapshot({ from, to, term }: Message): void {
     const [source, target] = [from, to].map((id) => this.#members.find((m) => m.id === id));
     const last = source?.applied.at(-1);
     if (!source?.node || !target || !last) return;
     const lost = !target.node || target.writing || this.#strikes();
-    if (!lost) this.#installImage(target, { from, term, last, applied: source.applied });
+    if (!lost) this.#installSnapshot(target, { from, term, last, applied: source.applied });
     source.node?.raft.replication.reportSnapshot(to, !lost);
   }
 
-  #installImage(
+  #installSnapshot(
     target: SimulatedMember,
-    image: {
+    snapshot: {
       readonly from: NodeId;
       readonly term: number;
       readonly last: Entry;
@@ -198,18 +198,18 @@ class Simulation {
     },
   ): void {
     const { node } = target;
-    if (!node || image.term < node.status.term) return;
-    const { index, term } = image.last;
-    const metadata = { index, term, confState: this.#group.past.last(image.applied) };
-    const message = { from: image.from, to: target.id, term: image.term } as const;
+    if (!node || snapshot.term < node.status.term) return;
+    const { index, term } = snapshot.last;
+    const metadata = { index, term, confState: this.#group.past.last(snapshot.applied) };
+    const message = { from: snapshot.from, to: target.id, term: snapshot.term } as const;
     node.step({ ...message, kind: "snapshot", metadata });
-    if (node.needsImage(metadata)) {
-      target.takeImage(image.applied, metadata);
+    if (node.needsSnapshot(metadata)) {
+      target.takeSnapshot(snapshot.applied, metadata);
       this.report.images++;
       if (this.#strikes()) return this.#crash(target); // A crash before the log's mark is written.
-      target.markImage(metadata);
+      target.markSnapshot(metadata);
     }
-    node.restored(metadata, image.from);
+    node.onSnapshotRestored(metadata, snapshot.from);
   }
 
   #crash(member: SimulatedMember): void {
@@ -239,16 +239,16 @@ class Simulation {
 
   #post(messages: readonly Message[]): void {
     for (const message of messages) {
-      if (message.kind === "snapshot") this.#images.push(message);
+      if (message.kind === "snapshot") this.#snapshots.push(message);
       else this.#network.send(message);
     }
   }
 
   #settle(): void {
-    const image = this.#images[0];
-    if (image && !this.#strikes()) {
-      this.#images.shift();
-      this.#sendImage(image);
+    const snapshot = this.#snapshots[0];
+    if (snapshot && !this.#strikes()) {
+      this.#snapshots.shift();
+      this.#sendSnapshot(snapshot);
     }
     for (const member of this.#members) {
       const { node } = member;

@@ -1,5 +1,5 @@
 /**
- * Receives snapshots ("images") from peers, one at a time. A snapshot may continue over a new
+ * Receives snapshots from peers, one at a time. A snapshot may continue over a new
  * connection if its sender supports that.
  *
  *     stream ──▶ the chunk that waits ──▶ the installer
@@ -16,14 +16,14 @@ import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.
 import { GIVE_UP_MS } from "./outgoing-snapshot.js";
 
 /** Installs the bytes. Resolves when they are installed. */
-type InstallImage = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
+type InstallSnapshot = (chunks: AsyncIterable<Uint8Array>) => Promise<void>;
 
 /** Bytes between two confirmations. The sender buffers a few times this amount. */
 const CONFIRM_BYTES = 1024 * 1024;
 
 export class IncomingSnapshots {
   readonly #clock: Clock;
-  #last: IncomingImage | undefined;
+  #last: IncomingSnapshot | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -33,7 +33,7 @@ export class IncomingSnapshots {
   async *receive(
     header: SnapshotHeader,
     chunks: AsyncIterable<SnapshotChunk>,
-    install: InstallImage,
+    install: InstallSnapshot,
   ): AsyncGenerator<SnapshotResult> {
     const { from, term, transfer, resumed } = header;
     if (!resumed) {
@@ -42,15 +42,15 @@ export class IncomingSnapshots {
       }
       await this.#giveUpLast(`member ${from.toString(16)} sends a new image`);
       if (transfer === 0) await install(dataOf(chunks));
-      else this.#last = new IncomingImage(header, { clock: this.#clock, install });
+      else this.#last = new IncomingSnapshot(header, { clock: this.#clock, install });
     }
     if (transfer > 0) {
-      const image = this.#last?.is(header) ? this.#last : undefined;
-      if (!image) {
+      const snapshot = this.#last?.is(header) ? this.#last : undefined;
+      if (!snapshot) {
         const why = `image ${transfer} of term ${term} is no longer available, expected a new image`;
         throw new RpcError(StatusCode.notFound, why);
       }
-      yield* image.receive(chunks);
+      yield* snapshot.receive(chunks);
     }
     yield { isProgress: false, receivedBytes: 0 };
   }
@@ -71,7 +71,7 @@ async function* dataOf(chunks: AsyncIterable<SnapshotChunk>): AsyncGenerator<Uin
   for await (const { data } of chunks) yield data;
 }
 
-class IncomingImage {
+class IncomingSnapshot {
   readonly installed: Promise<void>;
   readonly #header: SnapshotHeader;
   readonly #clock: Clock;
@@ -83,20 +83,20 @@ class IncomingImage {
   #failure: { readonly error: unknown } | undefined;
   /** The number of the current stream. */
   #stream = 0;
-  #patience: Timer | undefined;
+  #stallTimer: Timer | undefined;
   /** Callbacks that wait for a change and then check again. */
-  #lookers: (() => void)[] = [];
+  #waiters: (() => void)[] = [];
 
   constructor(
     header: SnapshotHeader,
-    { clock, install }: { readonly clock: Clock; readonly install: InstallImage },
+    { clock, install }: { readonly clock: Clock; readonly install: InstallSnapshot },
   ) {
     this.#header = header;
     this.#clock = clock;
     this.installed = install(this.#chunks()).finally(() => {
       this.#isOver = true;
-      this.#patience?.cancel();
-      this.#changed();
+      this.#stallTimer?.cancel();
+      this.#wakeWaiters();
     });
     // There may be no stream at this moment. The next one gets the error.
     this.installed.catch(() => {});
@@ -114,7 +114,7 @@ class IncomingImage {
 
   fail(error: unknown): void {
     this.#failure ??= { error };
-    this.#changed();
+    this.#wakeWaiters();
   }
 
   /**
@@ -123,7 +123,7 @@ class IncomingImage {
    */
   async *receive(chunks: AsyncIterable<SnapshotChunk>): AsyncGenerator<SnapshotResult> {
     const stream = ++this.#stream;
-    this.#changed();
+    this.#wakeWaiters();
     this.#expectMore();
     let confirmedBytes = this.#receivedBytes;
     yield { isProgress: true, receivedBytes: confirmedBytes };
@@ -144,21 +144,21 @@ class IncomingImage {
 
   /** Resolves when the chunk is buffered, or is no longer needed. */
   async #put(data: Uint8Array, stream: number): Promise<void> {
-    this.#patience?.cancel(); // From here on the sender waits for this member.
+    this.#stallTimer?.cancel(); // From here on the sender waits for this member.
     while (this.#waiting && !this.#isOver && stream === this.#stream) await this.#change();
     if (this.#isOver) return;
     this.#checkStream(stream);
     this.#waiting = data;
     this.#receivedBytes += data.length;
-    this.#changed();
+    this.#wakeWaiters();
     this.#expectMore();
   }
 
   #end(stream: number): void {
     this.#checkStream(stream);
     this.#isWhole = true;
-    this.#patience?.cancel();
-    this.#changed();
+    this.#stallTimer?.cancel();
+    this.#wakeWaiters();
   }
 
   #checkStream(stream: number): void {
@@ -172,24 +172,24 @@ class IncomingImage {
       const chunk = this.#waiting;
       if (!chunk) return;
       this.#waiting = undefined;
-      this.#changed();
+      this.#wakeWaiters();
       yield chunk;
     }
   }
 
   #expectMore(): void {
-    this.#patience?.cancel();
+    this.#stallTimer?.cancel();
     if (this.#isWhole || this.#isOver) return;
-    this.#patience = this.#clock.schedule(GIVE_UP_MS, () =>
+    this.#stallTimer = this.#clock.schedule(GIVE_UP_MS, () =>
       this.fail(new Error(`the rest of the image did not arrive within ${GIVE_UP_MS / 1_000} s`)),
     );
   }
 
   #change(): Promise<void> {
-    return new Promise((resolve) => this.#lookers.push(resolve));
+    return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  #changed(): void {
-    for (const look of this.#lookers.splice(0)) look();
+  #wakeWaiters(): void {
+    for (const wake of this.#waiters.splice(0)) wake();
   }
 }

@@ -2,7 +2,7 @@ import { VirtualClock } from "@sagong/base";
 import { RpcError, StatusCode } from "@sagong/rpc";
 import { expect, it } from "vitest";
 import { SnapshotHeader } from "../gen/raft.js";
-import { GIVE_UP_MS, sendImage } from "./outgoing-snapshot.js";
+import { GIVE_UP_MS, sendSnapshot } from "./outgoing-snapshot.js";
 
 const STEP_MS = 250;
 
@@ -17,7 +17,7 @@ it("sendImage() gives up on a peer that refuses every connection", async () => {
   };
   const options = { header: SnapshotHeader.create(), chunks: chunks(), clock, open };
   const errors: unknown[] = [];
-  const sent = sendImage({ ...options, onBreak: () => {} }, new AbortController().signal);
+  const sent = sendSnapshot({ ...options, onBreak: () => {} }, new AbortController().signal);
   sent.catch((error: unknown) => errors.push(error));
   for (let ms = 0; ms <= GIVE_UP_MS + STEP_MS; ms += STEP_MS) {
     await new Promise(setImmediate);

@@ -1,9 +1,9 @@
 /**
- * Sends a snapshot ("image") to a peer, over several connections if necessary. Unconfirmed chunks
+ * Sends a snapshot to a peer, over several connections if necessary. Unconfirmed chunks
  * are kept, so that the transfer can continue after a break, as long as the peer's process is the
  * same.
  *
- *     image ──read──▶ window (sent, not confirmed) ──▶ stream ──▶ peer
+ *     snapshot ──read──▶ window (sent, not confirmed) ──▶ stream ──▶ peer
  *                       ▲────────── received so far ───────────────┘
  *
  * O1 the snapshot is read once, in order, and at most `WINDOW_BYTES` ahead of the peer's
@@ -15,14 +15,14 @@ import { type Clock, delay } from "@sagong/base";
 import { type DuplexCall, RpcError, StatusCode } from "@sagong/rpc";
 import type { SnapshotChunk, SnapshotHeader, SnapshotResult } from "../gen/raft.js";
 
-export type ImageCall = DuplexCall<SnapshotChunk, SnapshotResult>;
+export type SnapshotCall = DuplexCall<SnapshotChunk, SnapshotResult>;
 
 interface OutgoingSnapshotOptions {
   readonly header: SnapshotHeader;
   readonly chunks: AsyncIterable<Uint8Array>;
   readonly clock: Clock;
   /** Opens a stream. Throws if the peer can no longer be reached at all. */
-  readonly open: (signal: AbortSignal) => ImageCall;
+  readonly open: (signal: AbortSignal) => SnapshotCall;
   /** Called before each stream except the first. */
   readonly onBreak: (error: unknown) => void;
 }
@@ -38,19 +38,19 @@ const RETRY_MS = 250;
 export const GIVE_UP_MS = 30_000;
 
 /** Resolves when the peer has installed the snapshot. */
-export async function sendImage(
+export async function sendSnapshot(
   options: OutgoingSnapshotOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const image = new OutgoingSnapshot(options);
-  const stop = (): void => image.giveUp(signal.reason);
+  const snapshot = new OutgoingSnapshot(options);
+  const stop = (): void => snapshot.giveUp(signal.reason);
   signal.addEventListener("abort", stop, { once: true });
   try {
     if (signal.aborted) stop();
-    await image.send();
+    await snapshot.send();
   } finally {
     signal.removeEventListener("abort", stop);
-    image.close();
+    snapshot.close();
   }
 }
 
@@ -67,7 +67,7 @@ class OutgoingSnapshot {
   #damage: { readonly error: unknown } | undefined;
   /** Wakes up the writer that waits for room. */
   #wake: () => void = () => {};
-  #patience: { cancel(): void } | undefined;
+  #stallTimer: { cancel(): void } | undefined;
 
   constructor(options: OutgoingSnapshotOptions) {
     this.#options = options;
@@ -78,7 +78,7 @@ class OutgoingSnapshot {
     const { clock, onBreak } = this.#options;
     for (let isResumed = false; ; isResumed = true) {
       // An attempt is no answer of the peer, so it does not restart a running timer.
-      if (!this.#patience) this.#expectAnswer();
+      if (!this.#stallTimer) this.#expectAnswer();
       try {
         return await this.#stream(isResumed);
       } catch (error) {
@@ -99,7 +99,7 @@ class OutgoingSnapshot {
   }
 
   close(): void {
-    this.#patience?.cancel();
+    this.#stallTimer?.cancel();
     void this.#source.return?.().catch(() => {}); // The code that opened the snapshot closes it.
   }
 
@@ -141,8 +141,8 @@ class OutgoingSnapshot {
     this.#confirmedBytes = receivedBytes;
     this.#wake();
     // Installing the snapshot has no time limit.
-    this.#patience?.cancel();
-    this.#patience = undefined;
+    this.#stallTimer?.cancel();
+    this.#stallTimer = undefined;
     if (!this.#isRead || this.#window.length > 0) this.#expectAnswer();
   }
 
@@ -150,7 +150,7 @@ class OutgoingSnapshot {
    * Sends chunks, starting after those that the peer has. Never rejects: the responses report why a
    * stream has ended.
    */
-  async #write(call: ImageCall, stream: { readonly isOver: boolean }): Promise<void> {
+  async #write(call: SnapshotCall, stream: { readonly isOver: boolean }): Promise<void> {
     const send = (data: Uint8Array, last = false): Promise<void> =>
       call.send({ header: undefined, data, last });
     try {
@@ -190,7 +190,7 @@ class OutgoingSnapshot {
   }
 
   #expectAnswer(): void {
-    this.#patience = this.#options.clock.schedule(GIVE_UP_MS, () =>
+    this.#stallTimer = this.#options.clock.schedule(GIVE_UP_MS, () =>
       this.giveUp(
         new Error(`the peer has not received any part of the image for ${GIVE_UP_MS / 1_000} s`),
       ),

@@ -154,7 +154,7 @@ export class PeerLink {
       if (this.#untakenBytes >= UNTAKEN_URGENT_BYTES_MAX) return;
       const messages = isFull ? this.#queue.takeUrgent() : this.#queue.take(BATCH_BYTES_MAX);
       if (messages.length === 0) return;
-      this.#handOver(call, messages);
+      this.#sendBatch(call, messages);
     }
   }
 
@@ -166,7 +166,7 @@ export class PeerLink {
     await this.channel.close();
   }
 
-  #handOver(call: DuplexCall<MessageBatch, ExchangeAck>, messages: readonly Message[]): void {
+  #sendBatch(call: DuplexCall<MessageBatch, ExchangeAck>, messages: readonly Message[]): void {
     const batch = encodeMessages(messages);
     this.#untakenBytes += batch.byteLength;
     this.#sentBytes += batch.byteLength;

@@ -328,8 +328,8 @@ describe("RpcTransport, sending", () => {
       await vi.waitFor(() => expect(ends).toEqual(["data"]));
       throw new Error("EIO: i/o error, read");
     })();
-    const image = { from: 1n, to: 2n, term: 1, metadata, chunks };
-    await expect(transport.sendSnapshot(image, new AbortController().signal)).rejects.toThrow(
+    const snapshot = { from: 1n, to: 2n, term: 1, metadata, chunks };
+    await expect(transport.sendSnapshot(snapshot, new AbortController().signal)).rejects.toThrow(
       "EIO",
     );
     await vi.waitFor(() => expect(ends).toEqual(["data", "broken"]));

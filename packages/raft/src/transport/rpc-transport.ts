@@ -30,7 +30,7 @@ import { ENTRY_FORMAT } from "../storage/entry-format.js";
 import { counter, snapshotFromMessage, snapshotToMessage } from "../storage/record-codec.js";
 import { IncomingSnapshots } from "./incoming-snapshots.js";
 import { messageFromWire } from "./message-codec.js";
-import { type ImageCall, sendImage } from "./outgoing-snapshot.js";
+import { sendSnapshot, type SnapshotCall } from "./outgoing-snapshot.js";
 import { PeerLink } from "./peer-link.js";
 import type { OutgoingSnapshot, PeerAddress, Transport, TransportReceiver } from "./transport.js";
 
@@ -97,7 +97,7 @@ export class RpcTransport implements Transport {
   readonly #dependencies: RpcTransportDependencies;
   readonly #links = new Map<NodeId, AddressedLink>();
   /** Links to members that were removed or have a new address. Messages to them are still being sent. */
-  readonly #parting = new Map<NodeId, PeerLink>();
+  readonly #draining = new Map<NodeId, PeerLink>();
   #receiver: TransportReceiver | undefined;
   #onRoundTrip: ((peer: NodeId, seconds: number) => void) | undefined;
   readonly #incoming: IncomingSnapshots;
@@ -174,22 +174,22 @@ export class RpcTransport implements Transport {
   }
 
   #part(nodeId: NodeId, link: PeerLink): void {
-    void this.#parting.get(nodeId)?.close(); // `close` never rejects.
-    this.#parting.set(nodeId, link);
+    void this.#draining.get(nodeId)?.close(); // `close` never rejects.
+    this.#draining.set(nodeId, link);
     this.#dependencies.clock.schedule(PARTING_MS, () => {
-      if (this.#parting.get(nodeId) !== link) return;
-      this.#parting.delete(nodeId);
+      if (this.#draining.get(nodeId) !== link) return;
+      this.#draining.delete(nodeId);
       void link.close();
     });
   }
 
   send(messages: readonly Message[]): void {
     for (const message of messages) {
-      const link = this.#links.get(message.to)?.link ?? this.#parting.get(message.to);
+      const link = this.#links.get(message.to)?.link ?? this.#draining.get(message.to);
       link?.send(message);
     }
     for (const { link } of this.#links.values()) link.flush();
-    for (const link of this.#parting.values()) link.flush();
+    for (const link of this.#draining.values()) link.flush();
   }
 
   reconnect(): void {
@@ -218,7 +218,7 @@ export class RpcTransport implements Transport {
     const transfer = resumes ? ++this.#transfers : 0;
     const common = { clusterId, from, to, term, transfer, resumed: false };
     const header = { ...common, snapshot: snapshotToMessage(metadata) };
-    const open = (until: AbortSignal): ImageCall =>
+    const open = (until: AbortSignal): SnapshotCall =>
       this.#linkTo(to).channel.duplex(PeerService.methods.installSnapshot, { signal: until });
     if (!resumes) return await sendAtOnce(open(signal), header, chunks);
     const { clock, logger } = this.#dependencies;
@@ -228,7 +228,7 @@ export class RpcTransport implements Transport {
         error: errorText(error),
       });
     };
-    await sendImage({ header, chunks, clock, open, onBreak }, signal);
+    await sendSnapshot({ header, chunks, clock, open, onBreak }, signal);
   }
 
   #linkTo(peer: NodeId): PeerLink {
@@ -239,8 +239,11 @@ export class RpcTransport implements Transport {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    const links = [...this.#parting.values(), ...[...this.#links.values()].map(({ link }) => link)];
-    this.#parting.clear();
+    const links = [
+      ...this.#draining.values(),
+      ...[...this.#links.values()].map(({ link }) => link),
+    ];
+    this.#draining.clear();
     await Promise.all([...links.map((link) => link.close()), this.#incoming.close()]);
   }
 
@@ -292,7 +295,7 @@ export class RpcTransport implements Transport {
     }
     const { from, to } = message;
     // A removed leader is still heard, because it needs the answers to hand over its leadership.
-    const isHeard = this.#links.has(from) || this.#parting.has(from);
+    const isHeard = this.#links.has(from) || this.#draining.has(from);
     if (to !== this.#options.nodeId || !isHeard) {
       this.#drop(message);
       return false;
@@ -339,9 +342,9 @@ export class RpcTransport implements Transport {
     const metadata = snapshotFromMessage(header.snapshot);
     const receiver = this.#receiver;
     const rest = withoutHeaders({ [Symbol.asyncIterator]: () => iterator });
-    yield* this.#incoming.receive(header, rest, (image) =>
+    yield* this.#incoming.receive(header, rest, (snapshot) =>
       receiver
-        ? receiver.receiveSnapshot({ ...envelope, metadata, chunks: image })
+        ? receiver.receiveSnapshot({ ...envelope, metadata, chunks: snapshot })
         : Promise.reject(new Error("this member has not started")),
     );
   }
@@ -388,7 +391,7 @@ function envelopeOf(header: SnapshotHeader): { from: NodeId; to: NodeId; term: n
  * connection ends the transfer.
  */
 async function sendAtOnce(
-  call: ImageCall,
+  call: SnapshotCall,
   header: SnapshotHeader,
   chunks: AsyncIterable<Uint8Array>,
 ): Promise<void> {

@@ -6,7 +6,7 @@
  *   6.joint: two configurations decide together while one follows the other
  *     not covered: membership is fixed when the group starts
  *   F13.2: a snapshot arrives in ordered chunks
- *     shown by: packages/raft/src/node/images.test.ts: keeps running after a snapshot is rejected
+ *     shown by: packages/raft/src/node/snapshots.test.ts: keeps running after a snapshot is rejected
  */
 
 export interface Rule {

@@ -9,7 +9,7 @@
  *                                     a member with this on its disk; all may be left out. Voters that
  *                                     are no members are silent: what is sent to them is only shown
  *   2→1 append t4 prev=1@1 …          a message arrives, whoever may have sent it. A snapshot is the
- *                                     image itself, whole
+ *                                     snapshot itself, whole
  *   tick 1 10, wait 1                 time passes at a member; as much as it waits to campaign
  *   campaign 1, lead 1                starts an election; starts one, and silent voters make it win
  *   propose 1 x y                     one entry each
@@ -26,8 +26,8 @@
  *   crash 1, start 1                  without what is not on disk
  *   rejoin 1                          after a crash: without its disk, having asked all others
  *   transfer 1 3, unreachable 1 2     leadership is to go to 3; the connection to 2 broke
- *   compact 1 3                       the state machine's image is on disk up to there
- *   image-sent 1 2, image-failed 1 2  what became of the image that 1 sent to 2
+ *   compact 1 3                       the state machine's snapshot is on disk up to there
+ *   snapshot-sent 1 2, snapshot-failed 1 2  what became of the snapshot that 1 sent to 2
  *   show 1                            all that is known of a member
  */
 import { describeEntry, describeMessage } from "../../src/core/describe.js";
@@ -122,13 +122,13 @@ export class ScenarioGroup {
       start: () => member.start(),
       rejoin: () => {
         const others = [...this.#members.values()].filter((other) => other !== member);
-        member.rejoin(furthest(others.map(({ node }) => node.raft.meetRejoining(nodeId))));
+        member.rejoin(furthest(others.map(({ node }) => node.raft.handleRejoin(nodeId))));
       },
       transfer: () => raft.transferLeadership(peer),
       unreachable: () => raft.reportUnreachable(peer),
       compact: () => member.compact(Number(words[0])),
-      "image-sent": () => raft.replication.reportSnapshot(peer, true),
-      "image-failed": () => raft.replication.reportSnapshot(peer, false),
+      "snapshot-sent": () => raft.replication.reportSnapshot(peer, true),
+      "snapshot-failed": () => raft.replication.reportSnapshot(peer, false),
       show: () => this.#show(nodeId, member),
     };
     const action = actions[verb];
@@ -296,13 +296,13 @@ export class ScenarioGroup {
       if (message.kind !== "snapshot") return member.node.step(message);
       const { index, term } = message.metadata;
       member.node.step(message);
-      const result = member.takeImage(message.metadata, from);
+      const result = member.takeSnapshot(message.metadata, from);
       const words = {
         old: "is behind what it has",
         known: "holds what it has",
         installed: "is installed",
       };
-      this.#say(`${to} image ${index}@${term} ${words[result]}`);
+      this.#say(`${to} snapshot ${index}@${term} ${words[result]}`);
     });
     if (message.kind === "snapshot" && this.#members.get(from)?.isDown === false) {
       this.#guarded(from, () => this.#member(from).node.raft.replication.reportSnapshot(to, true));

@@ -147,7 +147,7 @@ export class ScenarioMember {
     return this.node.takeReads();
   }
 
-  /** The state machine's image at `index` is on disk, and the log forgets what it covers (§7). */
+  /** The state machine's snapshot at `index` is on disk, and the log forgets what it covers (§7). */
   compact(index: LogIndex): void {
     const { log } = this.node.raft;
     log.compact(index);
@@ -156,9 +156,9 @@ export class ScenarioMember {
     this.#snapshot = { ...this.#snapshot, index: snapshot.index, term: snapshot.term };
   }
 
-  /** An image has come, whole: what the owner of the core does with it (node/snapshot-traffic.ts). */
-  takeImage(metadata: SnapshotMetadata, from: NodeId): "old" | "known" | "installed" {
-    const isNeeded = this.node.needsImage(metadata);
+  /** A snapshot has come, whole: what the owner of the core does with it (node/snapshot-traffic.ts). */
+  takeSnapshot(metadata: SnapshotMetadata, from: NodeId): "old" | "known" | "installed" {
+    const isNeeded = this.node.needsSnapshot(metadata);
     const isOld = metadata.index <= this.node.status.committed;
     if (isNeeded) {
       this.#log = [];
@@ -166,7 +166,7 @@ export class ScenarioMember {
       const { term, vote } = this.node.raft;
       this.#hardState = { term, vote, commit: metadata.index };
     }
-    this.node.restored(metadata, from);
+    this.node.onSnapshotRestored(metadata, from);
     return isNeeded ? "installed" : isOld ? "old" : "known";
   }
 

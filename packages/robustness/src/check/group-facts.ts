@@ -15,7 +15,7 @@ export interface Durable {
   /** The last entry of a batch that was to replace `last`, and was not confirmed. */
   readonly replacement?: Entry | undefined;
   /** The index of the last installed snapshot, or 0. */
-  readonly imageIndex: number;
+  readonly snapshotIndex: number;
 }
 
 /** Whether the disks of a majority of `voters` fulfil the condition. */
@@ -84,8 +84,8 @@ export class GroupFacts {
     }
     // A member with a later entry of this term or a later one has had this entry, too (log
     // matching).
-    const has = ({ last, imageIndex }: Durable): boolean =>
-      imageIndex >= index || (last !== undefined && last.index >= index && last.term >= term);
+    const has = ({ last, snapshotIndex }: Durable): boolean =>
+      snapshotIndex >= index || (last !== undefined && last.index >= index && last.term >= term);
     if (this.#isOnMajority(groups, has)) return undefined;
     return fault(`commits ${index}, which is not on the disks of a majority`);
   }
@@ -212,7 +212,7 @@ export class GroupFacts {
   }
 
   /** Checks that the snapshot ends with the entry that was committed at its index. */
-  checkImage({ id, log: { snapshot } }: RaftView): Violation | undefined {
+  checkSnapshot({ id, log: { snapshot } }: RaftView): Violation | undefined {
     const known = this.#committed[snapshot.index];
     if (!known || known.entry.term === snapshot.term) return undefined;
     const text =

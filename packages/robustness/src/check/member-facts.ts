@@ -33,10 +33,10 @@ export class MemberFacts {
 
   look(group: GroupFacts): Violation | undefined {
     const violation =
-      this.#lookAtHardState(group) ??
-      this.#lookAtLog(group) ??
-      this.#lookAtCommit(group) ??
-      this.#lookAtRole(group);
+      this.#checkHardState(group) ??
+      this.#checkLog(group) ??
+      this.#checkCommit(group) ??
+      this.#checkRole(group);
     this.#configuration = this.view.configuration;
     return violation;
   }
@@ -45,7 +45,7 @@ export class MemberFacts {
     return [this.view.configuration.voters, this.#configuration.voters];
   }
 
-  #lookAtHardState(group: GroupFacts): Violation | undefined {
+  #checkHardState(group: GroupFacts): Violation | undefined {
     const { id, term, vote } = this.view;
     if (term === this.#term && vote === this.#vote) return undefined;
     const [termBefore, voteBefore] = [this.#term, this.#vote];
@@ -61,7 +61,7 @@ export class MemberFacts {
     return vote === undefined || vote === id ? undefined : group.checkGrant(this.view);
   }
 
-  #lookAtLog(group: GroupFacts): Violation | undefined {
+  #checkLog(group: GroupFacts): Violation | undefined {
     const { log, id, role, term } = this.view;
     const last = this.#entries.at(-1);
     const isSame = last ? log.entryAt(last.index) === last : this.#base === log.snapshot.index;
@@ -96,7 +96,7 @@ export class MemberFacts {
     this.#base = snapshotIndex;
   }
 
-  #lookAtCommit(group: GroupFacts): Violation | undefined {
+  #checkCommit(group: GroupFacts): Violation | undefined {
     const { log, id, term } = this.view;
     const { committed, applied, lastIndex, snapshot } = log;
     if (committed === this.#committed && applied === this.#applied) return undefined;
@@ -110,7 +110,7 @@ export class MemberFacts {
     }
     if (committed > lastIndex) return fault(`commits ${committed}, its log ends at ${lastIndex}`);
     if (applied > committed) return fault(`has applied ${applied}, only ${committed} is committed`);
-    const violation = from <= snapshot.index ? group.checkImage(this.view) : undefined;
+    const violation = from <= snapshot.index ? group.checkSnapshot(this.view) : undefined;
     if (violation) return violation;
     for (let index = Math.max(from, snapshot.index) + 1; index <= committed; index++) {
       const entry = log.entryAt(index);
@@ -122,7 +122,7 @@ export class MemberFacts {
     return committed > from ? group.checkCounted(this.view, this.#groups) : undefined;
   }
 
-  #lookAtRole(group: GroupFacts): Violation | undefined {
+  #checkRole(group: GroupFacts): Violation | undefined {
     const { role, term } = this.view;
     const leads = role === "leader" ? term : undefined;
     if (leads === this.#leads) return undefined;

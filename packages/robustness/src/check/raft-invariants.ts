@@ -80,7 +80,7 @@ export class RaftInvariants {
   /** Wraps `storage` to record the data that it confirms as durable. It is compared when the member restarts. */
   watch(id: NodeId, storage: LogStorage): LogStorage {
     const { hardState, snapshot, entries } = storage.stored;
-    this.#found.set(id, { hardState, last: entries.at(-1), imageIndex: snapshot.index });
+    this.#found.set(id, { hardState, last: entries.at(-1), snapshotIndex: snapshot.index });
     return {
       stored: storage.stored,
       append: async (batch) => {
@@ -92,7 +92,7 @@ export class RaftInvariants {
       reset: async (snapshot) => {
         await storage.reset(snapshot);
         const hardState = this.#durable.get(id)?.hardState;
-        this.#durable.set(id, { hardState, last: undefined, imageIndex: snapshot.index });
+        this.#durable.set(id, { hardState, last: undefined, snapshotIndex: snapshot.index });
       },
       close: () => storage.close(),
     };
@@ -118,7 +118,7 @@ export class RaftInvariants {
       hardState: hardState ?? before?.hardState,
       last: newest ?? before?.last,
       replacement: newest ? undefined : before?.replacement,
-      imageIndex: before?.imageIndex ?? 0,
+      snapshotIndex: before?.snapshotIndex ?? 0,
     });
   }
 
@@ -146,7 +146,8 @@ export class RaftInvariants {
     // A single voter may lead the same term again with other entries, if no other member has the
     // earlier ones.
     const isAlone = isSole(view.configuration.voters, view.id);
-    if (isAlone && found) this.#group.forgetBehind(found.last?.index ?? found.imageIndex, view.id);
+    if (isAlone && found)
+      this.#group.forgetBehind(found.last?.index ?? found.snapshotIndex, view.id);
     const durable = this.#durable.get(view.id);
     const violation = durable && this.#group.checkRestart(view, durable);
     // The batch has replaced the last entry, although the disk had not confirmed it.

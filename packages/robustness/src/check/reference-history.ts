@@ -67,7 +67,7 @@ class Run {
     this.#watch({ key: "\0", rangeEnd: "\0", startRevision: 2 });
     for (let called = 0; this.#operations.length < operationCount;) {
       this.#now++;
-      this.#haunt();
+      this.#applyLateEffect();
       const client = randomBelow(random, calls.length);
       const call = calls[client];
       if (!call) {
@@ -78,7 +78,7 @@ class Run {
         this.#return(call);
         calls[client] = undefined;
       }
-      this.#letWatchersGoOn();
+      this.#advanceWatchers();
     }
     for (const watcher of this.#watchers) watcher.finish(++this.#now, this.#store);
     return {
@@ -90,7 +90,7 @@ class Run {
   }
 
   /** Lets an old request without an answer take effect, or a lease expire. */
-  #haunt(): void {
+  #applyLateEffect(): void {
     const { random, isPlain } = this.#options;
     const ghost = this.#lost[randomBelow(random, 4 * this.#lost.length + 1)];
     if (ghost) {
@@ -128,7 +128,7 @@ class Run {
     });
   }
 
-  #letWatchersGoOn(): void {
+  #advanceWatchers(): void {
     const { random, watchCount = 0 } = this.#options;
     if (this.#watchers.length <= watchCount && randomBelow(random, 20) === 0) {
       const { revision, compacted } = this.#store;

@@ -1,6 +1,6 @@
 import { encodeUtf8, hasCode } from "@sagong/base";
 import type { StateMedium } from "@sagong/kv/parts";
-import { WriteAheadLog, type LogStorage } from "@sagong/raft";
+import { type LogStorage, WriteAheadLog } from "@sagong/raft";
 import { entry, INITIAL } from "@sagong/raft/testing";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { keepRunning } from "../../test/keep-running.js";
@@ -334,11 +334,11 @@ describe("SimulatedDisk and the database", () => {
     const medium = await openMedium();
     put(medium, "old", "1");
     disk.faults.full.add("image");
-    const image = await from.openImage();
+    const snapshot = await from.openSnapshot();
     const steps = { inspect: async () => {}, beforeSwap: () => {} };
-    await expect(medium.installImage(image.chunks, steps)).rejects.toThrow(/image.*ENOSPC/);
+    await expect(medium.installSnapshot(snapshot.chunks, steps)).rejects.toThrow(/image.*ENOSPC/);
     expect(medium.get(encodeUtf8("old"))).toEqual(encodeUtf8("1"));
-    await image.close();
+    await snapshot.close();
     expect(failures).toEqual([]);
   });
 

@@ -77,7 +77,7 @@ export class SimulatedDisk {
   }
 
   /** Whether a received snapshot is complete and about to replace the database. */
-  get isImageComplete(): boolean {
+  get isSnapshotComplete(): boolean {
     return this.#member.get(`${STORE}.ready`) !== undefined;
   }
 

@@ -116,12 +116,12 @@ async function reference(world: SimulatedWorld): Promise<Reference> {
   const state = await open();
   const entries = Array.from({ length: LENGTH }, (_, i) => entryAt(i + 1, random));
   const digests = [digestOf(state)];
-  const imageIndex = 60 + randomBelow(random, 40);
+  const snapshotIndex = 60 + randomBelow(random, 40);
   let image: Reference["image"] | undefined;
   for (const entry of entries) {
     state.machine.apply([entry]);
     digests.push(digestOf(state));
-    if (entry.index !== imageIndex) continue;
+    if (entry.index !== snapshotIndex) continue;
     const snapshot = await state.machine.openSnapshot();
     const { index, term, chunks } = snapshot;
     const kept: Uint8Array[] = [];
@@ -139,7 +139,7 @@ interface Progress {
   acknowledged: number;
   /** In the state's database for sure. */
   durable: number;
-  /** An image was being installed. */
+  /** A snapshot was being installed. */
   installing: boolean;
 }
 
@@ -150,7 +150,7 @@ async function work(
   progress: Progress,
 ): Promise<void> {
   const { random, world } = machine;
-  const { entries, image } = all;
+  const { entries, image: snapshot } = all;
   for (;;) {
     const applied = state.machine.appliedIndex;
     const kind = randomBelow(random, 14);
@@ -172,12 +172,12 @@ async function work(
       state.store.compactStep(5);
       state.medium.commit();
     } else if (kind === 11) await state.medium.reclaim();
-    else if (kind === 12 && applied < image.metadata.index) {
+    else if (kind === 12 && applied < snapshot.metadata.index) {
       progress.installing = true;
-      await state.machine.installSnapshot(image.metadata, chunksOf(image.chunks));
-      progress.durable = image.metadata.index;
-      await state.log.reset(image.metadata);
-      progress.acknowledged = image.metadata.index;
+      await state.machine.installSnapshot(snapshot.metadata, chunksOf(snapshot.chunks));
+      progress.durable = snapshot.metadata.index;
+      await state.log.reset(snapshot.metadata);
+      progress.acknowledged = snapshot.metadata.index;
       progress.installing = false;
     } else await new Promise<void>((resolve) => void world.after(randomBelow(random, 40), resolve));
   }

@@ -20,7 +20,7 @@ const DOWN_MS: readonly [number, number] = [50, 6_000];
 const LYING_MS: readonly [number, number] = [4_000, 15_000];
 /** The part of the fault's duration in which the disk lies, before the power loss. */
 const BEFORE_LOSS = 0.5;
-const IMAGE_LOOK_MS = 5;
+const SNAPSHOT_LOOK_MS = 5;
 
 export const DISK_LIE_FAULTS: readonly Fault[] = [
   powerLoss("power-loss", (context, planned) => [context.member(numberOf(planned, "member"))]),
@@ -79,7 +79,7 @@ export const DISK_LIE_FAULTS: readonly Fault[] = [
       const member = context.member(numberOf(planned, "member"));
       let isDone = false;
       return context.repeat(
-        () => IMAGE_LOOK_MS,
+        () => SNAPSHOT_LOOK_MS,
         () => {
           if (isDone || member.disk.flipBit("image") === undefined) return;
           isDone = true;

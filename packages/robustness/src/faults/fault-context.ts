@@ -298,7 +298,7 @@ export class FaultContext {
     // The operator follows the member's last message at once: "start it with an empty data
     // directory".
     const left = options.leavesByItself
-      ? this.#left(member, () => removal).then((hasLeft) => hasLeft && takeAway())
+      ? this.#waitUntilRemoved(member, () => removal).then((hasLeft) => hasLeft && takeAway())
       : undefined;
     const isHopeless = (): boolean =>
       this.world.nowMs > this.#healedMs + RETURN_MS &&
@@ -332,7 +332,7 @@ export class FaultContext {
    * Waits until the removed member stops itself, or its disk does not let it start. Returns false
    * if its removal was refused.
    */
-  async #left(member: SimulatedMember, removal: () => Removal): Promise<boolean> {
+  async #waitUntilRemoved(member: SimulatedMember, removal: () => Removal): Promise<boolean> {
     const hasLeft = (): boolean =>
       errorText(member.failure).includes("was removed") ||
       (removal() === "done" && this.standingOf(member) === "damaged");

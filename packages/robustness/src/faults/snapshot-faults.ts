@@ -53,7 +53,7 @@ export const SNAPSHOT_FAULTS: readonly Fault[] = [
     const stop = context.repeat(
       () => LOOK_MS,
       () => {
-        if (isDone || !member.disk.isImageComplete) return;
+        if (isDone || !member.disk.isSnapshotComplete) return;
         isDone = true;
         end = context.after(afterMs * SWAP_SHARE, () => {
           end = context.down([member], "power");

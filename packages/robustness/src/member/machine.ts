@@ -4,7 +4,7 @@
  */
 import { errorText, type Random, randomBelow, type Timer } from "@sagong/base";
 import { identify } from "@sagong/kv/parts";
-import type { LogStorage, RaftStatus, RaftView, IdleFollowerLimits } from "@sagong/raft";
+import type { IdleFollowerLimits, LogStorage, RaftStatus, RaftView } from "@sagong/raft";
 import type { Channel } from "@sagong/rpc";
 import type { ServedState } from "../check/rebuilt-states.js";
 import type { SimulatedDisk } from "../disk/simulated-disk.js";
@@ -144,17 +144,17 @@ export class Machine implements SimulatedMember {
     this.#process = process;
     this.runningFlags = this.flags;
     this.#failure = undefined;
-    this.#note("starts", { phase: "begin" });
+    this.#trace("starts", { phase: "begin" });
     this.#started = new Promise((resolve, reject) => {
       this.#refuseStart = reject;
       process
         .start(() => void this.#fail(process))
         .then(
           () => {
-            this.#note("serves");
+            this.#trace("serves");
             resolve();
           },
-          (error: unknown) => this.#refused(process, error),
+          (error: unknown) => this.#onStartFailed(process, error),
         );
     });
     this.#started.catch(() => {}); // `failure` reports the error, too.
@@ -165,13 +165,13 @@ export class Machine implements SimulatedMember {
     const wasRunning = this.isRunning;
     this.#end({ hasPower: loss === "process" });
     this.disk.crash(loss);
-    if (wasRunning) this.#tell(loss === "process" ? "killed" : "without power");
+    if (wasRunning) this.#notifyEnded(loss === "process" ? "killed" : "without power");
   }
 
   async stop(): Promise<void> {
     const process = this.#process;
     if (!process) return;
-    this.#note("is asked to end");
+    this.#trace("is asked to end");
     await new Promise<void>((resolve) => {
       const timer = this.#options.world.after(STOP_MS, () => {
         if (this.#process === process) this.kill("process");
@@ -201,11 +201,11 @@ export class Machine implements SimulatedMember {
     const atMs = world.nowMs + ms;
     if (!process || (this.#resume && this.#resume.atMs >= atMs)) return;
     this.#resume?.timer.cancel();
-    if (!process.gate.isShut) this.#note("paused");
+    if (!process.gate.isShut) this.#trace("paused");
     process.gate.shut();
     const timer = world.after(ms, () => {
       this.#resume = undefined;
-      this.#goOn(process);
+      this.#continueProcess(process);
     });
     this.#resume = { atMs, timer };
   }
@@ -218,7 +218,7 @@ export class Machine implements SimulatedMember {
     this.#isLogBlocked = isBlocked;
     if (isBlocked || !this.#isInLogWrite) return;
     this.#isInLogWrite = false;
-    if (this.#process) this.#goOn(this.#process);
+    if (this.#process) this.#continueProcess(this.#process);
   }
 
   /**
@@ -228,14 +228,14 @@ export class Machine implements SimulatedMember {
   #logged(process: MemberProcess): void {
     if (!this.#isLogBlocked || this.#isInLogWrite || this.#process !== process) return;
     this.#isInLogWrite = true;
-    this.#note("waits for the reader of its log");
+    this.#trace("waits for the reader of its log");
     process.gate.shut();
   }
 
   /** Lets the process continue, unless it is stopped for another reason. */
-  #goOn(process: MemberProcess): void {
+  #continueProcess(process: MemberProcess): void {
     if (this.#resume || this.#isInLogWrite) return;
-    this.#note("goes on");
+    this.#trace("goes on");
     process.gate.open();
   }
 
@@ -273,7 +273,7 @@ export class Machine implements SimulatedMember {
   async #fail(process: MemberProcess): Promise<void> {
     if (this.#process !== process) return;
     this.#failure = process.fatal?.error;
-    this.#note(`stops itself: ${errorText(this.#failure)}`);
+    this.#trace(`stops itself: ${errorText(this.#failure)}`);
     // During a start, `start` rejects, which leads to the same result.
     if (!process.composed) return;
     this.#options.world.after(STOP_MS, () => {
@@ -286,19 +286,19 @@ export class Machine implements SimulatedMember {
     }
   }
 
-  #refused(process: MemberProcess, error: unknown): void {
+  #onStartFailed(process: MemberProcess, error: unknown): void {
     if (this.#process !== process) return;
     this.#failure = error;
     this.#end({ hasPower: true }, error);
     this.disk.crash("process");
-    this.#tell(`refuses to start: ${errorText(error)}`);
+    this.#notifyEnded(`refuses to start: ${errorText(error)}`);
   }
 
   #endInOrder(process: MemberProcess): void {
     if (this.#process !== process) return;
     this.#end({ hasPower: true });
     this.disk.unmount();
-    this.#tell("ended");
+    this.#notifyEnded("ended");
   }
 
   #end(power: { readonly hasPower: boolean }, why: unknown = new Error("it was killed")): void {
@@ -314,13 +314,13 @@ export class Machine implements SimulatedMember {
     this.#options.network.leave(this.name, power);
   }
 
-  #tell(text: string): void {
-    this.#note(text, { phase: "end" });
+  #notifyEnded(text: string): void {
+    this.#trace(text, { phase: "end" });
     for (const listener of this.#onEnded) listener();
   }
 
   /** Adds a trace event. Its phases are those of the process, which begins with its start. */
-  #note(text: string, rest: { readonly phase?: "begin" | "end" } = {}): void {
+  #trace(text: string, rest: { readonly phase?: "begin" | "end" } = {}): void {
     this.#options.world.trace.add({ kind: "process", who: this.name, text, ...rest });
   }
 }

@@ -7,7 +7,7 @@ import type { Mutant } from "./mutant.js";
 import { COMPACTED, CONTENDED, rounds, SHORT_LOG, throughout, WATCHED } from "./mutant-hints.js";
 
 const ROUNDS = { count: 6, everyMs: 3_500 };
-const IMAGES = rounds({ count: 4, everyMs: 5_000 }, [
+const SNAPSHOTS = rounds({ count: 4, everyMs: 5_000 }, [
   { fault: "blackhole-until-snapshot", atMs: 0, durationMs: 4_500, parameters: { afterMs: 1 } },
 ]);
 /** A power loss after LevelDB has switched to a new log, and before it has converted the old one into a table. */
@@ -74,7 +74,7 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     expects: ["rights-kept", "progress-after-heal", "members-equal", "linearizable", "no-crash"],
     hints: {
       members: 3,
-      schedule: [throughout(ROUNDS, "auth-change", {}), ...IMAGES],
+      schedule: [throughout(ROUNDS, "auth-change", {}), ...SNAPSHOTS],
       profile: CONTENDED,
       flags: SHORT_LOG,
     },
@@ -142,13 +142,13 @@ export const ETCD_MUTANTS: readonly Mutant[] = [
     file: "packages/kv/src/watch/watchable-store.ts",
     edits: [
       {
-        find: "const watchers = [...this.#head.disband(), ...this.#behind.disband()];",
+        find: "const watchers = [...this.#head.removeAll(), ...this.#unsynced.removeAll()];",
         replace:
-          "const watchers = [...this.#head.disband(), ...this.#behind.disband()];\n        for (const watcher of watchers) watcher.from = watcher.startRevision;",
+          "const watchers = [...this.#head.removeAll(), ...this.#unsynced.removeAll()];\n        for (const watcher of watchers) watcher.from = watcher.startRevision;",
       },
     ],
     expects: ["watch-ordered", "watch-unique"],
-    hints: { members: 3, schedule: IMAGES, flags: SHORT_LOG, profile: WATCHED },
+    hints: { members: 3, schedule: SNAPSHOTS, flags: SHORT_LOG, profile: WATCHED },
   },
   {
     name: "sent-events-stay-in-the-buffer",

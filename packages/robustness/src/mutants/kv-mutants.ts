@@ -37,7 +37,9 @@ export const KV_MUTANTS: readonly Mutant[] = [
     class: "own: stale read",
     mistake: "a read does not wait until this member has applied its read index",
     file: `${KV}/consensus/linearizable-reads.ts`,
-    edits: [{ find: "await applied.within(index, this.#options);", replace: "void index;" }],
+    edits: [
+      { find: "await applied.waitWithTimeout(index, this.#options);", replace: "void index;" },
+    ],
     expects: ["linearizable"],
     hints: { members: 3, schedule: FOLLOWERS_BEHIND, profile: CONTENDED },
   },
@@ -50,7 +52,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
       {
         find: "for (const reader of readers)\n            reader.readable();",
         replace:
-          "for (const reader of [...readers, ...this.#gathered.splice(0)])\n            reader.readable();",
+          "for (const reader of [...readers, ...this.#nextReaders.splice(0)])\n            reader.readable();",
       },
     ],
     expects: ["linearizable"],
@@ -73,7 +75,7 @@ export const KV_MUTANTS: readonly Mutant[] = [
       {
         find: "const waiting = this.#waiting;",
         replace:
-          "this.#forgetAnswered();\n        const waiting = this.#batches.filter((one) => one.data !== undefined);",
+          "this.#dropAnswered();\n        const waiting = this.#batches.filter((one) => one.data !== undefined);",
       },
     ],
     expects: ["linearizable"],

@@ -38,7 +38,7 @@ const OLD_DISK_OF_A_LEADER = rounds({ count: 6, everyMs: 8_000 }, [
   { fault: "old-data-dir", atMs: 800, durationMs: 5_200, parameters: { member: 0 } },
 ]);
 /** Members are killed right after they have installed a snapshot, before their log is compacted again. */
-const KILLED_AFTER_IMAGES = rounds({ count: 4, everyMs: 5_000 }, [
+const KILLED_AFTER_SNAPSHOTS = rounds({ count: 4, everyMs: 5_000 }, [
   { fault: "kill-follower", atMs: 0, durationMs: 2_000 },
   { fault: "kill-all", atMs: 2_300, durationMs: 300 },
 ]);
@@ -326,7 +326,7 @@ export const RAFT_MUTANTS: readonly Mutant[] = [
     expects: ["no-crash", "raft-log-matching", "members-equal", "liveness"],
     hints: {
       members: 3,
-      schedule: KILLED_AFTER_IMAGES,
+      schedule: KILLED_AFTER_SNAPSHOTS,
       flags: SHORT_LOG,
       profile: CONTENDED,
     },

@@ -172,7 +172,7 @@ export const STORAGE_MUTANTS: readonly Mutant[] = [
     name: "image-loses-its-tail",
     class: "own: image",
     mistake: "the last pairs of a snapshot, which do not fill a batch, are missing",
-    file: `${BACKEND}/image-format.ts`,
+    file: `${BACKEND}/snapshot-format.ts`,
     edits: [
       {
         find: "if (decoder.waitingPairs > 0)",

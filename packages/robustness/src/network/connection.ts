@@ -68,13 +68,13 @@ export class Connection {
   /** Sends a message in order. `deliver` runs in the server's process, and gets it. */
   toServer(bytes: number, deliver: (host: Host) => void): void {
     if (this.#isClosedAtClient) return;
-    this.#carry(this.there, bytes, () => this.#arriveAtServer(deliver));
+    this.#transmit(this.there, bytes, () => this.#arriveAtServer(deliver));
   }
 
   /** Sends a message in order. `deliver` runs in the client's process. */
   toClient(bytes: number, deliver: () => void): void {
     if (this.#isClosedAtServer) return;
-    this.#carry(this.back, bytes, () => {
+    this.#transmit(this.back, bytes, () => {
       if (!this.#isClosedAtClient) this.#enterClient(deliver);
     });
   }
@@ -152,9 +152,9 @@ export class Connection {
     this.#enterClient(() => this.closeAtClient("nothing has come for long"));
   }
 
-  #carry(link: Link, bytes: number, arrive: () => void): void {
+  #transmit(link: Link, bytes: number, arrive: () => void): void {
     if (link.isBlocked) {
-      link.hold(() => this.#carry(link, bytes, arrive));
+      link.hold(() => this.#transmit(link, bytes, arrive));
       this.watchSilence();
       return;
     }
@@ -172,7 +172,7 @@ export class Connection {
 
   #arriveAtServer(deliver: (host: Host) => void): void {
     const { server } = this;
-    if (server.isOff) return this.#carry(this.there, 0, () => this.#arriveAtServer(deliver));
+    if (server.isOff) return this.#transmit(this.there, 0, () => this.#arriveAtServer(deliver));
     const host = (this.#host ??= this.#accept());
     if (!host || host.isGone || this.#isClosedAtServer) return this.#refuse();
     // The same as `enter`, without a closure: hardly any message waits, and there are very many of
@@ -195,7 +195,7 @@ export class Connection {
   /** Answers with a reset, like the kernel, because there is no listener or its process is gone. */
   #refuse(): void {
     const reason = this.#host ? "the connection was reset" : "the connection was refused";
-    this.#carry(this.back, 0, () => this.#enterClient(() => this.#breakAtClient(reason)));
+    this.#transmit(this.back, 0, () => this.#enterClient(() => this.#breakAtClient(reason)));
   }
 
   #enterClient(deliver: () => void): void {

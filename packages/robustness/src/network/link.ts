@@ -77,7 +77,7 @@ export class Link {
       this.#freeAtMs = Math.min(sentMs, nowMs + BACKLOG_MS_MAX);
       delay += this.#freeAtMs - nowMs;
     }
-    if (dropShare > 0 && dropShare < 1) while (this.#strikes(dropShare)) delay += RESEND_MS;
+    if (dropShare > 0 && dropShare < 1) while (this.#rollChance(dropShare)) delay += RESEND_MS;
     return delay;
   }
 
@@ -86,10 +86,10 @@ export class Link {
     bytes: number,
   ): readonly { readonly delayMs: number; readonly isOrdered: boolean }[] {
     const { dropShare, duplicateShare, reorderShare, delayMs } = this.state;
-    if (this.#strikes(dropShare)) return [];
-    const copies = this.#strikes(duplicateShare) ? 2 : 1;
+    if (this.#rollChance(dropShare)) return [];
+    const copies = this.#rollChance(duplicateShare) ? 2 : 1;
     return Array.from({ length: copies }, () => {
-      const isOrdered = !this.#strikes(reorderShare);
+      const isOrdered = !this.#rollChance(reorderShare);
       const late = isOrdered ? 0 : randomFraction(this.#random) * OVERTAKEN_DELAYS * delayMs[1];
       return { delayMs: this.delayMs(bytes) + late, isOrdered };
     });
@@ -105,7 +105,7 @@ export class Link {
     return dropShare > 0 || duplicateShare > 0 || reorderShare > 0;
   }
 
-  #strikes(share: number): boolean {
+  #rollChance(share: number): boolean {
     return share > 0 && randomFraction(this.#random) < share;
   }
 }

@@ -203,14 +203,14 @@ export class RolloutChecker implements RequestObserver {
     const wasAvailable = before !== undefined && this.#isAvailable(before, replicaSet);
     set(this.#pods, uid, after);
     if (!replicaSet || deployment === undefined) return;
-    if (!before && after) return this.#podMade(replicaSet, deployment);
+    if (!before && after) return this.#onPodCreated(replicaSet, deployment);
     const isTaken = before !== undefined && isActive(before) && (!after || !isActive(after));
-    if (isTaken) return this.#podTaken(before, { replicaSet, deployment, wasAvailable });
+    if (isTaken) return this.#onPodDeleted(before, { replicaSet, deployment, wasAvailable });
     const isAvailable = after !== undefined && this.#isAvailable(after, replicaSet);
     if (wasAvailable && !isAvailable) this.#lose(uid, deployment);
   }
 
-  #podMade(replicaSet: ReplicaSet, deployment: string): void {
+  #onPodCreated(replicaSet: ReplicaSet, deployment: string): void {
     const { uid = "", name = "" } = replicaSet.metadata;
     const own = this.#activePods(uid).length;
     const asked = this.#asked.get(`create pods/${uid}`);
@@ -232,7 +232,7 @@ export class RolloutChecker implements RequestObserver {
     );
   }
 
-  #podTaken(
+  #onPodDeleted(
     pod: Pod,
     of: {
       readonly replicaSet: ReplicaSet;

@@ -18,9 +18,9 @@ import { SimulatedApiClient } from "./simulated-api-client.js";
 import { metricsOf } from "./simulated-metrics.js";
 import { SimulatedNode } from "./simulated-node.js";
 import { SimulatedProcess } from "./simulated-process.js";
-import { type StoreChange, SimulatedStore } from "./simulated-store.js";
+import { SimulatedStore, type StoreChange } from "./simulated-store.js";
 import { SimulatedUser } from "./simulated-user.js";
-import { type RequestObserver, NetworkState } from "./simulated-watch.js";
+import { NetworkState, type RequestObserver } from "./simulated-watch.js";
 import { ViolationLog } from "./violation-log.js";
 import type { UserAction, Workload, WorkloadChecker } from "./workload.js";
 
@@ -43,7 +43,7 @@ export class RolloutCluster {
   constructor(world: SimulatedWorld, plan: RolloutPlan, workload: Workload) {
     this.#world = world;
     this.violationLog = new ViolationLog(world);
-    this.#store = new SimulatedStore((change) => this.#changed(change));
+    this.#store = new SimulatedStore((change) => this.#onStoreChange(change));
     this.#common = new ClusterChecker(world, this.#store, this.violationLog);
     this.#checker = workload.check({
       world,
@@ -103,7 +103,7 @@ export class RolloutCluster {
     this.faultsByKind[kind] = (this.faultsByKind[kind] ?? 0) + 1;
     this.#world.trace.add({ kind: "fault", text: () => `${kind} ${JSON.stringify(rest)}` });
     if ("request" in action) this.#user.act(action);
-    else this.#befall(action);
+    else this.#applyFault(action);
   }
 
   /** Starts and connects everything, and lets the user make the final changes. */
@@ -123,7 +123,7 @@ export class RolloutCluster {
     for (const program of this.#programs.values()) program.kill();
   }
 
-  #changed(change: StoreChange): void {
+  #onStoreChange(change: StoreChange): void {
     const { key, version, after } = change;
     this.#changes++;
     this.#world.digest.text(key);
@@ -182,7 +182,7 @@ export class RolloutCluster {
     program.start();
   }
 
-  #befall(action: FaultAction): void {
+  #applyFault(action: FaultAction): void {
     const { nowMs } = this.#world;
     switch (action.kind) {
       case "kill-api-server":
@@ -201,11 +201,11 @@ export class RolloutCluster {
       case "unready-pod":
         return void this.#nodes[action.node]?.hiccup(action.forMs);
       default:
-        return this.#befallProgram(action);
+        return this.#applyProgramFault(action);
     }
   }
 
-  #befallProgram(action: Extract<FaultAction, { readonly who: string }>): void {
+  #applyProgramFault(action: Extract<FaultAction, { readonly who: string }>): void {
     const program = this.#programs.get(action.who);
     if (!program) return;
     const { link } = program;

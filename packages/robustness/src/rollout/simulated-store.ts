@@ -12,8 +12,8 @@ import {
   type StorageBatch,
   type StorageChange,
   type StorageCondition,
-  type StorageWatch,
   type StorageEntry,
+  type StorageWatch,
   type StoredList,
 } from "@sagong/apiserver/storage";
 import { sleep } from "@sagong/base";
@@ -130,8 +130,8 @@ export class StoreLink implements Storage {
     return this.#through(() => this.#options.store.memory.currentVersion());
   }
 
-  tellsTrueProgress(): Promise<boolean> {
-    return this.#options.store.memory.tellsTrueProgress();
+  supportsProgressRequests(): Promise<boolean> {
+    return this.#options.store.memory.supportsProgressRequests();
   }
 
   watch(prefix: string, version: number, signal: AbortSignal): StorageWatch {

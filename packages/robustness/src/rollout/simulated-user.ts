@@ -85,7 +85,7 @@ export class SimulatedUser {
       case "delete-pod":
         return this.#deletePod();
       case "meddle":
-        return this.#meddle(request.name);
+        return this.#annotate(request.name);
       case "drain":
         return this.#drain(`node-${request.node}`, request.limitMs);
     }
@@ -139,7 +139,7 @@ export class SimulatedUser {
     }
   }
 
-  async #meddle(name: string): Promise<void> {
+  async #annotate(name: string): Promise<void> {
     const note = String(this.#process.random.nextUint32());
     const patch = { metadata: { annotations: { "simulation/note": note } } };
     const type = "merge";

@@ -27,7 +27,7 @@ export class MemberRestarter {
 
   constructor(world: SimulatedWorld, members: readonly Machine[]) {
     this.#world = world;
-    for (const member of members) member.onEnded(() => this.#ended(member));
+    for (const member of members) member.onEnded(() => this.#onEnded(member));
   }
 
   /** Starts the member now, regardless of why it has stopped. */
@@ -48,7 +48,7 @@ export class MemberRestarter {
     this.#refusals.delete(member);
   }
 
-  #ended(member: Machine): void {
+  #onEnded(member: Machine): void {
     if (member.failure === undefined) return;
     this.stopped.push({ member, atMs: this.#world.nowMs, error: member.failure });
     const refusals = (this.#refusals.get(member) ?? 0) + 1;

@@ -79,7 +79,7 @@ export class ProgressChecker {
 
   start(): void {
     if (this.#isStopped) return;
-    this.#look();
+    this.#check();
     this.#options.cluster.world.after(LOOK_MS, () => this.start());
   }
 
@@ -87,10 +87,10 @@ export class ProgressChecker {
     this.#isStopped = true;
   }
 
-  #look(): void {
+  #check(): void {
     const { cluster, health } = this.#options;
     const { nowMs } = cluster.world;
-    this.#noticeTroubles();
+    this.#recordTroubles();
     const before = this.#healthySinceMs;
     const majorities = health.majorities();
     this.#healthySinceMs = new Map(
@@ -105,7 +105,7 @@ export class ProgressChecker {
         probe.waitingSinceMs = undefined;
         continue;
       }
-      if (this.#isDue(probe)) void this.#ask(probe);
+      if (this.#isDue(probe)) void this.#probe(probe);
       const fromMs = Math.max(probe.waitingSinceMs ?? nowMs, sinceOf(oldest), this.#leaderStruckMs);
       if (nowMs - fromMs > ELECTION_TIMEOUTS * health.electionMs) {
         return this.#violate(probe, { majority: oldest, fromMs });
@@ -113,7 +113,7 @@ export class ProgressChecker {
     }
   }
 
-  #noticeTroubles(): void {
+  #recordTroubles(): void {
     const { world, members, leader } = this.#options.cluster;
     const troubles = members.flatMap((member) => this.#troublesOf(member)).join(", ");
     if (troubles !== this.#troubles) this.#changedMs = world.nowMs;
@@ -177,7 +177,7 @@ export class ProgressChecker {
   }
 
   /** The requests are recorded in the history, because the other checkers must know every write. */
-  async #ask(probe: Probe): Promise<void> {
+  async #probe(probe: Probe): Promise<void> {
     const { cluster, recorder } = this.#options;
     const { member } = probe;
     probe.askedMs = cluster.world.nowMs;

@@ -139,7 +139,7 @@ class Run {
     await world.runUntilTrue(() => this.#violations.length > 0, safetyMs);
     progress.stop();
     if (this.#violations.length === 0) await this.#liveness(this.#traffic, this.#injector);
-    if (this.#violations.length === 0) this.#judge(this.#traffic, this.#injector);
+    if (this.#violations.length === 0) this.#runCheckers(this.#traffic, this.#injector);
   }
 
   crashed(error: unknown): void {
@@ -207,7 +207,7 @@ class Run {
     this.#finalStates = await this.#world.settle(finalStatesOf(members), FINISH_MS);
   }
 
-  #judge(traffic: Traffic, injector: FaultInjector): void {
+  #runCheckers(traffic: Traffic, injector: FaultInjector): void {
     for (const violation of traffic.violations) this.#add(violation);
     const context = {
       finalStates: this.#finalStates,

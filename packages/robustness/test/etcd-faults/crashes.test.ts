@@ -77,7 +77,7 @@ describe("a member that installs a snapshot", () => {
     const { follower, world } = scenario;
     scenario.isolate(follower);
     await scenario.rejoinBySnapshot(follower);
-    await scenario.until("the snapshot is complete", () => follower.disk.isImageComplete);
+    await scenario.until("the snapshot is complete", () => follower.disk.isSnapshotComplete);
     // The member cannot replace its database until the leader is ready to send the next snapshot.
     follower.disk.faults.stalledUntilMs = world.nowMs + 2_000;
     scenario.isolate(follower);
@@ -101,7 +101,7 @@ describe("a member that installs a snapshot", () => {
       scenario.isolate(follower);
       await scenario.rejoinBySnapshot(follower);
       const defragmented = scenario.defragment(follower);
-      await scenario.until("the snapshot is complete", () => follower.disk.isImageComplete);
+      await scenario.until("the snapshot is complete", () => follower.disk.isSnapshotComplete);
       await scenario.run(Promise.all([defragmented, scenario.defragment(follower)]));
       follower.disk.faults.slowdown = 30;
       await scenario.expectMembersAt(await scenario.put("key"));

@@ -34,7 +34,7 @@ export class ConnectingClient {
   forCall(): Client {
     if (this.#timer === undefined && this.#state() !== grpcJs().connectivityState.READY) {
       const { clock, connectMs } = this.#options;
-      this.#timer = clock.schedule(connectMs, () => this.#look());
+      this.#timer = clock.schedule(connectMs, () => this.#checkState());
     }
     return this.#client;
   }
@@ -44,7 +44,7 @@ export class ConnectingClient {
     this.#client.close();
   }
 
-  #look(): void {
+  #checkState(): void {
     this.#timer = undefined;
     const state = this.#state();
     // After a failed attempt grpc-js stays in TRANSIENT_FAILURE until it is connected, even while

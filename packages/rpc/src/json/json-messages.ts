@@ -51,14 +51,14 @@ export class JsonMessages {
     const schema = this.#schemas.message(name);
     const type = messageType<JsonObject>(schema.name, {
       create: (fields = {}) => fields,
-      write: (json, writer) => this.#deeper(() => this.#write(schema, json, writer)),
+      write: (json, writer) => this.#writeNested(() => this.#write(schema, json, writer)),
       read: (reader, end) => this.#read(schema, reader, end),
     });
     this.#types.set(name, type);
     return type;
   }
 
-  #deeper(write: () => void): void {
+  #writeNested(write: () => void): void {
     if (this.#depth >= MAX_DEPTH) {
       throw new JsonFieldError(`proto: messages nested more than ${MAX_DEPTH} deep`);
     }

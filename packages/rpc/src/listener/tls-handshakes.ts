@@ -47,7 +47,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
       (socket) => letIn(socket, { ...options, timeoutMs }),
     );
     return server.on("tlsClientError", (error, socket) => {
-      tellOfFailure(tls, error, socket);
+      reportFailure(tls, error, socket);
       socket.destroy(); // Node does not close a connection whose handshake timed out.
     });
   };
@@ -123,7 +123,7 @@ function letIn(
     });
 }
 
-function tellOfFailure({ onRefused }: ServerTls, error: Error, socket: TLSSocket): void {
+function reportFailure({ onRefused }: ServerTls, error: Error, socket: TLSSocket): void {
   // If the certificate is not valid, Node closes the connection itself, and reports the reason only
   // here.
   const why: unknown = socket.authorizationError;

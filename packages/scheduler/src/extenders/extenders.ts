@@ -2,7 +2,7 @@
 import type { Stored } from "@sagong/api";
 import type { Binding, Node, Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
-import { type Choice, type ChooseOptions, chooseNode } from "../framework/choose-node.js";
+import { type Choice, chooseNode, type ChooseOptions } from "../framework/choose-node.js";
 import type { ClusterView } from "../framework/cluster-view.js";
 import type { Refusal } from "../framework/plugin.js";
 import type { PodInfo } from "../framework/pod-info.js";
@@ -87,7 +87,7 @@ export class Extenders {
     for (const one of asked.filter(({ settings }) => settings.verbs.filter !== "")) {
       const left = nodes.filter(({ metadata }) => !refusals.has(metadata.name));
       if (left.length === 0) break;
-      const found = await this.#hear(one, one.filter(pod, left));
+      const found = await this.#awaitResponse(one, one.filter(pod, left));
       for (const [name, refusal] of found ?? []) refusals.set(name, refusal);
     }
     return refusals;
@@ -104,7 +104,7 @@ export class Extenders {
       try {
         return await one.prioritize(pod, nodes);
       } catch (error) {
-        this.#tellUnheard(one, error);
+        this.#logFailure(one, error);
         return [];
       }
     });
@@ -122,7 +122,7 @@ export class Extenders {
   ): Promise<readonly PodInfo[] | undefined> {
     let { victims } = plan;
     for (const one of asked.filter(({ settings }) => settings.verbs.preempt !== "")) {
-      const found = await this.#hear(
+      const found = await this.#awaitResponse(
         one,
         one.preempt(pod, { ...plan, victims }).then((left) => ({ left })),
       );
@@ -137,17 +137,17 @@ export class Extenders {
    * Waits for an extender's response. Resolves with undefined if an ignorable extender does not
    * respond.
    */
-  async #hear<T>(one: HttpExtender, answer: Promise<T>): Promise<T | undefined> {
+  async #awaitResponse<T>(one: HttpExtender, answer: Promise<T>): Promise<T | undefined> {
     try {
       return await answer;
     } catch (error) {
       if (!one.settings.isIgnorable) throw error;
-      this.#tellUnheard(one, error);
+      this.#logFailure(one, error);
       return undefined;
     }
   }
 
-  #tellUnheard({ settings }: HttpExtender, error: unknown): void {
+  #logFailure({ settings }: HttpExtender, error: unknown): void {
     if (this.#closing.signal.aborted) return;
     this.#logger.warn("an extender did not answer", { url: settings.url, error: errorText(error) });
   }

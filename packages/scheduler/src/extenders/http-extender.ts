@@ -65,7 +65,7 @@ export class HttpExtender {
   /** The nodes that the extender refuses, by name. */
   async filter(pod: Pod, nodes: readonly Stored<Node>[]): Promise<ReadonlyMap<string, Refusal>> {
     const { verbs, url, knowsNodes } = this.settings;
-    const result = await this.#ask(verbs.filter, { Pod: pod, ...this.#nodesText(nodes) });
+    const result = await this.#post(verbs.filter, { Pod: pod, ...this.#nodesText(nodes) });
     const error = field(result, "Error");
     if (error) throw new Error(textOf(error));
     const names = field(result, "NodeNames") as readonly string[] | null | undefined; // Types of the extender API.
@@ -96,7 +96,7 @@ export class HttpExtender {
    */
   async prioritize(pod: Pod, nodes: readonly Node[]): Promise<ReadonlyMap<string, number>> {
     const { verbs, weight } = this.settings;
-    const result = await this.#ask(verbs.prioritize, { Pod: pod, ...this.#nodesText(nodes) });
+    const result = await this.#post(verbs.prioritize, { Pod: pod, ...this.#nodesText(nodes) });
     const list = Array.isArray(result) ? (result as readonly object[]) : [];
     return new Map(
       list.map((one) => [
@@ -114,7 +114,7 @@ export class HttpExtender {
     const { verbs, url, knowsNodes, isIgnorable } = this.settings;
     const pods = victims.map((one) => (knowsNodes ? { UID: one.pod.metadata.uid } : one.pod));
     const asked = { [nodeName]: { Pods: pods, NumPDBViolations: violations } };
-    const result = await this.#ask(verbs.preempt, {
+    const result = await this.#post(verbs.preempt, {
       Pod: pod,
       NodeNameToVictims: knowsNodes ? null : asked,
       NodeNameToMetaVictims: knowsNodes ? asked : null,
@@ -142,7 +142,7 @@ export class HttpExtender {
 
   async bind({ metadata, target }: Binding): Promise<void> {
     const { name, namespace, uid } = metadata;
-    const result = await this.#ask(this.settings.verbs.bind, {
+    const result = await this.#post(this.settings.verbs.bind, {
       PodName: name,
       PodNamespace: namespace,
       PodUID: uid,
@@ -158,7 +158,7 @@ export class HttpExtender {
       : { Nodes: { metadata: {}, items: nodes }, NodeNames: null };
   }
 
-  async #ask(verb: string, question: object): Promise<object> {
+  async #post(verb: string, question: object): Promise<object> {
     const { clock, signal } = this.#dependencies;
     const { timeoutMs: ms } = this.settings;
     const url = `${this.settings.url}/${verb}`;

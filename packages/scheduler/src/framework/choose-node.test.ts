@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DEFAULT_PLUGINS } from "../plugins/default-plugins.js";
 import { clusterOf, nodeInfoOf, nodeOf, podInfo, podOf } from "../testing/cluster-objects.js";
-import { type Choice, chooseNode, fittingNodesEnough, totalScores } from "./choose-node.js";
+import { type Choice, chooseNode, numFeasibleNodesToFind, totalScores } from "./choose-node.js";
 import type { CandidateNode } from "./plugin.js";
 
 const MASTER = { key: "node-role.kubernetes.io/control-plane", effect: "NoSchedule" };
@@ -115,7 +115,7 @@ describe("chooseNode()", () => {
   });
 });
 
-describe("fittingNodesEnough()", () => {
+describe("numFeasibleNodesToFind()", () => {
   // Cases of kube-scheduler's TestNumFeasibleNodesToFind with the default percentage.
   it.each([
     [10, 10],
@@ -124,12 +124,14 @@ describe("fittingNodesEnough()", () => {
     [1_000, 420],
     [6_000, 300],
     [10_000, 500],
-  ])("fittingNodesEnough() of %d nodes is %d", (count, expected) => {
-    expect(fittingNodesEnough(count)).toBe(expected);
+  ])("numFeasibleNodesToFind() of %d nodes is %d", (count, expected) => {
+    expect(numFeasibleNodesToFind(count)).toBe(expected);
   });
 
   it("uses the given percentage, but checks at least 100 nodes", () => {
-    expect([50, 200, 1_000].map((count) => fittingNodesEnough(count, 30))).toEqual([50, 100, 300]);
+    expect([50, 200, 1_000].map((count) => numFeasibleNodesToFind(count, 30))).toEqual([
+      50, 100, 300,
+    ]);
   });
 });
 

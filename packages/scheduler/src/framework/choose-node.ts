@@ -7,7 +7,7 @@ import type { ClusterView } from "./cluster-view.js";
 import { findFeasibleNodes } from "./find-feasible-nodes.js";
 import { fitErrorText } from "./fit-error.js";
 import { runFilters, type Stage, stagesOf } from "./run-filters.js";
-import { isRemembered, KnownNodes, type EquivalenceCache } from "./equivalence-cache.js";
+import { type EquivalenceCache, isCacheable, KnownNodes } from "./equivalence-cache.js";
 import type { CandidateNode, FilterPlugin, NodeScorer, Plugins, ScorePlugin } from "./plugin.js";
 import type { PodInfo } from "./pod-info.js";
 import {
@@ -56,12 +56,12 @@ export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOp
   const rejected = rejection(pod, cluster, options);
   if (rejected) return rejected;
   const stages = stagesOf(options.plugins.filters, pod, cluster);
-  const named = namedNodes(options.plugins.filters, pod);
+  const named = preFilterNodeNames(options.plugins.filters, pod);
   const asked = named ? nodes.filter(({ node }) => named.names.has(nameOf(node))) : nodes;
   const own = cluster.node(cluster.nominations.of(pod.key)?.nodeName ?? "");
-  if (own && asked.includes(own) && takes(own, pod, { stages, cluster }))
+  if (own && asked.includes(own) && fitsOnNode(own, pod, { stages, cluster }))
     return { kind: "node", nodeName: nameOf(own.node), examined: 0 };
-  const known = options.memory?.recall(pod, options.plugins, nodes.length);
+  const known = options.memory?.getOrCreate(pod, options.plugins, nodes.length);
   // On the node for which it is nominated, the pod is judged without its own reservation, unlike
   // other pods. The verdict must therefore not be remembered.
   if (own) known?.forget(own.slot);
@@ -83,12 +83,12 @@ function chooseAmong(
   { pod, cluster, stages, known, named }: Question,
   { plugins, random, start }: ChooseOptions,
 ): Choice {
-  const enough = fittingNodesEnough(asked.length, plugins.percentageOfNodesToScore);
+  const enough = numFeasibleNodesToFind(asked.length, plugins.percentageOfNodesToScore);
   const found = findFeasibleNodes({ pod, cluster, stages, known, nodes: asked, start, enough });
   const { fitting, slots, examined, refused } = found;
   if (fitting.length > 0) {
     const totals = totalScores(plugins.scores, pod, { cluster, nodes: fitting, known, slots });
-    const nodeName = best(fitting, totals, random);
+    const nodeName = selectHost(fitting, totals, random);
     return { kind: "node", nodeName, examined };
   }
   const limits = plugins.preemption;
@@ -108,15 +108,15 @@ function chooseAmong(
 }
 
 /**
- * Whether a node accepts the pod. Asked first for the node on which room was made for the pod. If
- * that node accepts it, no other node is checked.
+ * Whether a node accepts the pod. The nominated node is checked first. If that node accepts it, no
+ * other node is checked.
  */
-function takes(
+function fitsOnNode(
   node: CandidateNode,
   pod: PodInfo,
   { stages, cluster }: { readonly stages: readonly Stage[]; readonly cluster: ClusterView },
 ): boolean {
-  const waiting = cluster.nominations.before(pod, nameOf(node.node));
+  const waiting = cluster.nominations.higherOrEqual(pod, nameOf(node.node));
   return !runFilters(stages, node, { waiting });
 }
 
@@ -152,7 +152,10 @@ interface NamedNodes {
 }
 
 /** The intersection of the node names from all plugins that restrict them. */
-function namedNodes(plugins: readonly FilterPlugin[], pod: PodInfo): NamedNodes | undefined {
+function preFilterNodeNames(
+  plugins: readonly FilterPlugin[],
+  pod: PodInfo,
+): NamedNodes | undefined {
   let named: NamedNodes | undefined;
   for (const plugin of plugins) {
     const names = plugin.nodeNames?.(pod);
@@ -174,13 +177,13 @@ const ENOUGH_PERCENT_LEAST = 5;
  * that it is a percentage, which falls from 50 to 5 unless it is configured (kube-scheduler's
  * percentageOfNodesToScore).
  */
-export function fittingNodesEnough(nodeCount: number, percentage = 0): number {
+export function numFeasibleNodesToFind(nodeCount: number, percentage = 0): number {
   if (nodeCount < ENOUGH_NODES_LEAST) return nodeCount;
   const percent = percentage || Math.max(50 - Math.floor(nodeCount / 125), ENOUGH_PERCENT_LEAST);
   return Math.max(Math.floor((nodeCount * percent) / 100), ENOUGH_NODES_LEAST);
 }
 
-function best(
+function selectHost(
   fitting: readonly CandidateNode[],
   totals: readonly number[],
   random: Random,
@@ -211,7 +214,7 @@ export function totalScores(
   for (const [place, plugin] of plugins.entries()) {
     const scorer = plugin.score(pod, cluster, nodes);
     if (!scorer) continue;
-    const isKnown = known && isRemembered(plugin);
+    const isKnown = known && isCacheable(plugin);
     if (isKnown && !scorer.normalize) {
       fixed.push({ plugin, scorer });
       continue;

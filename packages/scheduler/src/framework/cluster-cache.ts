@@ -42,7 +42,7 @@ export class ClusterCache implements ClusterView {
   devices: DeviceView = NO_DEVICES;
   readonly nominations: Nominations = new Nominations((nodeName, left) => {
     const info = this.#nodes.get(nodeName);
-    if (info) this.#changed(info);
+    if (info) this.#invalidate(info);
     if (left && this.#places.get(left.pod.key)?.nodeName !== nodeName) this.onRoomLeft(left);
   });
   /** Called when a nominated pod no longer needs its reserved room. Other pods may then use it. */
@@ -100,7 +100,7 @@ export class ClusterCache implements ClusterView {
   }
 
   setNode(name: string, node: Stored<Node> | undefined): void {
-    const info = this.#info(name);
+    const info = this.#getOrCreateInfo(name);
     const before = info.node;
     const isNew = before === undefined;
     const isGone = node === undefined;
@@ -113,8 +113,8 @@ export class ClusterCache implements ClusterView {
     if (isNew && !isGone) this.nodeDomains.add(name, 1);
     const wasEmpty = (isNew || isGone) && info.podCount === 0;
     if (!wasEmpty && !sameLabels(before, node)) this.#topologyVersion++;
-    this.#changed(info);
-    this.#tidy(name);
+    this.#invalidate(info);
+    this.#removeIfEmpty(name);
   }
 
   /**
@@ -125,14 +125,14 @@ export class ClusterCache implements ClusterView {
     const key = podKey(pod);
     const place = this.#places.get(key);
     // Most changes of a pod only concern its status, which does not matter here.
-    const isSame = place?.nodeName === nodeName && countsAlike(place.info, pod);
+    const isSame = place?.nodeName === nodeName && isSameForScheduling(place.info, pod);
     if (!isSame) this.removePod(key);
     if (isSame) return this.#refresh(place, pod);
     const info = known ?? podInfoOf(pod);
     this.#places.set(key, { nodeName, info });
-    const node = this.#info(nodeName);
+    const node = this.#getOrCreateInfo(nodeName);
     node.add(info);
-    this.#changed(node);
+    this.#invalidate(node);
     this.podClasses.add(info, nodeName);
     this.nominations.delete(key);
   }
@@ -142,9 +142,9 @@ export class ClusterCache implements ClusterView {
     if (info.pod.status?.startTime === pod.status?.startTime) return;
     const fresh = { ...info, pod };
     this.#places.set(info.key, { nodeName, info: fresh });
-    const node = this.#info(nodeName);
+    const node = this.#getOrCreateInfo(nodeName);
     node.refresh(fresh);
-    this.#changed(node);
+    this.#invalidate(node);
   }
 
   removePod(key: string): void {
@@ -153,9 +153,9 @@ export class ClusterCache implements ClusterView {
     this.#places.delete(key);
     const node = this.#nodes.get(place.nodeName);
     node?.remove(key);
-    if (node) this.#changed(node);
+    if (node) this.#invalidate(node);
     this.podClasses.remove(place.info, place.nodeName);
-    this.#tidy(place.nodeName);
+    this.#removeIfEmpty(place.nodeName);
   }
 
   pod(key: string): PodInfo | undefined {
@@ -172,7 +172,7 @@ export class ClusterCache implements ClusterView {
     return this.#places.has(key);
   }
 
-  #info(name: string): NodeInfo {
+  #getOrCreateInfo(name: string): NodeInfo {
     const known = this.#nodes.get(name);
     if (known) return known;
     const info = new NodeInfo();
@@ -181,12 +181,12 @@ export class ClusterCache implements ClusterView {
   }
 
   /** Drops the remembered verdicts about a node. Without the node list there are none. */
-  #changed(info: NodeInfo): void {
+  #invalidate(info: NodeInfo): void {
     if (this.#candidates && info.node) this.memory.forget(info.slot);
   }
 
   /** Removes a deleted node after its last pod is gone. */
-  #tidy(name: string): void {
+  #removeIfEmpty(name: string): void {
     const info = this.#nodes.get(name);
     if (info && info.node === undefined && info.podCount === 0) this.#nodes.delete(name);
   }
@@ -209,7 +209,7 @@ function sameLabels(left: Node | undefined, right: Node | undefined): boolean {
  * Whether both versions of a pod count the same for scheduling. The generation changes with the
  * spec.
  */
-function countsAlike({ pod: before, classKey }: PodInfo, pod: Pod): boolean {
+function isSameForScheduling({ pod: before, classKey }: PodInfo, pod: Pod): boolean {
   if (isBeingResized(before) || isBeingResized(pod)) return false;
   const { generation } = before.metadata;
   const hasSameSpec = generation !== undefined && generation === pod.metadata.generation;

@@ -80,7 +80,8 @@ function afresh(cache: ClusterCache, places: ReadonlyMap<string, readonly [Pod, 
   for (const { node } of cache.nodes()) fresh.setNode(node.metadata.name ?? "", node);
   for (const [pod, nodeName] of places.values()) fresh.setPod(pod, nodeName);
   for (const { node } of cache.nodes())
-    for (const one of cache.nominations.on(node.metadata.name ?? "")) fresh.nominations.set(one);
+    for (const one of cache.nominations.forNode(node.metadata.name ?? ""))
+      fresh.nominations.set(one);
   return fresh;
 }
 
@@ -118,7 +119,7 @@ describe("NodeMemory", () => {
             const uid = [...places.keys()][which % Math.max(1, places.size)] ?? "";
             places.delete(uid);
             cache.removePod(uid);
-            const [first] = cache.nominations.on(name);
+            const [first] = cache.nominations.forNode(name);
             if (first) cache.nominations.delete(first.pod.key);
           } else {
             const pod = podOf(`p${i}`, KINDS[which % KINDS.length]);

@@ -1,9 +1,9 @@
 /**
- * Remembers verdicts about nodes for the next pod of the same kind. The pods of a workload only
- * differ in their names, and between two of them usually one node has changed. Only plugins that
- * can sign a pod and judge by the node alone are remembered (see `Signing`). The others are asked
- * every time. Nodes are identified by their index in the cluster's list, so that a decision reads
- * consecutive numbers. Pure.
+ * Caches the filter results and scores of nodes for the next equivalent pod. The pods of a workload
+ * only differ in their names, and between two of them usually one node has changed. Only plugins
+ * that can sign a pod and judge by the node alone are remembered (see `Signing`). The others are
+ * asked every time. Nodes are identified by their index in the cluster's list, so that a decision
+ * reads consecutive numbers. Pure.
  *
  * NM1 Nothing is remembered about a node after a change of the node, its pods or its nominations.
  */
@@ -25,7 +25,7 @@ export class EquivalenceCache {
   #profileCount = 0;
 
   /** The remembered verdicts for pods of this kind. */
-  recall(pod: PodInfo, plugins: Plugins, nodeCount: number): KnownNodes {
+  getOrCreate(pod: PodInfo, plugins: Plugins, nodeCount: number): KnownNodes {
     const sign = this.#profiles.get(plugins) ?? signerOf(plugins, ++this.#profileCount);
     this.#profiles.set(plugins, sign);
     const signature = sign(pod);
@@ -88,12 +88,12 @@ export class KnownNodes {
     slot: number,
     judge: (node: CandidateNode) => Verdict | undefined,
   ): Verdict | undefined {
-    if (this.#states[slot] === UNKNOWN) this.note(slot, judge(node));
+    if (this.#states[slot] === UNKNOWN) this.setVerdict(slot, judge(node));
     return this.#verdicts[slot];
   }
 
   /** Stores the verdict for a node that has none yet. */
-  note(slot: number, verdict: Verdict | undefined): void {
+  setVerdict(slot: number, verdict: Verdict | undefined): void {
     this.#verdicts[slot] = verdict;
     this.#states[slot] = stateOf(verdict);
     if (verdict) this.refused.addVerdict(verdict);
@@ -104,12 +104,12 @@ export class KnownNodes {
   }
 
   /** Whether the node was refused for a reason that evicting pods may solve. */
-  isCrowded(slot: number): boolean {
+  isResolvable(slot: number): boolean {
     return this.#states[slot] === CROWDED;
   }
 
   /** Whether the node was refused for a reason that evicting pods cannot solve. */
-  isHopeless(slot: number): boolean {
+  isUnresolvable(slot: number): boolean {
     return this.#states[slot] === HOPELESS;
   }
 
@@ -117,7 +117,7 @@ export class KnownNodes {
     return this.refused.resolvableCount;
   }
 
-  /** Index of the n-th node for which `isCrowded` is true, counted from 0. */
+  /** Index of the n-th node for which `isResolvable` is true, counted from 0. */
   crowdedSlot(index: number): number {
     let left = index;
     return this.#states.findIndex((state) => state === CROWDED && left-- === 0);
@@ -167,7 +167,7 @@ export class KnownNodes {
    * Drops all victims if the disruption budgets have changed, because the choice of victims depends
    * on them.
    */
-  keepVictims(budgetsVersion: number): void {
+  invalidateStaleVictims(budgetsVersion: number): void {
     if (budgetsVersion === this.#budgetsVersion) return;
     this.#budgetsVersion = budgetsVersion;
     this.#victims.fill(undefined);
@@ -195,7 +195,7 @@ export function isRefusal(found: Victims | Refusal): found is Refusal {
   return "reasons" in found;
 }
 
-export function isRemembered<P extends Signing>(plugin: P): plugin is P & Required<Signing> {
+export function isCacheable<P extends Signing>(plugin: P): plugin is P & Required<Signing> {
   return plugin.isLocal === true && plugin.sign !== undefined;
 }
 
@@ -207,7 +207,7 @@ type Signer = (pod: PodInfo) => string;
  */
 function signerOf({ filters, scores }: Plugins, profile: number): Signer {
   const signs = new Set(
-    [...filters, ...scores].flatMap((one) => (isRemembered(one) ? one.sign : [])),
+    [...filters, ...scores].flatMap((one) => (isCacheable(one) ? one.sign : [])),
   );
   const all = [...signs];
   return (pod) => `${profile} ${priorityOf(pod.pod)}\n${all.map((sign) => sign(pod)).join("\n")}`;

@@ -5,7 +5,7 @@
  */
 import type { ClusterView } from "./cluster-view.js";
 import { runFilters, type Stage, type Verdict } from "./run-filters.js";
-import { isRemembered, KnownNodes } from "./equivalence-cache.js";
+import { isCacheable, KnownNodes } from "./equivalence-cache.js";
 import type { CandidateNode } from "./plugin.js";
 import type { PodInfo } from "./pod-info.js";
 
@@ -33,18 +33,20 @@ export interface Found {
 export function findFeasibleNodes(search: Search): Found {
   const { known, nodes, cluster, stages } = search;
   const isWhole = nodes === cluster.nodes();
-  const isLocal = stages.every(({ plugin }) => isRemembered(plugin));
-  return known && isWhole && isLocal ? findKnown(search, known) : findAsked(search, isWhole);
+  const isLocal = stages.every(({ plugin }) => isCacheable(plugin));
+  return known && isWhole && isLocal
+    ? findWithCache(search, known)
+    : findWithFilters(search, isWhole);
 }
 
-function findKnown(
+function findWithCache(
   { pod, cluster: { nominations }, stages, nodes, start, enough }: Search,
   known: KnownNodes,
 ): Found {
   const fitting: CandidateNode[] = [];
   const slots: number[] = [];
   const judge = (node: CandidateNode): Verdict | undefined =>
-    runFilters(stages, node, { waiting: nominations.before(pod, nameOf(node)) });
+    runFilters(stages, node, { waiting: nominations.higherOrEqual(pod, nameOf(node)) });
   let examined = 0;
   for (; examined < nodes.length && fitting.length < enough; examined++) {
     const slot = (start + examined) % nodes.length;
@@ -57,7 +59,7 @@ function findKnown(
   return { fitting, slots, examined, refused: known };
 }
 
-function findAsked(
+function findWithFilters(
   { pod, cluster, stages, known, nodes, start, enough }: Search,
   isWhole: boolean,
 ): Found {
@@ -66,7 +68,7 @@ function findAsked(
   const slots: number[] = [];
   const refusing: number[] = [];
   const verdicts: Verdict[] = [];
-  const local = known ? stages.filter(({ plugin }) => isRemembered(plugin)) : [];
+  const local = known ? stages.filter(({ plugin }) => isCacheable(plugin)) : [];
   const others = stages.filter((stage) => !local.includes(stage));
   const judge = (node: CandidateNode): Verdict | undefined => runFilters(local, node, ALONE);
   for (let i = 0; i < nodes.length && fitting.length < enough; i++) {
@@ -76,10 +78,10 @@ function findAsked(
     // For the whole list the index is already known. Reading it from the node would take longer
     // than everything else here.
     const slot = isWhole ? at : node.slot;
-    const waiting = nominations.size === 0 ? NOBODY : nominations.before(pod, nameOf(node));
+    const waiting = nominations.size === 0 ? NOBODY : nominations.higherOrEqual(pod, nameOf(node));
     const verdict =
       known && waiting.length === 0
-        ? earlier(known.verdict(node, slot, judge), others, node)
+        ? firstRefusal(known.verdict(node, slot, judge), others, node)
         : runFilters(stages, node, { waiting });
     if (verdict) {
       refusing.push(slot);
@@ -92,7 +94,7 @@ function findAsked(
   const examined = fitting.length + refusing.length;
   const refused = new KnownNodes(fitting.length === 0 ? cluster.nodes().length : 0);
   if (fitting.length === 0)
-    for (const [i, slot] of refusing.entries()) refused.note(slot, verdicts[i]);
+    for (const [i, slot] of refusing.entries()) refused.setVerdict(slot, verdicts[i]);
   return { fitting, slots, examined, refused };
 }
 
@@ -103,7 +105,7 @@ const ALONE = { waiting: NOBODY };
  * The refusal of the first plugin in order. `known` is the refusal of the remembered plugins,
  * `others` are the remaining plugins.
  */
-function earlier(
+function firstRefusal(
   known: Verdict | undefined,
   others: readonly Stage[],
   node: CandidateNode,

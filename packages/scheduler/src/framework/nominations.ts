@@ -33,7 +33,7 @@ export class Nominations {
   }
 
   /** The nominations for a node. */
-  on(nodeName: string): readonly Nomination[] {
+  forNode(nodeName: string): readonly Nomination[] {
     return this.#byNode.get(nodeName) ?? NOBODY;
   }
 
@@ -41,7 +41,7 @@ export class Nominations {
     const { pod, nodeName } = nomination;
     this.delete(pod.key);
     this.#byPod.set(pod.key, nomination);
-    this.#byNode.set(nodeName, [...this.on(nodeName), nomination]);
+    this.#byNode.set(nodeName, [...this.forNode(nodeName), nomination]);
     this.#onChange(nodeName);
   }
 
@@ -50,15 +50,15 @@ export class Nominations {
     if (!nomination) return;
     this.#byPod.delete(key);
     const { nodeName } = nomination;
-    const left = this.on(nodeName).filter((one) => one !== nomination);
+    const left = this.forNode(nodeName).filter((one) => one !== nomination);
     if (left.length > 0) this.#byNode.set(nodeName, left);
     else this.#byNode.delete(nodeName);
     this.#onChange(nodeName, nomination);
   }
 
-  /** The pods for which `pod` must leave room on the node. */
-  before({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
-    const there = this.on(nodeName);
+  /** The other pods that are nominated for the node with at least the priority of `pod`. */
+  higherOrEqual({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+    const there = this.forNode(nodeName);
     if (there.length === 0) return NONE;
     const priority = priorityOf(pod);
     return there.flatMap((one) =>
@@ -67,19 +67,21 @@ export class Nominations {
   }
 
   /**
-   * The nominated pods whose room a pod of this priority cannot take. Includes the pod itself if it
-   * is nominated: a change of that node is reported to the other pods, and the pod itself is tried
-   * again when its room is free.
+   * The nominated pods with at least this priority. Includes the pod itself if it is nominated: a
+   * change of that node is reported to the other pods, and the pod itself is tried again when its
+   * room is free.
    */
-  noLess({ pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+  atLeastPriorityOf({ pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const priority = priorityOf(pod);
-    return this.on(nodeName).flatMap((one) => (priorityOf(one.pod.pod) >= priority ? one.pod : []));
+    return this.forNode(nodeName).flatMap((one) =>
+      priorityOf(one.pod.pod) >= priority ? one.pod : [],
+    );
   }
 
-  /** The pods that may need another node if `pod` takes room on this one. */
-  after({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
+  /** The pods that are nominated for the node with a lower priority than `pod`. */
+  lowerPriority({ key, pod }: PodInfo, nodeName: string): readonly PodInfo[] {
     const priority = priorityOf(pod);
-    return this.on(nodeName).flatMap((one) =>
+    return this.forNode(nodeName).flatMap((one) =>
       one.pod.key !== key && priorityOf(one.pod.pod) < priority ? [one.pod] : [],
     );
   }

@@ -21,7 +21,7 @@ export const nodeResourcesBalanced: ScorePlugin = {
 };
 
 /** The same plugin for configured resources instead of CPU and memory. */
-export function toldBalanced(resources: readonly string[]): ScorePlugin {
+export function balancedAllocationFor(resources: readonly string[]): ScorePlugin {
   return {
     ...nodeResourcesBalanced,
     score: ({ requests }) => {

@@ -12,19 +12,19 @@ import { nodeAffinity } from "./node-affinity.js";
 import { nodeDeclaredFeatures } from "./node-declared-features.js";
 import { nodeName } from "./node-name.js";
 import { nodePorts } from "./node-ports.js";
-import { nodeResourcesBalanced, toldBalanced } from "./node-resources-balanced.js";
+import { balancedAllocationFor, nodeResourcesBalanced } from "./node-resources-balanced.js";
 import { nodeResourcesFit } from "./node-resources-fit.js";
 import { nodeUnschedulable } from "./node-unschedulable.js";
 import { nodeVolumeLimits } from "./node-volume-limits.js";
 import { podTopologySpread } from "./pod-topology-spread/pod-topology-spread.js";
 import { taintToleration } from "./taint-toleration.js";
 import {
-  type FitSettings,
-  type NeighbourSettings,
   configuredNodeAffinity,
   configuredPodAffinity,
   configuredResourcesFit,
   configuredTopologySpread,
+  type FitSettings,
+  type NeighbourSettings,
 } from "./configured-plugins.js";
 import { volumeBinding } from "./volume-binding/volume-binding.js";
 import { volumeRestrictions } from "./volume-restrictions.js";
@@ -139,7 +139,8 @@ export const PLUGINS: ReadonlyMap<string, PluginDefinition> = new Map<string, Pl
     "NodeResourcesBalancedAllocation",
     {
       points: SCORE,
-      score: ({ balancedResources: told }) => (told ? toldBalanced(told) : nodeResourcesBalanced),
+      score: ({ balancedResources: told }) =>
+        told ? balancedAllocationFor(told) : nodeResourcesBalanced,
     },
   ],
   ["ImageLocality", { points: ["score"], score: () => imageLocality }],

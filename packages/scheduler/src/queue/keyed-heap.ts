@@ -3,7 +3,7 @@
  * of the keys. All changes take O(log n). Pure.
  *
  * KH1 No entry comes before its parent.
- * KH2 Each key is in the heap once, and `#places` contains its position.
+ * KH2 Each key is in the heap once, and `#positions` contains its position.
  */
 interface Entry<Value> {
   readonly key: string;
@@ -14,7 +14,7 @@ export class KeyedHeap<Value> {
   /** Negative if the first value comes before the second. The caller must break ties. */
   readonly #compare: (a: Value, b: Value) => number;
   readonly #entries: Entry<Value>[] = [];
-  readonly #places = new Map<string, number>();
+  readonly #positions = new Map<string, number>();
 
   constructor(compare: (a: Value, b: Value) => number) {
     this.#compare = compare;
@@ -32,22 +32,22 @@ export class KeyedHeap<Value> {
   set(key: string, value: Value): void {
     this.delete(key);
     this.#entries.push({ key, value });
-    this.#rise(this.#entries.length - 1);
+    this.#siftUp(this.#entries.length - 1);
   }
 
   delete(key: string): boolean {
-    const place = this.#places.get(key);
+    const place = this.#positions.get(key);
     if (place === undefined) return false;
-    this.#places.delete(key);
+    this.#positions.delete(key);
     const last = this.#entries.pop();
     if (!last || last.key === key) return true;
     this.#put(place, last);
-    this.#sink(this.#rise(place));
+    this.#siftDown(this.#siftUp(place));
     return true;
   }
 
   /** Moves an entry up, and returns its final position. */
-  #rise(from: number): number {
+  #siftUp(from: number): number {
     let place = from;
     while (place > 0) {
       const parent = (place - 1) >> 1;
@@ -59,7 +59,7 @@ export class KeyedHeap<Value> {
     return place;
   }
 
-  #sink(from: number): void {
+  #siftDown(from: number): void {
     let place = from;
     for (;;) {
       let least = place;
@@ -84,7 +84,7 @@ export class KeyedHeap<Value> {
 
   #put(place: number, entry: Entry<Value>): void {
     this.#entries[place] = entry;
-    this.#places.set(entry.key, place);
+    this.#positions.set(entry.key, place);
   }
 
   #at(place: number): Entry<Value> {

@@ -27,7 +27,7 @@ describe("SchedulingQueue", () => {
   /** Tries the pod once without success. */
   const fail = async (name: string, helpedBy = ROOM): Promise<void> => {
     expect(await next()).toBe(name);
-    queue.giveBackUnschedulable(key(name), helpedBy);
+    queue.addUnschedulable(key(name), helpedBy);
   };
 
   it("next() takes the highest priority first, then the order of arrival (SQ1)", async () => {
@@ -37,12 +37,12 @@ describe("SchedulingQueue", () => {
     expect(order).toEqual(["b", "d", "a", "c", "e"]);
   });
 
-  it("effortOf() returns the attempts and the time since the pod was added", async () => {
+  it("attemptsOf() returns the attempts and the time since the pod was added", async () => {
     clock.advance(5);
     queue.set(pod("a"));
     await fail("a");
-    expect(queue.effortOf(key("a"))).toEqual({ attempts: 2, queuedMs: 5 });
-    expect(queue.effortOf(key("other"))).toBeUndefined();
+    expect(queue.attemptsOf(key("a"))).toEqual({ attempts: 2, queuedMs: 5 });
+    expect(queue.attemptsOf(key("other"))).toBeUndefined();
   });
 
   it("next() waits for a pod if the queue is empty", async () => {
@@ -64,24 +64,24 @@ describe("SchedulingQueue", () => {
     queue.set(pod("trying"));
     expect(await next()).toBe("trying");
     queue.remove(key("trying"));
-    queue.giveBackUnschedulable(key("trying"), ROOM);
-    queue.happened({ event: "pod-removed" });
+    queue.addUnschedulable(key("trying"), ROOM);
+    queue.onClusterEvent({ event: "pod-removed" });
     expect(queue.size).toBe(0);
     queue.set(pod("last"));
     expect(await next()).toBe("last");
   });
 
-  it("happened() requeues only the pods that the event may help", async () => {
+  it("onClusterEvent() requeues only the pods that the event may help", async () => {
     queue.set(pod("a"));
     await fail("a", ROOM);
     queue.set(pod("b"));
     await fail("b", refuser("node-added", "node-labels"));
-    queue.happened({ event: "node-taints" });
+    queue.onClusterEvent({ event: "node-taints" });
     expect([queue.placeOf(key("a")), queue.placeOf(key("b"))]).toEqual([
       "unschedulable",
       "unschedulable",
     ]);
-    queue.happened({ event: "node-labels" });
+    queue.onClusterEvent({ event: "node-labels" });
     expect([queue.placeOf(key("a")), queue.placeOf(key("b"))]).toEqual([
       "unschedulable",
       "backoff",
@@ -95,7 +95,7 @@ describe("SchedulingQueue", () => {
     queue.resume(key("a"));
     expect([await next(), await next()]).toEqual(["a", "b"]);
     queue.set(pod("d"));
-    queue.happened({ event: "pod-removed" });
+    queue.onClusterEvent({ event: "pod-removed" });
     queue.resume(key("c"));
     expect([await next(), await next()]).toEqual(["c", "d"]);
   });
@@ -103,7 +103,7 @@ describe("SchedulingQueue", () => {
   it("resume() restores a pod's position even if it has become active meanwhile (SQ1)", async () => {
     for (const one of [pod("a"), pod("b"), pod("c")]) queue.set(one);
     await fail("a");
-    queue.happened({ event: "pod-removed" });
+    queue.onClusterEvent({ event: "pod-removed" });
     clock.advance(10_000);
     expect(await next()).toBe("b"); // Ends the delays that are over.
     queue.resume(key("a"));
@@ -114,23 +114,23 @@ describe("SchedulingQueue", () => {
     queue.set(pod("a"));
     await fail("a");
     queue.fail(key("a"));
-    queue.happened({ event: "pod-removed" });
+    queue.onClusterEvent({ event: "pod-removed" });
     expect(queue.placeOf(key("a"))).toBe("failed");
     const waiting = next();
     clock.advance(1_000);
     expect(await waiting).toBe("a");
   });
 
-  it("happened() applies to a pod that is being scheduled (SQ2)", async () => {
+  it("onClusterEvent() applies to a pod that is being scheduled (SQ2)", async () => {
     queue.set(pod("a"));
     expect(await next()).toBe("a");
-    queue.happened({ event: "pod-removed" });
-    queue.giveBackUnschedulable(key("a"), ROOM);
+    queue.onClusterEvent({ event: "pod-removed" });
+    queue.addUnschedulable(key("a"), ROOM);
     expect(queue.placeOf(key("a"))).toBe("backoff");
   });
 
-  it("happened() ignores events from before the attempt", async () => {
-    queue.happened({ event: "pod-removed" });
+  it("onClusterEvent() ignores events from before the attempt", async () => {
+    queue.onClusterEvent({ event: "pod-removed" });
     queue.set(pod("a"));
     await fail("a");
     expect(queue.placeOf(key("a"))).toBe("unschedulable");
@@ -139,7 +139,7 @@ describe("SchedulingQueue", () => {
   it("next() prefers active pods, and takes a pod in backoff if none is active", async () => {
     queue.set(pod("a", 100));
     await fail("a");
-    queue.happened({ event: "pod-removed" });
+    queue.onClusterEvent({ event: "pod-removed" });
     queue.set(pod("b"));
     expect(await next()).toBe("b");
     expect(await next()).toBe("a");
@@ -149,7 +149,7 @@ describe("SchedulingQueue", () => {
   it("next() orders a pod by priority again once its backoff is over", async () => {
     queue.set(pod("a", 100));
     await fail("a");
-    queue.happened({ event: "pod-removed" });
+    queue.onClusterEvent({ event: "pod-removed" });
     clock.advance(999);
     queue.set(pod("b"));
     queue.set(pod("c"));
@@ -159,11 +159,11 @@ describe("SchedulingQueue", () => {
     expect(await next()).toBe("c");
   });
 
-  it("giveBackFailed() backs off from 1 s to 10 s, even if the queue is otherwise empty", async () => {
+  it("addFailed() backs off from 1 s to 10 s, even if the queue is otherwise empty", async () => {
     queue.set(pod("a"));
     expect(await next()).toBe("a");
     for (const waitMs of [1_000, 2_000, 4_000, 8_000, 10_000, 10_000]) {
-      queue.giveBackFailed(key("a"));
+      queue.addFailed(key("a"));
       const waiting = next();
       clock.advance(waitMs - 1);
       expect(queue.placeOf(key("a"))).toBe("failed");
@@ -191,7 +191,7 @@ describe("SchedulingQueue", () => {
   it("set() holds a gated pod until its gates are gone, and then applies no backoff", async () => {
     const gated = podOf("a", { spec: { schedulingGates: [{ name: "quota" }] } });
     queue.set(gated);
-    queue.happened({ event: "node-added" });
+    queue.onClusterEvent({ event: "node-added" });
     expect(queue.placeOf(key("a"))).toBe("gated");
     queue.set(pod("a"));
     expect(await next()).toBe("a");

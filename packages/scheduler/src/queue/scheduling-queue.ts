@@ -18,7 +18,7 @@
  */
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { claimNameOf } from "@sagong/api/types";
-import { type Clock, type Timer, backoffMs, type BackoffPolicy } from "@sagong/base";
+import { backoffMs, type BackoffPolicy, type Clock, type Timer } from "@sagong/base";
 import type { ClusterChange, ClusterEvent } from "../framework/cluster-event.js";
 import { podInfoOf, podKey, priorityOf } from "../framework/pod-info.js";
 import { KeyedHeap } from "./keyed-heap.js";
@@ -71,7 +71,7 @@ export class SchedulingQueue {
   /** Counter that orders activations and events. */
   #sequence = 0;
   /** Value of `#sequence` at the last occurrence of each event. */
-  readonly #happened = new Map<ClusterEvent, number>();
+  readonly #lastEvents = new Map<ClusterEvent, number>();
   #wake: (() => void) | undefined;
   #flush: Timer | undefined;
   #closed = false;
@@ -95,7 +95,7 @@ export class SchedulingQueue {
   }
 
   /** Number of tries, including the current one, and the time when the pod was added. */
-  effortOf(key: string): { readonly attempts: number; readonly queuedMs: number } | undefined {
+  attemptsOf(key: string): { readonly attempts: number; readonly queuedMs: number } | undefined {
     const entry = this.#entries.get(key);
     return entry && { attempts: entry.attempts + 1, queuedMs: entry.queuedMs };
   }
@@ -125,7 +125,7 @@ export class SchedulingQueue {
   }
 
   remove(key: string): void {
-    this.#leave(key);
+    this.#dequeue(key);
     this.#entries.delete(key);
   }
 
@@ -135,16 +135,16 @@ export class SchedulingQueue {
    */
   async next(): Promise<Pod | undefined> {
     while (!this.#closed) {
-      this.#endWaits();
+      this.#flushCompletedBackoffs();
       const key = (this.#active.first() ?? this.#backoff.first())?.key;
       const entry = key === undefined ? undefined : this.#entries.get(key);
       if (key !== undefined && entry) {
-        this.#leave(key);
+        this.#dequeue(key);
         entry.place = "trying";
         entry.began = this.#sequence;
         return entry.pod;
       }
-      await this.#change();
+      await this.#waitForChange();
     }
     return undefined;
   }
@@ -153,12 +153,12 @@ export class SchedulingQueue {
    * Returns a pod that fits on no node. `refusers` know which events may help it. An empty list
    * means that there are no nodes.
    */
-  giveBackUnschedulable(key: string, refusers: readonly Refuser[]): void {
-    const entry = this.#endTry(key);
+  addUnschedulable(key: string, refusers: readonly Refuser[]): void {
+    const entry = this.#endAttempt(key);
     if (!entry) return;
     const all = refusers.length > 0 ? refusers : [NO_NODE];
     for (const { helpedBy } of all) {
-      const happened = helpedBy.some((event) => (this.#happened.get(event) ?? 0) > entry.began);
+      const happened = helpedBy.some((event) => (this.#lastEvents.get(event) ?? 0) > entry.began);
       if (happened) return this.#backOff(key, entry);
     }
     entry.place = "unschedulable";
@@ -169,8 +169,8 @@ export class SchedulingQueue {
    * Returns a pod whose try failed for a reason other than the state of the cluster, for example a
    * refused binding.
    */
-  giveBackFailed(key: string): void {
-    const entry = this.#endTry(key);
+  addFailed(key: string): void {
+    const entry = this.#endAttempt(key);
     if (entry) this.#waitFailed(key, entry);
   }
 
@@ -194,12 +194,12 @@ export class SchedulingQueue {
   fail(key: string): void {
     const entry = this.#entries.get(key);
     if (entry?.place !== "unschedulable" && entry?.place !== "backoff") return;
-    this.#leave(key);
+    this.#dequeue(key);
     this.#waitFailed(key, entry);
   }
 
-  happened(change: ClusterChange): void {
-    this.#happened.set(change.event, ++this.#sequence);
+  onClusterEvent(change: ClusterChange): void {
+    this.#lastEvents.set(change.event, ++this.#sequence);
     for (const key of this.#unschedulable.helpedBy(change)) {
       const entry = this.#entries.get(key);
       if (entry) this.#backOff(key, entry);
@@ -213,7 +213,7 @@ export class SchedulingQueue {
   }
 
   #activate(key: string, turn = ++this.#sequence): void {
-    const entry = this.#leave(key);
+    const entry = this.#dequeue(key);
     if (!entry) return;
     entry.place = "active";
     entry.turn ||= turn;
@@ -222,14 +222,14 @@ export class SchedulingQueue {
   }
 
   #backOff(key: string, entry: Entry): void {
-    this.#leave(key);
+    this.#dequeue(key);
     entry.place = "backoff";
     this.#backoff.set(key, { untilMs: this.#waitsUntilMs(entry), sequence: ++this.#sequence });
     this.#wake?.();
   }
 
   /** Removes the pod from its current place. */
-  #leave(key: string): Entry | undefined {
+  #dequeue(key: string): Entry | undefined {
     this.#active.delete(key);
     this.#backoff.delete(key);
     this.#failed.delete(key);
@@ -237,7 +237,7 @@ export class SchedulingQueue {
     return this.#entries.get(key);
   }
 
-  #endTry(key: string): Entry | undefined {
+  #endAttempt(key: string): Entry | undefined {
     const entry = this.#entries.get(key);
     if (entry?.place !== "trying") return undefined; // The pod was removed in the meantime.
     entry.attempts++;
@@ -245,7 +245,7 @@ export class SchedulingQueue {
     return entry;
   }
 
-  #endWaits(): void {
+  #flushCompletedBackoffs(): void {
     const nowMs = this.#clock.monotonicMs();
     for (const heap of [this.#backoff, this.#failed]) {
       for (let due = heap.first(); due && due.value.untilMs <= nowMs; due = heap.first()) {
@@ -255,7 +255,7 @@ export class SchedulingQueue {
   }
 
   /** Resolves when a pod may be ready to try. */
-  async #change(): Promise<void> {
+  async #waitForChange(): Promise<void> {
     const failed = this.#failed.first()?.value.untilMs;
     let timer: Timer | undefined;
     await new Promise<void>((resolve) => {

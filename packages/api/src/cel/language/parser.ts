@@ -173,7 +173,13 @@ class Parser {
     const open = isOptional || name.kind !== "word" ? undefined : this.#accept("(");
     if (open) {
       const args = this.#list(")", () => this.#expr());
-      return this.#called({ kind: "call", name: name.text, target: operand, args, at: open.at });
+      return this.#expandCall({
+        kind: "call",
+        name: name.text,
+        target: operand,
+        args,
+        at: open.at,
+      });
     }
     if (isOptional) {
       const field: Expr = { kind: "literal", value: name.text, at: name.at };
@@ -186,7 +192,7 @@ class Parser {
     return this.#accept("quoted word") ?? this.#expect("word");
   }
 
-  #called(call: Call): Expr {
+  #expandCall(call: Call): Expr {
     return expandMacro(call, this.#macros) ?? call;
   }
 
@@ -276,7 +282,7 @@ class Parser {
     const open = this.#accept("(");
     if (open) {
       const args = this.#list(")", () => this.#expr());
-      return this.#called({ kind: "call", name, target: undefined, args, at: open.at });
+      return this.#expandCall({ kind: "call", name, target: undefined, args, at: open.at });
     }
     if (RESERVED.has(name)) throw new ExpressionSyntaxError(at, `reserved identifier: ${name}`);
     return { kind: "ident", name, at };

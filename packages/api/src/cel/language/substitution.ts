@@ -81,7 +81,7 @@ class Trial {
     }
   }
 
-  #learn(name: string, type: CelType): void {
+  #bind(name: string, type: CelType): void {
     this.#before.push([name, this.#known.get(name)]);
     this.#known.set(name, type);
   }
@@ -94,10 +94,10 @@ class Trial {
     this.#budget.visit(from, 0);
     if (from.kind === "param") {
       const isKnown = this.#known.has(from.name);
-      if (this.#becomes(from, to)) return true;
+      if (this.#tryBind(from, to)) return true;
       if (isKnown) return false;
     }
-    if (to.kind === "param") return this.#becomes(to, from);
+    if (to.kind === "param") return this.#tryBind(to, from);
     if (isDynOrError(to) || isDynOrError(from)) return true;
     if (to.kind === "null") return isNullable(from);
     if (from.kind === "null") return isNullable(to);
@@ -107,18 +107,18 @@ class Trial {
   }
 
   /** Binds an unknown type to `type`, or to a more general type that accepts both. */
-  #becomes(unknown: CelType, type: CelType): boolean {
+  #tryBind(unknown: CelType, type: CelType): boolean {
     if (isSameType(unknown, type)) return true;
     const known = this.#known.get(unknown.name);
     if (known) {
       if (isSameType(type, known)) return true;
       if (!this.#fits(type, known)) return false;
       const wider = mostGeneral(type, known);
-      if (!this.#isWithin(unknown, wider)) this.#learn(unknown.name, wider);
+      if (!this.#isWithin(unknown, wider)) this.#bind(unknown.name, wider);
       return true;
     }
     if (this.#isWithin(unknown, type)) return false;
-    this.#learn(unknown.name, type);
+    this.#bind(unknown.name, type);
     return true;
   }
 

@@ -1,4 +1,4 @@
-import { completed } from "@sagong/apiserver/storage";
+import { applyDefaults } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
 import type { Deployment } from "../../gen/apps-v1.js";
 import type { Pod } from "../../gen/core-v1.js";
@@ -14,14 +14,14 @@ describe("defaults", () => {
   it("set a pod's requests from its limits, but not a template's", () => {
     const pod: Pod = { metadata: { name: "x" }, spec };
     const requests = { cpu: "50m", memory: "1Gi" };
-    expect(completed(schema, POD, pod)).toMatchObject({
+    expect(applyDefaults(schema, POD, pod)).toMatchObject({
       spec: { containers: [{ resources: { limits, requests } }] },
     });
     const deployment: Deployment = {
       metadata: { name: "x" },
       spec: { selector: {}, template: { spec } },
     };
-    expect(completed(schema, DEPLOYMENT, deployment)).toMatchObject({
+    expect(applyDefaults(schema, DEPLOYMENT, deployment)).toMatchObject({
       spec: { template: { spec: { containers: [{ resources: { requests: { cpu: "50m" } } }] } } },
     });
   });

@@ -1,4 +1,4 @@
-import { completed } from "@sagong/apiserver/storage";
+import { applyDefaults } from "@sagong/apiserver/storage";
 import { describe, expect, it } from "vitest";
 import type { Service } from "../../gen/core-v1.js";
 import { loadSchema } from "../../load-schema.js";
@@ -11,7 +11,7 @@ import { SERVICE } from "./service.js";
 function serviceErrors(spec: object): string[] {
   const metadata = { name: "s", namespace: "default" };
   const service: Service = { metadata, spec: { ports: [{ port: 80 }], ...spec } };
-  return errorsOf(SERVICE, completed(loadSchema(), SERVICE, service));
+  return errorsOf(SERVICE, applyDefaults(loadSchema(), SERVICE, service));
 }
 
 const type = "LoadBalancer";
@@ -137,7 +137,7 @@ describe("the status of a load balancer", () => {
     const metadata = { name: "s", namespace: "default" };
     const spec = { type, ports: [{ port: 80 }] };
     const service = { metadata, spec, status: { ...status, loadBalancer: { ingress: [ingress] } } };
-    return completed(loadSchema(), SERVICE, service);
+    return applyDefaults(loadSchema(), SERVICE, service);
   };
 
   it("has the mode VIP by default, and keeps its other fields", () => {

@@ -108,7 +108,7 @@ it("a webhook sees and changes a custom resource in the version that it register
     });
     await cluster.registry
       .cacheOf(kind as never)
-      .reach(Number(made.metadata.resourceVersion), 5_000);
+      .waitForVersion(Number(made.metadata.resourceVersion), 5_000);
   }
 
   const key = { namespace: "default", name: "a" };

@@ -2,7 +2,7 @@
 import { badRequest, invalid, type KubeObject } from "@sagong/api";
 import { type KindDefinition, readObject } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
-import { completed, fromStored, toStored } from "../../storage/stored-form.js";
+import { applyDefaults, fromStored, toStored } from "../../storage/stored-form.js";
 import type { AdmissionReader, AdmissionRequest } from "../admission.js";
 import { convertToVersion } from "./convert-to-version.js";
 import { partOf } from "./subresource.js";
@@ -37,7 +37,7 @@ export async function mutatedObject(
     isView && part.access.type === "part"
       ? part.access.write(fromStored(view, current), given, { nowText: timeText(clock.wallMs()) })
       : given;
-  const taken = completed(schema, view, toStored(schema, view, whole, before), before);
+  const taken = applyDefaults(schema, view, toStored(schema, view, whole, before), before);
   const [converted = taken] = await convertToVersion([taken], { from: view, into: request.kind });
   return converted;
 }

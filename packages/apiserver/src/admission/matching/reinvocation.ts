@@ -20,7 +20,7 @@ export class Reinvocation {
     const reinvocation = known ?? new Reinvocation();
     if (!rounds) return reinvocation;
     rounds.kept.set(name, reinvocation);
-    reinvocation.#again = rounds.again;
+    reinvocation.#again = rounds.requestReinvocation;
     reinvocation.#isSecond = rounds.isSecond;
     // Other plug-ins have changed the object between the rounds.
     if (rounds.isSecond && !equalTrees(object, reinvocation.#left)) reinvocation.changed();

@@ -64,18 +64,18 @@ export class VersionedAttributes {
   /** The new object; undefined for a deletion. */
   objectAs(view: KindDefinition): KubeObject | undefined {
     const { operation, object } = this.request;
-    return operation === "delete" ? undefined : this.#seen(view, object);
+    return operation === "delete" ? undefined : this.#convertTo(view, object);
   }
 
   oldObjectAs(view: KindDefinition): KubeObject | undefined {
     const { before } = this.request;
-    return before && this.#seen(view, before);
+    return before && this.#convertTo(view, before);
   }
 
   /** Rejects with `ApiError` NotFound if the namespace does not exist. */
   async namespaceObject(): Promise<KubeObject> {
     const name = this.namespace;
-    const known = (await this.#reader.recall(NAMESPACES, { name }))?.object;
+    const known = (await this.#reader.getCachedWithVersion(NAMESPACES, { name }))?.object;
     const found = known ?? (await this.#reader.read(NAMESPACES, { name }));
     if (!found) throw notFound(NAMESPACES, name);
     return found;
@@ -111,7 +111,7 @@ export class VersionedAttributes {
     };
   }
 
-  #seen(view: KindDefinition, object: KubeObject): KubeObject {
+  #convertTo(view: KindDefinition, object: KubeObject): KubeObject {
     const { sent, context } = this.request;
     if (sent) return object;
     const served = fromStored(view, this.#converted.get(view)?.get(object) ?? object);

@@ -35,15 +35,16 @@ export function podSecurity(settings: PodSecuritySettings): AdmissionPlugin {
     resources: ["namespaces", "pods", ...TEMPLATES],
     subresources: ["ephemeralcontainers", "resize"],
     validate: (request, reader) => {
-      if (request.kind.resource === "namespaces") return judgeNamespace(request, reader, settings);
+      if (request.kind.resource === "namespaces")
+        return validateNamespace(request, reader, settings);
       const isPod = request.kind.resource === "pods";
       if (isPod && !isOtherPod(request)) return undefined;
-      return judgePods(request, reader, settings);
+      return validatePods(request, reader, settings);
     },
   };
 }
 
-async function judgePods(
+async function validatePods(
   request: AdmissionRequest,
   reader: AdmissionReader,
   { defaults, exemptions }: PodSecuritySettings,
@@ -51,14 +52,15 @@ async function judgePods(
   const { kind, object, context } = request;
   const { notes, user } = context;
   const { namespace: name = "" } = object.metadata;
-  const tell = (key: string, value: string): void => notes?.annotate(PREFIX + key, value);
-  if (exemptions.namespaces.has(name)) return tell("exempt", "namespace");
+  const annotate = (key: string, value: string): void => notes?.annotate(PREFIX + key, value);
+  if (exemptions.namespaces.has(name)) return annotate("exempt", "namespace");
   // A node asks for the pods of others, so its own exemption does not count.
   if (exemptions.usernames.has(user.name) && !isHostProcessCheck(request))
-    return tell("exempt", "user");
+    return annotate("exempt", "user");
   const key = { name };
   const namespace =
-    (await reader.recall(NAMESPACES, key))?.object ?? (await reader.read(NAMESPACES, key));
+    (await reader.getCachedWithVersion(NAMESPACES, key))?.object ??
+    (await reader.read(NAMESPACES, key));
   const errors = new FieldErrors();
   const policy = policyOf(namespace?.metadata.labels, defaults, errors);
   const isPod = kind.resource === "pods";
@@ -67,17 +69,20 @@ async function judgePods(
   const pod = shapeOf(object);
   if (!pod) return;
   if (exemptions.runtimeClasses.has(pod.spec.runtimeClassName ?? ""))
-    return tell("exempt", "runtimeClass");
+    return annotate("exempt", "runtimeClass");
   if (errors.causes.length > 0)
-    tell("error", `Failed to parse policy: ${errors.causes.map(({ field }) => field).join(", ")}`);
+    annotate(
+      "error",
+      `Failed to parse policy: ${errors.causes.map(({ field }) => field).join(", ")}`,
+    );
   const { runtimeClassName } = pod.spec;
   const runtimeClass = runtimeClassName
     ? await reader.read(RUNTIME_CLASSES, { name: runtimeClassName })
     : undefined;
-  judgePod(request, { pod: { ...pod, runtimeHandler: runtimeClass?.handler }, policy, isPod });
+  validatePod(request, { pod: { ...pod, runtimeHandler: runtimeClass?.handler }, policy, isPod });
 }
 
-function judgePod(
+function validatePod(
   request: AdmissionRequest,
   {
     pod,
@@ -136,7 +141,7 @@ function isOtherPod({ object, before }: AdmissionRequest): boolean {
   );
 }
 
-async function judgeNamespace(
+async function validateNamespace(
   { kind, object, before, context }: AdmissionRequest,
   reader: AdmissionReader,
   { defaults, exemptions }: PodSecuritySettings,

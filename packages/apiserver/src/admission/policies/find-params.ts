@@ -48,7 +48,8 @@ async function find(
 ): Promise<readonly KubeObject[]> {
   if (name) {
     const key = { namespace, name };
-    const object = (await reader.recall(kind, key))?.object ?? (await reader.read(kind, key));
+    const object =
+      (await reader.getCachedWithVersion(kind, key))?.object ?? (await reader.read(kind, key));
     return object ? [object] : [];
   }
   const all = await reader.list(kind, namespace);

@@ -35,7 +35,7 @@ async function cluster(mutation: Mutation, more: Partial<MutatingAdmissionPolicy
   const { metadata } = await client.create(MUTATING_ADMISSION_POLICY_BINDING, bound);
   const version = Number(metadata.resourceVersion);
   for (const kind of [MUTATING_ADMISSION_POLICY, MUTATING_ADMISSION_POLICY_BINDING])
-    await registry.cacheOf(kind as KindDefinition).reach(version, 5_000);
+    await registry.cacheOf(kind as KindDefinition).waitForVersion(version, 5_000);
   return (name: string) =>
     client.create(CONFIG_MAPS, {
       metadata: { namespace: "default", name, labels: { own: "yes" } },

@@ -78,7 +78,7 @@ export class PolicyValidator {
       const denials = this.#validations.flatMap((one, i) => this.#denial(one, i, evaluation) ?? []);
       return this.#annotated(denials, new Evaluation(inputs, POLICY_BUDGET, this.#variables));
     } catch (error) {
-      return { denials: this.#failed(error, 0), annotations: [] };
+      return { denials: this.#failureResult(error, 0), annotations: [] };
     }
   }
 
@@ -92,7 +92,7 @@ export class PolicyValidator {
       if (evaluation.valueOf(expression, condition) === true) return undefined;
     } catch (error) {
       if (!(error instanceof ExpressionError)) throw error;
-      return this.#failed(error, index)[0];
+      return this.#failureResult(error, index)[0];
     }
     const made = message && messageOf(validation.messageExpression ?? "", message, evaluation);
     const text = made || said.trim() || `failed expression: ${expression.trim()}`;
@@ -108,7 +108,7 @@ export class PolicyValidator {
         return isSaid ? [[key, value.trim()] as const] : [];
       } catch (error) {
         if (!(error instanceof ExpressionError)) throw error;
-        errors.push(...this.#failed(error, 0));
+        errors.push(...this.#failureResult(error, 0));
         return [];
       }
     });
@@ -116,7 +116,7 @@ export class PolicyValidator {
   }
 
   /** The result of a failed expression: a denial, unless the failure policy ignores errors. */
-  #failed(error: unknown, index: number): readonly Denial[] {
+  #failureResult(error: unknown, index: number): readonly Denial[] {
     if (!(error instanceof ExpressionError || error instanceof BudgetExceeded)) throw error;
     return this.#isIgnoring ? [] : [{ message: errorText(error), reason: "Invalid", index }];
   }

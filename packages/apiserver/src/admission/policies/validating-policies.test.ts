@@ -46,7 +46,9 @@ async function cluster() {
   /** Creates an object, and waits until the API server's cache contains it. */
   const known = async <T extends KubeObject>(resource: Resource<T>, object: T): Promise<void> => {
     const { metadata } = await client.create(resource, object);
-    await registry.cacheOf(resource as never).reach(Number(metadata.resourceVersion), 5_000);
+    await registry
+      .cacheOf(resource as never)
+      .waitForVersion(Number(metadata.resourceVersion), 5_000);
   };
   const enforce = async (
     name: string,

@@ -34,8 +34,8 @@ export function validatingPolicies(): AdmissionPlugin {
     validate: (request, reader) => {
       const concerned = known.of(request, reader);
       if (concerned instanceof Promise)
-        return concerned.then((bound) => judge(bound, request, reader));
-      return concerned.length === 0 ? undefined : judge(concerned, request, reader);
+        return concerned.then((bound) => evaluatePolicies(bound, request, reader));
+      return concerned.length === 0 ? undefined : evaluatePolicies(concerned, request, reader);
     },
   };
 }
@@ -54,7 +54,7 @@ interface Found {
   readonly audited: readonly object[];
 }
 
-async function judge(
+async function evaluatePolicies(
   bound: readonly Bound[],
   request: AdmissionRequest,
   reader: AdmissionReader,
@@ -67,7 +67,7 @@ async function judge(
   const namespace = request.kind.namespaced ? await attributes.namespaceObject() : undefined;
   const found: Found[] = [];
   for (const one of bound)
-    found.push(...(await judgeBy(one, { attributes, access, namespace }, { reader, cel })));
+    found.push(...(await evaluatePolicy(one, { attributes, access, namespace }, { reader, cel })));
   const audited = found.flatMap((one) => one.audited).slice(0, MAX_AUDITED);
   if (audited.length > 0)
     request.context.notes?.annotate(
@@ -80,7 +80,7 @@ async function judge(
 
 const MAX_AUDITED = 50;
 
-async function judgeBy(
+async function evaluatePolicy(
   { policy, matcher, bindings }: Bound,
   { attributes, access, namespace }: Omit<SeenWrite, "params" | "view">,
   { reader, cel: { PolicyValidator } }: { readonly reader: AdmissionReader; readonly cel: Cel },

@@ -90,7 +90,7 @@ async function cluster() {
       ...more,
     };
     const { metadata } = await client.create(kind, { metadata: { name }, webhooks: [webhook] });
-    await registry.cacheOf(kind as never).reach(Number(metadata.resourceVersion), 5_000);
+    await registry.cacheOf(kind as never).waitForVersion(Number(metadata.resourceVersion), 5_000);
   };
   return { ...opened, register };
 }
@@ -245,7 +245,7 @@ describe("a validating webhook", () => {
     await client.createSubresource(PODS, key, "binding", binding);
     const context = { ...SERVER_CONTEXT, subresource: "exec" };
     const options = { kind: "PodExecOptions", apiVersion: "v1", command: ["sh"], metadata: {} };
-    await registry.admitSent("connect", { kind: POD as never, key, context }, options);
+    await registry.admitSubresourceBody("connect", { kind: POD as never, key, context }, options);
     expect(server.questions).toMatchObject([
       { operation: "CREATE", subResource: "binding", kind: { kind: "Binding" }, name: "p" },
       { operation: "CONNECT", subResource: "exec", object: { command: ["sh"] }, name: "p" },

@@ -83,7 +83,7 @@ const tokensOf = (rules?: Partial<JwtAuthenticator>) =>
 
 describe("JwtTokens", () => {
   it("authenticates a user by the claims that the issuer has signed", async () => {
-    expect(await tokensOf().userOf(await tokenOf())).toEqual({
+    expect(await tokensOf().authenticate(await tokenOf())).toEqual({
       name: "oidc:ada@example.com",
       groups: ["oidc:dev"],
       extra: { "authentication.kubernetes.io/credential-id": ["JTI=j"] },
@@ -92,26 +92,29 @@ describe("JwtTokens", () => {
 
   it("fetches a new key once, and rejects an unknown key", async () => {
     const tokens = tokensOf();
-    await tokens.userOf(await tokenOf());
+    await tokens.authenticate(await tokenOf());
     const stranger = await tokenOf({}, { id: "x", ...newKey() });
     const before = asked;
-    const answers = await Promise.allSettled([tokens.userOf(stranger), tokens.userOf(stranger)]);
+    const answers = await Promise.allSettled([
+      tokens.authenticate(stranger),
+      tokens.authenticate(stranger),
+    ]);
     expect(answers.map(({ status }) => status)).toEqual(["rejected", "rejected"]);
     expect(asked - before).toBeLessThan(2);
     keys = [{ id: randomUUID(), ...newKey() }];
     const token = await tokenOf();
-    const name = () => tokens.userOf(token).then((user) => user?.name, String);
+    const name = () => tokens.authenticate(token).then((user) => user?.name, String);
     await expect.poll(name, { timeout: 10_000 }).toBe("oidc:ada@example.com");
   });
 
   it("keeps using cached keys while the issuer does not respond", async () => {
     const tokens = tokensOf();
     const token = await tokenOf({ exp: Math.round(clock.wallMs() / 1_000) + 10 * DAY_SECONDS });
-    await tokens.userOf(token);
+    await tokens.authenticate(token);
     const before = asked;
     vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + DAY_SECONDS * 1_000 });
     try {
-      expect(await tokens.userOf(token)).toMatchObject({ name: "oidc:ada@example.com" });
+      expect(await tokens.authenticate(token)).toMatchObject({ name: "oidc:ada@example.com" });
     } finally {
       vi.useRealTimers();
     }
@@ -120,10 +123,10 @@ describe("JwtTokens", () => {
 
   it("accepts a new key with the same ID as the previous one", async () => {
     const tokens = tokensOf();
-    await tokens.userOf(await tokenOf());
+    await tokens.authenticate(await tokenOf());
     keys = [{ id: keys[0]!.id, ...newKey() }];
     const token = await tokenOf();
-    const name = () => tokens.userOf(token).then((user) => user?.name, String);
+    const name = () => tokens.authenticate(token).then((user) => user?.name, String);
     await expect.poll(name, { timeout: 10_000 }).toBe("oidc:ada@example.com");
   });
 
@@ -134,7 +137,7 @@ describe("JwtTokens", () => {
   ])("reads the groups of %j", async (claims, groups) => {
     const claimMappings = { ...rulesOf().claimMappings, uid: { claim: "id" } };
     const token = await tokenOf({ id: null, ...claims });
-    const user = await tokensOf({ claimMappings }).userOf(token);
+    const user = await tokensOf({ claimMappings }).authenticate(token);
     expect([user?.groups, user?.uid]).toEqual([groups, undefined]);
   });
 
@@ -156,7 +159,7 @@ describe("JwtTokens", () => {
     const token = await new SignJWT(all)
       .setProtectedHeader({ alg: "ES256", kid: key.id })
       .sign(key.privateKey);
-    await expect(tokensOf().userOf(token)).rejects.toThrow(why);
+    await expect(tokensOf().authenticate(token)).rejects.toThrow(why);
   });
 
   it("ignores other issuers' tokens and strings that are not JWTs", async () => {
@@ -164,7 +167,7 @@ describe("JwtTokens", () => {
       .setProtectedHeader({ alg: "ES256" })
       .sign(keys[0]!.privateKey);
     for (const token of [other, "abcdef.0123456789abcdef", "a.b.c", "x"])
-      expect(await tokensOf().userOf(token)).toBeUndefined();
+      expect(await tokensOf().authenticate(token)).toBeUndefined();
   });
 
   it("maps claims and validates users with CEL expressions", async () => {
@@ -186,7 +189,7 @@ describe("JwtTokens", () => {
     };
     expect(configurationErrors({ jwt: [rulesOf(rules)] }, [])).toEqual([]);
     const iat = Math.floor(clock.wallMs() / 1_000);
-    expect(await tokensOf(rules).userOf(await tokenOf({ iat }))).toEqual({
+    expect(await tokensOf(rules).authenticate(await tokenOf({ iat }))).toEqual({
       name: "mail:ada@example.com",
       groups: ["team:dev"],
       uid: "7",
@@ -196,8 +199,8 @@ describe("JwtTokens", () => {
       },
     });
     const out = await tokenOf({ iat, groups: ["out"] });
-    await expect(tokensOf(rules).userOf(out)).rejects.toThrow("failed: is out");
-    await expect(tokensOf(rules).userOf(await tokenOf({ iat: 1 }))).rejects.toThrow(
+    await expect(tokensOf(rules).authenticate(out)).rejects.toThrow("failed: is out");
+    await expect(tokensOf(rules).authenticate(await tokenOf({ iat: 1 }))).rejects.toThrow(
       "failed: too long",
     );
   });

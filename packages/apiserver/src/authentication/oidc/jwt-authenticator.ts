@@ -26,7 +26,7 @@ export class JwtTokens implements ApiTokens {
     this.#issuer = new Issuer(options.rules.issuer, { clock });
   }
 
-  async userOf(token: string): Promise<User | undefined> {
+  async authenticate(token: string): Promise<User | undefined> {
     const { rules, algorithms } = this.#options;
     // The token names its issuer. Other providers ignore it.
     if (issuerOf(token) !== rules.issuer.url) return undefined;

@@ -6,7 +6,7 @@ import type { User } from "@sagong/api";
 import type { ObjectClient } from "@sagong/client";
 import type { Metadata } from "@sagong/rpc";
 import type { AuditTrail } from "../../audit/audit-trail.js";
-import { impersonated } from "../../authentication/impersonation.js";
+import { impersonate } from "../../authentication/impersonation.js";
 import { AuditedClient } from "../../registry/audited-client.js";
 import { AuthorizedClient } from "../../registry/authorized-client.js";
 import { InProcessClient, type InProcessDependencies } from "../../registry/in-process-client.js";
@@ -35,7 +35,7 @@ export function inProcessClients(
     clientFor,
     clientOf: (sender, metadata) => {
       // One connection sends many requests, so rights for certain requests do not help here.
-      const acting = impersonated(sender, metadata, () => ({ authorizer }));
+      const acting = impersonate(sender, metadata, () => ({ authorizer }));
       return acting ? acting.then(({ user }) => clientFor(user, sender)) : clientFor(sender);
     },
   };

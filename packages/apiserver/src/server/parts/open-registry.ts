@@ -51,7 +51,7 @@ export async function openRegistry(
     newUid,
     pause: dependencies.pause,
     catalogue: catalogueOf(options, dependencies),
-    noted: (...write) => history.noted(...write),
+    recordAuthor: (...write) => history.recordAuthor(...write),
     namespaceCreatedAt: (name) => history.past.createdAt(objectKey(NAMESPACE, { name })),
     storeProblem: () => storeProblem(store),
     authorizer: access.authorizer,

@@ -54,7 +54,7 @@ export async function openStorage(
     pause,
     server: newUid(),
     read: (kv) => storage.read(kv),
-    tellsTrueProgress: () => storage.tellsTrueProgress(),
+    supportsProgressRequests: () => storage.supportsProgressRequests(),
   });
   opened.add(() => history.close());
   history.resume();

@@ -4,10 +4,10 @@
  * handler_proxy.go).
  */
 import type { User } from "@sagong/api";
-import { errorText, type Clock } from "@sagong/base";
+import { type Clock, errorText } from "@sagong/base";
 import { type Answered, answerOf } from "@sagong/client/streaming";
 import type { HttpRequest, HttpResponse } from "@sagong/rpc";
-import { type RequestHeaderNames, tellsIdentity } from "../../authentication/request-headers.js";
+import { isIdentityHeader, type RequestHeaderNames } from "../../authentication/request-headers.js";
 import { forwardBody } from "../forward-body.js";
 import { sendText } from "../http-exchange.js";
 import { pipeConnections } from "../pipe-connections.js";
@@ -46,7 +46,7 @@ export async function forwardRequest(
   const isUpgrade = request.takeConnection !== undefined;
   const headers = requestHeaders(request, { path: url.path, isUpgrade });
   for (const name of Object.keys(headers))
-    if (identityHeaders && tellsIdentity(name, identityHeaders)) delete headers[name];
+    if (identityHeaders && isIdentityHeader(name, identityHeaders)) delete headers[name];
   const { method } = request;
   const outgoing = remote.open(api, { method, path: url.path + url.search, headers }, user);
   const answered = answerOf(outgoing, signal);

@@ -30,7 +30,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
   const { info, request, response, server, signal, url } = call;
   const { namespace = "", name: id = "", proxied = "", resource } = info;
   const target = await proxyTarget({ resource, namespace, id }, server);
-  if (target.kind === "node") onlyReads(request);
+  if (target.kind === "node") requireReadMethod(request);
   const isUpgrade = request.takeConnection !== undefined;
   // Redirects to the path with a slash at its end, so that relative links of pages work.
   if (proxied === "" && !isUpgrade && (request.method === "GET" || request.method === "HEAD")) {
@@ -59,7 +59,7 @@ export async function handleProxy(call: ProxyCall): Promise<void> {
  * Allows only reads. The agent accepts much more from the API server than a user who may look at a
  * node should be able to do.
  */
-function onlyReads({ method, takeConnection }: HttpRequest): void {
+function requireReadMethod({ method, takeConnection }: HttpRequest): void {
   if (method !== "GET" && method !== "HEAD") throw methodNotAllowed();
   if (!takeConnection) return;
   throw badRequest("nodes/proxy does not support streams: use pods/exec, attach or portforward");

@@ -57,7 +57,7 @@ export async function handleTransaction(call: Around): Promise<void> {
   }
   const notes = new WriteNotes();
   for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-    const transaction = server.registry.begin({ isRehearsal: dryRun === "All" });
+    const transaction = server.registry.begin({ isDryRun: dryRun === "All" });
     try {
       const audits: RequestAudit[] = [];
       const inner = {

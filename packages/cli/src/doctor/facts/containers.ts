@@ -8,7 +8,6 @@ import type { PodCheckStep } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
 import { runTool } from "@sagong/network/nftables";
 import {
-  canHaveOwnUsers,
   findRunc,
   findTool,
   groupsObstacle,
@@ -17,6 +16,7 @@ import {
   listCgroupMounts,
   NodeMonitor,
   overlayTrial,
+  supportsUserNamespaces,
   userNamespaceEntrance,
   versionIn,
 } from "@sagong/node/runtime";
@@ -46,7 +46,7 @@ export async function readContainerFacts(
     folder,
     runc,
     hasMonitor,
-    hasOwnUsers: machine.mayMount && (canHaveOwnUsers() || findTool("perl") === undefined),
+    hasOwnUsers: machine.mayMount && (supportsUserNamespaces() || findTool("perl") === undefined),
     groups: readGroups(),
   };
 }

@@ -156,11 +156,11 @@ export class SpdyConnection {
         this.#carrier.write(dataFrame(id, Buffer.alloc(0), true));
         done();
       },
-      want: () => this.#emptied(stream),
+      want: () => this.#onDrained(stream),
       gone: (isWhole) => {
         if (!isWhole && !this.#isGoing) this.#carrier.write(resetFrame(id, "cancelled"));
         this.#streams.delete(id);
-        this.#emptied(stream);
+        this.#onDrained(stream);
       },
     });
     this.#streams.set(id, stream);
@@ -179,7 +179,7 @@ export class SpdyConnection {
     else this.#waiting.push(done);
   }
 
-  #emptied(stream: SpdyStream): void {
+  #onDrained(stream: SpdyStream): void {
     if (this.#full.delete(stream) && this.#full.size === 0) this.#carrier.resume();
   }
 

@@ -107,7 +107,7 @@ class PortForward {
     }
   }
 
-  /** The same pod as before, or another one if it has gone: its connection does not tell. */
+  /** Finds the pod again. It may have been deleted, which its connection does not report. */
   async #current(): Promise<Target> {
     const last = this.#target;
     const known = await last;

@@ -34,10 +34,12 @@ export class OpenTerminal {
   /** The page has lost its connection, and may come back. */
   disconnect(): void {
     const { cluster } = this.#options;
-    void this.#shell.then((shell) => shell && cluster.shells.leave(shell, this.#tell, cluster));
+    void this.#shell.then(
+      (shell) => shell && cluster.shells.leave(shell, this.#sendUpdate, cluster),
+    );
   }
 
-  readonly #tell = (update: ShellUpdate): Promise<void> =>
+  readonly #sendUpdate = (update: ShellUpdate): Promise<void> =>
     this.#options.send({ kind: "terminal", id: this.#id, update });
 
   /** Never rejects. */
@@ -45,10 +47,10 @@ export class OpenTerminal {
     const { cluster } = this.#options;
     try {
       const shell = await cluster.shells.open(request, cluster);
-      shell.attach(this.#tell, request.resumed?.received ?? 0);
+      shell.attach(this.#sendUpdate, request.resumed?.received ?? 0);
       return shell;
     } catch (error) {
-      await this.#tell({ kind: "ended", message: errorText(error), next: request.place });
+      await this.#sendUpdate({ kind: "ended", message: errorText(error), next: request.place });
       return undefined;
     }
   }

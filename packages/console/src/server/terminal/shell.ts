@@ -32,7 +32,7 @@ export class Shell {
   readonly #typed: Uint8Array[] = [];
   #wake: (() => void) | undefined;
   #size: ClientSize | undefined;
-  #tellSize: ((size: ClientSize) => void) | undefined;
+  #sendSize: ((size: ClientSize) => void) | undefined;
   #kept = "";
   /** Number of characters before the kept ones. */
   #dropped = 0;
@@ -69,7 +69,7 @@ export class Shell {
 
   resize(size: ClientSize): void {
     this.#size = size;
-    this.#tellSize?.(size);
+    this.#sendSize?.(size);
   }
 
   close(): void {
@@ -88,7 +88,7 @@ export class Shell {
       stdout: show,
       stderr: show,
       terminal: (tell) => {
-        this.#tellSize = tell;
+        this.#sendSize = tell;
         if (this.#size) tell(this.#size);
       },
     });

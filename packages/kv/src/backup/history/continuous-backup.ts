@@ -73,7 +73,7 @@ class Backup {
 
   async run(): Promise<void> {
     const { clock, dir, signal, tell } = this.#options;
-    const header = await this.#askHeader();
+    const header = await this.#fetchHeader();
     const changes = await ChangeWriter.open(dir, header.clusterId);
     try {
       const last = changes.lastRevision;
@@ -107,7 +107,7 @@ class Backup {
     // Starts at the last known revision again: a watch that starts at a future revision gets no
     // answer to progress requests.
     const startRevision = changes.lastRevision ?? 1;
-    this.#revisionBefore = (await this.#askHeader()).revision;
+    this.#revisionBefore = (await this.#fetchHeader()).revision;
     await this.#snapshots.maybe(changes.lastRevision ?? 0);
     const watch = client.watch({
       ...EVERYTHING,
@@ -132,7 +132,7 @@ class Backup {
       }
     } catch (error) {
       if (!(error instanceof CompactedError)) throw error;
-      const { revision } = await this.#askHeader();
+      const { revision } = await this.#fetchHeader();
       tell(
         `changes from revision ${(changes.lastRevision ?? startRevision) + 1} to ${revision} are missing, because the store has compacted them: continuing with a new snapshot`,
       );
@@ -168,7 +168,7 @@ class Backup {
     }
   }
 
-  async #askHeader(): Promise<ResponseHeader> {
+  async #fetchHeader(): Promise<ResponseHeader> {
     const { client, signal } = this.#options;
     const { header } = await client.range({ key: EVERYTHING.key, countOnly: true }, { signal });
     if (!header) throw new Error("the store did not return its cluster ID");

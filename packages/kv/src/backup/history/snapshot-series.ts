@@ -30,7 +30,7 @@ export class SnapshotSeries {
   /** The `authMark` at the last snapshot. Undefined if the store does not report it. */
   #authMark: string | undefined;
   /** Time of the last check whether a snapshot is due. */
-  #lookedMs: number | undefined;
+  #checkedMs: number | undefined;
   #running: Promise<void> | undefined;
   #hasNew = false;
 
@@ -52,7 +52,7 @@ export class SnapshotSeries {
   beginAnew(revision: number): void {
     this.#startRevision = revision;
     this.#lastMs = undefined;
-    this.#lookedMs = undefined;
+    this.#checkedMs = undefined;
   }
 
   /**
@@ -75,10 +75,10 @@ export class SnapshotSeries {
   async #isDue(): Promise<boolean> {
     const { clock, snapshotMs } = this.#options;
     const nowMs = clock.wallMs();
-    if (this.#lookedMs !== undefined && nowMs - this.#lookedMs < LOOK_MS) return false;
-    this.#lookedMs = nowMs;
+    if (this.#checkedMs !== undefined && nowMs - this.#checkedMs < LOOK_MS) return false;
+    this.#checkedMs = nowMs;
     if (this.#lastMs === undefined || nowMs - this.#lastMs >= snapshotMs) return true;
-    return (await this.#askAuthMark()) !== this.#authMark;
+    return (await this.#fetchAuthMark()) !== this.#authMark;
   }
 
   /** Resolves when no snapshot is being taken. */
@@ -89,7 +89,7 @@ export class SnapshotSeries {
   async #take(knownRevision: number): Promise<void> {
     const { client, clock, dir, signal, tell } = this.#options;
     const path = join(dir, NEW_NAME);
-    const mark = await this.#askAuthMark();
+    const mark = await this.#fetchAuthMark();
     let timeMs = 0;
     const messages = async function* () {
       for await (const message of client.snapshot({ signal })) {
@@ -98,7 +98,7 @@ export class SnapshotSeries {
       }
     };
     const sizeBytes = await saveSnapshot(messages(), path);
-    const revision = await lookThrough(path);
+    const revision = await scanFile(path);
     if (revision < knownRevision) {
       throw new Error(
         `the member that was asked is at revision ${revision}, and the changes go up to ${knownRevision}: it is behind, ` +
@@ -113,7 +113,7 @@ export class SnapshotSeries {
     tell(`saved the whole store as of revision ${revision}, ${sizeBytes} bytes`);
   }
 
-  async #askAuthMark(): Promise<string | undefined> {
+  async #fetchAuthMark(): Promise<string | undefined> {
     const { client, signal } = this.#options;
     try {
       const request = AuthStatusRequest.create();
@@ -147,7 +147,7 @@ function authMark(revision: number, isEnabled: boolean): string {
 }
 
 /** Checks a snapshot and returns its revision. Rejects if the file could not be restored. */
-async function lookThrough(path: string): Promise<number> {
+async function scanFile(path: string): Promise<number> {
   const file = await SnapshotFile.open(path);
   try {
     const versions = new SnapshotContents(file.database).versions();

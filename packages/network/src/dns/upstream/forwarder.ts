@@ -45,7 +45,7 @@ export class Forwarder {
       throw new Error(`${ASKING_MAX} queries are already being forwarded`);
     this.#asking += 1;
     try {
-      const answer = await this.#askAny(query, protocol);
+      const answer = await this.#queryUpstreams(query, protocol);
       const flags = answer.readUInt16BE(2);
       const isWhole = (flags & TRUNCATED_RESPONSE) === 0;
       if (isWhole) this.cache.put(key, answer);
@@ -60,7 +60,7 @@ export class Forwarder {
     this.#closing.abort(new Error("closed"));
   }
 
-  async #askAny(query: Buffer, protocol: Protocol): Promise<Buffer> {
+  async #queryUpstreams(query: Buffer, protocol: Protocol): Promise<Buffer> {
     const around = { clock: this.#clock, signal: this.#closing.signal };
     const faults: string[] = [];
     for (const server of this.#servers().slice(0, SERVERS_MAX)) {

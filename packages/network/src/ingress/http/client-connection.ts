@@ -82,7 +82,7 @@ export class ClientConnection
   #isKept = true;
   #isShutDown = false;
   /** Whether further bytes are ignored. */
-  #isDeaf = false;
+  #ignoresInput = false;
   #hasClientEnded = false;
   #isReading = false;
   /** Number of sent bytes at the last check of a half-open connection. */
@@ -178,7 +178,7 @@ export class ClientConnection
       const isQuiet = SocketWriter.bytesWritten(this.#socket) === this.#sentBytes;
       if (this.#hasClientEnded && !isQuiet) this.#watchHalfOpen();
       else this.#socket.destroy();
-    } else if (this.#heads.hasBegun && !this.#isDeaf) {
+    } else if (this.#heads.hasBegun && !this.#ignoresInput) {
       this.#refuse(new MessageError("the header fields did not arrive in time", 408));
     } else {
       this.#socket.destroy();
@@ -198,11 +198,11 @@ export class ClientConnection
   abandonBody(): void {
     this.#input = undefined;
     this.#isKept = false;
-    this.#isDeaf = true;
+    this.#ignoresInput = true;
   }
 
   readonly #read = (bytes: Buffer): void => {
-    if (this.#isDeaf) return;
+    if (this.#ignoresInput) return;
     let left = bytes;
     if (this.#input) {
       try {
@@ -229,7 +229,7 @@ export class ClientConnection
   #readRequests(): void {
     if (this.#isReading) return;
     this.#isReading = true;
-    while (!this.#exchange && !this.#input && !this.#isDeaf && this.#held.length > 0) {
+    while (!this.#exchange && !this.#input && !this.#ignoresInput && this.#held.length > 0) {
       const bytes = this.#held;
       this.#held = NO_BYTES;
       try {
@@ -281,7 +281,7 @@ export class ClientConnection
 
   /** Closes our side. The client has some time to close its own, so that it gets the response. */
   #end(): void {
-    this.#isDeaf = true;
+    this.#ignoresInput = true;
     this.#held = NO_BYTES;
     this.#options.timeouts.set(this, ABANDONED_BODY_MS);
     this.#socket.end();
@@ -294,7 +294,7 @@ export class ClientConnection
     const exchange = this.#exchange;
     if (this.#hasResponded && exchange) return void this.#socket.destroy(error);
     this.#exchange = undefined;
-    this.#isDeaf = true;
+    this.#ignoresInput = true;
     const text = `${error.status}: ${error.message}\n`;
     const head = `${statusLine(error.status)}content-type: text/plain; charset=utf-8\r\n`;
     const length = `content-length: ${text.length}\r\n`;

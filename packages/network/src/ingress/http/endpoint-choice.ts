@@ -14,7 +14,7 @@ const RESTING_MAX = 10_000;
 
 export class EndpointChoice {
   readonly #clock: Clock;
-  readonly #restingUntilMs = new Map<string, number>();
+  readonly #ejectedUntilMs = new Map<string, number>();
   #next = 0;
 
   constructor({ clock }: { readonly clock: Clock }) {
@@ -33,7 +33,7 @@ export class EndpointChoice {
     for (let i = 0; i < endpoints.length; i++) {
       const endpoint = endpoints[(first + i) % endpoints.length];
       if (!endpoint || tried?.has(endpoint.key)) continue;
-      if (!this.#rests(endpoint.key)) return endpoint;
+      if (!this.#isEjected(endpoint.key)) return endpoint;
       resting ??= endpoint;
     }
     return resting;
@@ -41,16 +41,16 @@ export class EndpointChoice {
 
   /** Avoids an endpoint for a while, because it refused a connection or did not respond. */
   rest(endpoint: SocketEndpoint): void {
-    if (this.#restingUntilMs.size >= RESTING_MAX) this.#restingUntilMs.clear();
-    this.#restingUntilMs.set(endpoint.key, this.#clock.monotonicMs() + REST_MS);
+    if (this.#ejectedUntilMs.size >= RESTING_MAX) this.#ejectedUntilMs.clear();
+    this.#ejectedUntilMs.set(endpoint.key, this.#clock.monotonicMs() + REST_MS);
   }
 
-  #rests(key: string): boolean {
-    if (this.#restingUntilMs.size === 0) return false;
-    const untilMs = this.#restingUntilMs.get(key);
+  #isEjected(key: string): boolean {
+    if (this.#ejectedUntilMs.size === 0) return false;
+    const untilMs = this.#ejectedUntilMs.get(key);
     if (untilMs === undefined) return false;
     if (untilMs > this.#clock.monotonicMs()) return true;
-    this.#restingUntilMs.delete(key);
+    this.#ejectedUntilMs.delete(key);
     return false;
   }
 }

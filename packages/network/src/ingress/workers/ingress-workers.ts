@@ -35,7 +35,7 @@ export class IngressWorkers {
   /** Begins to watch the load. */
   start(): void {
     this.#utilization(); // Leaves out the start of this process.
-    this.#lookLater();
+    this.#scheduleLoadCheck();
   }
 
   async close(): Promise<void> {
@@ -43,15 +43,15 @@ export class IngressWorkers {
     await Promise.all([...this.#workers].map((worker) => worker.end()));
   }
 
-  #lookLater(): void {
+  #scheduleLoadCheck(): void {
     const { clock = this.#around.clock } = this.#options.program;
     this.#timer = clock.schedule(LOAD_INTERVAL_MS, () => {
-      this.#look();
-      this.#lookLater();
+      this.#checkLoad();
+      this.#scheduleLoadCheck();
     });
   }
 
-  #look(): void {
+  #checkLoad(): void {
     const server = this.#server;
     const own = loadOf(server, this.#utilization());
     const serving = this.#in("serving");

@@ -72,7 +72,7 @@ export class WorkerProcess {
       createInterface({ input: stream }).on("line", (line) => program.print(`${line}\n`));
     }
     child.stdin?.on("error", () => {}); // Never written to: only its end matters.
-    child.on("message", (message) => this.#hear(message as MessageFromWorker)); // The same program.
+    child.on("message", (message) => this.#onMessage(message as MessageFromWorker)); // The same program.
     this.ended = new Promise((resolve) => {
       child.on("error", (error) => {
         this.#logger.warn("no contact with an ingress worker", { error: errorText(error) });
@@ -124,7 +124,7 @@ export class WorkerProcess {
     timer.cancel();
   }
 
-  #hear({ load, accepts }: MessageFromWorker): void {
+  #onMessage({ load, accepts }: MessageFromWorker): void {
     this.load = load;
     if (this.phase === "starting") this.phase = "serving";
     if (this.phase === "retiring" && !accepts && load.connections === 0) void this.end();

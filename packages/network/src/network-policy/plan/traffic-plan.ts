@@ -55,7 +55,7 @@ export class TrafficPlan {
   setNamespace(name: string, namespace: Namespace | undefined): void {
     if (namespace) this.#namespaces.set(name, namespace.metadata.labels ?? {});
     else this.#namespaces.delete(name);
-    for (const pod of this.#pods.values()) if (pod.namespace === name) this.#touch(pod);
+    for (const pod of this.#pods.values()) if (pod.namespace === name) this.#markChanged(pod);
   }
 
   setPod(key: string, pod: Pod | undefined): void {
@@ -64,13 +64,13 @@ export class TrafficPlan {
     if (before) {
       this.#pods.delete(key);
       for (const address of before.addresses) this.#unclaim(address, before);
-      this.#touch(before);
+      this.#markChanged(before);
     }
     if (!now) return;
     this.#pods.set(key, now);
     for (const address of now.addresses)
       this.#claims.set(address, [...(this.#claims.get(address) ?? []), now]);
-    this.#touch(now);
+    this.#markChanged(now);
   }
 
   /** The changes since the last call. The first call returns everything. */
@@ -88,7 +88,7 @@ export class TrafficPlan {
     const byPod = new Map<PodFacts, PodPolicies>();
     for (const address of this.#changedAddresses) {
       const pod = this.#podAt(address);
-      const standing = pod && (byPod.get(pod) ?? this.#standing(pod));
+      const standing = pod && (byPod.get(pod) ?? this.#policiesOf(pod));
       if (pod && standing) byPod.set(pod, standing);
       standings.set(address, standing);
     }
@@ -110,10 +110,10 @@ export class TrafficPlan {
   /** The state of an address. Undefined if it belongs to no pod. */
   standingOf(address: string): PodPolicies | undefined {
     const pod = this.#podAt(address);
-    return pod && this.#standing(pod);
+    return pod && this.#policiesOf(pod);
   }
 
-  #standing(pod: PodFacts): PodPolicies {
+  #policiesOf(pod: PodFacts): PodPolicies {
     const isEnforcedHere = this.#node === undefined || pod.node === this.#node;
     return podPolicies(pod, {
       policies: isEnforcedHere ? [...this.#policies.values()] : [],
@@ -140,7 +140,7 @@ export class TrafficPlan {
     else this.#claims.delete(address);
   }
 
-  #touch({ addresses }: PodFacts): void {
+  #markChanged({ addresses }: PodFacts): void {
     for (const address of addresses) this.#changedAddresses.add(address);
   }
 }

@@ -2,7 +2,7 @@
 import { createServer } from "node:http";
 import { isApiError } from "@sagong/api";
 import { errorText, websiteRefusal } from "@sagong/base";
-import { type ListenAddress, listening, type ListeningServer } from "@sagong/client/controller";
+import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 
 export interface HttpAnswer {
   readonly status?: number;
@@ -45,5 +45,5 @@ export function serveAnswers(
     const headers = { "content-type": found.type, "x-content-type-options": "nosniff" };
     response.writeHead(found.status ?? 200, { ...headers, ...found.headers }).end(found.body);
   });
-  return listening(server, at);
+  return listen(server, at);
 }

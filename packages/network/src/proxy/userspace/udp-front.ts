@@ -177,11 +177,11 @@ class Flow {
       this.#unanswered = [];
       this.#ends.answer(data);
     });
-    socket.on("error", () => this.#refused(socket));
+    socket.on("error", () => this.#onRefused(socket));
     socket.connect(endpoint.port, endpoint.address);
   }
 
-  #refused(socket: Socket): void {
+  #onRefused(socket: Socket): void {
     if (this.#isClosed || this.#socket !== socket) return;
     this.#isConnected = false;
     socket.close();

@@ -122,11 +122,11 @@ export class DraDrivers {
     this.#save(uid, begun);
     const devices: PreparedDevice[] = [];
     for (const driver of drivers)
-      devices.push(...(await this.#ask(driver, { uid, namespace, name })));
+      devices.push(...(await this.#callPrepare(driver, { uid, namespace, name })));
     this.#save(uid, { ...begun, devices, isReady: true });
   }
 
-  async #ask(driver: string, claim: Claim): Promise<readonly PreparedDevice[]> {
+  async #callPrepare(driver: string, claim: Claim): Promise<readonly PreparedDevice[]> {
     const { nodePrepareResources } = DraPluginService.methods;
     const { claims } = await this.#call(driver, "NodePrepareResources", (channel) =>
       channel.unary(nodePrepareResources, { claims: [claim] }, { timeoutMs: CALL_MS }),

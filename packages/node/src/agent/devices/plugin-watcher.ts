@@ -101,12 +101,12 @@ export class PluginWatcher {
           isRegistered: false,
         };
         this.#seen.set(path, seen);
-        await this.#ask(path, seen);
+        await this.#registerPlugin(path, seen);
       }),
     );
   }
 
-  async #ask(path: string, seen: Seen): Promise<void> {
+  async #registerPlugin(path: string, seen: Seen): Promise<void> {
     const { logger } = this.#dependencies;
     const { getInfo, notifyRegistrationStatus } = RegistrationService.methods;
     const options = { timeoutMs: ANSWER_MS };

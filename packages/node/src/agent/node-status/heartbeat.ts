@@ -30,7 +30,7 @@ export interface HeartbeatDependencies {
   /** Resources that the machine is short of. Default: none. */
   readonly readPressure?: () => NodePressure;
   /** Reason why pods cannot have a network yet. Default: none. */
-  readonly readNetworkObstacle?: () => string | undefined;
+  readonly readNetworkNotReadyReason?: () => string | undefined;
   /** Resources of device plug-ins. Default: none. */
   readonly readPlugged?: () => PluggedResources;
   /** Message of a failed pod check. Default: none. */
@@ -71,7 +71,7 @@ export class Heartbeat {
   }
 
   start(): void {
-    this.#tasks.run("heartbeat", () => this.#beat());
+    this.#tasks.run("heartbeat", () => this.#runLoop());
   }
 
   /**
@@ -106,7 +106,7 @@ export class Heartbeat {
     await this.#tasks.settled();
   }
 
-  async #beat(): Promise<void> {
+  async #runLoop(): Promise<void> {
     const { clock, logger } = this.#dependencies;
     let delayMs = RENEW_MS;
     try {
@@ -130,15 +130,16 @@ export class Heartbeat {
 
   /** Registers the node on the first call. Later, posts its status if it has changed or a report is due. */
   async #keepNode(): Promise<Stored<Node> | undefined> {
-    const { client, clock, readPressure, readNetworkObstacle, onCondition } = this.#dependencies;
+    const { client, clock, readPressure, readNetworkNotReadyReason, onCondition } =
+      this.#dependencies;
     const node = await this.#getOrCreate();
     if (!node) return undefined;
     const before = node.status?.conditions ?? [];
     const pressure = readPressure?.() ?? NO_PRESSURE;
-    const networkObstacle = readNetworkObstacle?.();
+    const networkNotReadyReason = readNetworkNotReadyReason?.();
     const status = nodeStatus(this.#facts, {
       pressure,
-      networkObstacle,
+      networkNotReadyReason,
       isShuttingDown: this.#isShuttingDown,
       before,
       nowMs: clock.wallMs(),

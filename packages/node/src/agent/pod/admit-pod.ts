@@ -54,9 +54,9 @@ export function admitPod(pod: Pod, room: NodeRoom): Refusal | undefined {
  * Checks a requested resize of a running pod (KEP-1287). Returns undefined if the node has enough
  * resources.
  */
-export function judgeResize(pod: Pod, room: NodeRoom): PendingResize | undefined {
+export function admitResize(pod: Pod, room: NodeRoom): PendingResize | undefined {
   const candidate = candidateOf(room);
-  const asked = podInfoOf(asGiven(pod));
+  const asked = podInfoOf(withoutStatus(pod));
   for (const name of ["memory", "cpu"]) {
     const [requested = 0, capacity = 0] = [asked.requests[name], candidate.allocatable[name]];
     if (requested <= capacity) continue;
@@ -70,12 +70,12 @@ export function judgeResize(pod: Pod, room: NodeRoom): PendingResize | undefined
 function candidateOf({ node, pods }: NodeRoom): CandidateNode {
   const info = new NodeInfo();
   info.node = node as Stored<Node>; // The filters need neither its UID nor its version.
-  for (const other of pods) info.add(podInfoOf(asGiven(other)));
+  for (const other of pods) info.add(podInfoOf(withoutStatus(other)));
   return info as CandidateNode; // The node was set above.
 }
 
 /** Removes the status from the API, which may be outdated. The node itself knows the allocated resources. */
-function asGiven({ status: _status, ...pod }: Pod): Pod {
+function withoutStatus({ status: _status, ...pod }: Pod): Pod {
   return pod;
 }
 

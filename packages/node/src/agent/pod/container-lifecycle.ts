@@ -77,21 +77,21 @@ export class ContainerLifecycle {
       const context = this.#options.context();
       await this.#checkHostProcesses();
       if (context.podLimits && !hasPodLimits(context.podLimits, context.pod))
-        await this.#makeRoom();
+        await this.#raisePodLimits();
       await this.#dropOldAttempts(context.sandboxId, name, attempt);
       mkdirSync(this.#options.logDir, { recursive: true });
       const image = await this.#ensureImage(container);
       const config = await containerConfig(container, { ...action, image }, context);
       // The agent has already listed the containers that it stops.
       if (this.#options.signal.aborted) return;
-      if (isEphemeral(context.pod, container)) this.#tellIgnored(context.pod);
+      if (isEphemeral(context.pod, container)) this.#reportIgnoredFields(context.pod);
       const id = await runtime.createContainer(context.sandboxId, config);
       containerId = id;
       event({ container, type: "Normal", reason: "Created", message: "Container created" });
       await runtime.startContainer(id);
       event({ container, type: "Normal", reason: "Started", message: "Container started" });
       this.#failures.delete(name);
-      await this.#postStart(container, id);
+      await this.#runPostStart(container, id);
     } catch (error) {
       if (!(error instanceof RuntimeError) && !(error instanceof VolumeError)) throw error;
       this.#failures.set(name, {
@@ -140,7 +140,7 @@ export class ContainerLifecycle {
     const limits = containerLimits(pod, container, node);
     const annotations = resourceAnnotations(pod, container);
     try {
-      await this.#makeRoom();
+      await this.#raisePodLimits();
       await runtime.updateContainer(containerId, { limits, annotations });
     } catch (error) {
       const message = `Pod resize error: ${errorText(error)}`;
@@ -161,15 +161,15 @@ export class ContainerLifecycle {
   }
 
   /** Gives the pod enough resources for containers of their old and their new size. */
-  async #makeRoom(): Promise<void> {
+  async #raisePodLimits(): Promise<void> {
     const { pod, podLimits: now } = this.#options.context();
     const wanted = podLimits(pod);
     await this.#options.limitPod(now ? roomFor(now, wanted) : wanted);
   }
 
   /**
-   * Throws `RuntimeError` if the container would be a host process and may not. Every container of
-   * a pod passes here, whatever has chosen its runtime.
+   * Throws `RuntimeError` if the container would be a host process and may not. This check runs for
+   * every container, however its runtime was chosen.
    */
   async #checkHostProcesses(): Promise<void> {
     const { pod, sources, handler } = this.#options.context();
@@ -199,7 +199,7 @@ export class ContainerLifecycle {
   }
 
   /** Reports ignored fields of an ephemeral container. For other containers, this is done once per pod. */
-  #tellIgnored(pod: Pod): void {
+  #reportIgnoredFields(pod: Pod): void {
     const { event } = this.#dependencies;
     const { securityFields } = this.#options.context().handler.features;
     const ignored = ignoredOf(pod, "ephemeralContainers", securityFields);
@@ -207,7 +207,7 @@ export class ContainerLifecycle {
   }
 
   /** Runs postStart. If it fails, the container is stopped and restarted according to its restart policy. */
-  async #postStart(container: Container, containerId: string): Promise<void> {
+  async #runPostStart(container: Container, containerId: string): Promise<void> {
     const { runtime, event } = this.#dependencies;
     if (await this.#runHook(container, "postStart", { containerId })) return;
     const reason = "FailedPostStartHook";

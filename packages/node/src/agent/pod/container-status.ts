@@ -25,7 +25,7 @@ export interface ContainerStatusOptions {
   /** Prefix of container ids, for example `process` in `process://…`. */
   readonly scheme: string;
   /** Whether the runtime supports recursive read-only mounts. */
-  readonly canMountWhollyReadOnly?: boolean | undefined;
+  readonly supportsRecursiveReadOnly?: boolean | undefined;
   /** Whether a container that has not run yet waits for init containers. */
   readonly isInitializing: boolean;
 }
@@ -68,7 +68,7 @@ export function containerStatus(
   };
 }
 
-/** Returns the fields that are only known after the container was created. */
+/** Returns the status fields that exist only for a created container. */
 function factsOf(
   { id, user, annotations, imageRef }: ContainerState,
   container: Container,
@@ -92,11 +92,11 @@ function factsOf(
  */
 function mountsOf(
   { volumeMounts = [] }: Container,
-  { canMountWhollyReadOnly = false }: ContainerStatusOptions,
+  { supportsRecursiveReadOnly = false }: ContainerStatusOptions,
 ): NonNullable<ContainerStatus["volumeMounts"]> {
   return volumeMounts.map(({ name, mountPath, readOnly, recursiveReadOnly: wanted }) => {
-    const isWholly = canMountWhollyReadOnly && (wanted ?? "Disabled") !== "Disabled";
-    const recursiveReadOnly = isWholly ? "Enabled" : "Disabled";
+    const isRecursive = supportsRecursiveReadOnly && (wanted ?? "Disabled") !== "Disabled";
+    const recursiveReadOnly = isRecursive ? "Enabled" : "Disabled";
     return { name, mountPath, ...(readOnly ? { readOnly, recursiveReadOnly } : {}) };
   });
 }
@@ -116,7 +116,7 @@ function presentState(container: Container, place: Place): ApiContainerState {
   if (current?.phase === "running") {
     return { running: { startedAt: timeText(current.startedAtMs ?? 0) } };
   }
-  if (current === undefined && isLeftOut(container, place)) return { terminated: NEVER_SEEN };
+  if (current === undefined && willNeverStart(container, place)) return { terminated: NEVER_SEEN };
   const failure = observation.startFailures.get(container.name);
   if (failure && !isFailureOf(failure, current)) {
     return { waiting: waitingFor(failure, container, observation.nowMs) };
@@ -132,7 +132,7 @@ function presentState(container: Container, place: Place): ApiContainerState {
 }
 
 /** Whether the container will never start because the pod has already ended (the kubelet's TerminatePod). */
-function isLeftOut({ name }: Container, { observation, options }: Place): boolean {
+function willNeverStart({ name }: Container, { observation, options }: Place): boolean {
   const { pod, eviction, busy } = observation;
   const isOver = eviction !== undefined || pod.status?.phase === "Failed";
   return isOver && !options.isInitializing && !busy.has(name);

@@ -31,8 +31,9 @@ interface HandlerPlace {
 }
 
 /**
- * A pod that can only be host processes gets them even if they are forbidden. Its containers then
- * wait with that reason (container-lifecycle.ts). Rejects while the permission is unknown.
+ * A pod that can only run as host processes gets that handler even if it is forbidden. Its
+ * containers then wait with that reason (container-lifecycle.ts). Rejects while the permission is
+ * unknown.
  */
 export async function findHandler(
   pod: Pod,

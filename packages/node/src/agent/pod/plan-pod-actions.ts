@@ -72,9 +72,9 @@ export interface PodPlan {
 
 export function planPod(observation: PodObservation): PodPlan {
   const { pod } = observation;
-  if (isTerminating(pod)) return planEnd(observation);
+  if (isTerminating(pod)) return planTermination(observation);
   // The object and its logs stay until somebody deletes the pod.
-  if (observation.eviction || isDone(observation)) return planRest(observation);
+  if (observation.eviction || isDone(observation)) return planStopRemaining(observation);
   if (!observation.sandbox || observation.sandbox.isReady === false)
     return planSandbox(observation);
   if (observation.volumes !== "ready") return plan([{ kind: "prepare-volumes" }]);
@@ -145,12 +145,16 @@ export function delayMsAfter(
   ended: ContainerState,
 ): number {
   const isEndedByAgent =
-    observation.replaced.has(ended.id) || isVictim(observation, container, ended);
+    observation.replaced.has(ended.id) || isRestartedByOther(observation, container, ended);
   return isEndedByAgent ? 0 : restartDelayMs(ended);
 }
 
 /** Whether the container restarts only because another one has restarted all. */
-function isVictim({ reset }: PodObservation, container: Container, ended: ContainerState): boolean {
+function isRestartedByOther(
+  { reset }: PodObservation,
+  container: Container,
+  ended: ContainerState,
+): boolean {
   return reset.has(ended.id) && !restartsAll(container, ended.exitCode ?? 137);
 }
 
@@ -286,7 +290,7 @@ function planRunning(
   return [stop(pod, container, { containerId, message, graceSeconds })];
 }
 
-/** Containers change first: they have enough room until then (`roomFor`). */
+/** Containers are resized before the pod. The pod's limits fit both sizes until then (`roomFor`). */
 function planPodSize(observation: PodObservation): PodAction[] {
   const { pod, sandbox, containers } = observation;
   const isKnown = sandbox?.limits !== undefined;
@@ -309,8 +313,8 @@ function planRestart(
     wakes.push(readyAtMs);
     return [];
   }
-  // The backoff of a victim does not grow.
-  const previous = isVictim(observation, container, ended) ? undefined : ended;
+  // The backoff does not grow if another container has caused the restart.
+  const previous = isRestartedByOther(observation, container, ended) ? undefined : ended;
   return [{ kind: "start-container", container, attempt: ended.attempt + 1, previous }];
 }
 
@@ -318,7 +322,7 @@ function planRestart(
  * Stops the main containers together, and then the sidecars one by one in the reverse order of
  * their start.
  */
-function planEnd(observation: PodObservation): PodPlan {
+function planTermination(observation: PodObservation): PodPlan {
   const { pod } = observation;
   const inits = pod.spec?.initContainers ?? [];
   const sidecars = inits.filter((init) => isSidecar(pod, init));
@@ -351,8 +355,8 @@ function planEnd(observation: PodObservation): PodPlan {
 }
 
 /** Stops the remaining containers, but keeps their files. */
-function planRest(observation: PodObservation): PodPlan {
-  const { actions } = planEnd(observation);
+function planStopRemaining(observation: PodObservation): PodPlan {
+  const { actions } = planTermination(observation);
   if (!actions.some(({ kind }) => kind === "teardown")) return plan(actions);
   return plan(observation.sandbox?.isReady ? [{ kind: "stop-sandbox" }] : []);
 }

@@ -101,10 +101,10 @@ describe("podStatus()", () => {
       ...pod,
       spec: { containers: [{ name: "main", image: "none", volumeMounts }] },
     };
-    const told = (canMountWhollyReadOnly: boolean): unknown =>
+    const told = (supportsRecursiveReadOnly: boolean): unknown =>
       podStatus(observe(mounted, 10 * SECOND_MS, undefined), {
         ...CONTEXT,
-        canMountWhollyReadOnly,
+        supportsRecursiveReadOnly,
       }).containerStatuses?.[0]?.volumeMounts?.map((one) => one.recursiveReadOnly);
     expect(told(true)).toEqual([undefined, "Disabled", "Enabled"]);
     expect(told(false)).toEqual([undefined, "Disabled", "Disabled"]);

@@ -19,7 +19,7 @@ export interface PodStatusContext {
   /** Prefix of container ids, for example `process` in `process://…`. */
   readonly scheme: string;
   /** Whether the runtime supports recursive read-only mounts. */
-  readonly canMountWhollyReadOnly?: boolean | undefined;
+  readonly supportsRecursiveReadOnly?: boolean | undefined;
 }
 
 export function podStatus(observation: PodObservation, context: PodStatusContext): PodStatus {
@@ -27,8 +27,8 @@ export function podStatus(observation: PodObservation, context: PodStatusContext
   if (pod.status && isLeftover(observation)) return pod.status;
   const spec = pod.spec;
   const initialized = isInitialized(observation);
-  const { scheme, canMountWhollyReadOnly } = context;
-  const runtime = { scheme, canMountWhollyReadOnly };
+  const { scheme, supportsRecursiveReadOnly } = context;
+  const runtime = { scheme, supportsRecursiveReadOnly };
   const containerStatuses = (spec?.containers ?? []).map((container) =>
     containerStatus(observation, container, { ...runtime, isInitializing: !initialized }),
   );

@@ -20,7 +20,7 @@ import { ContainerLifecycle } from "./container-lifecycle.js";
 import type { ImagePuller } from "./images/image-puller.js";
 import { lastLogLines } from "./last-log-lines.js";
 import type { NodeContext, PodDevices, PodSources } from "./node-context.js";
-import { activeDeadlineMs, type PodAction, planPod } from "./plan-pod-actions.js";
+import { activeDeadlineMs, planPod, type PodAction } from "./plan-pod-actions.js";
 import { RESIZE_IN_PROGRESS } from "./pod-conditions.js";
 import type { PodEvent, PodEventSink } from "./pod-event.js";
 import { PodLoop } from "./pod-loop.js";
@@ -70,7 +70,7 @@ export interface PodWorkerDependencies {
   readonly devices?: PodDevices | undefined;
   readonly event: (pod: Pod, event: PodEvent) => void;
   /** Returns the reason why the requested resources are not available now. Undefined if they are. */
-  readonly judgeResize: (pod: Pod) => PendingResize | undefined;
+  readonly admitResize: (pod: Pod) => PendingResize | undefined;
   /** Called with the status after each pass, even if nothing has changed. */
   readonly onStatus: (pod: Stored<Pod>, status: PodStatus) => void;
   /** Called once, when everything has ended and is cleaned up. The API object may then be deleted. */
@@ -98,13 +98,13 @@ export class PodWorker {
   readonly #volumes: PodVolumes;
   readonly #closing = new AbortController();
   /** Termination messages, keyed by container id. */
-  readonly #messages = new Map<string, string>();
+  readonly #terminationMessages = new Map<string, string>();
   readonly #replaced = new Set<string>();
   readonly #reset: ResetContainers;
   readonly #createdAtMs: number;
   #eviction: PodObservation["eviction"];
   #sandbox: Sandbox | undefined;
-  readonly #sandboxTries = new SandboxBackoff();
+  readonly #sandboxBackoff = new SandboxBackoff();
   #running: readonly ContainerState[] = [];
   #isForgotten = false;
   #finished = false;
@@ -119,7 +119,7 @@ export class PodWorker {
     this.#event = (event) => dependencies.event(this.#pod, event);
     this.#allocation = new PodAllocation(pod, {
       podDir: options.podDir,
-      judge: dependencies.judgeResize,
+      admit: dependencies.admitResize,
       event: this.#event,
     });
     this.#loop = new PodLoop({
@@ -184,7 +184,7 @@ export class PodWorker {
   }
 
   update(pod: Stored<Pod>): void {
-    this.#allocation.wish(pod);
+    this.#allocation.setDesired(pod);
     this.kick();
   }
 
@@ -227,15 +227,15 @@ export class PodWorker {
     const { clock } = this.#dependencies;
     await this.#refreshSandbox();
     this.#checkDeadline();
-    if (this.isActive) this.#allocation.review();
+    if (this.isActive) this.#allocation.tryAllocate();
     let observation = await this.#observe();
     this.#probes.keep(this.#pod, this.#running, this.#sandbox?.ip ?? "");
     observation = { ...observation, probes: this.#probes.results };
     const { actions, wakeAtMs } = planPod(observation);
     // A container without probes is reported as running and ready in a single step, as in the
     // kubelet.
-    if (!this.#probes.isStarting) this.#report(observation);
-    for (const action of actions) this.#act(action);
+    if (!this.#probes.isStarting) this.#reportStatus(observation);
+    for (const action of actions) this.#applyAction(action);
     const isDeferred = this.#allocation.pending?.reason === "Deferred";
     const resizeAtMs = isDeferred ? observation.nowMs + RESIZE_RETRY_MS : undefined;
     const wakes = [wakeAtMs, resizeAtMs, this.#refreshVolumes(observation.nowMs)];
@@ -259,27 +259,27 @@ export class PodWorker {
   async #observe(): Promise<PodObservation> {
     const all = await this.#dependencies.runtime.listContainers();
     const own = all.filter(({ sandboxId }) => sandboxId === this.#sandbox?.id);
-    const containers = own.map((one) => (this.#isOld(one) ? withoutBackoff(one) : one));
+    const containers = own.map((one) => (this.#endedBeforeWorker(one) ? withoutBackoff(one) : one));
     this.#running = containers.filter(({ phase }) => phase === "running");
     const ended = containers.filter((one) => one.phase === "exited" && isAttempt(one));
-    for (const id of this.#messages.keys()) {
-      if (!ended.some((one) => one.id === id)) this.#messages.delete(id);
+    for (const id of this.#terminationMessages.keys()) {
+      if (!ended.some((one) => one.id === id)) this.#terminationMessages.delete(id);
     }
-    for (const container of ended) this.#hearLastWords(container);
+    for (const container of ended) this.#readTerminationMessage(container);
     const { serving } = this;
     return {
       pod: this.#pod,
       reported: this.#reported,
       nowMs: this.#dependencies.clock.wallMs(),
       sandbox: this.#sandbox,
-      sandboxRetryAtMs: this.#sandboxTries.nextAtMs,
+      sandboxRetryAtMs: this.#sandboxBackoff.nextAtMs,
       containers,
       probes: new Map(),
       startFailures: this.#containers.startFailures,
       busy: this.#loop.busy,
       replaced: this.#replaced,
       reset: this.#reset.ids,
-      messages: this.#messages,
+      messages: this.#terminationMessages,
       withoutPort: serving ? await this.#dependencies.ports.withoutPort(serving) : new Set(),
       volumes: this.#volumes.state,
       pendingResize: this.#allocation.pending,
@@ -288,28 +288,34 @@ export class PodWorker {
   }
 
   /** Whether the container ended before this worker existed. */
-  #isOld({ phase, finishedAtMs = 0 }: ContainerState): boolean {
+  #endedBeforeWorker({ phase, finishedAtMs = 0 }: ContainerState): boolean {
     return phase === "exited" && finishedAtMs < this.#createdAtMs;
   }
 
   /** Reads the termination message of an ended container, once. */
-  #hearLastWords(ended: ContainerState): void {
+  #readTerminationMessage(ended: ContainerState): void {
     const container = allContainers(this.#pod).find(({ name }) => name === ended.name);
-    if (!container || this.#messages.has(ended.id)) return;
+    if (!container || this.#terminationMessages.has(ended.id)) return;
     const onError = (error: unknown): void =>
       this.#dependencies.logger.warn("termination message could not be saved", {
         error: errorText(error),
       });
     const place = { pod: this.#pod, podDir: this.#options.podDir, onError };
-    this.#messages.set(ended.id, terminationMessage(place, container, ended));
+    this.#terminationMessages.set(ended.id, terminationMessage(place, container, ended));
     const sandbox = this.#sandbox;
     // The previous agent has already reported old containers.
-    if (ended.exitCode === 0 || this.#isOld(ended) || isTerminating(this.#pod) || !sandbox) return;
+    if (
+      ended.exitCode === 0 ||
+      this.#endedBeforeWorker(ended) ||
+      isTerminating(this.#pod) ||
+      !sandbox
+    )
+      return;
     const inUse = addressInUse(lastLogLines(ended.logPath));
     if (!inUse) return;
     const target = { pod: this.#pod, sandbox, containers: [] };
     const told = { container: container.name, inUse };
-    this.#loop.run("tell taken port", () => this.#dependencies.ports.tellTaken(target, told));
+    this.#loop.run("tell taken port", () => this.#dependencies.ports.reportTaken(target, told));
   }
 
   async #refreshSandbox(): Promise<void> {
@@ -342,17 +348,17 @@ export class PodWorker {
     this.#event({ type: "Normal", reason, message });
   }
 
-  #report(observation: PodObservation): void {
+  #reportStatus(observation: PodObservation): void {
     const { runtime, onStatus } = this.#dependencies;
     const { hostIp, hostIps } = this.#options.node;
     const before = this.#reported;
     const { features } = handlerOf(runtime, this.#sandbox?.handler);
-    const { scheme, hasWhollyReadOnlyMounts: canMountWhollyReadOnly } = features;
+    const { scheme, hasRecursiveReadOnlyMounts: supportsRecursiveReadOnly } = features;
     this.#reported = podStatus(observation, {
       hostIp,
       hostIps,
       scheme,
-      canMountWhollyReadOnly,
+      supportsRecursiveReadOnly,
     });
     const isResizing = this.#reported.conditions?.some(({ type }) => type === RESIZE_IN_PROGRESS);
     if (!isResizing) this.#allocation.finish();
@@ -372,7 +378,7 @@ export class PodWorker {
     this.#loop.runOnce("devices", () => devices.release(this.#pod.metadata.uid));
   }
 
-  #act(action: PodAction): void {
+  #applyAction(action: PodAction): void {
     switch (action.kind) {
       case "run-sandbox":
         return this.#loop.runOnce("sandbox", () => this.#runSandbox());
@@ -404,12 +410,12 @@ export class PodWorker {
       const handlerBefore = this.#sandbox?.handler;
       const place = { ...this.#options, sources, users, handlerBefore };
       await startPodSandbox(this.#pod, place, { runtime, event: this.#event });
-      this.#sandboxTries.succeed();
+      this.#sandboxBackoff.succeed();
     } catch (error) {
       if (this.#closed) return; // The next agent continues.
       const message = `Failed to create pod sandbox: ${errorText(error)}`;
       this.#event({ type: "Warning", reason: "FailedCreatePodSandBox", message });
-      this.#sandboxTries.fail(clock.wallMs());
+      this.#sandboxBackoff.fail(clock.wallMs());
       logger.warn("pod sandbox could not be created", { error: errorText(error) });
     }
     await this.#refreshSandbox();
@@ -446,7 +452,7 @@ export class PodWorker {
 
   async #teardown(): Promise<void> {
     const { runtime, onFinished, devices } = this.#dependencies;
-    this.#report(await this.#observe());
+    this.#reportStatus(await this.#observe());
     await devices?.release(this.#pod.metadata.uid);
     if (this.#sandbox) await runtime.removePodSandbox(this.#sandbox.id);
     await removeMountedFolder(this.#options.podDir);
@@ -467,7 +473,7 @@ export class PodWorker {
       isIsolated: features.unpacksImages,
       isRunning: this.#running.length > 0,
       hasPodUser: features.hasPodUser,
-      canMountWhollyReadOnly: features.hasWhollyReadOnlyMounts,
+      supportsRecursiveReadOnly: features.hasRecursiveReadOnlyMounts,
       node: this.#options.node,
       sources: this.#dependencies.sources,
     };

@@ -1,6 +1,6 @@
 /**
- * The containers of a pod from before all of them were restarted (KEP-5532). Their ids are saved in
- * the pod's folder, so that the next agent does not take such a restart for unfinished.
+ * The containers that existed before a restart of all containers of the pod (KEP-5532). Their ids
+ * are saved in the pod's folder, so that the next agent knows that the restart is complete.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";

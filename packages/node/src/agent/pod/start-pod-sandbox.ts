@@ -44,7 +44,7 @@ export async function startPodSandbox(
     ? { handler: place.handlerBefore }
     : await findHandler(pod, { ...place, runtime });
   const { features } = handlerOf(runtime, runtimeHandler);
-  const hasOwnUsers = wantsOwnUsers(pod, features, runtimeHandler);
+  const hasOwnUsers = wantsUserNamespace(pod, features, runtimeHandler);
   const config: PodSandboxConfig = {
     name,
     namespace,
@@ -65,7 +65,9 @@ export async function startPodSandbox(
     sharedPid: shareProcessNamespace === true,
   };
   if (hasOwnUsers) {
-    await users.during(uid, (userNamespace) => runtime.runPodSandbox({ ...config, userNamespace }));
+    await users.withRange(uid, (userNamespace) =>
+      runtime.runPodSandbox({ ...config, userNamespace }),
+    );
   } else {
     await runtime.runPodSandbox(config);
   }
@@ -102,7 +104,7 @@ export async function startPodSandbox(
  * not support it, this throws the kubelet's error: otherwise its containers would run as users of
  * the machine.
  */
-function wantsOwnUsers(
+function wantsUserNamespace(
   { spec }: Pod,
   { hasUserNamespaces = false, unpacksImages }: RuntimeFeatures,
   handler: string | undefined,

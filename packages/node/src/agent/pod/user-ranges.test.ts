@@ -16,7 +16,7 @@ describe("UserRanges", () => {
     const uids = Array.from({ length: 200 }, (_, at) => `pod-${at}`);
     await Promise.all(
       uids.map((uid) =>
-        ranges.during(uid, async (range) => void sandboxes.push(sandbox(uid, range))),
+        ranges.withRange(uid, async (range) => void sandboxes.push(sandbox(uid, range))),
       ),
     );
     const first = sandboxes.map(({ config }) => config.userNamespace?.hostId ?? 0);
@@ -28,18 +28,18 @@ describe("UserRanges", () => {
   it("keeps a pod's range when its sandbox is recreated, even after a restart", async () => {
     const range = { hostId: 131_072, length: 65_536 };
     const ranges = new UserRanges({ listPodSandboxes: async () => [sandbox("a", range)] });
-    expect(await ranges.during("a", async (given) => given)).toEqual(range);
+    expect(await ranges.withRange("a", async (given) => given)).toEqual(range);
   });
 
   it("releases a range if the sandbox creation fails", async () => {
     const ranges = new UserRanges({ listPodSandboxes: async () => [] });
-    const failing = ranges.during("a", async ({ hostId }) => {
+    const failing = ranges.withRange("a", async ({ hostId }) => {
       throw new Error(String(hostId));
     });
     const { message } = await failing.then(
       () => new Error("made"),
       (error: Error) => error,
     );
-    expect(await ranges.during("a", async ({ hostId }) => String(hostId))).toBe(message);
+    expect(await ranges.withRange("a", async ({ hostId }) => String(hostId))).toBe(message);
   });
 });

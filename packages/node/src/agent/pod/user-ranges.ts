@@ -19,7 +19,7 @@ const LAST = 0x6fff;
 export class UserRanges {
   readonly #runtime: Pick<ContainerRuntime, "listPodSandboxes">;
   /** Ranges of pods whose sandboxes are being created, keyed by uid. */
-  readonly #given = new Map<string, IdRange>();
+  readonly #reserved = new Map<string, IdRange>();
   /**
    * Choosing and releasing a range exclude each other. Otherwise a range could look free while its
    * new sandbox is not in the list that was read.
@@ -34,12 +34,12 @@ export class UserRanges {
    * Reserves a range while `use` creates the pod's sandbox, and returns the result of `use`. A pod
    * that already has a sandbox keeps its range.
    */
-  async during<T>(uid: string, use: (range: IdRange) => Promise<T>): Promise<T> {
+  async withRange<T>(uid: string, use: (range: IdRange) => Promise<T>): Promise<T> {
     const range = await this.#mutex.run(() => this.#choose(uid));
     try {
       return await use(range);
     } finally {
-      void this.#mutex.run(async () => this.#given.delete(uid));
+      void this.#mutex.run(async () => this.#reserved.delete(uid));
     }
   }
 
@@ -47,9 +47,9 @@ export class UserRanges {
     const sandboxes = await this.#runtime.listPodSandboxes();
     const known = sandboxes.map(({ config }) => config);
     const own = known.find((one) => one.uid === uid)?.userNamespace;
-    const taken = [...known.map(({ userNamespace }) => userNamespace), ...this.#given.values()];
+    const taken = [...known.map(({ userNamespace }) => userNamespace), ...this.#reserved.values()];
     const range = own ?? freeRange(uid, new Set(taken.map((one) => one?.hostId)));
-    this.#given.set(uid, range);
+    this.#reserved.set(uid, range);
     return range;
   }
 }

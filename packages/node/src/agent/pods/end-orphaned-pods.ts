@@ -104,7 +104,7 @@ async function endPod(
       users: new UserRanges(runtime),
       probeCounts: new ProbeMetrics(),
       event: () => {},
-      judgeResize: () => undefined,
+      admitResize: () => undefined,
       onStatus: () => {},
       onFinished: () => {},
     },

@@ -1,6 +1,6 @@
 /**
- * The question whether Pod Security allows host processes in a pod's namespace, and how to read its
- * answer. Pure.
+ * Builds the request that checks whether Pod Security allows host processes in a namespace, and
+ * parses the result. Pure.
  *
  * A node may not read namespaces, and no client can read the cluster's default level. But every node
  * may create mirror pods, also on kube-apiserver. So it tries one in a dry run that violates
@@ -44,7 +44,7 @@ const LATER = new RegExp(
 
 /**
  * Returns the level that the namespace enforces, from the error of the dry run. Undefined if the
- * error does not tell.
+ * error names no level.
  */
 export function levelOfRefusal(error: unknown): string | undefined {
   if (!isApiError(error)) return undefined;

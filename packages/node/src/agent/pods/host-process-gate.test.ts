@@ -47,16 +47,16 @@ describe("HostProcessGate", () => {
   ])("interprets the server's response %s as %s", async (refusal, kind) => {
     const { server, gate } = open();
     server.refusal = refusal;
-    expect(await gate.judge(pod("a"))).toMatchObject({ kind });
+    expect(await gate.check(pod("a"))).toMatchObject({ kind });
   });
 
   it("without a response, allows only pods that were allowed last time", async () => {
     const { server, gate } = open();
     const kinds = async (refusal: string, uid: string) => {
       server.refusal = refusal;
-      return (await gate.judge(pod(uid))).kind;
+      return (await gate.check(pod(uid))).kind;
     };
-    await gate.judge(pod("a"));
+    await gate.check(pod("a"));
     expect([await kinds("down", "a"), await kinds("down", "b")]).toEqual(["allowed", "unknown"]);
     expect([await kinds(VIOLATION, "a"), await kinds("down", "a")]).toEqual([
       "forbidden",
@@ -74,7 +74,7 @@ it("stopForbiddenProcesses() checks once per namespace, and stops pods once it i
       clock,
       logger: silentLogger,
       pods: async () => [pod("a"), pod("b")],
-      judge: (one) => gate.judge(one),
+      judge: (one) => gate.check(one),
       evict: ({ metadata }) => stopped.push(metadata.name),
     },
     closing.signal,

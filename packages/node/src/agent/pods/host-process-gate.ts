@@ -25,7 +25,10 @@ const ALLOWED: HostProcessVerdict = { kind: "allowed" };
 export class HostProcessGate {
   readonly #policy: HostProcessPolicy;
   readonly #dependencies: HostProcessGateDependencies;
-  /** Uids of pods whose last answer was "allowed". They restart also while the API server is away. */
+  /**
+   * Uids of pods whose last answer was "allowed". These pods can restart while the API server is
+   * unreachable.
+   */
   readonly #allowed = new Set<string>();
 
   constructor(policy: HostProcessPolicy, dependencies: HostProcessGateDependencies) {
@@ -33,8 +36,8 @@ export class HostProcessGate {
     this.#dependencies = dependencies;
   }
 
-  /** Asks anew each time, because a namespace can get its label at any moment. Never rejects. */
-  async judge(pod: Pod): Promise<HostProcessVerdict> {
+  /** Does not cache the result, because a namespace can get its label at any moment. Never rejects. */
+  async check(pod: Pod): Promise<HostProcessVerdict> {
     if (this.#policy === "never") return forbidden("its node runs with --host-processes=never");
     const { uid = "", namespace } = pod.metadata;
     try {

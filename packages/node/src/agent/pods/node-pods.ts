@@ -12,7 +12,7 @@ import type { Node, Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, sleep, TaskGroup } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { EventRecorder } from "@sagong/client/controller";
-import { admitPod, judgeResize, type NodeRoom, type Refusal } from "../pod/admit-pod.js";
+import { admitPod, admitResize, type NodeRoom, type Refusal } from "../pod/admit-pod.js";
 import { chooseHandler } from "../pod/find-handler.js";
 import type { ImageAccess } from "../pod/images/image-access.js";
 import { ImagePuller } from "../pod/images/image-puller.js";
@@ -81,17 +81,17 @@ export class NodePods {
   readonly #tasks: TaskGroup;
   readonly #closing = new AbortController();
   /** Uids of pods that a previous agent had accepted. */
-  #taken: ReadonlySet<string> = new Set();
+  #recoveredUids: ReadonlySet<string> = new Set();
 
   constructor(options: NodePodsOptions, dependencies: NodePodsDependencies) {
     const { runtime, logger } = dependencies;
     this.#options = options;
     this.#dependencies = dependencies;
     this.#admission = new PodAdmission({
-      judge: (pod, node) => this.#refusalOf(pod, node),
+      admit: (pod, node) => this.#findRefusal(pod, node),
       readNode: () => dependencies.readNode(),
       onDecision: (pod, refusal) => {
-        if (!this.#closing.signal.aborted) this.#decided(pod, refusal);
+        if (!this.#closing.signal.aborted) this.#onAdmissionResult(pod, refusal);
       },
       onError: (error) => logger.warn("node could not be read", { error: errorText(error) }),
     });
@@ -101,7 +101,12 @@ export class NodePods {
       ...dependencies,
       pods: () => [...this.#workers.values()].flatMap(({ serving }) => serving ?? []),
       event: (pod, { reason, message, container }) =>
-        this.#tell(pod, { container: { name: container }, type: "Warning", reason, message }),
+        this.#recordEvent(pod, {
+          container: { name: container },
+          type: "Warning",
+          reason,
+          message,
+        }),
       onChange: (uid) => this.#workers.get(uid)?.kick(),
     });
     this.#tasks = new TaskGroup((error, name) =>
@@ -125,28 +130,28 @@ export class NodePods {
 
   evict(pod: Stored<Pod>, end: PodEnd): void {
     const { reason, message } = end;
-    this.#tell(pod, { type: "Warning", reason, message });
+    this.#recordEvent(pod, { type: "Warning", reason, message });
     this.#workers.get(pod.metadata.uid)?.evict(end);
   }
 
-  /** Must be called before the first `take`. */
+  /** Must be called before the first `add`. */
   async recover(): Promise<void> {
     const sandboxes = await this.#dependencies.runtime.listPodSandboxes();
-    this.#taken = new Set(sandboxes.map(({ config }) => config.uid));
+    this.#recoveredUids = new Set(sandboxes.map(({ config }) => config.uid));
   }
 
-  take(uid: string, now: Stored<Pod> | undefined): void {
+  onPodChange(uid: string, now: Stored<Pod> | undefined): void {
     const worker = this.#workers.get(uid);
     if (!now) {
       if (!this.#admission.forget(uid)) worker?.forget();
-    } else if (!worker) this.#admission.take(now);
+    } else if (!worker) this.#admission.add(now);
     else if (worker.pod.metadata.resourceVersion !== now.metadata.resourceVersion) {
       worker.update(now);
     }
   }
 
   /** Called when services have changed, and therefore the ports that must be watched. */
-  servicesChanged(): void {
+  onServicesChanged(): void {
     if (this.#workers.size > 0) this.#ports.wake();
   }
 
@@ -178,7 +183,7 @@ export class NodePods {
     const dependencies = {
       ...this.#dependencies,
       pods: () => this.#listHostProcesses(),
-      judge: (pod: Pod) => hostProcesses.judge(pod),
+      judge: (pod: Pod) => hostProcesses.check(pod),
       evict: (pod: Stored<Pod>, end: PodEnd) => this.evict(pod, end),
     };
     this.#tasks.run("host processes", () =>
@@ -214,17 +219,17 @@ export class NodePods {
   }
 
   /** Decides whether to refuse a new pod. Pods that already run were accepted before and stay. */
-  #refusalOf(pod: Stored<Pod>, node?: Node): Refusal | undefined {
+  #findRefusal(pod: Stored<Pod>, node?: Node): Refusal | undefined {
     const { phase } = pod.status ?? {};
     const isOver = phase === "Succeeded" || phase === "Failed" || isTerminating(pod);
-    if (isOver || this.#taken.has(pod.metadata.uid)) return undefined;
+    if (isOver || this.#recoveredUids.has(pod.metadata.uid)) return undefined;
     const room = this.#roomFor(pod);
     return this.#dependencies.refusal?.(pod) ?? admitPod(pod, node ? { ...room, node } : room);
   }
 
-  #decided(pod: Stored<Pod>, refusal: Refusal | undefined): void {
+  #onAdmissionResult(pod: Stored<Pod>, refusal: Refusal | undefined): void {
     if (!refusal) return this.#add(pod).kick();
-    this.#tell(pod, { type: "Warning", ...refusal });
+    this.#recordEvent(pod, { type: "Warning", ...refusal });
     this.#add(pod, { ...refusal, message: `Pod was rejected: ${refusal.message}` }).kick();
   }
 
@@ -266,25 +271,25 @@ export class NodePods {
         users: this.#users,
         logger: logger.with({ pod: keyText(keyOf(pod)) }),
         sources: sources(namespace),
-        event: (target, event) => this.#tell(target, event),
-        judgeResize: (target) => judgeResize(target, this.#roomFor(target)),
+        event: (target, event) => this.#recordEvent(target, event),
+        admitResize: (target) => admitResize(target, this.#roomFor(target)),
         onStatus: (target, status) => {
           this.#dependencies.metrics?.followPod(target, status);
           statuses.set(target, status);
         },
-        onFinished: (target) => this.#tasks.run("finish", () => this.#finish(uid, target)),
+        onFinished: (target) => this.#tasks.run("finish", () => this.#deletePodObject(uid, target)),
       },
     );
     this.#workers.set(uid, worker);
     return worker;
   }
 
-  #tell(pod: Pod, { container, ...event }: PodEvent): void {
+  #recordEvent(pod: Pod, { container, ...event }: PodEvent): void {
     this.#dependencies.events.record({ about: podReference(pod, container), ...event });
   }
 
-  /** Last step of a graceful deletion: the pod is cleaned up on this node, so its object may be deleted. */
-  async #finish(uid: string, pod: Pod): Promise<void> {
+  /** Deletes the pod's API object after the node has cleaned up. This ends a graceful deletion. */
+  async #deletePodObject(uid: string, pod: Pod): Promise<void> {
     const { statuses, clock } = this.#dependencies;
     await statuses.flush(uid, this.#closing.signal);
     statuses.remove(uid);

@@ -11,7 +11,7 @@ const pod = (uid: string, zone: string): Stored<Pod> =>
     metadata: { uid },
     spec: { containers: [], nodeSelector: { zone } },
   });
-const judge = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
+const admit = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
   spec?.nodeSelector?.["zone"] === node.metadata.labels?.["zone"]
     ? undefined
     : { reason: "NodeAffinity", message: "other labels" };
@@ -19,17 +19,17 @@ const judge = ({ spec }: Pod, node = labelled("old")): Refusal | undefined =>
 it("rereads the node before it rejects a pod because of labels", async () => {
   const decisions: string[] = [];
   const admission = new PodAdmission({
-    judge,
+    admit,
     readNode: async () => labelled("new"),
     onDecision: ({ metadata }, refusal) =>
       decisions.push(`${metadata.uid}: ${refusal?.reason ?? "accepted"}`),
     onError: () => {},
   });
-  admission.take(pod("a", "old"));
+  admission.add(pod("a", "old"));
   expect(decisions).toEqual(["a: accepted"]);
-  admission.take(pod("b", "new"));
-  admission.take(pod("c", "third"));
-  admission.take(pod("d", "new"));
+  admission.add(pod("b", "new"));
+  admission.add(pod("c", "third"));
+  admission.add(pod("d", "new"));
   expect(admission.forget("d")).toBe(true);
   await admission.settled();
   expect(decisions).toEqual(["a: accepted", "b: accepted", "c: NodeAffinity"]);

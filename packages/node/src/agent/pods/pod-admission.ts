@@ -10,7 +10,7 @@ import type { Refusal } from "../pod/admit-pod.js";
 
 export interface PodAdmissionDependencies {
   /** Decides with the known node, or with `node` if it is given. */
-  readonly judge: (pod: Stored<Pod>, node?: Node) => Refusal | undefined;
+  readonly admit: (pod: Stored<Pod>, node?: Node) => Refusal | undefined;
   readonly readNode: () => Promise<Node>;
   /** Called once for each pod, unless it is deleted before. */
   readonly onDecision: (pod: Stored<Pod>, refusal: Refusal | undefined) => void;
@@ -20,7 +20,7 @@ export interface PodAdmissionDependencies {
 export class PodAdmission {
   readonly #dependencies: PodAdmissionDependencies;
   /** Pods without a decision, by uid. Their objects may change in the meantime. */
-  readonly #open = new Map<string, Stored<Pod>>();
+  readonly #undecided = new Map<string, Stored<Pod>>();
   readonly #tasks: TaskGroup;
 
   constructor(dependencies: PodAdmissionDependencies) {
@@ -29,22 +29,22 @@ export class PodAdmission {
   }
 
   /** Takes a new pod, or a change of one without a decision. */
-  take(pod: Stored<Pod>): void {
+  add(pod: Stored<Pod>): void {
     const { uid } = pod.metadata;
-    const { judge, onDecision } = this.#dependencies;
-    if (this.#open.has(uid)) {
-      this.#open.set(uid, pod);
+    const { admit, onDecision } = this.#dependencies;
+    if (this.#undecided.has(uid)) {
+      this.#undecided.set(uid, pod);
       return;
     }
-    const refusal = judge(pod);
+    const refusal = admit(pod);
     if (refusal?.reason !== "NodeAffinity") return onDecision(pod, refusal);
-    this.#open.set(uid, pod);
+    this.#undecided.set(uid, pod);
     this.#tasks.run("read node", () => this.#decideAgain(uid, refusal));
   }
 
   /** Returns whether the pod had no decision yet. It will get none. */
   forget(uid: string): boolean {
-    return this.#open.delete(uid);
+    return this.#undecided.delete(uid);
   }
 
   settled(): Promise<void> {
@@ -52,14 +52,14 @@ export class PodAdmission {
   }
 
   async #decideAgain(uid: string, before: Refusal): Promise<void> {
-    const { judge, readNode, onDecision, onError } = this.#dependencies;
+    const { admit, readNode, onDecision, onError } = this.#dependencies;
     const node = await readNode().catch((error: unknown) => {
       onError(error);
       return undefined;
     });
-    const pod = this.#open.get(uid);
+    const pod = this.#undecided.get(uid);
     if (!pod) return;
-    this.#open.delete(uid);
-    onDecision(pod, node ? judge(pod, node) : before);
+    this.#undecided.delete(uid);
+    onDecision(pod, node ? admit(pod, node) : before);
   }
 }

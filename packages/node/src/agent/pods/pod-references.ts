@@ -55,7 +55,7 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       ifFound(client.get(SECRETS, { namespace, name }, { signal })),
     runtimeHandler: async (name) =>
       (await client.get(RUNTIME_CLASSES, { name }, { signal })).handler,
-    judgeHostProcesses: (pod) => parts.hostProcesses.judge(pod),
+    judgeHostProcesses: (pod) => parts.hostProcesses.check(pod),
     services: async () => {
       await services.synced();
       return services.list();

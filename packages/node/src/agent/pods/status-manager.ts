@@ -79,7 +79,7 @@ export class StatusManager {
     this.#entries.set(uid, entry);
     if (entry.writing || this.#closing.signal.aborted) return;
     // If somebody else has changed the written status, it is written again.
-    const isThere = changeOf(pod.status, status) === undefined;
+    const isThere = statusPatch(pod.status, status) === undefined;
     if (textOf(status) === entry.written && isThere) return;
     entry.written = undefined;
     entry.writing = true;
@@ -106,7 +106,7 @@ export class StatusManager {
   }
 
   /** Reports all pods as unready from now on. Resolves when that is written. */
-  async endReadiness(signal: AbortSignal): Promise<void> {
+  async markAllUnready(signal: AbortSignal): Promise<void> {
     this.#isShuttingDown = true;
     for (const { pod, status } of this.#entries.values()) this.set(pod, status);
     await Promise.all([...this.#entries.keys()].map((uid) => this.flush(uid, signal)));
@@ -126,7 +126,7 @@ export class StatusManager {
     const { signal } = this.#closing;
     const present = await client.get(PODS, keyOf(pod), { signal });
     if (present.metadata.uid !== pod.metadata.uid) return; // A newer pod, which has its own worker.
-    const change = changeOf(present.status, status);
+    const change = statusPatch(present.status, status);
     if (change === undefined) return;
     const { resourceVersion } = present.metadata;
     const patch = { metadata: { resourceVersion }, status: change };
@@ -176,7 +176,7 @@ export class StatusManager {
  * Returns the merge patch from the current status to ours, or undefined if nothing differs.
  * Conditions and claims of other components are kept.
  */
-function changeOf(present: PodStatus | undefined, own: PodStatus): unknown {
+function statusPatch(present: PodStatus | undefined, own: PodStatus): unknown {
   const conditions = own.conditions ?? [];
   const foreign = (present?.conditions ?? []).filter(
     ({ type }) =>

@@ -50,7 +50,7 @@ export class TokenManager {
     if (known && clock.wallMs() < known.refreshAtMs) return known.token;
     try {
       const issued = await this.#issue(pod, { audience, expirationSeconds }, options);
-      this.#forgetEnded();
+      this.#dropExpired();
       this.#issued.set(key, issued);
       return issued.token;
     } catch (error) {
@@ -100,7 +100,7 @@ export class TokenManager {
   }
 
   /** Removes expired tokens. Tokens of removed pods expire like all others. */
-  #forgetEnded(): void {
+  #dropExpired(): void {
     const nowMs = this.#dependencies.clock.wallMs();
     for (const [key, { endsAtMs }] of this.#issued) if (endsAtMs <= nowMs) this.#issued.delete(key);
   }

@@ -22,7 +22,7 @@ import {
 } from "./choose-victim.js";
 import { excessOf, isLimited } from "./ephemeral-storage-limits.js";
 import { NO_PRESSURE, type NodePressure, PRESSURE_CONDITIONS } from "./node-pressure.js";
-import { AT_START, judgePressure } from "./pressure-state.js";
+import { AT_START, evaluatePressure } from "./pressure-state.js";
 import { defaultThresholds, type Portion, type Threshold, thresholdTexts } from "./thresholds.js";
 
 export interface EvictionOptions {
@@ -132,7 +132,7 @@ export class EvictionManager {
     const signals = readSignals();
     const thresholds = this.#thresholds;
     const input = { thresholds, signals, nowMs: clock.monotonicMs(), transitionMs, reclaim };
-    const { state, pressure, starved } = judgePressure(this.#state, input);
+    const { state, pressure, starved } = evaluatePressure(this.#state, input);
     this.#state = state;
     this.#pressure = pressure;
     // The resources that these pods release may be enough.

@@ -39,7 +39,7 @@ export interface PressureInput {
   readonly reclaim?: ReadonlyMap<Signal, Portion> | undefined;
 }
 
-export function judgePressure(before: PressureState, input: PressureInput): PressureFinding {
+export function evaluatePressure(before: PressureState, input: PressureInput): PressureFinding {
   const { thresholds, signals, nowMs, transitionMs, reclaim } = input;
   const passed = thresholds.filter((threshold) => {
     const amount = signals[threshold.signal];

@@ -4,7 +4,7 @@ import { asStored } from "@sagong/api/testing";
 import { describe, expect, it } from "vitest";
 import type { Signals } from "../stats/signals.js";
 import { chooseVictim, evictionMessage, type PodUse } from "./choose-victim.js";
-import { AT_START, judgePressure, type PressureFinding } from "./pressure-state.js";
+import { AT_START, evaluatePressure, type PressureFinding } from "./pressure-state.js";
 import {
   defaultThresholds,
   leastOf,
@@ -48,14 +48,14 @@ describe("thresholds", () => {
   });
 });
 
-describe("judgePressure()", () => {
+describe("evaluatePressure()", () => {
   const graces = parseGracePeriods("memory.available=1m");
   const thresholds = [
     ...parseThresholds("memory.available<100Mi"),
     ...parseThresholds("memory.available<500Mi", graces),
   ];
   const judge = (before: PressureFinding | undefined, available: number, nowMs: number) =>
-    judgePressure(before?.state ?? AT_START, {
+    evaluatePressure(before?.state ?? AT_START, {
       thresholds,
       signals: memory(available),
       nowMs,
@@ -84,7 +84,7 @@ describe("parseMinimumReclaim()", () => {
     const thresholds = parseThresholds("memory.available<100Mi");
     const reclaim = parseMinimumReclaim("memory.available=500Mi");
     const judge = (before: PressureFinding | undefined, available: number) =>
-      judgePressure(before?.state ?? AT_START, {
+      evaluatePressure(before?.state ?? AT_START, {
         thresholds,
         signals: memory(available),
         nowMs: 0,

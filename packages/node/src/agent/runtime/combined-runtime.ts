@@ -194,8 +194,10 @@ class ChosenRuntime implements ContainerRuntime {
     return (await (await this.#ownerOf(sandboxId)).findListeners?.(sandboxId)) ?? [];
   }
 
-  networkObstacle(): string | undefined {
-    return this.#all.map((runtime) => runtime.networkObstacle?.()).find((why) => why !== undefined);
+  networkNotReadyReason(): string | undefined {
+    return this.#all
+      .map((runtime) => runtime.networkNotReadyReason?.())
+      .find((why) => why !== undefined);
   }
 
   async updateRuntimeConfig(config: { readonly podCidrs: readonly string[] }): Promise<void> {

@@ -55,7 +55,7 @@ export class ContainerTable<C extends { readonly state: ContainerState }> {
   }
 
   /** Ends the commands of containers that no longer run, and calls the listeners. */
-  changed(sandboxId: string): void {
+  notifyChange(sandboxId: string): void {
     for (const [command, id] of this.#commands)
       if (this.find(id)?.state.phase !== "running") command.close();
     for (const listener of this.#listeners) listener(sandboxId);

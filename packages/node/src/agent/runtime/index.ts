@@ -6,7 +6,12 @@ export { readNetworkList } from "./network/cni-config.js";
 export { CNI_BIN_DIRS } from "./network/cni-network.js";
 export { requirePodNetworks } from "./network/requirements.js";
 export { NodeMonitor } from "./oci/monitor/node-monitor.js";
-export { canHaveOwnUsers, hasOverlay, ociObstacle, overlayTrial } from "./oci/requirements.js";
+export {
+  hasOverlay,
+  ociObstacle,
+  overlayTrial,
+  supportsUserNamespaces,
+} from "./oci/requirements.js";
 export { findRunc, findTool, versionIn } from "./oci/runc.js";
 export { type NodeRuntimeDependencies, openNodeRuntime } from "./open-runtime.js";
 export { openProcessRuntime } from "./process/process-runtime.js";

@@ -36,7 +36,7 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
   /** After `detach`, nothing is written, because another agent may use the folder. */
   protected isDetached = false;
   protected starting: Promise<void> | undefined;
-  #settling: Promise<void> | undefined;
+  #checkingExit: Promise<void> | undefined;
 
   protected constructor(folder: string, record: R) {
     this.folder = folder;
@@ -51,7 +51,7 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
   abstract stop(graceMs: number): Promise<void>;
   abstract remove(): Promise<void> | void;
   /** Records the end of a running container, if it has ended. */
-  protected abstract settleOnce(): Promise<void>;
+  protected abstract checkExitOnce(): Promise<void>;
 
   get config(): ContainerConfig {
     return this.record.config;
@@ -70,12 +70,12 @@ export abstract class LocalContainer<R extends ContainerRecord = ContainerRecord
   }
 
   /** Checks whether the container has ended, and records this. Cheap if it has not. */
-  async settle(): Promise<void> {
+  async checkExit(): Promise<void> {
     if (this.phase !== "running" || this.isDetached) return;
-    this.#settling ??= this.settleOnce().finally(() => {
-      this.#settling = undefined;
+    this.#checkingExit ??= this.checkExitOnce().finally(() => {
+      this.#checkingExit = undefined;
     });
-    await this.#settling;
+    await this.#checkingExit;
   }
 
   /** Waits for a start in progress. The caller of `start` gets its error. */

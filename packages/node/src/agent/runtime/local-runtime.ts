@@ -69,14 +69,14 @@ export abstract class LocalRuntime<C extends LocalContainer> {
     Object.assign(this, portFinders(processDir, network, sandbox));
   }
 
-  /** Reads what has become of the container. Never rejects: errors are logged. */
+  /** Refreshes the container's state. Never rejects: errors are logged. */
   protected abstract check(container: C): Promise<void>;
   /** Finds a container of the previous agent by its folder. Undefined if it was never complete. */
   protected abstract recoverContainer(folder: string): Promise<C | undefined>;
   /** Ends what may be left of a container whose sandbox no longer exists. */
   protected abstract endAbandoned(id: string, container: C | undefined): Promise<void>;
 
-  networkObstacle(): string | undefined {
+  networkNotReadyReason(): string | undefined {
     return this.#options.network.obstacle;
   }
 

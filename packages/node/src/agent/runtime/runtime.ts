@@ -96,7 +96,7 @@ export interface ContainerRuntime extends RuntimeHandler {
    * Returns the reason why pods cannot have a network yet (the CRI's NetworkReady). Undefined if
    * the network is always ready.
    */
-  networkObstacle?(): string | undefined;
+  networkNotReadyReason?(): string | undefined;
   /** Sets the node's address ranges for pods, if the cluster assigns them. */
   updateRuntimeConfig?(config: { readonly podCidrs: readonly string[] }): Promise<void>;
 
@@ -135,7 +135,7 @@ export interface RuntimeFeatures {
   /** Whether containers that ask for no user run as another one than the agent. */
   readonly hasPodUser?: boolean;
   /** Whether recursive read-only mounts are supported (runc's `rro`). */
-  readonly hasWhollyReadOnlyMounts?: boolean;
+  readonly hasRecursiveReadOnlyMounts?: boolean;
   /** Whether pods can have their own user namespace (`hostUsers: false`). */
   readonly hasUserNamespaces?: boolean;
 }
@@ -277,7 +277,7 @@ export interface Mount {
   readonly hostPath: string;
   /** Only enforced if the runtime isolates file systems. */
   readonly readOnly: boolean;
-  /** Whether mounts below this one are read-only too. Needs `hasWhollyReadOnlyMounts`. */
+  /** Whether mounts below this one are read-only too. Needs `hasRecursiveReadOnlyMounts`. */
   readonly isRecursivelyReadOnly?: boolean;
   /** Direction in which later mounts become visible. Default: none. */
   readonly propagation?: "host-to-container" | "bidirectional" | undefined;

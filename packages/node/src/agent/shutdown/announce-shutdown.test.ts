@@ -62,7 +62,7 @@ describe("announceShutdown()", () => {
         clock,
         logger: silentLogger,
         heartbeat: { reportShutdown },
-        statuses: { endReadiness: step("pods") },
+        statuses: { markAllUnready: step("pods") },
       },
     ).then(step("containers"));
   }

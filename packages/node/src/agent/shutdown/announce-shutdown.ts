@@ -26,7 +26,7 @@ export interface AnnouncementDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly heartbeat: Pick<Heartbeat, "reportShutdown"> | undefined;
-  readonly statuses: Pick<StatusManager, "endReadiness">;
+  readonly statuses: Pick<StatusManager, "markAllUnready">;
 }
 
 export async function announceShutdown(
@@ -56,7 +56,7 @@ async function announce(
   signal: AbortSignal,
 ): Promise<void> {
   await heartbeat?.reportShutdown(signal);
-  await statuses.endReadiness(signal);
+  await statuses.markAllUnready(signal);
   if (await hasOtherMachines(client, address, signal)) {
     await endpointsLeft(client, nodeName, signal);
   }

@@ -78,15 +78,15 @@ export class NamespaceHolder implements Sockets {
   }
 
   listen(place: Place): Promise<Server> {
-    return this.#ask("listen", place);
+    return this.#request("listen", place);
   }
 
   connect(place: Place): Promise<Socket> {
-    return this.#ask("connect", place);
+    return this.#request("connect", place);
   }
 
   bind(place: Place): Promise<DatagramSocket> {
-    return this.#ask("bind", place);
+    return this.#request("bind", place);
   }
 
   async close(): Promise<void> {
@@ -94,7 +94,7 @@ export class NamespaceHolder implements Sockets {
     await this.ended;
   }
 
-  async #ask<T>(method: keyof Sockets, { host, port }: Place): Promise<T> {
+  async #request<T>(method: keyof Sockets, { host, port }: Place): Promise<T> {
     if (!this.#child.connected) throw new Error(ENDED);
     const id = ++this.#lastId;
     const answer = new Promise((resolve, reject) => this.#requests.set(id, { resolve, reject }));

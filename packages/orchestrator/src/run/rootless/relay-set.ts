@@ -48,7 +48,7 @@ export class RelaySet {
         this.#open.set(key, await this.#listen(relay));
       } catch (error) {
         const why = hasCode(error, "EADDRINUSE") ? "another program uses it" : errorText(error);
-        if (!this.#failed.has(key)) this.#tell(relay, `does not answer on this machine: ${why}`);
+        if (!this.#failed.has(key)) this.#report(relay, `does not answer on this machine: ${why}`);
         this.#failed.add(key);
       }
     }
@@ -63,7 +63,7 @@ export class RelaySet {
     } catch (error) {
       if (!hasCode(error, "EACCES")) throw error;
       const relay = await at(substitutePort(wanted.from.port)).catch(() => at(0));
-      this.#tell(wanted, `needs root; it answers at port ${relay.port} instead`);
+      this.#report(wanted, `needs root; it answers at port ${relay.port} instead`);
       return relay;
     }
   }
@@ -80,7 +80,7 @@ export class RelaySet {
     logger.warn("a client could not be forwarded", fields);
   }
 
-  #tell({ owner, from }: WantedRelay, what: string): void {
+  #report({ owner, from }: WantedRelay, what: string): void {
     if (owner !== undefined) this.#dependencies.say(`${owner}: port ${from.port} ${what}`);
   }
 }

@@ -83,7 +83,7 @@ class JobChecker implements WorkloadChecker {
     // A pod that is being deleted may be counted as failed before it has ended.
     else if (phase === "Failed" || pod.metadata.deletionTimestamp !== undefined)
       this.#endedOf(pod).failed.add(pod.metadata.uid ?? "");
-    if (!before && after) this.#podMade(after as Pod);
+    if (!before && after) this.#onPodCreated(after as Pod);
   }
 
   missing(): string | undefined {
@@ -121,7 +121,7 @@ class JobChecker implements WorkloadChecker {
     }
   }
 
-  #podMade(made: Pod): void {
+  #onPodCreated(made: Pod): void {
     const uid = ownerOf(made);
     const pods = this.#scene.store.list("/pods/") as Pod[]; // The folder determines the type.
     const active = ownedBy(pods, uid).filter(isActive);

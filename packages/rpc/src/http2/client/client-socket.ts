@@ -233,7 +233,7 @@ export class ClientSocket {
         return this.#owner.onDraining(this);
       case "closed":
         if (event.message !== "") this.#closeReason ??= event.message;
-        this.#endCalls(this.#lost());
+        this.#endCalls(this.#connectionLostError());
         return this.wake();
     }
   }
@@ -262,11 +262,11 @@ export class ClientSocket {
   #onClose(): void {
     this.#setTimer(undefined);
     this.#connection.close(ErrorCode.noError, "");
-    this.#endCalls(this.#lost());
+    this.#endCalls(this.#connectionLostError());
     this.#owner.onClosed(this);
   }
 
-  #lost(): RpcError {
+  #connectionLostError(): RpcError {
     return new RpcError(StatusCode.unavailable, `The connection was lost: ${this.closeReason}`);
   }
 

@@ -28,7 +28,7 @@ export class ResponseQueue {
       this.#unreadBytes += message.length + MESSAGE_OVERHEAD_BYTES;
     }
     this.#heldBytes += bytes;
-    this.#giveBack();
+    this.#releaseWindow();
   }
 
   /** Removes and returns the next message; undefined if there is none. */
@@ -36,7 +36,7 @@ export class ResponseQueue {
     const message = this.#messages.shift();
     if (message === undefined) return undefined;
     this.#unreadBytes -= message.length + MESSAGE_OVERHEAD_BYTES;
-    this.#giveBack();
+    this.#releaseWindow();
     return message;
   }
 
@@ -47,7 +47,7 @@ export class ResponseQueue {
     this.#heldBytes = 0;
   }
 
-  #giveBack(): void {
+  #releaseWindow(): void {
     if (this.#heldBytes === 0 || this.#unreadBytes > UNREAD_BYTES_MAX) return;
     const bytes = this.#heldBytes;
     this.#heldBytes = 0;

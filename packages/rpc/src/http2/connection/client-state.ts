@@ -119,7 +119,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
 
   settingsApplied(): void {
     this.emit({ kind: "settings" });
-    this.#tellOpenable();
+    this.#notifyCanOpen();
   }
 
   receivePong(): boolean {
@@ -136,7 +136,7 @@ export class ClientState extends ConnectionState<ClientEvent> {
 
   override reset(stream: Stream, code: ErrorCode): void {
     super.reset(stream, code);
-    this.#tellOpenable();
+    this.#notifyCanOpen();
   }
 
   protected endLocal(stream: Stream): void {
@@ -154,10 +154,10 @@ export class ClientState extends ConnectionState<ClientEvent> {
 
   #removeOpen(stream: Stream, how: "ended" | "reset"): void {
     this.remove(stream, how);
-    this.#tellOpenable();
+    this.#notifyCanOpen();
   }
 
-  #tellOpenable(): void {
+  #notifyCanOpen(): void {
     if (!this.#isWaitedFor || !this.canOpen) return;
     this.#isWaitedFor = false;
     this.emit({ kind: "openable" });

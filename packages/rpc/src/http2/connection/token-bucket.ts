@@ -14,7 +14,7 @@ export class TokenBucket {
 
   /** Takes a token. Returns false if there is none left. */
   spend(nowMs: number): boolean {
-    this.#regain(((nowMs - this.#lastMs) * this.#limits.perSecond) / 1_000);
+    this.#addTokens(((nowMs - this.#lastMs) * this.#limits.perSecond) / 1_000);
     this.#lastMs = nowMs;
     if (this.#tokens < 1) return false;
     this.#tokens--;
@@ -23,10 +23,10 @@ export class TokenBucket {
 
   /** Returns tokens, because the peer did real work that needs frames of this kind. */
   work(): void {
-    this.#regain(this.#limits.perWork);
+    this.#addTokens(this.#limits.perWork);
   }
 
-  #regain(tokens: number): void {
+  #addTokens(tokens: number): void {
     this.#tokens = Math.min(this.#limits.burst, this.#tokens + tokens);
   }
 }

@@ -46,7 +46,7 @@ export class TimeoutWatch {
   #timer: Timer | undefined;
   #head: Timer | undefined;
   #stall: Timer | undefined;
-  #hasHeard = false;
+  #hasReceived = false;
   #isStopped = false;
 
   constructor(
@@ -67,7 +67,7 @@ export class TimeoutWatch {
 
   /** Called when data has arrived. `isWithinHead`: a header section has begun and not ended. */
   heard(isWithinHead: boolean): void {
-    this.#hasHeard = true;
+    this.#hasReceived = true;
     if (isWithinHead) {
       if (!this.#isStopped) this.#head ??= this.#after(this.#times.headMs);
     } else if (this.#head !== undefined) {
@@ -106,12 +106,12 @@ export class TimeoutWatch {
 
   #awaitSilence(): void {
     if (this.#times.silenceMs === 0) return;
-    this.#hasHeard = false;
+    this.#hasReceived = false;
     this.#timer = this.#clock.schedule(this.#times.silenceMs, () => {
-      if (this.#hasHeard) return this.#awaitSilence();
+      if (this.#hasReceived) return this.#awaitSilence();
       this.#connection.ping();
       this.#timer = this.#clock.schedule(this.#times.answerMs, () => {
-        if (this.#hasHeard) this.#awaitSilence();
+        if (this.#hasReceived) this.#awaitSilence();
         else this.#connection.cut();
       });
     });

@@ -41,7 +41,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
   push(message: Uint8Array): void {
     if (this.#ending !== undefined) return;
     const reader = this.#unread.length === 0 ? this.#readers.shift() : undefined;
-    if (reader !== undefined) return this.#give(reader, message);
+    if (reader !== undefined) return this.#deliver(reader, message);
     this.#unread.push(new Uint8Array(message));
     this.#unreadBytes += message.length + REQUEST_OVERHEAD_BYTES;
   }
@@ -64,7 +64,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
       const message = this.#hasLeft ? undefined : this.#unread.shift();
       if (message !== undefined) {
         this.#unreadBytes -= message.length + REQUEST_OVERHEAD_BYTES;
-        this.#give(reader, message);
+        this.#deliver(reader, message);
         this.#onTaken();
       } else if (this.#hasLeft) {
         resolve({ done: true, value: undefined });
@@ -88,7 +88,7 @@ export class RequestQueue<T> implements AsyncIterableIterator<T> {
     return this;
   }
 
-  #give(reader: Reader<T>, message: Uint8Array): void {
+  #deliver(reader: Reader<T>, message: Uint8Array): void {
     try {
       reader.resolve({ done: false, value: this.#type.decode(message) });
     } catch (error) {

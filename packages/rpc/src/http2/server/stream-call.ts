@@ -29,7 +29,8 @@ export class StreamCall extends OpenServerCall {
   constructor(host: CallHost, streamId: number, request: CallRequest) {
     super(host, streamId, request);
     const { kind, request: type } = request.method;
-    if (kind !== "server-stream") this.#requests = new RequestQueue(type, () => this.#giveBack());
+    if (kind !== "server-stream")
+      this.#requests = new RequestQueue(type, () => this.#releaseWindow());
   }
 
   /** Starts the call. Must be called once, right after its creation. */
@@ -48,7 +49,7 @@ export class StreamCall extends OpenServerCall {
       return this.stop(toRpcError(error));
     }
     this.#heldBytes += bytes.length;
-    this.#giveBack();
+    this.#releaseWindow();
   }
 
   onEnd(): void {
@@ -143,7 +144,7 @@ export class StreamCall extends OpenServerCall {
     }
   }
 
-  #giveBack(): void {
+  #releaseWindow(): void {
     const unreadBytes = this.#requests?.unreadBytes ?? 0;
     if (this.#heldBytes === 0 || unreadBytes > UNREAD_BYTES_MAX || this.isOver) return;
     this.host.connection.consume(this.streamId, this.#heldBytes);

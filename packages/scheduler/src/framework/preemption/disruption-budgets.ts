@@ -49,7 +49,7 @@ export class DisruptionBudgets {
   readonly #classes = new Map<string, PodClass>();
   /** Class keys of the healthy pods by `namespace/name`. */
   readonly #healthy = new Map<string, string>();
-  readonly #sentAway = new Set<string>();
+  readonly #evicted = new Set<string>();
   /** Increases when a budget is added or removed, or when its selector changes. */
   version = 0;
 
@@ -82,7 +82,7 @@ export class DisruptionBudgets {
   setPod(pod: Pod): void {
     const name = keyText(keyOf(pod));
     const { namespace, labels, deletionTimestamp } = pod.metadata;
-    const isHealthy = isReady(pod) && deletionTimestamp === undefined && !this.#sentAway.has(name);
+    const isHealthy = isReady(pod) && deletionTimestamp === undefined && !this.#evicted.has(name);
     const key = isHealthy ? JSON.stringify([namespace, labels]) : undefined;
     const before = this.#healthy.get(name);
     if (key === before) return;
@@ -96,7 +96,7 @@ export class DisruptionBudgets {
 
   deletePod(pod: Pod): void {
     const name = keyText(keyOf(pod));
-    this.#sentAway.delete(name);
+    this.#evicted.delete(name);
     const key = this.#healthy.get(name);
     if (key !== undefined) this.#leave(name, key);
   }
@@ -106,12 +106,12 @@ export class DisruptionBudgets {
     const name = keyText(keyOf(pod));
     const key = this.#healthy.get(name);
     if (key !== undefined) this.#leave(name, key);
-    this.#sentAway.add(name);
+    this.#evicted.add(name);
   }
 
   /** Counts the pod again, because its eviction failed. */
   takeBack(pod: Pod): void {
-    this.#sentAway.delete(keyText(keyOf(pod)));
+    this.#evicted.delete(keyText(keyOf(pod)));
     this.setPod(pod);
   }
 
@@ -132,12 +132,12 @@ export class DisruptionBudgets {
         if (budget.object.status?.disruptedPods?.[name] !== undefined) continue;
         const count = (asked.get(budget) ?? 0) + 1;
         asked.set(budget, count);
-        if (count > this.#left(budget)) violates = true;
+        if (count > this.#disruptionsAllowed(budget)) violates = true;
       }
       (violates ? violating : allowed).push(pod);
     }
     const shares = Array.from(asked, ([budget, count]) => {
-      return { budget, asked: count, left: this.#left(budget) };
+      return { budget, asked: count, left: this.#disruptionsAllowed(budget) };
     });
     return { violating, allowed, shares };
   }
@@ -145,12 +145,12 @@ export class DisruptionBudgets {
   /** Whether the same pods would still be split in the same way. */
   holds(shares: readonly BudgetShare[]): boolean {
     return shares.every(({ budget, asked, left }) => {
-      const now = this.#left(budget);
+      const now = this.#disruptionsAllowed(budget);
       return Math.min(now, asked) === Math.min(left, asked);
     });
   }
 
-  #left({ object: { metadata, status }, healthy }: Budget): number {
+  #disruptionsAllowed({ object: { metadata, status }, healthy }: Budget): number {
     const { disruptionsAllowed = 0, currentHealthy = 0, disruptedPods = {} } = status ?? {};
     let now = healthy;
     for (const name of Object.keys(disruptedPods))

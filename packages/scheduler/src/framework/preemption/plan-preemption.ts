@@ -77,7 +77,7 @@ function ineligibility(
   if (!nominated) return undefined;
   // If the node can no longer accept the pod at all, the pod does not need to wait for its victims
   // there.
-  if (known.isHopeless(nominated.slot)) return undefined;
+  if (known.isUnresolvable(nominated.slot)) return undefined;
   const priority = priorityOf(pod);
   for (const one of nominated.pods()) {
     const isLeaving = nomination.victims.has(one.key) || isPreempted(one);
@@ -115,10 +115,10 @@ function findCandidate(
   if (crowdedCount === 0) return undefined;
   const nodes = cluster.nodes();
   const { budgets, nominations } = cluster;
-  known.keepVictims(budgets.version);
+  known.invalidateStaleVictims(budgets.version);
   const holds = ({ shares }: Victims): boolean => budgets.holds(shares);
   const find = (node: CandidateNode): Victims | Refusal => {
-    const waiting = nominations.before(pod, node.node.metadata.name);
+    const waiting = nominations.higherOrEqual(pod, node.node.metadata.name);
     return findVictims(node, { pod, stages, waiting, budgets });
   };
   const search = { find, holds };
@@ -130,7 +130,7 @@ function findCandidate(
     // Continues until at least one candidate violates no budget.
     if (found >= enough && best?.victims.violations === 0) break;
     const node = nodes[slot];
-    if (!node || !known.isCrowded(slot)) continue;
+    if (!node || !known.isResolvable(slot)) continue;
     left--;
     const victims = known.victims(node, slot, search);
     if (isRefusal(victims)) continue;

@@ -78,7 +78,7 @@ export class ImageAccess {
     for (const one of own) {
       const hash = await hashOf(one, image.id);
       if (!known.some((other) => other.hash === hash)) continue;
-      this.#give(records, { imageId: image.id, repository, right: { ...one.secret, hash } });
+      this.#grant(records, { imageId: image.id, repository, right: { ...one.secret, hash } });
       return true;
     }
     return false;
@@ -101,7 +101,7 @@ export class ImageAccess {
     const right = accepted?.secret
       ? { ...accepted.secret, hash: await hashOf(accepted, imageId) }
       : ("node" as const);
-    this.#give(records, { imageId, repository, right });
+    this.#grant(records, { imageId, repository, right });
     end();
     return pulled;
   }
@@ -116,7 +116,7 @@ export class ImageAccess {
    * Reads and writes without an await in between, so that concurrent changes in this process are
    * not lost.
    */
-  #give(
+  #grant(
     records: PullRecords,
     {
       imageId,

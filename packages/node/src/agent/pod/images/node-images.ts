@@ -29,7 +29,7 @@ export class NodeImages {
   readonly #seen = new Map<string, SeenImage>();
   #collectAtMs: number;
   #timer: Timer | undefined;
-  #look: Promise<void> = Promise.resolve();
+  #refreshing: Promise<void> = Promise.resolve();
   #isClosed = false;
 
   constructor(dependencies: NodeImagesDependencies) {
@@ -54,7 +54,7 @@ export class NodeImages {
 
   start(): void {
     if (this.#isClosed) return;
-    this.#look = this.#lookOnce()
+    this.#refreshing = this.#refreshOnce()
       .catch((error: unknown) => {
         const { logger } = this.#dependencies;
         logger.warn("images could not be looked at", { error: errorText(error) });
@@ -69,10 +69,10 @@ export class NodeImages {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
-    await this.#look;
+    await this.#refreshing;
   }
 
-  async #lookOnce(): Promise<void> {
+  async #refreshOnce(): Promise<void> {
     const { clock, runtime, imageAccess } = this.#dependencies;
     const isDue = clock.monotonicMs() >= this.#collectAtMs;
     if (isDue) this.#collectAtMs = clock.monotonicMs() + COLLECT_MS;
@@ -87,7 +87,7 @@ export class NodeImages {
       const nowMs = clock.wallMs();
       for (const image of images) {
         present.add(image.id);
-        this.#note(image, {
+        this.#recordImage(image, {
           isUsed: [image.id, ...image.digests].some((one) => used.has(one)),
           nowMs,
         });
@@ -97,7 +97,7 @@ export class NodeImages {
     for (const id of this.#seen.keys()) if (!present.has(id)) this.#seen.delete(id);
   }
 
-  #note(
+  #recordImage(
     image: RuntimeImage,
     { isUsed, nowMs }: { readonly isUsed: boolean; readonly nowMs: number },
   ): void {

@@ -1,6 +1,6 @@
 import { portHolder } from "@sagong/insight/why";
 import { describe, expect, it } from "vitest";
-import { addressInUse, judgePort, takenText } from "./port-findings.js";
+import { addressInUse, checkPort, takenText } from "./port-findings.js";
 
 describe("addressInUse()", () => {
   it.each<[string, string, number | undefined]>([
@@ -61,7 +61,7 @@ describe("takenText() and judgePort()", () => {
     const self = { uid: "self", ip: "127.64.0.3" };
     for (const message of [
       takenText("main", { port: 80 }, { holders, ip: self.ip }),
-      judgePort(port, holders, self)?.message ?? "",
+      checkPort(port, holders, self)?.message ?? "",
     ]) {
       const pod = { namespace: "shop", name: "greedy" };
       expect(portHolder(message)).toEqual({ pod, port: "80", isEverywhere });

@@ -24,7 +24,7 @@ export interface PortFinding {
 const ANY: readonly string[] = ["0.0.0.0", "::"];
 
 /** Returns undefined if the pod itself answers on its own address, or if nobody answers. */
-export function judgePort(
+export function checkPort(
   { port, container, isHostPort }: WatchedPort,
   holders: readonly PortHolder[],
   { uid, ip }: PodAddress,

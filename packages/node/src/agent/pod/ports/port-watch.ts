@@ -11,8 +11,8 @@ import type { Pod, Service } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger, type Timer } from "@sagong/base";
 import type { ContainerRuntime, PortHolder } from "../../runtime/runtime.js";
 import {
+  checkPort,
   holderText,
-  judgePort,
   type PortFinding,
   type PortInUse,
   takenText,
@@ -56,12 +56,12 @@ export class PortWatch {
   /** Uid of a pod → port and protocol → finding. */
   #findings = new Map<string, ReadonlyMap<string, PortFinding>>();
   /** Uid of a pod and message of a present finding → time of its latest event. */
-  #toldMs: ReadonlyMap<string, number> = new Map();
+  #reportedMs: ReadonlyMap<string, number> = new Map();
   /** Ids of the containers that were running at the last check. */
   #seen: ReadonlySet<string> = new Set();
   /** Delays before the next checks. After them, `PERIOD_MS` applies. */
   #delaysMs: readonly number[] = [];
-  #look: Promise<void> = Promise.resolve();
+  #checking: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
   #timer: Timer | undefined;
   #closed = false;
@@ -73,7 +73,7 @@ export class PortWatch {
   async close(): Promise<void> {
     this.#closed = true;
     this.#timer?.cancel();
-    await this.#look;
+    await this.#checking;
   }
 
   /** Called when the watched ports may have changed. Checks soon, and repeatedly while servers come up. */
@@ -91,7 +91,7 @@ export class PortWatch {
     if (watchedPorts(pod, this.#dependencies.services()).length === 0) return NONE;
     if (!containers.every((id) => this.#seen.has(id))) {
       this.#delaysMs = AFTER_START_MS;
-      await this.#lookAgain();
+      await this.#recheck();
     }
     const found = [...(this.#findings.get(pod.metadata.uid)?.values() ?? [])];
     const conflicts = found.filter(({ kind }) => kind === "conflict");
@@ -122,7 +122,7 @@ export class PortWatch {
   }
 
   /** Reports why a container ended that found its port taken. */
-  async tellTaken(
+  async reportTaken(
     { pod, sandbox }: ServingPod,
     { container, inUse }: { readonly container: string; readonly inUse: PortInUse },
   ): Promise<void> {
@@ -144,16 +144,16 @@ export class PortWatch {
   }
 
   /** Waits for a check that starts after this call: a running check may have read the ports earlier. */
-  #lookAgain(): Promise<void> {
-    this.#next ??= this.#look.then(() => {
+  #recheck(): Promise<void> {
+    this.#next ??= this.#checking.then(() => {
       this.#next = undefined;
-      this.#look = this.#lookOnce();
-      return this.#look;
+      this.#checking = this.#checkOnce();
+      return this.#checking;
     });
     return this.#next;
   }
 
-  async #lookOnce(): Promise<void> {
+  async #checkOnce(): Promise<void> {
     if (this.#closed) return;
     this.#timer?.cancel();
     const { logger, pods } = this.#dependencies;
@@ -165,7 +165,7 @@ export class PortWatch {
       logger.warn("ports could not be checked", { error: errorText(error) });
     }
     this.#seen = new Set(serving.flatMap(({ containers }) => containers));
-    this.#tellChanges(serving, before);
+    this.#reportChanges(serving, before);
     this.#schedule();
   }
 
@@ -175,7 +175,7 @@ export class PortWatch {
     const [delayMs = PERIOD_MS, ...later] = this.#delaysMs;
     this.#timer = this.#dependencies.clock.schedule(delayMs, () => {
       this.#delaysMs = later;
-      void this.#lookAgain();
+      void this.#recheck();
     });
   }
 
@@ -197,7 +197,7 @@ export class PortWatch {
     const findings = new Map<string, Map<string, PortFinding>>();
     for (const [i, [{ pod, sandbox }, port]] of watched.entries()) {
       const uid = pod.metadata.uid;
-      const finding = judgePort(port, holders[i] ?? [], { uid, ip: sandbox.ip });
+      const finding = checkPort(port, holders[i] ?? [], { uid, ip: sandbox.ip });
       if (!finding) continue;
       const known = findings.get(uid) ?? new Map<string, PortFinding>();
       findings.set(uid, known.set(`${port.port}/${port.protocol}`, finding));
@@ -209,7 +209,7 @@ export class PortWatch {
    * Sends an event for each new finding, and sometimes for lasting ones. Notifies the workers whose
    * findings have changed.
    */
-  #tellChanges(
+  #reportChanges(
     pods: readonly ServingPod[],
     before: ReadonlyMap<string, ReadonlyMap<string, PortFinding>>,
   ): void {
@@ -222,7 +222,7 @@ export class PortWatch {
       let hasChanged = (before.get(uid)?.size ?? 0) !== (now?.size ?? 0);
       for (const finding of now?.values() ?? []) {
         const key = `${uid} ${finding.message}`;
-        const lastMs = this.#toldMs.get(key);
+        const lastMs = this.#reportedMs.get(key);
         const isDue = lastMs === undefined || nowMs - lastMs >= REMINDER_MS;
         if (isDue) event(pod, finding);
         toldMs.set(key, isDue ? nowMs : lastMs);
@@ -230,6 +230,6 @@ export class PortWatch {
       }
       if (hasChanged) onChange(uid);
     }
-    this.#toldMs = toldMs;
+    this.#reportedMs = toldMs;
   }
 }

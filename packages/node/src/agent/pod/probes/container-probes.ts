@@ -17,8 +17,8 @@ import type { ProbeKind } from "./probe-metrics.js";
 import {
   type Outcome,
   type ProbedPlace,
-  type ProbeTarget,
   probedPlace,
+  type ProbeTarget,
   runProbe,
 } from "./run-probe.js";
 
@@ -125,7 +125,7 @@ export class ContainerProbes {
 
   /** Runs a probe once. Never rejects: every error is a result. */
   async #run(state: ProbeState): Promise<void> {
-    const outcome = await this.#ask(state);
+    const outcome = await this.#runProbe(state);
     if (this.#stopped) return;
     this.#dependencies.onResult(state.kind, outcome.ok);
     if (!outcome.ok) this.#fail(state, outcome.message);
@@ -143,7 +143,7 @@ export class ContainerProbes {
    * Sends the probe and checks who owns the port. The owner is only read again if a success may
    * change the state, that is at the start and after a failure.
    */
-  async #ask(state: ProbeState): Promise<Outcome> {
+  async #runProbe(state: ProbeState): Promise<Outcome> {
     const { runtime, clock, otherAt } = this.#dependencies;
     const timeoutMs = (state.probe.timeoutSeconds ?? DEFAULTS.timeoutSeconds) * 1000;
     const outcome = await runProbe(state.probe, this.#target, { runtime, clock, timeoutMs });

@@ -4,7 +4,7 @@ import type { ContainerState } from "../../runtime/runtime.js";
 import type { PodEvent } from "../pod-event.js";
 import type { PodObservation, ProbeResults } from "../pod-observation.js";
 import type { ProbeMetrics } from "./probe-metrics.js";
-import { type ProbeDependencies, ContainerProbes } from "./container-probes.js";
+import { ContainerProbes, type ProbeDependencies } from "./container-probes.js";
 import { startedInMs } from "./started-delay.js";
 
 export interface PodProbesDependencies extends Omit<
@@ -55,15 +55,15 @@ export class PodProbes {
       if (!container || this.#runners.has(id)) continue;
       const former = this.#formerResults(pod, id);
       const target = { container, containerId: id, podIp, former };
-      const tell = (reason: string, message: string): void =>
+      const recordEvent = (reason: string, message: string): void =>
         this.#dependencies.onEvent({ container, type: "Warning", reason, message });
       const runner = new ContainerProbes(
         { ...target, startedInMs: startedInMs(state, this.#dependencies.clock.wallMs()) },
         {
           ...this.#dependencies,
-          onFailure: (message) => tell("Unhealthy", message),
+          onFailure: (message) => recordEvent("Unhealthy", message),
           onResult: (kind, ok) => this.#dependencies.counts.add(pod, { container: name, kind, ok }),
-          onWarning: (message) => tell("ProbeWarning", message),
+          onWarning: (message) => recordEvent("ProbeWarning", message),
         },
       );
       this.#runners.set(id, runner);

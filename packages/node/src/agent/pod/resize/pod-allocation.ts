@@ -20,53 +20,53 @@ export interface PendingResize {
 export interface PodAllocationDependencies {
   readonly podDir: string;
   /** Returns undefined if the node has enough resources for the requested size. */
-  readonly judge: (pod: Pod) => PendingResize | undefined;
+  readonly admit: (pod: Pod) => PendingResize | undefined;
   readonly event: PodEventSink;
 }
 
 export class PodAllocation {
   readonly #dependencies: PodAllocationDependencies;
-  #wished: Stored<Pod>;
-  #given: Stored<Pod>;
+  #desired: Stored<Pod>;
+  #allocated: Stored<Pod>;
   #pending: PendingResize | undefined;
   /** Whether a resize was granted but not yet applied to all containers. */
-  #isUnderWay = false;
+  #isInProgress = false;
 
   constructor(pod: Stored<Pod>, dependencies: PodAllocationDependencies) {
     this.#dependencies = dependencies;
-    this.#wished = pod;
-    this.#given = withResources(pod, readPod(dependencies.podDir) ?? pod);
+    this.#desired = pod;
+    this.#allocated = withResources(pod, readPod(dependencies.podDir) ?? pod);
   }
 
   /** The pod from the API, but with the allocated resources. */
   get pod(): Stored<Pod> {
-    return this.#given;
+    return this.#allocated;
   }
 
   get pending(): PendingResize | undefined {
     return this.#pending;
   }
 
-  wish(pod: Stored<Pod>): void {
-    this.#wished = pod;
-    this.#given = withResources(pod, this.#given);
+  setDesired(pod: Stored<Pod>): void {
+    this.#desired = pod;
+    this.#allocated = withResources(pod, this.#allocated);
   }
 
   /** Grants a requested resize if possible. */
-  review(): void {
-    const [wished, given] = [this.#wished, this.#given];
+  tryAllocate(): void {
+    const [wished, given] = [this.#desired, this.#allocated];
     if (equalTrees(wished.spec, given.spec)) {
       this.#pending = undefined;
       return;
     }
-    const { podDir, judge, event } = this.#dependencies;
+    const { podDir, admit, event } = this.#dependencies;
     const before = this.#pending;
-    this.#pending = judge(wished);
+    this.#pending = admit(wished);
     if (!this.#pending) {
-      // Saved first, so that the next agent does not take this for a new request.
+      // Saved first, so that the next agent does not treat this resize as a new request.
       savePod(podDir, wished);
-      this.#given = wished;
-      this.#isUnderWay = true;
+      this.#allocated = wished;
+      this.#isInProgress = true;
       const message = `Pod resize started: ${summary(wished)}`;
       return event({ type: "Normal", reason: "ResizeStarted", message });
     }
@@ -81,9 +81,9 @@ export class PodAllocation {
 
   /** Called when all containers have the allocated resources. */
   finish(): void {
-    if (!this.#isUnderWay) return;
-    this.#isUnderWay = false;
-    const message = `Pod resize completed: ${summary(this.#given)}`;
+    if (!this.#isInProgress) return;
+    this.#isInProgress = false;
+    const message = `Pod resize completed: ${summary(this.#allocated)}`;
     this.#dependencies.event({ type: "Normal", reason: "ResizeCompleted", message });
   }
 }

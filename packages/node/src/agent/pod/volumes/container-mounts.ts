@@ -32,7 +32,7 @@ export async function containerMounts(
       hostPath: subPath ? await subPathSource(source, { place, volume, context }) : source.path,
       readOnly,
       propagation: PROPAGATIONS[mount.mountPropagation ?? ""],
-      ...(isWholly(mount, context) ? { isRecursivelyReadOnly: true } : {}),
+      ...(isRecursive(mount, context) ? { isRecursivelyReadOnly: true } : {}),
     });
   }
   return mounts;
@@ -94,13 +94,13 @@ function isReadOnly(volume: Volume): boolean {
 }
 
 /** Whether mounts below this one are read-only too (KEP-3857). */
-function isWholly(
+function isRecursive(
   { name, recursiveReadOnly = "Disabled" }: VolumeMount,
-  { canMountWhollyReadOnly }: VolumeContext,
+  { supportsRecursiveReadOnly }: VolumeContext,
 ): boolean {
-  if (recursiveReadOnly === "Enabled" && !canMountWhollyReadOnly)
+  if (recursiveReadOnly === "Enabled" && !supportsRecursiveReadOnly)
     throw new VolumeError(
       `volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
     );
-  return recursiveReadOnly !== "Disabled" && canMountWhollyReadOnly === true;
+  return recursiveReadOnly !== "Disabled" && supportsRecursiveReadOnly === true;
 }

@@ -22,7 +22,7 @@ export interface VolumeContext {
   /** Whether a container of the pod is running. */
   readonly isRunning?: boolean | undefined;
   /** Whether the runtime supports recursive read-only mounts. */
-  readonly canMountWhollyReadOnly?: boolean | undefined;
+  readonly supportsRecursiveReadOnly?: boolean | undefined;
   readonly node: NodeContext;
   readonly sources: PodSources;
 }

@@ -24,7 +24,7 @@ export const limitsOfVersion1 = ({
   ["memory.memsw.limit_in_bytes", String(memoryBytes)],
 ];
 
-/** The same for version 2. */
+/** The files and values for cgroup v2. */
 export const limitsOfVersion2 = ({
   cpuShares = SHARES_MIN,
   cpuMilli,

@@ -153,7 +153,7 @@ describe("openCriRuntime()", () => {
     const runtime = await open();
     expect(await runtime.version()).toEqual({ name: "small", version: "1.2.3" });
     expect([...(runtime.handlers?.keys() ?? [])]).toEqual(["kata"]);
-    expect(runtime.networkObstacle?.()).toBe("no plug-in yet");
+    expect(runtime.networkNotReadyReason?.()).toBe("no plug-in yet");
   });
 });
 
@@ -190,7 +190,7 @@ describe("CriRuntime", () => {
     await small.close();
     await eventually(() => {
       clock.advance(1_000);
-      expect(runtime.networkObstacle?.()).toContain(`${folder}/cri.sock does not answer`);
+      expect(runtime.networkNotReadyReason?.()).toContain(`${folder}/cri.sock does not answer`);
     });
     await expect(runtime.listContainers()).rejects.toMatchObject({ reason: "RuntimeUnavailable" });
     const told = vi.fn<(id: string) => void>();
@@ -201,6 +201,6 @@ describe("CriRuntime", () => {
       clock.advance(1_000);
       expect(told).toHaveBeenCalledWith("u1");
     });
-    expect(runtime.networkObstacle?.()).toBe("no plug-in yet");
+    expect(runtime.networkNotReadyReason?.()).toBe("no plug-in yet");
   });
 });

@@ -211,7 +211,7 @@ class CriRuntime implements ContainerRuntime {
     return Promise.resolve(this.#opened.version);
   }
 
-  networkObstacle(): string | undefined {
+  networkNotReadyReason(): string | undefined {
     return this.#obstacle;
   }
 

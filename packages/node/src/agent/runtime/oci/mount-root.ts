@@ -6,8 +6,8 @@ import { join } from "node:path";
 import type { Bundle } from "./oci-container.js";
 
 /**
- * Returns the same container, whose root is mounted by its entrance. Containers of pods with users of
- * their own have such an entrance anyway, and stay as they are.
+ * Returns the same container, whose root is mounted by its entrance. Containers of pods with a user
+ * namespace already have such an entrance and are returned unchanged.
  */
 export function mountRootFirst(bundle: Bundle, folder: string): Bundle {
   const { spec } = bundle;

@@ -156,7 +156,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
       throw error;
     }
     // A process that has ended in the meantime must never be reported as running.
-    await this.settle();
+    await this.checkExit();
     onChange(sandboxId);
   }
 
@@ -190,7 +190,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
       if (clock.monotonicMs() >= killAtMs && child && isSameProcess(child)) {
         this.#signal(child.pid, "SIGKILL");
       }
-      await this.settle();
+      await this.checkExit();
       if (phaseOf(this.record) !== "exited") await delay(clock, POLL_MS);
     }
   }
@@ -209,7 +209,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
   }
 
   /** Rotates the log file if it is full. */
-  async keepLogSmall(): Promise<void> {
+  async rotateLogIfFull(): Promise<void> {
     if (this.phase !== "running") return;
     await rotateLog(this.record.logPath, () => this.#monitor.reopenLog(this.#started));
   }
@@ -222,7 +222,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
   async detach(): Promise<void> {
     await this.awaitStart();
     try {
-      await this.settle();
+      await this.checkExit();
     } finally {
       this.isDetached = true;
     }
@@ -243,7 +243,7 @@ export class OciContainer extends LocalContainer<OciRecord> {
     return { id, folder: this.folder, logPath, child, monitor };
   }
 
-  protected async settleOnce(): Promise<void> {
+  protected async checkExitOnce(): Promise<void> {
     if (existsSync(this.#exitPath)) return this.#finishWith(this.#exitPath);
     const monitor = await this.#monitor.watch(this.#started);
     if (monitor) {
@@ -292,6 +292,6 @@ export class OciContainer extends LocalContainer<OciRecord> {
       await this.#monitor.awaitStart(this.#started);
       await this.#finish(START_INTERRUPTED);
     }
-    await this.settle();
+    await this.checkExit();
   }
 }

@@ -167,7 +167,7 @@ describe.skipIf(missingForImages(process.env) !== undefined)(
     });
 
     it("mounts recursively read-only on request", async ({ skip }) => {
-      if (!runtime.features.hasWhollyReadOnlyMounts) skip("runc or the kernel is too old");
+      if (!runtime.features.hasRecursiveReadOnlyMounts) skip("runc or the kernel is too old");
       const folder = join(dir, "volume");
       const below = join(folder, "below");
       mkdirSync(below, { recursive: true });

@@ -50,7 +50,7 @@ import type { ContainerMonitor } from "./monitor/container-monitor.js";
 import { NodeMonitor } from "./monitor/node-monitor.js";
 import { mountRootFirst } from "./mount-root.js";
 import { OciContainer, type OciContainerDependencies } from "./oci-container.js";
-import { canHaveOwnUsers, canMountWhollyReadOnly } from "./requirements.js";
+import { supportsRecursiveReadOnly, supportsUserNamespaces } from "./requirements.js";
 import { fitToOwnNamespace } from "./rootless/own-namespace.js";
 import { Runc } from "./runc.js";
 import { endSharedProcesses, shareProcesses } from "./shared-processes.js";
@@ -146,8 +146,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       scheme: "oci",
       securityFields: [...SECURITY_FIELDS, ...(readAppArmor() ? ["appArmorProfile"] : [])],
       hasOwnNames: true,
-      hasUserNamespaces: canHaveOwnUsers(),
-      hasWhollyReadOnlyMounts: canMountWhollyReadOnly(program),
+      hasUserNamespaces: supportsUserNamespaces(),
+      hasRecursiveReadOnlyMounts: supportsRecursiveReadOnly(program),
       get unlimited() {
         const groups = readGroups();
         return typeof groups === "string" ? groups : undefined;
@@ -178,7 +178,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
     this.#exits = watch(this.#exitDir, (_event, id) => {
       void this.containers
         .find(id ?? "")
-        ?.settle()
+        ?.checkExit()
         .catch(this.#warn);
     });
     this.scheduleRelist();
@@ -199,8 +199,8 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
 
   protected override async check(container: OciContainer): Promise<void> {
     try {
-      await container.settle();
-      await container.keepLogSmall();
+      await container.checkExit();
+      await container.rotateLogIfFull();
     } catch (error) {
       this.#warn(error);
     }
@@ -337,7 +337,7 @@ class OciRuntime extends LocalRuntime<OciContainer> implements ContainerRuntime 
       monitor: this.#monitor,
       conmon: this.#conmon,
       exitDir: this.#exitDir,
-      onChange: (sandboxId) => this.containers.changed(sandboxId),
+      onChange: (sandboxId) => this.containers.notifyChange(sandboxId),
     };
   }
 

@@ -53,7 +53,7 @@ export function machineObstacle(): string | undefined {
 }
 
 /** Whether recursive read-only mounts are supported, which needs Linux 5.12 and runc 1.1. */
-export function canMountWhollyReadOnly(program: string = findRunc() ?? "runc"): boolean {
+export function supportsRecursiveReadOnly(program: string = findRunc() ?? "runc"): boolean {
   const [major = 0, minor = 0] = release()
     .split(".")
     .map((part) => Number.parseInt(part, 10));
@@ -67,7 +67,7 @@ export function canMountWhollyReadOnly(program: string = findRunc() ?? "runc"): 
  * Whether pods may have their own user namespace (`hostUsers: false`). Kernels older than 5.19 fail
  * only when a container starts, because they do not support overlayfs with mapped owners.
  */
-export function canHaveOwnUsers(): boolean {
+export function supportsUserNamespaces(): boolean {
   if (readIdMaps()) return false; // An agent without root has too few user ids.
   if (findTool("perl") === undefined || !existsSync(USERS_MAX)) return false;
   return Number(readFileSync(USERS_MAX, "utf8")) > 0;

@@ -32,7 +32,7 @@ export interface NewContainer {
   /** Folder with config.json. */
   readonly folder: string;
   readonly tty: boolean;
-  /** Words before the command that creates the container. They make its mounts. */
+  /** Prefix of the command that creates the container. It sets up the mounts. */
   readonly entrance: readonly string[];
 }
 

@@ -47,7 +47,7 @@ async function isOnlyListener(
 }
 
 async function open(host: string, port: number): Promise<Socket> {
-  // Each side may end its data and continue reading.
+  // Each side may half-close the connection.
   const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
   await once(socket, "connect");
   return socket;

@@ -14,7 +14,7 @@ export interface KnownContainers {
   readonly isKnown: (containerId: string) => boolean;
 }
 
-export async function endStrays(
+export async function killOrphanedContainers(
   { containersDir, isKnown }: KnownContainers,
   { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /**
- * Keeps host processes away from the person who started the cluster: their own user if the agent is
- * root, and a view of the machine without that person's files if the agent may mount.
+ * Isolates host processes from the user who started the cluster. If the agent is root, they run as
+ * a separate user. If the agent may mount, that user's files are hidden from them.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";

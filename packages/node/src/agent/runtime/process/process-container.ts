@@ -183,7 +183,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     );
     const failed = new Promise<Error>((resolve) => void wrapper.once("error", resolve));
     wrapper.once("exit", () => {
-      this.settle().catch((error: unknown) =>
+      this.checkExit().catch((error: unknown) =>
         logger.error("container state could not be read", { error: errorText(error) }),
       );
     });
@@ -197,7 +197,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     this.save({ ...processes, user: reportedUser, startedAtMs: clock.wallMs() });
     this.#pump?.release();
     // A process that has ended in the meantime must never be reported as running.
-    await this.settle();
+    await this.checkExit();
     onChange(this.record.sandboxId);
   }
 
@@ -230,7 +230,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     let killed = false;
     while (phaseOf(this.record) === "running") {
       if (this.isDetached) throw new RuntimeError("Closed", "The runtime is closed");
-      await this.settle();
+      await this.checkExit();
       if (phaseOf(this.record) !== "running") return;
       if (!killed && clock.monotonicMs() >= killAtMs) {
         if (wrapper && isSameProcess(wrapper)) signalProcess(-wrapper.pid, "SIGKILL");
@@ -255,13 +255,13 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  protected async settleOnce(): Promise<void> {
+  protected async checkExitOnce(): Promise<void> {
     const { exitCode } = this.#files;
     if (exitCode !== undefined) return this.#finish(exitedWith(exitCode));
     const { wrapper, child } = this.record;
     if (wrapper && isSameProcess(wrapper)) return;
     // The wrapper was killed, by our own SIGKILL to the group or from outside.
-    if (this.#files.exitCode !== undefined) return this.settleOnce();
+    if (this.#files.exitCode !== undefined) return this.checkExitOnce();
     // Without its wrapper the main process cannot be watched, so it must not keep running.
     if (wrapper && child && isSameProcess(child)) {
       // The group's number cannot be reused while the child is in the group.
@@ -313,7 +313,7 @@ export class ProcessContainer extends LocalContainer<ProcessRecord> {
       this.#openPump();
       this.#pump?.release();
     }
-    await this.settle();
+    await this.checkExit();
   }
 
   #openPump(): void {

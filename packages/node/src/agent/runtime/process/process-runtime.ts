@@ -46,7 +46,7 @@ import {
 } from "../runtime.js";
 import { resolvConfOf } from "../sandboxes/resolv-file.js";
 import { linkMounts, workingDirOf } from "./container-root.js";
-import { endStrays } from "./end-strays.js";
+import { killOrphanedContainers } from "./end-strays.js";
 import { isProgram, requireProgram } from "./find-program.js";
 import { PodGuard } from "./pod-guard.js";
 import { POD_USER } from "./pod-user.js";
@@ -160,7 +160,10 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     await this.recoverContainers();
     if (!this.#options.isNew) {
       const isKnown = (id: string): boolean => this.containers.find(id) !== undefined;
-      await endStrays({ containersDir: this.containersDir, isKnown }, this.#dependencies);
+      await killOrphanedContainers(
+        { containersDir: this.containersDir, isKnown },
+        this.#dependencies,
+      );
       await this.endOtherGroups();
     }
     this.scheduleRelist();
@@ -179,7 +182,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
 
   protected override async check(container: ProcessContainer): Promise<void> {
     try {
-      await container.settle();
+      await container.checkExit();
     } catch (error) {
       const { logger } = this.#dependencies;
       logger.error("container state could not be read", { error: errorText(error) });
@@ -350,7 +353,7 @@ class ProcessRuntime extends LocalRuntime<ProcessContainer> implements Container
     return {
       clock: this.#dependencies.clock,
       logger: this.#dependencies.logger,
-      onChange: (sandboxId) => this.containers.changed(sandboxId),
+      onChange: (sandboxId) => this.containers.notifyChange(sandboxId),
     };
   }
 

@@ -14,7 +14,7 @@ export class LayerFolders {
   readonly #store: ImageStore;
   readonly #signal: AbortSignal;
   /** Layers that are being unpacked, keyed by name. */
-  readonly #coming = new Map<string, Promise<unknown>>();
+  readonly #unpacking = new Map<string, Promise<unknown>>();
 
   /** Unpacking stops when `signal` is aborted. */
   constructor(dir: string, store: ImageStore, signal: AbortSignal) {
@@ -34,12 +34,12 @@ export class LayerFolders {
       const folder = folders[at] ?? "";
       if (existsSync(folder)) continue;
       const coming =
-        this.#coming.get(name) ??
+        this.#unpacking.get(name) ??
         unpackForOverlay(this.#store, image, at, folder, {
           lower: folders.slice(0, at).toReversed(),
           signal: this.#signal,
-        }).finally(() => this.#coming.delete(name));
-      this.#coming.set(name, coming);
+        }).finally(() => this.#unpacking.delete(name));
+      this.#unpacking.set(name, coming);
       await coming;
     }
     return folders.toReversed();
@@ -50,7 +50,7 @@ export class LayerFolders {
     const kept = new Set(images.flatMap(namesOf));
     for (const name of readdirSync(this.#dir)) {
       const folder = join(this.#dir, name);
-      const isComing = [...this.#coming.keys()].some((one) => name.startsWith(one));
+      const isComing = [...this.#unpacking.keys()].some((one) => name.startsWith(one));
       if (kept.has(name) || inUse.has(folder) || isComing) continue;
       await rm(folder, { recursive: true, force: true });
     }

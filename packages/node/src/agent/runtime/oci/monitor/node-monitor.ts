@@ -50,7 +50,7 @@ export class NodeMonitor implements ContainerMonitor {
   async start(options: StartOptions): Promise<Pick<StartedContainer, "child" | "monitor">> {
     const { id, logPath, stdin = "none", tty } = options;
     const command = this.#runc.runCommand(options);
-    const answer = await this.#ask("start", id, logPath, stdin, tty ? "1" : "", ...command);
+    const answer = await this.#sendCommand("start", id, logPath, stdin, tty ? "1" : "", ...command);
     if (answer.error !== undefined) throw startError(answer.error);
     this.#watched.add(id);
     return { child: identifyProcess(Number(answer.text)), monitor: this.#identify() };
@@ -106,12 +106,12 @@ export class NodeMonitor implements ContainerMonitor {
   }
 
   async #request(...words: readonly string[]): Promise<void> {
-    const { error } = await this.#ask(...words);
+    const { error } = await this.#sendCommand(...words);
     if (error === undefined) return;
     throw new RuntimeError("MonitorError", `The container monitor cannot ${words[0]}: ${error}`);
   }
 
-  async #ask(...words: readonly string[]): Promise<Answer> {
+  async #sendCommand(...words: readonly string[]): Promise<Answer> {
     await this.#open();
     const socket = this.#dial();
     socket.write(lineOf(words));

@@ -67,7 +67,7 @@ class PortHolders {
     }
     this.#forgetClosed(new Set([...tables.values()].flat().map(({ inode }) => inode)));
     const found = places.map((place) => answering(tables.get(place.protocol) ?? [], place));
-    this.#learnOwners(places, found);
+    this.#resolveOwners(places, found);
     return places.map((place, i) =>
       (found[i] ?? []).map(({ address, inode }) => {
         const known = this.#owners.get(inode);
@@ -113,7 +113,7 @@ class PortHolders {
     this.#owners = new Map([...this.#owners].filter(([inode]) => present.has(inode)));
   }
 
-  #learnOwners(places: readonly PortPlace[], found: readonly (readonly WaitingSocket[])[]): void {
+  #resolveOwners(places: readonly PortPlace[], found: readonly (readonly WaitingSocket[])[]): void {
     const unknown = new Set(
       found
         .flatMap((sockets) => sockets.map(({ inode }) => inode))

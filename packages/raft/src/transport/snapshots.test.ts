@@ -1,4 +1,4 @@
-/** Images between two transports, over connections that break. */
+/** Snapshots between two transports, over connections that break. */
 import { connect, createServer as createProxy, type Server, type Socket } from "node:net";
 import { type Clock, silentLogger, VirtualClock } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
@@ -66,7 +66,7 @@ let proxy: Proxy;
 let server: RpcServer;
 let sender: RpcTransport;
 let receiver: RpcTransport;
-let install: (image: IncomingSnapshot) => Promise<void>;
+let install: (snapshot: IncomingSnapshot) => Promise<void>;
 
 beforeEach(() => {
   proxy = new Proxy();
@@ -94,7 +94,7 @@ function transportOf(nodeId: bigint, url: string, clock: Clock): RpcTransport {
   );
   transport.start({
     receive: () => {},
-    receiveSnapshot: (image) => install(image),
+    receiveSnapshot: (snapshot) => install(snapshot),
     unreachable: () => {},
     reachable: () => {},
     isRemoved: () => false,
@@ -112,7 +112,7 @@ async function* chunks(count: number, onRead: (i: number) => void = () => {}) {
   }
 }
 
-const image = (source: AsyncIterable<Uint8Array>, term = 1) => ({
+const snapshot = (source: AsyncIterable<Uint8Array>, term = 1) => ({
   from: 1n,
   to: 2n,
   term,
@@ -132,7 +132,7 @@ describe("a snapshot transfer between two members", () => {
     await start();
     proxy.breakAfterBytes = 30 * CHUNK_BYTES;
     const read: number[] = [];
-    await sender.sendSnapshot(image(chunks(100, (i) => read.push(i))), never);
+    await sender.sendSnapshot(snapshot(chunks(100, (i) => read.push(i))), never);
     const all = Array.from({ length: 100 }, (_, i) => i);
     expect(proxy.breaks).toBeGreaterThan(2);
     expect(seen).toEqual(all);
@@ -148,7 +148,7 @@ describe("a snapshot transfer between two members", () => {
       await new Promise<void>((resolve) => (finish = resolve));
     };
     await start();
-    const sent = sender.sendSnapshot(image(chunks(3)), never);
+    const sent = sender.sendSnapshot(snapshot(chunks(3)), never);
     await vi.waitFor(() => expect(arrived).toBe(true));
     proxy.breakAll();
     finish();
@@ -164,7 +164,7 @@ describe("a snapshot transfer between two members", () => {
       }
     };
     await start();
-    await sender.sendSnapshot(image(chunks(100, () => read++)), never);
+    await sender.sendSnapshot(snapshot(chunks(100, () => read++)), never);
     expect(taken).toBe(100);
     expect(ahead).toBeLessThanOrEqual(WINDOW_BYTES / CHUNK_BYTES);
   });
@@ -174,7 +174,7 @@ describe("a snapshot transfer between two members", () => {
       for await (const _ of received) if (!proxy.isCut) proxy.isCut = true;
     };
     await start();
-    const sent = sender.sendSnapshot(image(chunks(300)), never);
+    const sent = sender.sendSnapshot(snapshot(chunks(300)), never);
     const refused = sent.catch(String);
     await vi.waitFor(() => expect(proxy.isCut).toBe(true));
     proxy.breakAll();
@@ -191,7 +191,7 @@ describe("a snapshot transfer between two members", () => {
     await start();
     let goOn: () => void = () => {};
     const first = sender.sendSnapshot(
-      image(
+      snapshot(
         halting((go) => (goOn = go)),
         1,
       ),
@@ -199,7 +199,7 @@ describe("a snapshot transfer between two members", () => {
     );
     const refused = first.catch(String);
     await vi.waitFor(() => expect(ends).toEqual(["1 begins"]));
-    await sender.sendSnapshot(image(chunks(2), 2), never);
+    await sender.sendSnapshot(snapshot(chunks(2), 2), never);
     goOn();
     expect(await refused).toContain("member 1 sends a new image");
     const why = "Error: the image is incomplete: member 1 sends a new image";
@@ -212,7 +212,7 @@ describe("a snapshot transfer between two members", () => {
     install = recordTo(ends);
     await start(clock);
     let goOn: () => void = () => {};
-    const sent = sender.sendSnapshot(image(halting((go) => (goOn = go))), never);
+    const sent = sender.sendSnapshot(snapshot(halting((go) => (goOn = go))), never);
     const refused = sent.catch(String);
     await vi.waitFor(() => expect(ends).toEqual(["1 begins"]));
     clock.advance(30_000);
@@ -222,7 +222,7 @@ describe("a snapshot transfer between two members", () => {
   });
 });
 
-/** An image that stops behind its first chunk until `onHalt` was given its function. */
+/** A snapshot that stops behind its first chunk until `onHalt` was given its function. */
 async function* halting(onHalt: (goOn: () => void) => void): AsyncGenerator<Uint8Array> {
   yield new Uint8Array(1);
   await new Promise<void>((resolve) => onHalt(resolve));

@@ -1,8 +1,8 @@
 /**
- * The format of a database image, a copy of the whole state that one member sends to another. It
+ * The format of a database snapshot, a copy of the whole state that one member sends to another. It
  * consists of a header with format and version, the pairs as `key length (4) | value length (4) |
  * key | value`, and an end mark with the number of pairs and the CRC-32C of everything before it.
- * An image without a valid end mark is refused: it was cut short or damaged on the way.
+ * A snapshot without a valid end mark is refused: it was cut short or damaged on the way.
  */
 import { crc32c } from "@sagong/base";
 
@@ -10,7 +10,7 @@ type Pair = readonly [key: Uint8Array, value: Uint8Array];
 
 /**
  * "sagongdb", and the format version. Version 1 had one pair for each version of a key. A reader
- * that only knows version 1 must refuse images with blocks, because it would not see their content.
+ * that only knows version 1 must refuse snapshots with blocks, because it would not see their content.
  * We read both versions.
  */
 const MAGIC = "sagongdb";
@@ -29,7 +29,7 @@ const END_BYTES = 12;
 /** Number of pairs that the decoder returns together. */
 const DECODE_PAIRS = 1_000;
 
-export async function* encodeImage(
+export async function* encodeSnapshot(
   batches: AsyncIterable<readonly Pair[]>,
 ): AsyncGenerator<Uint8Array> {
   let buffer = Buffer.alloc(HEAD_BYTES);
@@ -62,11 +62,11 @@ export async function* encodeImage(
   yield Buffer.concat([buffer, end]);
 }
 
-/** Yields the pairs in batches. Throws `RangeError` if the image is incomplete. */
-export async function* decodeImage(
+/** Yields the pairs in batches. Throws `RangeError` if the snapshot is incomplete. */
+export async function* decodeSnapshot(
   chunks: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<readonly Pair[]> {
-  const decoder = new ImageDecoder();
+  const decoder = new SnapshotDecoder();
   for await (const chunk of chunks) {
     decoder.push(chunk);
     if (decoder.waitingPairs >= DECODE_PAIRS) yield decoder.take();
@@ -75,7 +75,7 @@ export async function* decodeImage(
   if (decoder.waitingPairs > 0) yield decoder.take();
 }
 
-class ImageDecoder {
+class SnapshotDecoder {
   /** Bytes that were received but not decoded yet. */
   #rest = Buffer.alloc(0);
   #pairs: Pair[] = [];

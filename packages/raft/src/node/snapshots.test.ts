@@ -14,7 +14,11 @@ import type {
 } from "../transport/transport.js";
 import type { RaftNode } from "./raft-node.js";
 import { startRaftNode } from "./start-raft-node.js";
-import { ImageRefusedError, type StateMachine, type StateMachineImage } from "./state-machine.js";
+import {
+  SnapshotRefusedError,
+  type StateMachine,
+  type StateMachineSnapshot,
+} from "./state-machine.js";
 
 const VOTERS = [1n, 2n, 3n];
 const confState = { voters: VOTERS };
@@ -91,7 +95,7 @@ class Machine implements StateMachine {
   readonly confState = confState;
   /** Awaited by `flush` and by `openSnapshot`. */
   gate: Promise<void> = Promise.resolve();
-  /** Awaited by `installSnapshot`, as if the image came slowly. */
+  /** Awaited by `installSnapshot`, as if the snapshot came slowly. */
   arrival: Promise<void> = Promise.resolve();
   installError: Error | undefined;
   installs = 0;
@@ -115,7 +119,7 @@ class Machine implements StateMachine {
     return index;
   }
 
-  async openSnapshot(): Promise<StateMachineImage> {
+  async openSnapshot(): Promise<StateMachineSnapshot> {
     await this.gate;
     const chunks = (async function* () {
       yield new Uint8Array(1);
@@ -132,7 +136,7 @@ class Machine implements StateMachine {
     await this.arrival;
     if (this.installError) throw this.installError;
     await onWhole().catch((cause: unknown) => {
-      throw new ImageRefusedError(String(cause));
+      throw new SnapshotRefusedError(String(cause));
     });
     this.appliedIndex = metadata.index;
     this.appliedTerm = metadata.term;
@@ -187,7 +191,7 @@ async function start(
 
 async function* noBytes(): AsyncGenerator<Uint8Array> {}
 
-const image = (index: LogIndex, term: Term, from = 2n): IncomingSnapshot => ({
+const snapshot = (index: LogIndex, term: Term, from = 2n): IncomingSnapshot => ({
   from,
   to: 1n,
   term: 5,
@@ -254,7 +258,7 @@ describe("a member that receives a snapshot", () => {
     const { node, storage, machine, transport } = fixture;
     transport.receiver.receive(append({ index: 10, term: 5 }, { entries: entries(11, 20, 5) }));
     await vi.waitFor(() => expect(answers(fixture)).toEqual([20]));
-    await transport.receiver.receiveSnapshot(image(15, 5));
+    await transport.receiver.receiveSnapshot(snapshot(15, 5));
     await vi.waitFor(() => expect(answers(fixture)).toEqual([20, 15]));
     expect(machine.installs).toBe(0);
     expect(storage.stored.entries.at(-1)?.index).toBe(20);
@@ -267,7 +271,7 @@ describe("a member that receives a snapshot", () => {
       { entries: entries(1, 10, 5) },
       { applied: { index: 10, term: 5 } },
     );
-    await fixture.transport.receiver.receiveSnapshot(image(8, 5));
+    await fixture.transport.receiver.receiveSnapshot(snapshot(8, 5));
     await vi.waitFor(() => expect(answers(fixture)).toEqual([10]));
     await fixture.node.close();
   });
@@ -278,7 +282,7 @@ describe("a member that receives a snapshot", () => {
       { applied: { index: 0, term: 0 } },
     );
     const { node, machine, storage, transport } = fixture;
-    await expect(transport.receiver.receiveSnapshot(image(9, 5))).rejects.toThrow("old term 5");
+    await expect(transport.receiver.receiveSnapshot(snapshot(9, 5))).rejects.toThrow("old term 5");
     expect(machine.installs).toBe(0);
     expect(storage.stored.entries).toHaveLength(3);
     expect(node.status()).toMatchObject({ term: 6, lastIndex: 3, leaderId: undefined });
@@ -295,7 +299,7 @@ describe("a member that receives a snapshot", () => {
       append({ index: 0, term: 0 }, { entries: entries(1, 30, 5), commit: 30 }),
     );
     await vi.waitFor(() => expect(node.status().appliedIndex).toBe(30));
-    const installed = transport.receiver.receiveSnapshot(image(80, 5));
+    const installed = transport.receiver.receiveSnapshot(snapshot(80, 5));
     open();
     await installed;
     expect(fatal).toEqual([]);
@@ -308,11 +312,11 @@ describe("a member that receives a snapshot", () => {
 
   it("keeps running after a snapshot is rejected", async () => {
     const { node, machine, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
-    machine.installError = new ImageRefusedError("cut short");
-    await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("cut short");
+    machine.installError = new SnapshotRefusedError("cut short");
+    await expect(transport.receiver.receiveSnapshot(snapshot(80, 5))).rejects.toThrow("cut short");
     expect(fatal).toEqual([]);
     machine.installError = undefined;
-    await transport.receiver.receiveSnapshot(image(80, 5));
+    await transport.receiver.receiveSnapshot(snapshot(80, 5));
     expect(node.status().appliedIndex).toBe(80);
     await node.close();
   });
@@ -322,7 +326,7 @@ describe("a member that receives a snapshot", () => {
     const { node, machine, transport } = fixture;
     let arrive: () => void = () => {};
     machine.arrival = new Promise((resolve) => (arrive = resolve));
-    const installed = transport.receiver.receiveSnapshot(image(80, 5));
+    const installed = transport.receiver.receiveSnapshot(snapshot(80, 5));
     transport.receiver.receive(
       append({ index: 5, term: 5 }, { entries: [entry(6, 5)], commit: 6 }),
     );
@@ -347,7 +351,7 @@ describe("a member that receives a snapshot", () => {
     const { node, machine, transport, fatal } = fixture;
     let arrive: () => void = () => {};
     machine.arrival = new Promise((resolve) => (arrive = resolve));
-    const installed = transport.receiver.receiveSnapshot(image(8, 5));
+    const installed = transport.receiver.receiveSnapshot(snapshot(8, 5));
     const refused = installed.catch(String);
     transport.receiver.receive(
       append({ index: 5, term: 5 }, { entries: entries(6, 9, 5), commit: 9 }),
@@ -363,7 +367,7 @@ describe("a member that receives a snapshot", () => {
   it("stops if the snapshot was only partly installed", async () => {
     const { node, machine, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
     machine.installError = new Error("EIO");
-    await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("EIO");
+    await expect(transport.receiver.receiveSnapshot(snapshot(80, 5))).rejects.toThrow("EIO");
     expect(fatal).toHaveLength(1);
     await node.close();
   });
@@ -371,7 +375,7 @@ describe("a member that receives a snapshot", () => {
   it("stops if its log cannot be reset to the snapshot", async () => {
     const { node, storage, transport, fatal } = await start({}, { applied: { index: 0, term: 0 } });
     storage.failReset = true;
-    await expect(transport.receiver.receiveSnapshot(image(80, 5))).rejects.toThrow("EIO");
+    await expect(transport.receiver.receiveSnapshot(snapshot(80, 5))).rejects.toThrow("EIO");
     expect(fatal).toHaveLength(1);
     await node.close();
   });

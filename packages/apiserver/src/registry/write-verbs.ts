@@ -38,30 +38,34 @@ export async function createWhole(
   { registry }: WriteTarget,
 ): Promise<Written> {
   const { kind, context } = subject;
-  const created = await registry.create(kind, placed(subject, object), context);
-  const ownWarnings = [...kind.warnings(created, undefined), ...(await unattended(kind, registry))];
+  const created = await registry.create(kind, withRequestNamespace(subject, object), context);
+  const ownWarnings = [
+    ...kind.warnings(created, undefined),
+    ...(await unattendedWarnings(kind, registry)),
+  ];
   return { object: created, isNew: true, warnings: [...warnings, ...ownWarnings] };
 }
 
 /**
- * The warning for kinds that are stored but have no effect. Without it, users would look for a
- * mistake of their own.
+ * Warns about kinds that are stored but have no effect, so that users do not search for a mistake.
  */
-async function unattended(
+async function unattendedWarnings(
   { unattended: how, ...kind }: KindDefinition,
   registry: WriteTarget["registry"],
 ): Promise<string[]> {
   if (!how) return [];
-  const tell = (words: string): string[] => [`${qualifiedResource(kind)} are stored, but ${words}`];
-  if (how === true) return tell("no controller of Sagong acts on them yet");
-  if (typeof how === "string") return tell(how);
+  const warning = (words: string): string[] => [
+    `${qualifiedResource(kind)} are stored, but ${words}`,
+  ];
+  if (how === true) return warning("no controller of Sagong acts on them yet");
+  if (typeof how === "string") return warning(how);
   const { items } = await registry.list(NODE as KindDefinition, { resourceVersion: "0" }); // Its type does not matter.
   const nodes = items as readonly Node[]; // The list contains this kind.
-  return nodes.length > 0 && nodes.every(how.isAttendedBy) ? [] : tell(how.words);
+  return nodes.length > 0 && nodes.every(how.isAttendedBy) ? [] : warning(how.words);
 }
 
 /** POST to a subresource. Its body describes the operation. */
-export async function createPart(
+export async function createSubresource(
   subject: WriteSubject,
   { object: given, warnings }: ReadObject,
   target: WriteTarget,
@@ -70,7 +74,7 @@ export async function createPart(
   const { name = key.name } = given.metadata;
   if (name !== key.name)
     throw badRequest(`name in URL does not match name in ${part.kind.kind} object`);
-  const object = await target.registry.admitSent("create", subject, given);
+  const object = await target.registry.admitSubresourceBody("create", subject, given);
   if (part.access.type === "token") {
     const issued = await issueToken(key, object, target);
     return { object: issued, isNew: true, warnings };
@@ -101,8 +105,8 @@ export async function updatePart(
   const { kind, key, part, context } = subject;
   const isWhole = part.kind.kind === kind.kind;
   if (isWhole) checkName(object, key.name);
-  else checkPlace(subject, object);
-  const given = isWhole ? placed(subject, object) : object;
+  else checkNameAndNamespace(subject, object);
+  const given = isWhole ? withRequestNamespace(subject, object) : object;
   const update = async (): Promise<Written> => {
     const replacement = (): KubeObject => {
       checkVersion(kind, given);
@@ -111,13 +115,13 @@ export async function updatePart(
     const changed = await change(subject, replacement, target);
     return { ...changed, warnings: [...warnings, ...changed.warnings] };
   };
-  // With a uid, the client means an existing object.
+  // A request with a UID refers to an existing object.
   const mayCreate =
     kind.strategy.createsOnUpdate && context.subresource === undefined && !given.metadata.uid;
   if (!mayCreate) return update();
   const metadata = { ...given.metadata, resourceVersion: undefined };
   const create = async (): Promise<Written> => {
-    await requireCreation(subject, target);
+    await authorizeCreate(subject, target);
     return createWhole(subject, { object: { ...given, metadata }, warnings }, target);
   };
   return updateOrCreate(subject, update, create);
@@ -127,7 +131,7 @@ export async function updatePart(
  * Checks the right to create, because the right to update is not sufficient for it. Rejects with
  * `ApiError` Forbidden.
  */
-export async function requireCreation(
+export async function authorizeCreate(
   { kind, key, context }: WriteSubject,
   { registry }: WriteTarget,
 ): Promise<void> {
@@ -165,7 +169,7 @@ export async function patchPart(
   let warnings: readonly string[] = [];
   const replacement = async (before: KubeObject): Promise<KubeObject> => {
     const patched = await apply(before);
-    checkPlace(subject, patched.object);
+    checkNameAndNamespace(subject, patched.object);
     ({ warnings } = patched);
     return patched.object;
   };
@@ -185,7 +189,7 @@ function change(
   return changeAround(subject, next, target);
 }
 
-/** Changes the object. `next` returns the new object; `access` reads and writes the requested part. */
+/** Updates the object. `next` returns the new object. `access` reads and writes the requested part. */
 export async function changeAround(
   { kind, key, context, part: { access } }: WriteSubject,
   next: (before: KubeObject, access: PartAccess<KubeObject>) => KubeObject | Promise<KubeObject>,
@@ -226,14 +230,14 @@ function checkName({ metadata: { name = "" } }: KubeObject, urlName: string): vo
 }
 
 /** Throws `ApiError` if the object contains another name or namespace than the URL. */
-export function checkPlace(subject: WriteSubject, object: KubeObject): void {
+export function checkNameAndNamespace(subject: WriteSubject, object: KubeObject): void {
   const { name = subject.key.name } = object.metadata;
   checkName({ metadata: { name } }, subject.key.name);
-  placed(subject, object);
+  withRequestNamespace(subject, object);
 }
 
 /** Sets the object's namespace to that of the request. */
-function placed({ kind, key }: WriteSubject, object: KubeObject): KubeObject {
+function withRequestNamespace({ kind, key }: WriteSubject, object: KubeObject): KubeObject {
   const { namespace = "" } = object.metadata;
   if (kind.namespaced && namespace !== "" && namespace !== key.namespace) {
     throw badRequest(

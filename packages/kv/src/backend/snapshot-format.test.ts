@@ -1,7 +1,7 @@
 import { encodeUtf8 } from "@sagong/base";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { decodeImage, encodeImage } from "./image-format.js";
+import { decodeSnapshot, encodeSnapshot } from "./snapshot-format.js";
 
 type Pair = readonly [Uint8Array, Uint8Array];
 
@@ -11,7 +11,7 @@ async function* each<T>(items: Iterable<T>): AsyncGenerator<T> {
 
 async function encode(batches: readonly (readonly Pair[])[]): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
-  for await (const chunk of encodeImage(each(batches))) {
+  for await (const chunk of encodeSnapshot(each(batches))) {
     expect(chunk.length).toBeLessThanOrEqual(64 * 1024 + 12);
     chunks.push(Uint8Array.from(chunk));
   }
@@ -20,7 +20,7 @@ async function encode(batches: readonly (readonly Pair[])[]): Promise<Buffer> {
 
 async function decode(chunks: Iterable<Uint8Array>): Promise<Pair[]> {
   const pairs: Pair[] = [];
-  for await (const batch of decodeImage(each(chunks))) {
+  for await (const batch of decodeSnapshot(each(chunks))) {
     for (const [key, value] of batch) pairs.push([Uint8Array.from(key), Uint8Array.from(value)]);
   }
   return pairs;
@@ -37,10 +37,10 @@ describe("encodeImage() and decodeImage()", () => {
         fc.array(fc.array(fc.tuple(bytes, bytes), { maxLength: 20 }), { maxLength: 5 }),
         fc.integer({ min: 1, max: 700 }),
         async (batches, size) => {
-          const image = await encode(batches);
+          const snapshot = await encode(batches);
           const chunks: Uint8Array[] = [];
-          for (let at = 0; at < image.length; at += size)
-            chunks.push(image.subarray(at, at + size));
+          for (let at = 0; at < snapshot.length; at += size)
+            chunks.push(snapshot.subarray(at, at + size));
           expect(await decode(chunks)).toEqual(batches.flat());
         },
       ),
@@ -55,42 +55,42 @@ describe("encodeImage() and decodeImage()", () => {
   });
 
   it("reject a snapshot that is truncated at any byte", async () => {
-    const image = await encode(SMALL);
-    for (let length = 0; length < image.length; length++) {
-      await expect(decode([image.subarray(0, length)])).rejects.toThrow(
+    const snapshot = await encode(SMALL);
+    for (let length = 0; length < snapshot.length; length++) {
+      await expect(decode([snapshot.subarray(0, length)])).rejects.toThrow(
         "the image ends before its end mark",
       );
     }
   });
 
   it("reject a snapshot with a damaged byte at any position", async () => {
-    const image = await encode(SMALL);
-    for (let at = 0; at < image.length; at++) {
-      const damaged = Buffer.from(image);
+    const snapshot = await encode(SMALL);
+    for (let at = 0; at < snapshot.length; at++) {
+      const damaged = Buffer.from(snapshot);
       damaged[at] = (damaged[at] ?? 0) ^ 0x04;
       await expect(decode([damaged])).rejects.toThrow(RangeError);
     }
   });
 
   it("reject an impossible length without waiting for its bytes", async () => {
-    const image = await encode(SMALL);
-    image.writeUInt32LE(0xfffffff0, 12);
-    await expect(decode([image])).rejects.toThrow("the image is damaged: it has a pair of");
+    const snapshot = await encode(SMALL);
+    snapshot.writeUInt32LE(0xfffffff0, 12);
+    await expect(decode([snapshot])).rejects.toThrow("the image is damaged: it has a pair of");
   });
 
   it("reject trailing data in the last chunk or in a later one", async () => {
-    const image = await encode(SMALL);
+    const snapshot = await encode(SMALL);
     const more = Uint8Array.of(0);
-    await expect(decode([image, more])).rejects.toThrow("the image continues after its end");
-    await expect(decode([Buffer.concat([image, more])])).rejects.toThrow(
+    await expect(decode([snapshot, more])).rejects.toThrow("the image continues after its end");
+    await expect(decode([Buffer.concat([snapshot, more])])).rejects.toThrow(
       "the image continues after its end",
     );
   });
 
   it("reject another format version, and data that is not a snapshot", async () => {
-    const image = await encode(SMALL);
-    image.writeUInt32LE(3, 8);
-    await expect(decode([image])).rejects.toThrow("the image has version 3, expected 1 to 2");
+    const snapshot = await encode(SMALL);
+    snapshot.writeUInt32LE(3, 8);
+    await expect(decode([snapshot])).rejects.toThrow("the image has version 3, expected 1 to 2");
     await expect(decode([encodeUtf8("<html>not found</html>")])).rejects.toThrow(
       "this is not a database image",
     );

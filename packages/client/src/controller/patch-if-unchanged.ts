@@ -15,7 +15,7 @@ export interface ObjectChanges {
  * Changes an object in exactly the version that was read. Rejects with `ApiError` Conflict if it has
  * changed since, and never changes another object of the same name.
  */
-export function patchThis<T extends KubeObject>(
+export function patchIfUnchanged<T extends KubeObject>(
   client: ObjectClient,
   resource: Resource<T>,
   object: T,
