@@ -23,7 +23,7 @@ const MISTAKES: readonly Mistake[] = [
     class: "own: hand-over",
     mistake: "a new leader starts before it has seen the previous leader's last writes",
     file: "packages/client/src/controller/elected-component.ts",
-    find: "await this.#context.reach(version, signal);",
+    find: "await this.#context.waitForVersion(version, signal);",
     replace: "",
     expects: ["job-one-an-index", "job-parallelism"],
     workload: "controller-restart",
