@@ -3,6 +3,7 @@
  * not answer has no metrics, and neither have its pods. Thus autoscalers know that the data is
  * missing.
  */
+import type { Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import {
   NODE,
@@ -47,7 +48,7 @@ export function serveResourceMetrics(dependencies: ResourceMetricsDependencies):
   });
   registry.serveComputed(POD_METRICS, async () => {
     const { items } = await registry.list(POD, { resourceVersion: "0" });
-    const pods = new Map((items as readonly Pod[]).map((pod) => [pod.metadata.uid ?? "", pod]));
+    const pods = new Map((items as readonly Stored<Pod>[]).map((pod) => [pod.metadata.uid, pod]));
     const found = await findSummaries(dependencies);
     return found.flatMap(({ summary }) =>
       summary.pods.flatMap((stats) => podMetrics(pods.get(stats.podRef.uid), stats) ?? []),
@@ -63,8 +64,8 @@ interface NodeSummary {
 async function findSummaries(dependencies: ResourceMetricsDependencies): Promise<NodeSummary[]> {
   const { items } = await dependencies.registry.list(NODE, { resourceVersion: "0" });
   const found = await Promise.all(
-    (items as readonly Node[]).map(async (node) => {
-      const summary = await summaryOf(node.metadata.name ?? "", dependencies);
+    (items as readonly Stored<Node>[]).map(async (node) => {
+      const summary = await summaryOf(node.metadata.name, dependencies);
       return summary ? [{ node, summary }] : [];
     }),
   );

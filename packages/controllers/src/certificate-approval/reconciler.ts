@@ -9,6 +9,7 @@ import {
   ifFound,
   NODES,
   SERVICES,
+  type Stored,
 } from "@sagong/api";
 import type { SubjectAccessReview } from "@sagong/api/gen/authorization-v1";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
@@ -25,7 +26,8 @@ export class CertificateApprovalController implements Controller {
   constructor(shared: ControllerContext) {
     const context = shared.as("certificate-controller");
     this.#context = context;
-    const work = (request: CertificateSigningRequest): Promise<void> => this.#reconcile(request);
+    const work = (request: Stored<CertificateSigningRequest>): Promise<void> =>
+      this.#reconcile(request);
     this.#requests = new ObjectQueue(CERTIFICATE_SIGNING_REQUESTS, work, context);
   }
 
@@ -37,7 +39,7 @@ export class CertificateApprovalController implements Controller {
     return this.#requests.close();
   }
 
-  async #reconcile(request: CertificateSigningRequest): Promise<void> {
+  async #reconcile(request: Stored<CertificateSigningRequest>): Promise<void> {
     for (const { subresource, message } of planApproval(request)) {
       if (await this.#may(request, subresource)) return this.#approve(request, message);
     }
@@ -47,9 +49,9 @@ export class CertificateApprovalController implements Controller {
     }
   }
 
-  async #approve(request: CertificateSigningRequest, message: string): Promise<void> {
+  async #approve(request: Stored<CertificateSigningRequest>, message: string): Promise<void> {
     const approval = { type: "Approved", status: "True", reason: "AutoApproved", message };
-    const { name = "", uid, resourceVersion } = request.metadata;
+    const { name, uid, resourceVersion } = request.metadata;
     const conditions = [...(request.status?.conditions ?? []), approval];
     const patch = { metadata: { uid, resourceVersion }, status: { conditions } };
     const options = { type: "merge", subresource: "approval" } as const;

@@ -1,5 +1,5 @@
 /** Deletes old certificate signing requests. Machines create new ones every day. */
-import { CERTIFICATE_SIGNING_REQUESTS, isApiError } from "@sagong/api";
+import { CERTIFICATE_SIGNING_REQUESTS, isApiError, type Stored } from "@sagong/api";
 import type { CertificateSigningRequest } from "@sagong/api/gen/certificates-v1";
 import { type Controller, type ControllerContext, ObjectQueue } from "@sagong/client/controller";
 import { requestEndMs } from "./plan.js";
@@ -12,7 +12,8 @@ export class CertificateCleaner implements Controller {
   constructor(shared: ControllerContext) {
     const context = shared.as("certificate-controller");
     this.#context = context;
-    const work = (request: CertificateSigningRequest): Promise<void> => this.#reconcile(request);
+    const work = (request: Stored<CertificateSigningRequest>): Promise<void> =>
+      this.#reconcile(request);
     this.#requests = new ObjectQueue(CERTIFICATE_SIGNING_REQUESTS, work, context);
   }
 
@@ -24,13 +25,13 @@ export class CertificateCleaner implements Controller {
     return this.#requests.close();
   }
 
-  async #reconcile(request: CertificateSigningRequest): Promise<void> {
+  async #reconcile(request: Stored<CertificateSigningRequest>): Promise<void> {
     const endMs = requestEndMs(request);
     if (endMs === undefined) return;
     const { clock, client } = this.#context;
     const waitMs = endMs - clock.wallMs();
     if (waitMs > 0) return this.#requests.requeueAfter(request, waitMs);
-    const { name = "", uid, resourceVersion } = request.metadata;
+    const { name, uid, resourceVersion } = request.metadata;
     try {
       const preconditions = { uid, resourceVersion };
       await client.delete(CERTIFICATE_SIGNING_REQUESTS, { name }, { preconditions });

@@ -1,5 +1,13 @@
 /** Carries out cron job plans: creates jobs when they are due, and deletes old ones. */
-import { CRON_JOBS, isApiError, isNamespaceTerminating, JOBS, keyOf, keyText } from "@sagong/api";
+import {
+  CRON_JOBS,
+  isApiError,
+  isNamespaceTerminating,
+  JOBS,
+  keyOf,
+  keyText,
+  type Stored,
+} from "@sagong/api";
 import type { CronJob, Job } from "@sagong/api/gen/batch-v1";
 import { errorText } from "@sagong/base";
 import {
@@ -87,8 +95,8 @@ export class CronJobController implements Controller {
     if (plan.wakeAtMs !== undefined) this.#queue.addAfter(key, plan.wakeAtMs - nowMs);
   }
 
-  #scheduledSince({ metadata, spec }: CronJob, nowMs: number): number | undefined {
-    const { uid = "" } = metadata;
+  #scheduledSince({ metadata, spec }: Stored<CronJob>, nowMs: number): number | undefined {
+    const { uid } = metadata;
     const text = `${spec?.timeZone ?? ""} ${spec?.schedule}`;
     const known = this.#schedules.get(uid);
     if (known?.text === text) return known.sinceMs;

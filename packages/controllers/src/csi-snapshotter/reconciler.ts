@@ -205,9 +205,9 @@ export class CsiSnapshotter implements Controller {
     this.#recordEvent(content, reason, message);
   }
 
-  async #remove(content: VolumeSnapshotContent): Promise<void> {
+  async #remove(content: Stored<VolumeSnapshotContent>): Promise<void> {
     const { deletionPolicy } = content.spec;
-    const { name = "", finalizers = [] } = content.metadata;
+    const { name, finalizers = [] } = content.metadata;
     if (!finalizers.includes(CONTENT_PROTECTION)) return;
     const { snapshotHandle: snapshotId } = content.status ?? {};
     try {

@@ -7,7 +7,7 @@
  * The address is only stored in the service's status. It therefore survives restarts, and is free
  * again when the service is deleted.
  */
-import { isApiError, keyOf, keyText, SERVICES } from "@sagong/api";
+import { isApiError, keyOf, keyText, SERVICES, type Stored } from "@sagong/api";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { IpFamily } from "@sagong/api/meta";
 import {
@@ -108,13 +108,13 @@ export class LoadBalancerController implements Controller {
     return addresses.length > 0 ? addresses : `no address for ${ipFamilies.join(", ")} is free`;
   }
 
-  #recordDeletion(service: Service): void {
+  #recordDeletion(service: Stored<Service>): void {
     this.#recordEvent(service, "DeletingLoadBalancer", "Deleting load balancer");
     this.#recordEvent(service, "DeletedLoadBalancer", "Deleted load balancer");
   }
 
-  #recordEvent({ metadata }: Service, reason: string, message: string): void {
-    const { namespace = "", name = "", uid = "", resourceVersion } = metadata;
+  #recordEvent({ metadata }: Stored<Service>, reason: string, message: string): void {
+    const { namespace = "", name, uid, resourceVersion } = metadata;
     const about = { apiVersion: "v1", kind: "Service", namespace, name, uid, resourceVersion };
     const type = reason === "SyncLoadBalancerFailed" ? "Warning" : "Normal";
     this.#events.record({ about, type, reason, message });

@@ -4,7 +4,15 @@
  * protect them, for example network policies. The namespace's conditions list the remaining
  * content.
  */
-import { isApiError, keyOf, type KubeObject, NAMESPACES, PODS, type Resource } from "@sagong/api";
+import {
+  isApiError,
+  keyOf,
+  type KubeObject,
+  NAMESPACES,
+  PODS,
+  type Resource,
+  type Stored,
+} from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { Namespace, NamespaceCondition } from "@sagong/api/gen/core-v1";
 import { errorText } from "@sagong/base";
@@ -110,12 +118,12 @@ export class NamespaceController implements Controller {
     }
   }
 
-  async #updateConditions(namespace: Namespace, content: Content): Promise<void> {
+  async #updateConditions(namespace: Stored<Namespace>, content: Content): Promise<void> {
     const nowMs = this.#context.clock.wallMs();
     const before = namespace.status?.conditions ?? [];
     const conditions: readonly NamespaceCondition[] = contentConditions(before, content, nowMs);
     if (equalTrees(before, conditions)) return;
-    const { name = "", uid } = namespace.metadata;
+    const { name, uid } = namespace.metadata;
     try {
       const patch = { metadata: { uid }, status: { conditions } };
       await this.#context.client.patch(NAMESPACES, { name }, patch, {

@@ -102,8 +102,8 @@ export class NodeLifecycleController implements Controller {
     return nodes.map((node) => ({ node, isReady: isReadyNode(this.#silenceOf(node)) }));
   }
 
-  #forget(node: Node): void {
-    const { name = "", uid = "" } = node.metadata;
+  #forget(node: Stored<Node>): void {
+    const { name, uid } = node.metadata;
     this.#heartbeats.forget(uid);
     this.#nodePods.forget(uid);
     this.#nodeEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
@@ -171,9 +171,9 @@ export class NodeLifecycleController implements Controller {
   }
 
   /** Changes exactly the version that was planned, because the node may have reported meanwhile. */
-  async #change(node: Node, { conditions, taints }: NodePlan): Promise<void> {
+  async #change(node: Stored<Node>, { conditions, taints }: NodePlan): Promise<void> {
     const { client, logger } = this.#context;
-    const { uid, name = "", resourceVersion } = node.metadata;
+    const { uid, name, resourceVersion } = node.metadata;
     const metadata = { uid, resourceVersion };
     let present = node;
     if (conditions) {

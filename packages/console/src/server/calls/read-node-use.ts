@@ -1,5 +1,5 @@
 /** Reads what the pods of a node request, and what they use at present. */
-import { isApiError, NODES, PODS } from "@sagong/api";
+import { isApiError, NODES, PODS, type Stored } from "@sagong/api";
 import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { isReady } from "@sagong/api/types";
 import { errorText } from "@sagong/base";
@@ -22,8 +22,8 @@ export async function readNodeUse(
   ]);
   const { allocatable } = (node as Node).status ?? {}; // The resource determines the type.
   const used = new Map(stats.pods.map((pod) => [pod.podRef.uid, pod]));
-  const pods = (items as readonly Pod[]).map((pod) =>
-    podUse(pod, used.get(pod.metadata.uid ?? "")),
+  const pods = (items as readonly Stored<Pod>[]).map((pod) =>
+    podUse(pod, used.get(pod.metadata.uid)),
   );
   return {
     allocatable: inNumbers(amountsOf(allocatable)),
