@@ -7,9 +7,11 @@ import { tmpdir } from "node:os";
 import type { KubeObject } from "@sagong/api";
 import { backgroundClock, realClock } from "@sagong/base/real";
 import { KUBECONFIG_CONTEXT } from "@sagong/client/pki";
+import { createEtcdClient } from "@sagong/kv/client";
 import type { Controller } from "@sagong/operator";
 import type { ClusterClient } from "./client/objects/cluster-client.js";
 import { connectCluster } from "./client/objects/connect-cluster.js";
+import { connectStore } from "./client/store/connect-store.js";
 import type { StoreClient } from "./client/store/store-client.js";
 import {
   claimLocation,
@@ -17,7 +19,6 @@ import {
   type ClusterSettings,
   withSettingNames,
 } from "./cluster-location.js";
-import { connectOwnStore } from "./connect-own-store.js";
 import type { InstalledControllers } from "./installed-controllers.js";
 import { explainDiskError } from "./layout/disk-error.js";
 import { ClusterError } from "./layout/options.js";
@@ -257,4 +258,21 @@ class OpenCluster implements Cluster {
 /** Emits a Node.js process warning: printed once to standard error, and sent to listeners. */
 function warn(message: string): void {
   process.emitWarning(message, "SagongWarning");
+}
+
+/**
+ * The client of the program that has started a cluster. It cannot see or delete the control plane's
+ * keys. But its `compact()` has all rights, because tests let versions of objects expire with it.
+ */
+function connectOwnStore({ clientUrls, storeChannels }: InProcessRun): StoreClient {
+  const store = connectStore({ endpoints: clientUrls });
+  store.compact = async (revision, options) => {
+    const owner = createEtcdClient({ channels: storeChannels() }, { clock: realClock() });
+    try {
+      await owner.compact({ revision }, options);
+    } finally {
+      await owner.close();
+    }
+  };
+  return store;
 }

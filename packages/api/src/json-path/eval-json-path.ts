@@ -3,8 +3,19 @@ import { compareText } from "@sagong/base";
 import { compareIntegers, isNumber } from "../codec/integer.js";
 import { compactJson } from "../codec/json-text.js";
 import { isTree } from "../codec/json-tree.js";
-import type { Filter, JsonPath, Operand, Step, TemplateNode } from "./parse-json-path.js";
-import { VisitBudget } from "./visit-budget.js";
+import {
+  type Filter,
+  type JsonPath,
+  JsonPathError,
+  type Operand,
+  type Step,
+  type TemplateNode,
+} from "./parse-json-path.js";
+
+/** Visits that are always allowed. Most templates need fewer, so the document is never counted. */
+const FREE_VISITS = 10_000;
+/** Further visits for each value of the document. A path with `..` needs three. */
+const VISITS_PER_VALUE = 100;
 
 /** The output of a template for `document`. A path without a match prints nothing. Throws `JsonPathError`. */
 export function renderTemplate(nodes: readonly TemplateNode[], document: unknown): string {
@@ -126,4 +137,33 @@ function compares(operator: "<" | "<=" | ">" | ">=", difference: number): boolea
 
 function operandValues(operand: Operand, scope: Scope): readonly unknown[] {
   return operand.kind === "value" ? [operand.value] : walk(operand.path, scope);
+}
+
+/**
+ * Limits the work of a template by the size of its document. Each `..` or union can multiply the matches.
+ */
+class VisitBudget {
+  readonly #document: unknown;
+  #visits = 0;
+  #limit: number | undefined;
+
+  constructor(document: unknown) {
+    this.#document = document;
+  }
+
+  /** Throws `JsonPathError` above the limit. */
+  spend(visits: number): void {
+    this.#visits += visits;
+    if (this.#visits <= FREE_VISITS) return;
+    this.#limit ??= FREE_VISITS + VISITS_PER_VALUE * countValues(this.#document);
+    if (this.#visits <= this.#limit) return;
+    throw new JsonPathError(
+      `error executing jsonpath: it visits more than ${this.#limit} values, expected at most ${VISITS_PER_VALUE} visits for each value of the object`,
+    );
+  }
+}
+
+function countValues(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 1;
+  return Object.values(value).reduce((sum: number, item) => sum + countValues(item), 1);
 }

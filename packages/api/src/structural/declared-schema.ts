@@ -17,7 +17,6 @@ import {
   structType,
   TIMESTAMP,
 } from "../cel/language/types.js";
-import { escapedName } from "./escape-name.js";
 import { hasDefault, type StructuralNode, structuralNode } from "./structural-node.js";
 
 export interface DeclaredSchema extends Shape {
@@ -34,6 +33,18 @@ export interface DeclaredField {
   readonly name: string;
   readonly schema: DeclaredSchema;
 }
+
+const RESERVED_WORDS = new Set(
+  "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
+    " ",
+  ),
+);
+const NAME_ESCAPES: Readonly<Record<string, string>> = {
+  __: "__underscores__",
+  ".": "__dot__",
+  "-": "__dash__",
+  "/": "__slash__",
+};
 
 /** Maximum size of a request (MaxRequestSizeBytes). */
 export const MAX_REQUEST_BYTES: number = 3 * 1024 * 1024;
@@ -183,4 +194,15 @@ export function schemaTypeProvider(root: DeclaredSchema): TypeProvider {
     find: (name) => objects.get(name)?.type,
     fieldType: (type, field) => objects.get(type)?.fields.get(field)?.schema.type,
   };
+}
+
+/**
+ * Escapes field names that are not identifiers in CEL (k8s.io/apiserver/pkg/cel/escaping.go).
+ *
+ * The name for expressions. Undefined if expressions cannot use the field.
+ */
+function escapedName(name: string): string | undefined {
+  if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
+  if (RESERVED_WORDS.has(name)) return `__${name}__`;
+  return name.replaceAll(/__|[./-]/g, (part) => NAME_ESCAPES[part] ?? part);
 }

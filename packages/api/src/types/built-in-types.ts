@@ -1,6 +1,7 @@
 /** Defaults and checks of Kubernetes' types, by full type name, and their application to whole objects. */
 import type { PodFailurePolicyOnPodConditionsPattern } from "../gen/batch-v1.js";
 import type { EndpointPort } from "../gen/discovery-v1.js";
+import { canonicalQuantity, canonicalResource } from "../meta/canonical-quantity.js";
 import type { Schema } from "../schema/schema.js";
 import type { FieldErrors } from "../validation/field-errors.js";
 import { LABEL_SELECTOR } from "../validation/label-selector.js";
@@ -9,9 +10,8 @@ import { CONTAINER } from "./container.js";
 import { mapOf, mapTypes, pathText } from "./map-types.js";
 import { POD_SPEC } from "./pod-spec.js";
 import { POD_TEMPLATE } from "./pod-template.js";
-import { PROBE } from "./probe.js";
 import { GRPC_ACTION, HTTP_GET_ACTION } from "./probe-and-lifecycle-handlers.js";
-import { QUANTITY, RESOURCE_LIST } from "./quantity.js";
+import { PROBE } from "./probe.js";
 import {
   AZURE_DISK_SOURCE,
   CLAIM_SPEC,
@@ -25,6 +25,18 @@ import {
   TOKEN_PROJECTION,
   VOLUME,
 } from "./volume.js";
+
+/** Quantities in canonical form. */
+const QUANTITY: TypeDefinition<string> = { complete: canonicalQuantity };
+
+/** Amounts by resource name: limits, requests, capacity and others. */
+const RESOURCE_LIST: TypeDefinition<Readonly<Record<string, string>>> = {
+  complete: (list) => {
+    const entries = Object.entries(list);
+    if (entries.every(([, text]) => canonicalResource(text) === text)) return list;
+    return Object.fromEntries(entries.map(([name, text]) => [name, canonicalResource(text)]));
+  },
+};
 
 const CORE = "io.k8s.api.core.v1";
 const QUANTITY_NAME = "io.k8s.apimachinery.pkg.api.resource.Quantity";

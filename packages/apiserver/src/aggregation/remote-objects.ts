@@ -2,14 +2,15 @@
  * Objects of aggregated API servers for Sagong's components, so that they can use the same client
  * for all objects.
  */
-import { ApiError, type KubeObject, type ObjectList, type User } from "@sagong/api";
+import { ApiError, type KubeObject, type ObjectList, type Resource, type User } from "@sagong/api";
 import { readJson } from "@sagong/api/codec";
+import type { RemoteVersion } from "@sagong/api/discovery";
 import type { Status } from "@sagong/api/gen/meta-v1";
 import { errorText } from "@sagong/base";
+import type { OtherResources } from "@sagong/client";
 import { queryText, resourcePath } from "@sagong/client/rest";
 import type { RemoteObjects } from "../registry/other-servers.js";
 import type { AggregatedApis } from "./aggregated-apis.js";
-import { deletableResources } from "./deletable-resources.js";
 import type { RemoteApi } from "./remote-api.js";
 import type { RemoteAnswer, RemoteClient, WholeRequest } from "./remote-client.js";
 
@@ -71,4 +72,37 @@ function listOf(answer: unknown): ObjectList<KubeObject> {
     ...head,
     items: items.map((item) => ({ ...item, metadata: item.metadata ?? {} })),
   };
+}
+
+/** A resource in another server's discovery (apidiscovery.k8s.io/v2 APIResourceDiscovery). */
+interface Described {
+  readonly resource?: string;
+  readonly responseKind?: { readonly kind?: string };
+  readonly scope?: string;
+  readonly verbs?: readonly string[];
+}
+
+/**
+ * The resources of aggregated servers that can be listed and deleted.
+ *
+ * Like in client-go, outdated discovery data of an unavailable server counts as a failure.
+ */
+function deletableResources(versions: readonly RemoteVersion[]): OtherResources {
+  const resources: Resource[] = [];
+  const failures: Record<string, string> = {};
+  for (const { group, version, freshness, resources: all } of versions) {
+    const place = `${group}/${version}`;
+    if (freshness === "Stale") failures[place] = `stale GroupVersion discovery: ${place}`;
+    else
+      for (const { resource = "", responseKind, scope, verbs = [] } of all as readonly Described[])
+        if (verbs.includes("list") && verbs.includes("delete"))
+          resources.push({
+            group,
+            version,
+            resource,
+            kind: responseKind?.kind ?? "",
+            namespaced: scope === "Namespaced",
+          });
+  }
+  return { resources, failures };
 }

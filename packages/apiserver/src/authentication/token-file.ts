@@ -6,7 +6,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { User } from "@sagong/api";
 import type { ApiTokens } from "./api-tokens.js";
-import { parseCsv } from "./parse-csv.js";
+
+/** A field and its end: a comma, a newline, or the end of the text. */
+const CSV_FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r?\n|$)/y;
 
 export class TokenFile implements ApiTokens {
   /** Users by the token's hash, so that the duration of a lookup does not reveal how much of a token is correct. */
@@ -44,4 +46,31 @@ export class TokenFile implements ApiTokens {
 
 function keyOf(token: string): string {
   return createHash("sha256").update(token).digest("base64");
+}
+
+/**
+ * Parses comma-separated values (RFC 4180). Like Go's encoding/csv, it ignores empty lines.
+ *
+ * Throws if a quote is misplaced.
+ */
+function parseCsv(text: string): readonly (readonly string[])[] {
+  const records: string[][] = [];
+  let record: string[] = [];
+  CSV_FIELD.lastIndex = 0;
+  while (CSV_FIELD.lastIndex < text.length || record.length > 0) {
+    const at = CSV_FIELD.lastIndex;
+    const found = CSV_FIELD.exec(text);
+    if (!found) {
+      const line = text.slice(0, at).split("\n").length;
+      throw new Error(
+        `line ${line}: a field with quotes begins and ends with one, and doubles those within`,
+      );
+    }
+    const [, quoted, plain = "", end] = found;
+    record.push(quoted === undefined ? plain : quoted.replaceAll('""', '"'));
+    if (end === ",") continue;
+    if (record.length > 1 || record[0] !== "" || quoted !== undefined) records.push(record);
+    record = [];
+  }
+  return records;
 }

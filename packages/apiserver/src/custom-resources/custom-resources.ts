@@ -8,7 +8,7 @@
  * CR2 A definition is only removed after its last object.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isApiError } from "@sagong/api";
+import { isApiError, keyOf } from "@sagong/api";
 import { equalTrees } from "@sagong/api/codec";
 import type { CustomResourceDefinition } from "@sagong/api/gen/apiextensions-v1";
 import {
@@ -16,8 +16,10 @@ import {
   CUSTOM_RESOURCE_DEFINITIONS,
   type DefinitionCondition,
   isConditionTrue,
+  type KindDefinition,
   prepareSchemaChecks,
   withConditions,
+  type WithParts,
 } from "@sagong/api/kinds";
 import { timeText } from "@sagong/api/meta";
 import type { ServerSchema } from "@sagong/api/schema";
@@ -25,10 +27,11 @@ import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { WorkQueue } from "@sagong/client/controller";
 import { Informer } from "@sagong/client/informer";
+import { SERVER_CONTEXT } from "../admission/write-context.js";
 import type { Registry } from "../registry/registry.js";
+import { resourcePrefix } from "../storage/key-path.js";
 import type { Storage } from "../storage/storage.js";
 import type { ConversionWebhookDependencies } from "./conversion-webhook.js";
-import { deleteInstances } from "./delete-instances.js";
 import { withStatus } from "./kind/definition-status.js";
 import { ServedDefinitions } from "./served-definitions.js";
 
@@ -184,4 +187,28 @@ const NEVER_ESTABLISHED = {
 
 function isServed(definition: CustomResourceDefinition): boolean {
   return isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");
+}
+
+/**
+ * Deletes the objects of a definition that is being deleted.
+ *
+ * Resolves with the number of objects that still exist. Rejects with `ApiError`.
+ */
+async function deleteInstances(
+  kind: KindDefinition<WithParts>,
+  { registry, storage }: { readonly registry: Registry; readonly storage: Storage },
+): Promise<number> {
+  // Reads the stored versions, because no conversion is needed.
+  const prefix = resourcePrefix(kind);
+  const { items } = await storage.list(prefix);
+  for (const { object } of items) {
+    const { deletionTimestamp, uid } = object.metadata;
+    if (deletionTimestamp !== undefined) continue;
+    try {
+      await registry.delete(kind, keyOf(object), { uid }, SERVER_CONTEXT);
+    } catch (error) {
+      if (!isApiError(error, "Conflict", "NotFound")) throw error;
+    }
+  }
+  return items.length === 0 ? 0 : (await storage.list(prefix)).items.length;
 }

@@ -3,9 +3,10 @@
  * only those above it. Every part adds the function that closes it to `opened`.
  */
 import { randomUUID } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { User } from "@sagong/api";
-import { type Logger, MetricsRegistry } from "@sagong/base";
+import { errorText, hasCode, type Logger, MetricsRegistry } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import { type ClusterPki, renewKubeconfig } from "@sagong/client/pki";
 import { openAudit } from "../audit/open-audit.js";
@@ -17,7 +18,6 @@ import { InProcessClient } from "../registry/in-process-client.js";
 import type { StartApiServerDependencies, StartApiServerOptions } from "./api-server-options.js";
 import { BootstrapObjects } from "./bootstrap-objects.js";
 import { DEFAULT_LIMITS } from "./in-flight.js";
-import { showFileMetrics } from "./metrics/file-metrics.js";
 import { Closers, type PartDependencies } from "./parts/closers.js";
 import { inProcessClients } from "./parts/in-process-clients.js";
 import { openAggregation } from "./parts/open-aggregation.js";
@@ -143,4 +143,25 @@ async function writeKubeconfig(
     { server: url, ca: pki.ca, user, pair },
     { say: (sentence) => logger.warn("kubeconfig replaced", { sentence }) },
   );
+}
+
+/**
+ * Shows metrics from a file with those of the server, like the textfile collector of node_exporter.
+ *
+ * The file is read for each request. Nothing is shown while it does not exist.
+ */
+function showFileMetrics(
+  path: string,
+  { metrics, logger }: { readonly metrics: MetricsRegistry; readonly logger: Logger },
+): void {
+  metrics.append(() => {
+    try {
+      return readFileSync(path, "utf8");
+    } catch (error) {
+      if (!hasCode(error, "ENOENT")) {
+        logger.warn("metrics file not shown", { path, error: errorText(error) });
+      }
+      return "";
+    }
+  });
 }

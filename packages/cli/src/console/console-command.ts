@@ -1,5 +1,6 @@
 /** `sagong console`: serves the web console on this machine, and opens it in the browser. */
 import { setMaxListeners } from "node:events";
+import { spawn } from "node:child_process";
 import { hasCode } from "@sagong/base";
 import { realClock } from "@sagong/base/real";
 import { findKubeconfig, KubeconfigError } from "@sagong/client/rest";
@@ -12,7 +13,6 @@ import { type ConnectionFlags, objectCommand, type Session } from "../objects/se
 import { type Command, EXIT_OK, type Io } from "../terminal.js";
 import { FIRST_CODE } from "./awaited-console.js";
 import { checkStoreFlags, chooseStore, STORE_OPTIONS, type StoreFlags } from "./choose-store.js";
-import { openBrowser } from "./open-browser.js";
 
 interface ConsoleFlags extends StoreFlags, Pick<ConnectionFlags, "kubeconfig" | "context"> {
   readonly port?: number;
@@ -105,4 +105,18 @@ async function newAddresses({ stdin, out, signal }: Io, newAddress: () => string
   } catch (error) {
     if (!signal.aborted) throw error; // Otherwise the program has closed its input because it ends.
   }
+}
+
+/**
+ * Opens an address in the user's browser.
+ *
+ * Starts the desktop's own program for addresses. Does nothing on machines without a display.
+ */
+function openBrowser(address: string, { env }: Pick<Io, "env">): void {
+  const isMac = process.platform === "darwin";
+  if (!isMac && !env["DISPLAY"] && !env["WAYLAND_DISPLAY"]) return;
+  const program = isMac ? "open" : "xdg-open";
+  const child = spawn(program, [address], { detached: true, stdio: "ignore" });
+  child.on("error", () => {}); // Without this program, the user opens the printed address.
+  child.unref();
 }

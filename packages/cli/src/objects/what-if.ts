@@ -11,6 +11,7 @@ import {
   copyCluster,
   drain,
   inOrder,
+  type NewNode,
   predictChange,
   removeNode,
   scale,
@@ -27,7 +28,6 @@ import {
 } from "./session/scheduler-settings.js";
 import { objectCommand, type Session } from "./session/session.js";
 import { outcomeText } from "./what-if/outcome-text.js";
-import { parseNewNode, parseScale } from "./what-if/parse-changes.js";
 
 interface WhatIfFlags extends SchedulerFlags {
   readonly addNode: readonly string[];
@@ -125,4 +125,45 @@ async function scaled(session: Session, text: string): Promise<Change> {
   const key = keyIn(session.namespace, { resource, name });
   await session.calls.get(resource, key);
   return scale(resource, key, replicas);
+}
+
+/**
+ * Parses a node to add, such as `4cpu,16Gi,zone=a`.
+ *
+ * Throws `CommandError`. `index` is the number of the added node, from 1.
+ */
+function parseNewNode(text: string, index: number): NewNode {
+  const allocatable: Record<string, string> = {};
+  const labels: Record<string, string> = {};
+  for (const part of text.split(",")) {
+    const cpu = /^(\d+(?:\.\d+)?|\d+m)cpus?$/.exec(part)?.[1];
+    const label = /^([^=]+)=(.*)$/.exec(part);
+    if (cpu !== undefined) allocatable["cpu"] = cpu;
+    else if (/^\d+(?:\.\d+)?(?:[KMGT]i?|k)?$/.test(part)) allocatable["memory"] = part;
+    else if (label) labels[label[1] ?? ""] = label[2] ?? "";
+    else fail(text);
+  }
+  if (allocatable["cpu"] === undefined || allocatable["memory"] === undefined) fail(text);
+  return { name: `new-node-${index}`, allocatable, labels };
+}
+
+function fail(text: string): never {
+  throw new CommandError(
+    `--add-node is "${text}", expected CPUs, memory and optional labels, such as 4cpu,16Gi,zone=a`,
+  );
+}
+
+interface ScaledTarget {
+  /** For example `deployment/web`. */
+  readonly target: string;
+  readonly replicas: number;
+}
+
+/** Throws `CommandError`. */
+function parseScale(text: string): ScaledTarget {
+  const [, target = "", count = ""] = /^([^/=]+\/[^/=]+)=(\d+)$/.exec(text) ?? [];
+  if (target !== "") return { target, replicas: Number(count) };
+  throw new CommandError(
+    `--scale is "${text}", expected TYPE/NAME=REPLICAS, such as deployment/web=10`,
+  );
 }

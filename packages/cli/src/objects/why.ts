@@ -8,22 +8,19 @@ import { addToGroup } from "@sagong/base";
 import { yamlText } from "@sagong/client/objects";
 import { Inquiry } from "@sagong/insight/inquiry";
 import { type Answer, together } from "@sagong/insight/why";
+import * as common from "./session/common-options.js";
+import { ApiError, isApiError } from "@sagong/api";
 import type { Command } from "../terminal.js";
-import { checkChoice, type ChoiceFlags, chooseObjects, forEachObject } from "./choose-objects.js";
+import { similarCommand } from "../similar-command.js";
+import { checkChoice, type ChoiceFlags, chooseObjects, forEachObject, type ChosenObject } from "./choose-objects.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { printFormatted } from "./output/print-objects.js";
-import * as common from "./session/common-options.js";
 import { CommandError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import {
-  SCHEDULER_CONFIG_OPTION,
-  type SchedulerFlags,
-  withScheduler,
-} from "./session/scheduler-settings.js";
+import { SCHEDULER_CONFIG_OPTION, type SchedulerFlags, withScheduler } from "./session/scheduler-settings.js";
 import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
 import { explanationText } from "./why/explanation-text.js";
 import { overviewObjects, withoutEffects } from "./why/overview-objects.js";
-import { withHelpToFind } from "./why/with-help-to-find.js";
 
 interface WhyFlags extends ChoiceFlags, SchedulerFlags {
   readonly nodes: boolean;
@@ -140,4 +137,35 @@ function restText(answers: readonly Answer[]): string {
 function printed(value: unknown, format: OutputFormat): string {
   if (format.kind === "yaml") return yamlText(value);
   return format.kind === "jsonpath" ? renderTemplate(format.template, value) : prettyJson(value);
+}
+
+/**
+ * Helps to find an object that does not exist: the name may be misspelt, or the namespace another one.
+ *
+ * Returns the error, with a hint if it says that the object does not exist.
+ */
+async function withHelpToFind(
+  error: unknown,
+  object: ChosenObject,
+  session: Pick<Session, "calls">,
+): Promise<unknown> {
+  if (!isApiError(error, "NotFound")) return error;
+  const hint = await hintFor(object, session).catch((failure: unknown) => {
+    if (isApiError(failure)) return undefined; // The user may not list such objects.
+    throw failure;
+  });
+  return hint === undefined ? error : new ApiError("NotFound", `${error.message}; ${hint}`);
+}
+
+async function hintFor(
+  { resource, namespace, name }: ChosenObject,
+  { calls }: Pick<Session, "calls">,
+): Promise<string | undefined> {
+  const found = (await calls.list(resource, {})).items.map(({ metadata }) => metadata);
+  const elsewhere = found.find((one) => one.name === name);
+  if (elsewhere?.namespace !== undefined)
+    return `it exists in another namespace: -n ${elsewhere.namespace}`;
+  const near = found.filter((one) => one.namespace === namespace);
+  const similar = similarCommand(name, [...new Set(near.map((one) => one.name ?? ""))]);
+  return similar === undefined ? undefined : `did you mean ${similar}?`;
 }

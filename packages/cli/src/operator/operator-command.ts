@@ -1,10 +1,13 @@
 /** `sagong operator`: installs operators that were written with `sagong/operator`. */
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { yamlText } from "@sagong/client/objects";
-import { manifests } from "@sagong/operator/parts";
+import { manifests, recordRuns } from "@sagong/operator/parts";
 import { Argument } from "commander";
+import { hasCode } from "@sagong/base";
+import type { Controller } from "@sagong/operator";
 import { createProgram, parseArguments, reportFailure } from "../command-line.js";
 import type { Io } from "../terminal.js";
-import { loadControllers } from "./load-controllers.js";
 
 interface OperatorFlags {
   readonly name?: string;
@@ -41,4 +44,39 @@ export async function operatorCommand(args: readonly string[], io: Io): Promise<
     const objects = manifests(await loadControllers(file), program.opts<OperatorFlags>());
     io.out(objects.map(yamlText).join("---\n"));
   });
+}
+
+/**
+ * Loads the controllers that a user's module exports or runs.
+ *
+ * Rejects with an error that names the file.
+ */
+async function loadControllers(path: string): Promise<readonly Controller[]> {
+  const { controllers, loaded } = await recordRuns(() => load(path));
+  const found = new Set([...Object.values(loaded).filter(isController), ...controllers]);
+  if (found.size > 0) return [...found];
+  throw new Error(`${path} has no controller: expected "export const sites = controller(…)"`);
+}
+
+async function load(path: string): Promise<object> {
+  try {
+    return (await import(pathToFileURL(resolve(path)).href)) as object; // A module is an object.
+  } catch (error) {
+    if (!hasCode(error, "ERR_UNKNOWN_FILE_EXTENSION")) throw error;
+    const expected = "expected Node.js 22.18 or later, or the compiled JavaScript";
+    throw new Error(`Node.js ${process.version} cannot load ${path}: ${expected}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Checks the form, because the module may have its own copy of this package. */
+function isController(value: unknown): value is Controller {
+  return (
+    typeof value === "object" &&
+    value !== null &&
+    "kind" in value &&
+    "run" in value &&
+    "options" in value
+  );
 }

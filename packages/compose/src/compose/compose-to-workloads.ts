@@ -5,21 +5,20 @@ import { dnsLabel, ObjectNames } from "../source/object-names.js";
 import type { Remarks } from "../source/remarks.js";
 import { splitLabels } from "../source/split-labels.js";
 import type { Workload } from "../workload.js";
-import { buildArguments } from "./build-arguments.js";
 import { checkReferences } from "./check-references.js";
 import { checkValues } from "./check-values.js";
 import type { ComposeContext, LiveSettings } from "./compose-context.js";
-import { type ComposeInput, loadProject } from "./load-project.js";
 import { awaitedWorkloads, type Needs, needsOf } from "./depends-on.js";
 import { watchRulesOf } from "./develop.js";
 import { readinessOf } from "./healthcheck.js";
+import { type ComposeInput, loadProject } from "./load-project.js";
 import { placementOf, resourcesOf, rolloutOf } from "./service-deploy.js";
 import { mountsOf } from "./service-mounts.js";
 import { portsOf } from "./service-ports.js";
 import { routesOf } from "./service-routes.js";
 import { containerSettings, podSettings, some } from "./service-settings.js";
-import { UNSUPPORTED_FIELDS } from "./unsupported-fields.js";
 import { variablesOf } from "./service-variables.js";
+import { UNSUPPORTED_FIELDS } from "./unsupported-fields.js";
 
 export interface ComposeChoice extends ComposeInput {
   /** Enabled profiles. Services without a profile are always included; `*` enables all. */
@@ -229,4 +228,23 @@ function otherNamesOf({ name, service }: NamedService): readonly string[] {
   return [...new Set([...aliases, ...(container === undefined ? [] : [container])])].filter(
     (other) => other !== name,
   );
+}
+
+/** Arguments of `sagong image build` for the image of a service, from its `build`. */
+function buildArguments(image: string, build: Fields): readonly string[] {
+  const context = build.text("context") ?? ".";
+  const file = build.text("dockerfile");
+  const target = build.text("target");
+  return [
+    "--tag",
+    image,
+    // Compose searches in the context, and builders in the current folder.
+    ...(file === undefined ? [] : ["--file", file.startsWith("/") ? file : `${context}/${file}`]),
+    ...(target === undefined ? [] : ["--target", target]),
+    ...Object.entries(build.pairs("args")).flatMap(([name, value]) => [
+      "--build-arg",
+      value === null ? name : `${name}=${value}`,
+    ]),
+    context,
+  ];
 }

@@ -11,13 +11,13 @@ import {
   entryOf,
   isSourceList,
   isSourceMap,
+  REPLACED,
   type SourceMap,
   type SourceTree,
 } from "../source/source-tree.js";
 import { canonicalService } from "./canonical-service.js";
 import { parseDotenv } from "./dotenv.js";
 import { interpolate, interpolateTree, type Variables } from "./interpolate.js";
-import { merged } from "./merge-services.js";
 
 export interface ComposeInput {
   /** Files in the order in which they are merged. */
@@ -41,6 +41,9 @@ export interface ComposeProject {
   readonly configs: SourceMap;
   readonly secrets: SourceMap;
 }
+
+/** Fields whose lists are replaced instead of being extended. */
+const REPLACED_AS_A_WHOLE = new Set(["command", "entrypoint", "test"]);
 
 const PARTS = ["volumes", "networks", "configs", "secrets"] as const;
 const MAX_FILES = 100;
@@ -266,4 +269,27 @@ function usedVolumes(services: readonly (readonly [string, SourceMap])[]): Sourc
     type === "volume" && typeof source === "string" ? [source] : [],
   );
   return Object.fromEntries(names.map((name) => [name, {}]));
+}
+
+/**
+ * Merges `over` into `base`: maps are merged, lists are extended, and other values are replaced.
+ * Fields with `!override` or `!reset` are replaced completely.
+ */
+function merged(base: SourceTree | undefined, over: SourceTree, key = ""): SourceTree {
+  if (isSourceMap(base) && isSourceMap(over)) {
+    const replaced = over[REPLACED];
+    const whole = isSourceList(replaced) ? replaced : [];
+    const joined = Object.entries(over)
+      .filter(([name]) => name !== REPLACED)
+      .map(([name, value]) => {
+        const before = Object.hasOwn(base, name) && !whole.includes(name) ? base[name] : undefined;
+        return [name, before === undefined ? value : merged(before, value, name)] as const;
+      });
+    return { ...base, ...Object.fromEntries(joined) };
+  }
+  if (isSourceList(base) && isSourceList(over) && !REPLACED_AS_A_WHOLE.has(key)) {
+    const known = new Set(base.map((item) => JSON.stringify(item)));
+    return [...base, ...over.filter((item) => !known.has(JSON.stringify(item)))];
+  }
+  return over;
 }

@@ -1,14 +1,14 @@
 /** Converts one Marathon app to a workload. */
 import { Fields, memberPath } from "../source/fields.js";
 import { dnsLabel, type ObjectNames } from "../source/object-names.js";
+import { bytesQuantity, cpuQuantity, MIB } from "../source/quantities.js";
 import type { Remarks } from "../source/remarks.js";
 import { isSecretValue } from "../source/secret-values.js";
-import { splitLabels } from "../source/split-labels.js";
 import { isSourceMap, type SourceMap } from "../source/source-tree.js";
+import { splitLabels } from "../source/split-labels.js";
 import type { ContainerSettings, Rollout, Variable, Workload } from "../workload.js";
 import { mountsOf } from "./app-mounts.js";
 import { appPorts, routesOf } from "./app-ports.js";
-import { resourcesOf } from "./app-resources.js";
 import { placementOf } from "./constraints.js";
 import { probesOf } from "./health-checks.js";
 
@@ -210,3 +210,39 @@ const REASONS: Readonly<Record<string, string>> = {
   unreachableStrategy: "is a toleration of node.kubernetes.io/unreachable",
   uris: "is not downloaded: put the files into the image or a ConfigMap, or use an init container",
 };
+
+/** CPU becomes a request and memory a limit, which corresponds to Mesos. */
+function resourcesOf(app: Fields): Pick<ContainerSettings, "resources"> {
+  const [cpus, mem, disk, gpus] = ["cpus", "mem", "disk", "gpus"].map(
+    (key) => app.number(key) ?? 0,
+  );
+  const memory = mem ? { memory: bytesQuantity(Math.round(mem * MIB)) } : {};
+  const devices = gpus ? { "nvidia.com/gpu": String(gpus) } : {};
+  const requests = {
+    ...(cpus ? { cpu: cpuQuantity(cpus) } : {}),
+    ...memory,
+    ...(disk ? { "ephemeral-storage": bytesQuantity(Math.round(disk * MIB)) } : {}),
+  };
+  const most = app.fields("resourceLimits");
+  const cpuLimit = most.text("cpus");
+  const memoryLimit = most.text("mem");
+  most.loseRest();
+  const limits = {
+    ...(cpuLimit === undefined || cpuLimit === "unlimited"
+      ? {}
+      : { cpu: cpuQuantity(Number(cpuLimit)) }),
+    ...(memoryLimit === "unlimited"
+      ? {}
+      : memoryLimit === undefined
+        ? memory
+        : { memory: `${memoryLimit}Mi` }),
+    ...devices,
+  };
+  if (Object.keys(requests).length + Object.keys(limits).length === 0) return {};
+  return {
+    resources: {
+      ...(Object.keys(requests).length > 0 ? { requests } : {}),
+      ...(Object.keys(limits).length > 0 ? { limits } : {}),
+    },
+  };
+}

@@ -2,8 +2,8 @@
  * The rows of a table in the order that a user chose. Pure. Keeps them sorted while objects change:
  * a change costs two binary searches, so a window of 50,000 rows is ready at any time.
  */
-import type { TableQuery, TableRow } from "../protocol/table.js";
-import { rowOrder } from "./row-order.js";
+import { compareText, naturalOrder } from "@sagong/base";
+import type { Cell, TableQuery, TableRow } from "../protocol/table.js";
 import { matchesSearch, type Searched } from "./search.js";
 
 export interface ViewedRow extends TableRow, Searched {
@@ -92,4 +92,29 @@ export class TableView {
 
 function isTroubled(row: TableRow | undefined): boolean {
   return row?.health === "bad" || row?.health === "busy";
+}
+
+type Compare = (a: TableRow, b: TableRow) => number;
+
+/** Orders by a cell, and rows with equal cells by namespace and name. No two objects are equal. */
+function rowOrder(column: number | undefined, isDescending: boolean): Compare {
+  if (column === undefined) return byName;
+  const sign = isDescending ? -1 : 1;
+  return (a, b) => sign * compareCells(a.cells[column], b.cells[column]) || byName(a, b);
+}
+
+function byName(a: TableRow, b: TableRow): number {
+  return compareText(a.namespace ?? "", b.namespace ?? "") || naturalOrder(a.name, b.name);
+}
+
+/** Moments are shown as ages, so the latest moment is the smallest. */
+function compareCells(a: Cell = "", b: Cell = ""): number {
+  if (typeof a === "number" && typeof b === "number") return a - b;
+  const texts = naturalOrder(textOf(a), textOf(b));
+  if (texts !== 0 || typeof a !== "object" || typeof b !== "object") return texts;
+  return b.atMs - a.atMs;
+}
+
+function textOf(cell: Cell): string {
+  return typeof cell === "object" ? cell.text : String(cell);
 }

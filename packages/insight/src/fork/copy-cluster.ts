@@ -29,13 +29,13 @@ import {
   STATEFUL_SETS,
   STORAGE_CLASSES,
 } from "@sagong/api";
+import type { Node, Pod } from "@sagong/api/gen/core-v1";
 import { SERVICE_CIDRS } from "@sagong/api/kinds";
 import type { SchedulerSettings } from "@sagong/scheduler/config";
-import { readReply } from "../inquiry/inquiry.js";
 import type { InquirySession } from "../inquiry/inquiry-session.js";
+import { readReply } from "../inquiry/inquiry.js";
 import type { Question, Reply } from "../why/facts.js";
 import type { CopiedObjects } from "./cluster-fork.js";
-import { standInNodes } from "./stand-in-nodes.js";
 
 export const COPIED: readonly Resource[] = [
   NODES,
@@ -149,4 +149,21 @@ async function listReadable(
   const parts = await Promise.all(namespaces.map(list));
   const items = parts.flatMap((part) => (part.kind === "refused" ? [] : part.items));
   return parts.find(({ kind }) => kind === "refused") ?? { kind: "some", items };
+}
+
+/**
+ * Nodes for a copy by a user who may not read them: those that the user's pods name.
+ *
+ * Each node is ready, and has the labels that the selectors of its pods prove.
+ */
+function standInNodes(pods: readonly Pod[]): readonly Node[] {
+  const labels = new Map<string, Readonly<Record<string, string>>>();
+  for (const { spec } of pods) {
+    if (spec?.nodeName)
+      labels.set(spec.nodeName, { ...labels.get(spec.nodeName), ...spec.nodeSelector });
+  }
+  return [...labels].map(([name, known]) => ({
+    metadata: { name, uid: `stand-in-${name}`, labels: known },
+    status: { conditions: [{ type: "Ready", status: "True" }] },
+  }));
 }

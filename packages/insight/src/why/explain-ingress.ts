@@ -2,12 +2,18 @@
  * Explains why an ingress does not work: checks its class, its certificates, and the service behind
  * each path. Pure.
  */
-import { INGRESS_CLASSES, SECRETS, SERVICES, type Stored } from "@sagong/api";
+import { INGRESS_CLASSES, NAMESPACES, SECRETS, SERVICES, type Stored } from "@sagong/api";
+import type { Service } from "@sagong/api/gen/core-v1";
 import type { Ingress, IngressBackend } from "@sagong/api/gen/networking-v1";
-import { CLASS_ANNOTATION, defaultIngressClassOf } from "@sagong/api/kinds";
+import {
+  allowsExternalBackends,
+  CLASS_ANNOTATION,
+  defaultIngressClassOf,
+  foreignSettings,
+  isOurIngress,
+} from "@sagong/api/kinds";
 import { counted, shellWord } from "@sagong/base";
-import { type Answer, listed, nameOf, trouble, well } from "./answer.js";
-import { explainAnnotations, isForbiddenBackend } from "./explain-annotations.js";
+import { type Answer, listed, nameOf, trouble, well, withNamespace } from "./answer.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainAnswers, explainUnready } from "./explain-service.js";
 import type { Facts } from "./facts.js";
@@ -161,4 +167,40 @@ function backendError(
   if (!unready) return [];
   const { text, causes = [] } = unready;
   return [trouble(about, `${leads}, which ${text}`, { field, causes })];
+}
+
+interface AnnotationAnswers {
+  readonly errors: readonly Answer[];
+  readonly notes: readonly Answer[];
+}
+
+/** Explains what Sagong's ingress does with the annotations and back ends that it cannot serve. */
+function explainAnnotations(facts: Facts, ingress: Stored<Ingress>): AnnotationAnswers {
+  const { closedBy, ignored } = foreignSettings(ingress);
+  if (closedBy.length + ignored.length === 0 || !isServed(facts, ingress))
+    return { errors: [], notes: [] };
+  const about = nameOf("ingress", ingress);
+  const errors = closedBy.map(({ key, why }) =>
+    trouble(about, `answers all requests with 403: its annotation ${key} ${why}`, {
+      field: `metadata.annotations[${key}]`,
+      help: [
+        "use the class of the ingress controller that the annotation was written for",
+        `or, if the service is safe without it: kubectl annotate ${withNamespace(about, ingress)} ${key}-`,
+      ],
+    }),
+  );
+  const note = well(about, `has annotations without effect: ${listed(ignored)}`);
+  return { errors, notes: ignored.length === 0 ? [] : [note] };
+}
+
+function isForbiddenBackend(facts: Facts, ingress: Ingress, { spec }: Service): boolean {
+  if (spec?.type !== "ExternalName" || !isServed(facts, ingress)) return false;
+  const namespace = facts.get(NAMESPACES, { name: ingress.metadata.namespace ?? "" });
+  return namespace !== undefined && !allowsExternalBackends(namespace);
+}
+
+/** A user who may not list the classes knows Sagong's by its usual name. */
+function isServed(facts: Facts, ingress: Ingress): boolean {
+  const classes = facts.list(INGRESS_CLASSES);
+  return classes ? isOurIngress(ingress, classes) : ingress.spec?.ingressClassName === "sagong";
 }

@@ -1,15 +1,17 @@
 /** Explains why a node accepts no pods or is not ready. Pure. */
 import type { Stored } from "@sagong/api";
 import type { Node } from "@sagong/api/gen/core-v1";
-import { ageOf } from "@sagong/api/meta";
+import { ageOf, humanDuration } from "@sagong/api/meta";
+import { FIX_PREFIX, POD_CHECK_CONDITION } from "@sagong/api/types";
 import { type Answer, nameOf, trouble, well } from "./answer.js";
-import { explainClock } from "./explain-clock.js";
 import { explainFinalizers } from "./explain-deletion.js";
 import { explainLostNode, startHelp } from "./explain-lost-node.js";
-import { explainPodCheck } from "./explain-pod-check.js";
 import { explainPressure } from "./explain-pressure.js";
 import type { Facts } from "./facts.js";
 import { taintHelp, taintText, uncordonHelp } from "./taint-help.js";
+
+/** Smallest difference that is reported. Tokens have less tolerance than that. */
+const MIN_AHEAD_MS = 60_000;
 
 export function explainNode(facts: Facts, node: Stored<Node>): Answer {
   const about = nameOf("node", node);
@@ -66,5 +68,38 @@ function foreignTaints(node: Stored<Node>): readonly Answer[] {
       field: `spec.taints[${i}]`,
       help: [taintHelp(taint, node.metadata.name, "a pod")],
     });
+  });
+}
+
+/**
+ * Explains a node whose clock is ahead of that of the machine that asks. If it is behind, its last
+ * report only looks old, as if the store took no writes. Then `why` on the node's machine tells.
+ */
+function explainClock({ nowMs }: Facts, node: Stored<Node>): Answer | undefined {
+  const ready = node.status?.conditions?.find(({ type }) => type === "Ready");
+  const aheadMs = Date.parse(ready?.lastHeartbeatTime ?? "") - nowMs;
+  if (Number.isNaN(aheadMs) || aheadMs < MIN_AHEAD_MS) return undefined;
+  const text = `has a clock that is ${humanDuration(aheadMs)} ahead of this machine's`;
+  return trouble(nameOf("node", node), text, {
+    field: "status.conditions[type=Ready].lastHeartbeatTime",
+    help: [
+      "synchronize the clocks of both machines (NTP): each may refuse tokens and certificates that the other has issued",
+    ],
+  });
+}
+
+/** Explains a node whose pod check has failed. */
+function explainPodCheck(node: Stored<Node>): Answer | undefined {
+  const failed = node.status?.conditions?.find(({ type }) => type === POD_CHECK_CONDITION);
+  if (failed?.status !== "True") return undefined;
+  const lines = (failed.message ?? "").split("\n");
+  const fixes = lines.filter((line) => line.startsWith(FIX_PREFIX));
+  return trouble(nameOf("node", node), "has failed its pod check, so its pods may not work", {
+    field: `status.conditions[type=${POD_CHECK_CONDITION}]`,
+    evidence: lines.filter((line) => !fixes.includes(line)),
+    help: [
+      ...fixes.map((line) => `as root on the node's machine: ${line.slice(FIX_PREFIX.length)}`),
+      "check the node's machine: sagong doctor",
+    ],
   });
 }

@@ -6,10 +6,11 @@
  *   change ──▶ mark service ──GATHER──▶ plan ──▶ differences ──▶ proxy, health check ports
  */
 import { ENDPOINT_SLICES, SERVICES } from "@sagong/api";
+import { equalTrees } from "@sagong/api/codec";
 import type { Service } from "@sagong/api/gen/core-v1";
 import type { EndpointSlice } from "@sagong/api/gen/discovery-v1";
 import { TRIGGER_TIME } from "@sagong/api/types";
-import { errorText, TaskGroup, type Timer, Backoff, type BackoffPolicy } from "@sagong/base";
+import { Backoff, type BackoffPolicy, errorText, TaskGroup, type Timer } from "@sagong/base";
 import {
   BY_SERVICE,
   type ControllerContext,
@@ -25,8 +26,8 @@ import { UseReports } from "./on-demand/use-reports.js";
 import type { OwnNodes } from "./own-nodes.js";
 import { planService } from "./plan/plan-service.js";
 import type { ProxyMetrics } from "./proxy-metrics.js";
-import { ServiceChangeTracker } from "./service-change-tracker.js";
 import type { ServiceProxy } from "./service-proxy.js";
+import { ruleKey, type ServiceRule } from "./service-rule.js";
 
 export interface ProxyLoopParts {
   readonly nodeName: string;
@@ -230,5 +231,40 @@ export class ProxyLoop {
         }
       }),
     );
+  }
+}
+
+/** Remembers the planned rules of each service, so that a proxy only gets the differences. */
+class ServiceChangeTracker {
+  /** Rules by the `namespace/name` of the service, and then by `ruleKey`. */
+  readonly #services = new Map<string, ReadonlyMap<string, ServiceRule>>();
+  #set = new Map<string, ServiceRule>();
+  #removed = new Set<string>();
+
+  /** Replaces the rules of a service. An empty list removes them. */
+  write(service: string, rules: readonly ServiceRule[]): void {
+    const before = this.#services.get(service);
+    const now = new Map(rules.map((rule) => [ruleKey(rule), rule]));
+    for (const [key, rule] of now) {
+      const old = before?.get(key);
+      if (old && equalTrees(old, rule)) continue;
+      this.#set.set(key, rule);
+      this.#removed.delete(key);
+    }
+    for (const key of before?.keys() ?? []) {
+      if (now.has(key)) continue;
+      this.#set.delete(key);
+      this.#removed.add(key);
+    }
+    if (now.size > 0) this.#services.set(service, now);
+    else this.#services.delete(service);
+  }
+
+  /** The changes since the last call. */
+  take(): { readonly set: ReadonlyMap<string, ServiceRule>; readonly removed: readonly string[] } {
+    const taken = { set: this.#set, removed: [...this.#removed] };
+    this.#set = new Map();
+    this.#removed = new Set();
+    return taken;
   }
 }

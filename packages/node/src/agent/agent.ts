@@ -11,12 +11,14 @@
  * An agent may die at any point and be started again on the same data directory. Containers keep
  * running, and the new agent finds them by the pod's uid.
  */
-import { resolve } from "node:path";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
 import type { Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import type { PodCheckResult } from "@sagong/api/types";
 import { errorText, MetricsRegistry, TaskGroup } from "@sagong/base";
 import type { NodeAgentDependencies, NodeAgentOptions } from "./agent-options.js";
+import { letOthersPass } from "./folder-access.js";
 import { Heartbeat } from "./node-status/heartbeat.js";
 import { readNodeFacts } from "./node-status/node-facts.js";
 import { type AgentParts, openParts } from "./open-parts.js";
@@ -25,7 +27,6 @@ import { DriverResources } from "./pods/driver-resources.js";
 import type { NodePods } from "./pods/node-pods.js";
 import { openPods } from "./pods/open-pods.js";
 import { unmountVolumes } from "./pods/unmount-volumes.js";
-import { prepareDataDir } from "./prepare-data-dir.js";
 import type { AgentServer, AgentServerOptions } from "./server/agent-server.js";
 import { openServer } from "./server/open-server.js";
 import { announceShutdown } from "./shutdown/announce-shutdown.js";
@@ -223,4 +224,18 @@ class Agent implements NodeAgent {
     );
     storage.local.start();
   }
+}
+
+/**
+ * Creates the agent's data folder.
+ *
+ * Pods that run as other users must be able to pass through the folder, but must not read the logs.
+ * Node.js runs a script as the nearest package.json above it says. Scripts in volumes find the one
+ * of this folder, and not that of a project around the cluster.
+ */
+function prepareDataDir(dataDir: string): void {
+  mkdirSync(join(dataDir, "logs"), { recursive: true, mode: 0o700 });
+  const manifest = join(dataDir, "package.json");
+  if (!existsSync(manifest)) writeFileSync(manifest, "{}\n"); // An existing one may be the user's.
+  if (process.getuid?.() === 0) letOthersPass(dataDir);
 }

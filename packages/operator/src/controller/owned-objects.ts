@@ -15,7 +15,7 @@ import {
   type Resource,
   type Stored,
 } from "@sagong/api";
-import { writeJson } from "@sagong/api/codec";
+import { fieldOf, isTree, writeJson } from "@sagong/api/codec";
 import {
   BY_CONTROLLER,
   type ControllerContext,
@@ -27,7 +27,6 @@ import {
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { readinessOf } from "@sagong/client/objects";
-import { containsTree } from "./contains-tree.js";
 
 /** Label of owned objects. Its value is the name of their controller. */
 const CONTROLLER_LABEL = "sagong.dev/controller";
@@ -208,4 +207,27 @@ function labelValue(name: string): string {
 
 function ownerText({ kind, metadata: { namespace, name } }: KubeObject): string {
   return `${kind ?? "its owner"} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
+}
+
+/**
+ * Compares a wanted object with the one in the cluster.
+ *
+ * Whether `actual` has all values of `wanted`. It may have more fields, which the server or others have set. Lists must
+ * have the same length.
+ */
+function containsTree(actual: unknown, wanted: unknown): boolean {
+  if (Array.isArray(wanted)) {
+    return (
+      Array.isArray(actual) &&
+      actual.length === wanted.length &&
+      wanted.every((item, i) => containsTree(actual[i], item))
+    );
+  }
+  if (!isTree(wanted)) return actual === wanted;
+  return (
+    isTree(actual) &&
+    Object.entries(wanted).every(
+      ([name, value]) => value === undefined || containsTree(fieldOf(actual, name), value),
+    )
+  );
 }

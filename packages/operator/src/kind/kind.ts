@@ -4,6 +4,7 @@
  */
 import type { KubeObject, Resource } from "@sagong/api";
 import type {
+  CustomResourceColumnDefinition,
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
   JSONSchemaProps,
@@ -16,7 +17,6 @@ import {
   converter,
   type OlderVersion,
 } from "./older-versions.js";
-import { printerColumns } from "./printer-columns.js";
 import type { ObjectOf, Rule, Shape } from "./shape.js";
 import { isStandardSchema, type StandardSchema, structuralSchema } from "./standard-schema.js";
 
@@ -76,6 +76,17 @@ export interface Kind<T extends KubeObject = KubeObject> extends Resource<T> {
 
 /** The type of a kind's objects: `type Site = Instance<typeof Site>`. */
 export type Instance<K> = K extends Kind<infer T> ? T : never;
+
+const READY_COLUMN: CustomResourceColumnDefinition = {
+  name: "Ready",
+  type: "string",
+  jsonPath: '.status.conditions[?(@.type=="Ready")].status',
+};
+const AGE_COLUMN: CustomResourceColumnDefinition = {
+  name: "Age",
+  type: "date",
+  jsonPath: ".metadata.creationTimestamp",
+};
 
 /** Defines a custom kind. Throws `TypeError` if a name or the schema cannot be used. */
 export function kind<
@@ -220,3 +231,31 @@ const STATUS_FIELDS: Readonly<Record<string, JSONSchemaProps>> = {
     },
   },
 };
+
+/**
+ * The columns that `kubectl get` shows.
+ *
+ * `columns`: paths by title. The schema tells the type of each column.
+ */
+function printerColumns(
+  columns: Readonly<Record<string, string>>,
+  schema: JSONSchemaProps,
+): readonly CustomResourceColumnDefinition[] {
+  const own = Object.entries(columns).map(([name, jsonPath]) => {
+    if (!jsonPath.startsWith(".")) {
+      const shown = JSON.stringify(jsonPath);
+      throw new TypeError(`kind(): columns.${name}: ${shown}: expected a path such as .spec.title`);
+    }
+    return { name, jsonPath, type: columnType(jsonPath, schema) };
+  });
+  const isNamed = ({ name }: CustomResourceColumnDefinition): boolean => name in columns;
+  return [...own, ...[READY_COLUMN, AGE_COLUMN].filter((column) => !isNamed(column))];
+}
+
+function columnType(path: string, schema: JSONSchemaProps): string {
+  let found: JSONSchemaProps | undefined = schema;
+  for (const name of path.slice(1).split(".")) found = found?.properties?.[name];
+  if (found?.format === "date-time") return "date";
+  const { type = "string" } = found ?? {};
+  return ["integer", "number", "boolean"].includes(type) ? type : "string";
+}

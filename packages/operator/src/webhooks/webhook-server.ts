@@ -1,12 +1,12 @@
 /** Serves the webhooks of controllers over HTTPS. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
+import type { KubeObject } from "@sagong/api";
 import { isTree, readJson, writeJson } from "@sagong/api/codec";
 import { errorText, type Logger } from "@sagong/base";
 import { readStream } from "@sagong/base/real";
 import { listen, type ListenAddress, type ListeningServer } from "@sagong/client/controller";
 import type { Controller } from "../controller/controller.js";
-import { convertObjects } from "./convert-objects.js";
 import {
   type AdmissionRequest,
   type Review,
@@ -84,4 +84,33 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
     (bytes) => new RangeError(`body: ${bytes} bytes and more, expected at most ${MAX_BODY_BYTES}`),
   );
   return body.toString("utf8");
+}
+
+/** The fields of apiextensions.k8s.io/v1 ConversionResponse. */
+interface ConversionResponse {
+  readonly uid: string;
+  readonly convertedObjects: readonly KubeObject[];
+  readonly result: { readonly status: "Success" | "Failure"; readonly message?: string };
+}
+
+/**
+ * Answers the API server's requests to convert objects between the versions of a kind.
+ *
+ * Throws `TypeError` if the request is not a ConversionRequest.
+ */
+function convertObjects({ kind }: Controller, request: unknown): ConversionResponse {
+  if (!isTree(request)) throw new TypeError("request: expected a ConversionReview");
+  const { uid, desiredAPIVersion: wanted, objects } = request;
+  if (typeof uid !== "string" || typeof wanted !== "string" || !Array.isArray(objects)) {
+    throw new TypeError("request: expected uid, desiredAPIVersion and objects");
+  }
+  try {
+    const convertedObjects = objects.map(
+      (object: KubeObject) => kind.conversion?.convert(object, wanted) ?? object,
+    );
+    return { uid, convertedObjects, result: { status: "Success" } };
+  } catch (error) {
+    const result = { status: "Failure", message: errorText(error) } as const;
+    return { uid, convertedObjects: [], result };
+  }
 }

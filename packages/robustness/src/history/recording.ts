@@ -49,10 +49,6 @@ export class HistoryRecorder {
     this.#nowMs = nowMs;
   }
 
-  get operationCount(): number {
-    return this.#operations.length;
-  }
-
   /** The history so far. Later records are not included. */
   get history(): History {
     return {

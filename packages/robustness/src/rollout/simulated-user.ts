@@ -16,11 +16,17 @@ import {
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { delay, randomBelow } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
-import { describeMissingField } from "./describe-missing-field.js";
 import { ownerOf } from "./object-facts.js";
 import type { SimulatedProcess } from "./simulated-process.js";
 import type { UserAction, UserRequest } from "./workload.js";
 import { NAMESPACE } from "./workloads/pod-template.js";
+
+/** Fields for which zero differs from a missing value. */
+const KEPT_FIELDS: ReadonlySet<string> = new Set([
+  ".spec.replicas",
+  ".spec.strategy.rollingUpdate.maxSurge",
+  ".spec.strategy.rollingUpdate.maxUnavailable",
+]);
 
 const RETRY_MS = 300;
 /** kubectl drain waits 5 s between two attempts to evict a pod. A shorter pause causes more conflicts. */
@@ -199,4 +205,27 @@ function keyIn(resource: Resource, name: string): { namespace?: string; name: st
 
 function isOfDaemonSet({ metadata }: Pod): boolean {
   return metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet") ?? false;
+}
+
+/**
+ * Compares an answer of the API server with the request.
+ *
+ * Describes the first part of `asked` that `got` lacks, as `.path is …, expected …`. Null means
+ * that the field is absent.
+ */
+function describeMissingField(got: unknown, asked: unknown, path: string): string | undefined {
+  if (typeof asked !== "object" || asked === null) {
+    if ((got ?? null) === asked) return undefined;
+    // Go's omitempty: these values cannot be distinguished from missing ones.
+    if (got === undefined && (asked === false || asked === 0) && !KEPT_FIELDS.has(path))
+      return undefined;
+    return `${path} is ${JSON.stringify(got)}, expected ${JSON.stringify(asked)}`;
+  }
+  for (const [key, value] of Object.entries(asked)) {
+    // The object was parsed from JSON.
+    const inner = (got as Readonly<Record<string, unknown>> | undefined)?.[key];
+    const missing = describeMissingField(inner, value, `${path}.${key}`);
+    if (missing !== undefined) return missing;
+  }
+  return undefined;
 }

@@ -14,14 +14,14 @@ import type { FinalState } from "../check/check-context.js";
 import { checkHistory } from "../check/check-history.js";
 import { checkHashes } from "../check/compare-members.js";
 import { RaftInvariants } from "../check/raft-invariants.js";
-import type { ScheduledFault } from "../faults/fault.js";
 import { FaultInjector } from "../faults/fault-injector.js";
+import type { ScheduledFault } from "../faults/fault.js";
 import { planSchedule } from "../faults/plan-schedule.js";
-import { digestHistory } from "../history/digest-history.js";
-import type { Violation } from "../history/history.js";
+import type { History, Outcome, Violation } from "../history/history.js";
 import { Cluster } from "../member/cluster.js";
 import type { Machine } from "../member/machine.js";
 import type { MemberFlags } from "../member/simulated-member.js";
+import type { Digest } from "../trace/digest.js";
 import { planBusyPeriods } from "../traffic/busy-periods.js";
 import { oneOf } from "../traffic/random-choices.js";
 import { trafficOn } from "../traffic/simulated-traffic.js";
@@ -243,4 +243,37 @@ class Run {
     this.#world.trace.add({ kind: "violation", text: `${violation.guarantee}: ${violation.text}` });
     return false;
   }
+}
+
+/**
+ * Adds the parts of a history to the run's digest that the messages do not contain: the order of
+ * calls and answers, and their outcomes. The messages themselves are already included
+ * (network/network.ts). Formatting all of them again took a twentieth of a run's time.
+ */
+function digestHistory(digest: Digest, { operations, watches, leases }: History): void {
+  for (const { calledAt, returnedAt = 0, returnedMs = 0, outcome } of operations) {
+    digest.word(calledAt);
+    digest.word(returnedAt);
+    digest.number(returnedMs);
+    digest.text(wordsOf(outcome));
+  }
+  for (const { createdAt = 0, responses, reachedEnd } of watches) {
+    digest.word(createdAt);
+    digest.word(reachedEnd ? 1 : 0);
+    for (const { at, headerRevision, events } of responses) {
+      digest.word(at);
+      digest.word(headerRevision);
+      digest.word(events.length);
+    }
+  }
+  for (const { id, ttlMs, renewals, keys } of leases) {
+    digest.text(id);
+    digest.number(ttlMs);
+    digest.word(renewals.length);
+    digest.word(keys.length);
+  }
+}
+
+function wordsOf(outcome: Outcome): string {
+  return outcome.kind === "answered" ? outcome.kind : `${outcome.kind} ${outcome.error}`;
 }

@@ -15,7 +15,6 @@ import type { HttpRequest, HttpResponse } from "../http/http-exchange.js";
 import type { LocalChannel } from "../memory/memory-channel.js";
 import type { MethodDescriptor, MethodKind } from "../message/method.js";
 import { type Metadata, RpcError, StatusCode } from "../status.js";
-import { httpStatusOf } from "./http-status.js";
 import { JsonFieldError, JsonMessages, type JsonObject } from "./json-messages.js";
 import { jsonObjects } from "./json-values.js";
 import { MessageSchemas } from "./message-schemas.js";
@@ -32,6 +31,27 @@ type JsonMethod = MethodDescriptor<JsonObject, JsonObject>;
 type OneWay = MethodDescriptor<JsonObject, JsonObject, "unary">;
 type Answers = MethodDescriptor<JsonObject, JsonObject, "server-stream">;
 type BothWays = MethodDescriptor<JsonObject, JsonObject, "duplex">;
+
+/** The HTTP status for each gRPC status, as in Google's API guide and its JSON gateway. */
+const HTTP_STATUS: Readonly<Record<StatusCode, number>> = {
+  [StatusCode.ok]: 200,
+  [StatusCode.cancelled]: 499,
+  [StatusCode.unknown]: 500,
+  [StatusCode.invalidArgument]: 400,
+  [StatusCode.deadlineExceeded]: 504,
+  [StatusCode.notFound]: 404,
+  [StatusCode.alreadyExists]: 409,
+  [StatusCode.permissionDenied]: 403,
+  [StatusCode.resourceExhausted]: 429,
+  [StatusCode.failedPrecondition]: 400,
+  [StatusCode.aborted]: 409,
+  [StatusCode.outOfRange]: 400,
+  [StatusCode.unimplemented]: 501,
+  [StatusCode.internal]: 500,
+  [StatusCode.unavailable]: 503,
+  [StatusCode.dataLoss]: 500,
+  [StatusCode.unauthenticated]: 401,
+};
 
 const METADATA_PREFIX = "grpc-metadata-";
 
@@ -172,4 +192,8 @@ function statusOf(error: unknown): { readonly code: StatusCode; readonly message
   }
   const code = error instanceof JsonFieldError ? StatusCode.invalidArgument : StatusCode.unknown;
   return { code, message: errorText(error) };
+}
+
+function httpStatusOf(code: StatusCode): number {
+  return HTTP_STATUS[code];
 }

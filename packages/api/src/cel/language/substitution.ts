@@ -2,8 +2,13 @@
  * Type inference: what the checker knows about open types, for example the items of an empty list
  * or a function's type parameters (cel-go, checker/types.go).
  */
-import { TypeBudget } from "./type-budget.js";
+import { ExpressionSyntaxError } from "./source-error.js";
 import { type CelType, DYN, isDyn, isSameType } from "./types.js";
+
+/** Maximum visits to types with parameters in one expression. */
+const MAX_VISITS = 200_000;
+/** Maximum depth of a type, because types are walked recursively. */
+const MAX_DEPTH = 1_000;
 
 export class Substitution {
   readonly #known = new Map<string, CelType>();
@@ -152,4 +157,19 @@ function isLessSpecific(a: CelType, b: CelType): boolean {
   return (
     a.name === b.name && a.params.every((param, i) => isLessSpecific(param, b.params[i] ?? DYN))
   );
+}
+
+/** Limits the work of type inference. Each `.map(x, {x: x})` doubles the size of a type. */
+class TypeBudget {
+  #visits = 0;
+
+  /** Throws `ExpressionSyntaxError` above the limits. */
+  visit(type: CelType, depth: number): void {
+    if (type.params.length > 0) this.#visits++;
+    if (this.#visits <= MAX_VISITS && depth <= MAX_DEPTH) return;
+    throw new ExpressionSyntaxError(
+      0,
+      `expression has types that are too large: expected at most ${MAX_DEPTH} levels and ${MAX_VISITS} steps to check them`,
+    );
+  }
 }

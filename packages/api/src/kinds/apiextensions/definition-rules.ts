@@ -1,6 +1,7 @@
 /** Validation of a CustomResourceDefinition (k8s.io/apiextensions-apiserver pkg/apis/apiextensions/validation). */
 import { equalTrees } from "../../codec/json-tree.js";
 import type {
+  CustomResourceConversion,
   CustomResourceDefinition,
   CustomResourceDefinitionNames,
   CustomResourceDefinitionSpec,
@@ -8,13 +9,15 @@ import type {
 import { dnsLetterLabelErrors, dnsSubdomainErrors } from "../../meta/names.js";
 import type { Given } from "../../resource.js";
 import type { FieldErrors } from "../../validation/field-errors.js";
+import { validateClient, validateVersions } from "../admissionregistration/webhook-rules.js";
 import { checkApproval } from "./api-approval.js";
-import { checkConversion } from "./conversion-rules.js";
 import { isConditionTrue } from "./definition-conditions.js";
 import { checkVersions } from "./version-rules.js";
 
 type Definition = Given<CustomResourceDefinition>;
 type Spec = Given<CustomResourceDefinitionSpec>;
+
+const CONVERSION_STRATEGIES = ["None", "Webhook"];
 
 const SCOPES = ["Cluster", "Namespaced"];
 
@@ -115,4 +118,28 @@ function checkStoredVersions({ spec, status }: Definition, errors: FieldErrors):
     const why = `missing from spec.versions; ${name} was previously a storage version, and must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
     errors.invalid(`${at}[${i}]`, name, why);
   }
+}
+
+/** Conversion between versions of a custom resource: none, or by a webhook. */
+function checkConversion(
+  conversion: Given<CustomResourceConversion> | undefined,
+  errors: FieldErrors,
+): void {
+  if (!conversion) return;
+  const { strategy = "", webhook } = conversion;
+  const { clientConfig, conversionReviewVersions: versions = [] } = webhook ?? {};
+  const at = "spec.conversion";
+  if (strategy === "") errors.required(`${at}.strategy`);
+  else if (!CONVERSION_STRATEGIES.includes(strategy))
+    errors.notSupported(`${at}.strategy`, strategy, CONVERSION_STRATEGIES);
+  if (strategy === "Webhook") {
+    if (clientConfig) validateClient(clientConfig, `${at}.webhookClientConfig`, errors);
+    else errors.required(`${at}.webhookClientConfig`, "required when strategy is set to Webhook");
+    if (versions.length === 0) errors.required(`${at}.conversionReviewVersions`);
+    else validateVersions(versions, `${at}.conversionReviewVersions`, errors);
+    return;
+  }
+  const why = "should not be set when strategy is not set to Webhook";
+  if (clientConfig) errors.forbidden(`${at}.webhookClientConfig`, why);
+  if (versions.length > 0) errors.forbidden(`${at}.conversionReviewVersions`, why);
 }

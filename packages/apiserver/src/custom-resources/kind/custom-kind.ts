@@ -2,11 +2,13 @@
  * Creates a KindDefinition for one version of a custom resource, from its CustomResourceDefinition
  * (k8s.io/apiextensions-apiserver pkg/registry/customresource).
  */
-import { ApiError, apiVersionOf } from "@sagong/api";
+import { ApiError, apiVersionOf, type KubeObject } from "@sagong/api";
 import type {
   CustomResourceDefinition,
   CustomResourceDefinitionVersion,
+  SelectableField as OfferedField,
 } from "@sagong/api/gen/apiextensions-v1";
+import { evaluatePath, parseRelaxedPath, valueText } from "@sagong/api/json-path";
 import {
   COLLECTION_VERBS,
   type CustomForm,
@@ -19,15 +21,15 @@ import {
   type Subresource,
   type WithParts,
 } from "@sagong/api/kinds";
+import { compareVersions, qualifiedNameErrors } from "@sagong/api/meta";
 import type { Schema } from "@sagong/api/schema";
+import type { SelectableField } from "@sagong/api/selectors";
 import { type CustomSchema, loadSchemaRules } from "@sagong/api/structural";
+import { isStandardFinalizer } from "@sagong/api/validation";
 import { columnsOf } from "./custom-columns.js";
 import { customDocuments } from "./custom-documents.js";
 import { checkReplicas, customScale } from "./custom-scale.js";
-import { deprecationOf } from "./deprecation.js";
-import { finalizerWarnings } from "./finalizer-warnings.js";
 import { parseCustomObject } from "./parse-custom-object.js";
-import { selectableFieldsOf } from "./selectable-fields.js";
 
 export interface CustomVersion {
   readonly definition: CustomResourceDefinition;
@@ -146,4 +148,52 @@ function rulesOf({ compiled, version }: CustomVersion, identity: Identity): Rule
       if (scale) checkReplicas(now, scale, errors);
     },
   };
+}
+
+/** The warning for clients of a deprecated version. */
+function deprecationOf(
+  { spec }: CustomResourceDefinition,
+  { name, deprecated, deprecationWarning }: CustomResourceDefinitionVersion,
+): string | undefined {
+  if (!deprecated) return undefined;
+  if (deprecationWarning !== undefined) return deprecationWarning;
+  const { group, names, versions } = spec;
+  const [better] = versions
+    .filter((one) => one.served && !one.deprecated && compareVersions(one.name, name) < 0)
+    .toSorted((a, b) => compareVersions(a.name, b.name));
+  const instead = better ? `; use ${group}/${better.name} ${names.kind}` : "";
+  return `${group}/${name} ${names.kind} is deprecated${instead}`;
+}
+
+/** Warns about new finalizers without a domain, because other programs could use the same name. */
+function finalizerWarnings(
+  { metadata: now }: KubeObject,
+  before: KubeObject | undefined,
+): readonly string[] {
+  const known = before?.metadata.finalizers ?? [];
+  const added = (now.finalizers ?? []).filter((one) => !known.includes(one));
+  return added.toSorted().flatMap((name) => {
+    const at = `metadata.finalizers: ${JSON.stringify(name)}:`;
+    const errors = qualifiedNameErrors(name).map((why) => `${at} ${why}`);
+    if (name.includes("/") || isStandardFinalizer(name)) return errors;
+    const path = name.includes(".") ? " including a path (/)" : "";
+    const why = `prefer a domain-qualified finalizer name${path} to avoid accidental conflicts with other finalizer writers`;
+    return [...errors, `${at} ${why}`];
+  });
+}
+
+/** Fields of a custom resource that field selectors may use (KEP-4358). */
+function selectableFieldsOf(
+  fields: readonly OfferedField[] = [],
+): readonly SelectableField<KubeObject>[] {
+  return fields.map(({ jsonPath }) => {
+    const path = parseRelaxedPath(jsonPath);
+    return {
+      name: jsonPath.replace(/^\./, ""),
+      read: (object) => {
+        const [value] = evaluatePath(path, object);
+        return value === undefined || value === null ? "" : valueText(value);
+      },
+    };
+  });
 }

@@ -2,9 +2,10 @@
  * Prepares the folders that containers share with this machine: the targets of `sync` rules with
  * the image's files, single mounted files, and volumes that begin with the image's content.
  */
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
 import type { Workload } from "@sagong/compose";
 import {
   hostPlatform,
@@ -13,10 +14,10 @@ import {
   type NamedImage,
   unpackImage,
 } from "@sagong/node/images";
+import { newUserNamespace } from "@sagong/node/runtime";
 import { removeFolder } from "@sagong/orchestrator/parts";
 import type { Io } from "../../terminal.js";
-import { copyPath, stagedPath, type StagedFiles } from "./copy-path.js";
-import { unpackWithOwners } from "./unpack-with-owners.js";
+import { copyPath, type StagedFiles, stagedPath } from "./copy-path.js";
 
 export interface StagingContext {
   readonly store: ImageStore;
@@ -28,6 +29,17 @@ export interface StagingContext {
   /** Set if the users of containers have subordinate ids, which only a user namespace can give to files. */
   readonly withoutRoot?: Pick<Io, "program" | "env"> | undefined;
 }
+
+/**
+ * The arguments: image, folder in the image, place, then the command `sagong`. The whole image is
+ * needed if a file in the folder is a link to one elsewhere.
+ */
+const UNPACK_SCRIPT = `
+image=$1 folder=$2 place=$3 root=$3.image; shift 3
+rm -rf "$root"
+"$@" image unpack "$image" "$root" --path="$folder" || "$@" image unpack "$image" "$root"
+if [ -e "$root$folder" ]; then mv -T "$root$folder" "$place"; fi
+rm -rf "$root"`;
 
 export async function stageFiles(
   workload: Workload,
@@ -154,4 +166,17 @@ export function mountedPaths(mounts: Workload["mounts"]): readonly StagedFiles[]
 
 export function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
+}
+
+/**
+ * Copies a folder of an image to `place` for a user without root. Its files get the subordinate ids
+ * that are their owners in containers. Creates nothing if the image has no such folder.
+ */
+async function unpackWithOwners(
+  { image, folder, place }: Readonly<Record<"image" | "folder" | "place", string>>,
+  { program, env, signal }: Pick<Io, "program" | "env" | "signal">,
+): Promise<void> {
+  const script = ["/bin/sh", "-ec", UNPACK_SCRIPT, "unpack", image, folder, place, ...program];
+  const [unshare, ...words] = [...newUserNamespace(), ...script];
+  await promisify(execFile)(unshare, words, { env, signal });
 }

@@ -3,7 +3,7 @@
  * (`-i`), lines on standard input add watches and request progress.
  */
 import { encodeUtf8, TaskGroup } from "@sagong/base";
-import { CompactedError, type StoreWatch, type WatchSpec } from "@sagong/kv/client";
+import { CompactedError, type StoreWatch, type WatchSpec, type Event, EventType } from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
 import { normalizeArguments } from "../global-flags.js";
@@ -12,9 +12,10 @@ import { splitWords } from "../grammar/split-words.js";
 import { KV_EXIT, KvError, refuseArguments } from "../kv-error.js";
 import { createProgram, parseProgram } from "../command-parser.js";
 import { addWatchFlags, type WatchFlags, watchRequest } from "../requests/watch-request.js";
-import { runWatchCommand } from "../run-watch-command.js";
 import type { Session, WithSession } from "../session.js";
 import { byteStringText, fromByteString } from "../text/byte-string.js";
+import { runProgram } from "../run-program.js";
+import { quote } from "../text/quote.js";
 
 export function addWatchCommand(
   program: Program,
@@ -174,3 +175,34 @@ Examples:
   sagong kv watch greet --prefix --rev 1 --prev-kv
   sagong kv watch greeting -- sh -c 'echo "$ETCD_WATCH_KEY is $ETCD_WATCH_VALUE"'
   printf 'watch a\\nwatch b --prefix\\n' | cat - /dev/tty | sagong kv watch -i`;
+
+interface WatchCommandRun {
+  /** The command and its arguments. */
+  readonly words: readonly string[];
+  readonly event: Event;
+  /** Store revision when the event was sent. */
+  readonly revision: number;
+}
+
+/**
+ * Runs the command of `watch … -- command args` once per event, one event at a time. The event is
+ * passed in environment variables.
+ *
+ * Throws `KvError`, after printing the reason, if the command cannot be started or fails.
+ */
+async function runWatchCommand(
+  session: Session,
+  { words, event, revision }: WatchCommandRun,
+): Promise<void> {
+  const type = event.type === EventType.DELETE ? "DELETE" : "PUT";
+  const failure = await runProgram(session, words, {
+    ETCD_WATCH_REVISION: String(revision),
+    ETCD_WATCH_EVENT_TYPE: `"${type}"`,
+    ETCD_WATCH_KEY: quote(event.kv?.key ?? new Uint8Array(0)),
+    ETCD_WATCH_VALUE: quote(event.kv?.value ?? new Uint8Array(0)),
+  });
+  if (failure === undefined || session.io.signal.aborted) return;
+  const quoted = words.map((word) => quote(encodeUtf8(word))).join(" ");
+  session.io.err(`command [${quoted}] error (${failure.text})\n`);
+  throw new KvError(KV_EXIT.failure, failure.text, { isPrinted: false });
+}

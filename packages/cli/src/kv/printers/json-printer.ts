@@ -16,7 +16,6 @@ import type {
 } from "@sagong/kv/client";
 import { formatDuration } from "../text/duration.js";
 import { unpaddedHex } from "../text/integer.js";
-import { type GoJson, goJson, omitEmpty } from "../text/go-json.js";
 import { momentText } from "../text/period.js";
 import type { Pieces, Printer, Results } from "./results.js";
 
@@ -254,4 +253,50 @@ function health({
     took: formatDuration(tookMs),
     error: omitEmpty(error),
   };
+}
+
+/**
+ * Writes JSON like Go's encoding/json: bytes in base64, 64-bit numbers as digits, and `<`, `>` and
+ * `&` escaped. For fields that Go omits if they are empty, the caller uses `omitEmpty`.
+ */
+type GoJson =
+  | string
+  | number
+  | bigint
+  | boolean
+  | null
+  | undefined
+  | Uint8Array
+  | readonly GoJson[]
+  | { readonly [name: string]: GoJson };
+
+/** One line of JSON. Fields keep their order, and undefined fields are omitted. */
+function goJson(value: GoJson): string {
+  if (value === null || value === undefined) return "null";
+  if (typeof value === "string") return goJsonString(value);
+  if (typeof value !== "object") return String(value);
+  if (value instanceof Uint8Array) return `"${Buffer.from(value).toString("base64")}"`;
+  if (isList(value)) return `[${value.map(goJson).join(",")}]`;
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return `{${fields.map(([name, field]) => `"${name}":${goJson(field)}`).join(",")}}`;
+}
+
+/** `Array.isArray` does not narrow read-only arrays. */
+function isList(value: GoJson): value is readonly GoJson[] {
+  return Array.isArray(value);
+}
+
+function goJsonString(text: string): string {
+  return JSON.stringify(text).replaceAll(
+    /[<>&\u2028\u2029]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+}
+
+/** Go's `omitempty`: undefined for false, zero and empty values. */
+function omitEmpty(value: GoJson): GoJson {
+  if (value === 0 || value === 0n || value === false || value === "") return undefined;
+  if (value instanceof Uint8Array && value.length === 0) return undefined;
+  if (Array.isArray(value) && value.length === 0) return undefined;
+  return value;
 }

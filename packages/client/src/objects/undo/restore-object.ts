@@ -2,18 +2,29 @@
  * Prepares a deleted object for its creation: removes its former identity, status and internal
  * metadata, and references to objects that are gone.
  */
-import { type KubeObject, qualifiedResource, type Resource } from "@sagong/api";
+import {
+  type KubeObject,
+  NODES,
+  qualifiedResource,
+  type Resource,
+  SECRETS,
+  SERVICE_ACCOUNTS,
+} from "@sagong/api";
+import { isTree } from "@sagong/api/codec";
+import type { Pod, Secret, ServiceAccount } from "@sagong/api/gen/core-v1";
 import type { ObjectMeta } from "@sagong/api/gen/meta-v1";
+import { ACCOUNT_NAME, ACCOUNT_UID, TOKEN_SECRET_TYPE } from "../../pki/secret-token.js";
 import type { CurrentObjects } from "./current-objects.js";
-import { restoreAccount, remakeSecret } from "./restore-account.js";
 import { restoreClaim } from "./restore-claim.js";
 import { restoreJob } from "./restore-job.js";
-import { restorePod } from "./restore-pod.js";
 import { restoreService } from "./restore-service.js";
 import { remakeSnapshotContent, restoreVolume } from "./restore-volume.js";
 import type { RestoredObject } from "./restored-object.js";
 
 type Remake = (then: never, present: CurrentObjects) => Promise<RestoredObject>;
+
+/** Only the controller of the pod's job removes this finalizer. */
+const JOB_TRACKING = "batch.kubernetes.io/job-tracking";
 
 const BY_RESOURCE: Readonly<Record<string, Remake>> = {
   "jobs.batch": restoreJob,
@@ -73,4 +84,71 @@ function withoutIdentity(then: KubeObject): KubeObject {
     ...content,
     metadata: { name, namespace, labels, annotations, finalizers, ownerReferences },
   };
+}
+
+/** Restores a pod. It is scheduled again, unless a user chose its node. */
+async function restorePod(then: Pod, present: CurrentObjects): Promise<RestoredObject<Pod>> {
+  const { nodeName, ephemeralContainers, ...rest } = then.spec ?? { containers: [] };
+  const { ownerReferences = [], finalizers = [] } = then.metadata;
+  const isOfJob = ownerReferences.some(({ kind }) => kind === "Job");
+  const kept = isOfJob ? finalizers : finalizers.filter((one) => one !== JOB_TRACKING);
+  const metadata = { ...then.metadata, finalizers: kept.length > 0 ? kept : undefined };
+  const isChosen = nodeName !== undefined && isNodeChosen(then);
+  const node = isChosen ? await present.get(NODES, { name: nodeName }) : undefined;
+  const spec = node ? { ...rest, nodeName } : rest;
+  const notes = [
+    ...(isChosen && !node
+      ? [`its node ${nodeName} no longer exists: the scheduler chooses another`]
+      : []),
+    ...(ephemeralContainers?.length ? ["its ephemeral containers are not created again"] : []),
+  ];
+  return { object: { ...then, metadata, spec }, notes };
+}
+
+/** The managed fields contain nodeName only if a user has set it, not after the scheduler's decision. */
+function isNodeChosen({ metadata: { managedFields = [] } }: Pod): boolean {
+  return managedFields.some(({ fieldsV1 }) => {
+    const spec = isTree(fieldsV1) ? fieldsV1["f:spec"] : undefined;
+    return isTree(spec) && "f:nodeName" in spec;
+  });
+}
+
+/**
+ * Restores service accounts and their token secrets. The new account has another uid, so old tokens
+ * are invalid.
+ */
+async function restoreAccount(
+  then: ServiceAccount,
+  present: CurrentObjects,
+): Promise<RestoredObject<ServiceAccount>> {
+  const { namespace } = then.metadata;
+  const secrets = [];
+  const notes: string[] = [];
+  for (const reference of then.secrets ?? []) {
+    const { name = "" } = reference;
+    if (await present.has(SECRETS, { namespace, name })) secrets.push(reference);
+    else notes.push(`its secret ${name} no longer exists: removed from the account`);
+  }
+  const { secrets: _secrets, ...account } = then;
+  return { object: secrets.length > 0 ? { ...account, secrets } : account, notes };
+}
+
+async function remakeSecret(
+  then: Secret,
+  present: CurrentObjects,
+): Promise<RestoredObject<Secret>> {
+  if (then.type !== TOKEN_SECRET_TYPE) return { object: then, notes: [] };
+  const { [ACCOUNT_UID]: uid, ...annotations } = then.metadata.annotations ?? {};
+  const { namespace } = then.metadata;
+  const name = annotations[ACCOUNT_NAME] ?? "";
+  const account = await present.get(SERVICE_ACCOUNTS, { namespace, name });
+  if (account?.metadata.uid === uid) return { object: then, notes: [] };
+  const { token: _token, ...data } = then.data ?? {};
+  const isThere = account ?? (await present.has(SERVICE_ACCOUNTS, { namespace, name }));
+  const notes = [
+    isThere
+      ? `its service account ${name} was created again: the secret gets a new token`
+      : `its service account ${name} no longer exists, and the cluster deletes the secret without it: undo serviceaccount/${name} first`,
+  ];
+  return { object: { ...then, metadata: { ...then.metadata, annotations }, data }, notes };
 }

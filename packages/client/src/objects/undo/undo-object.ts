@@ -2,15 +2,21 @@
  * Restores an earlier state of an object by a normal change, with all checks and the user's own
  * rights. Status and identity are not restored. A deleted object is created again.
  */
-import { ifFound, type KubeObject, type ObjectKey, qualifiedResource } from "@sagong/api";
+import {
+  ifFound,
+  type KubeObject,
+  type ObjectKey,
+  qualifiedResource,
+  type Resource,
+} from "@sagong/api";
+import { isTree, type Tree } from "@sagong/api/codec";
 import { changedFields, type FieldChange } from "@sagong/api/patch";
 import { type ServerResource, shownName } from "../discovery.js";
 import { ObjectError } from "../object-error.js";
-import { historyOf, toldChanges } from "../object-history.js";
 import type { ToldChange } from "../object-history-types.js";
+import { historyOf, toldChanges } from "../object-history.js";
 import type { ObjectSession } from "../object-session.js";
 import { momentOf, pastSession } from "../past-session.js";
-import { isAssigned, withAssigned } from "./assigned-fields.js";
 import { CurrentObjects } from "./current-objects.js";
 import { restoreFields } from "./restore-fields.js";
 import { livingOwners, restoreObject } from "./restore-object.js";
@@ -36,6 +42,12 @@ export interface Undoing extends RestoredObject {
   /** Store revision at which the contents of a deleted namespace or definition can be read. */
   readonly contentsAt?: number | undefined;
 }
+
+const ASSIGNED_FIELDS: Readonly<Record<string, readonly string[]>> = {
+  persistentvolumeclaims: ["volumeName"],
+  persistentvolumes: ["claimRef"],
+  pods: ["nodeName"],
+};
 
 /** Plans the undo. Rejects with `ObjectError` or `ApiError` if it is impossible. */
 export async function planUndo(
@@ -138,4 +150,26 @@ async function chosen(
   const begun = changes[index];
   const undone = last && begun && { ...begun, what: last.what };
   return { former: before(index), undone, revision: (begun?.revision ?? 1) - 1 };
+}
+
+/**
+ * Fields of `spec` that the cluster sets and that must not be removed: a pod's node, a claim's volume.
+ *
+ * Whether a changed field, such as `spec.nodeName`, is set by the cluster.
+ */
+function isAssigned(resource: Resource, field: string): boolean {
+  const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
+  return names.some((name) => field === `spec.${name}` || field.startsWith(`spec.${name}.`));
+}
+
+/** `then` with the cluster's current values of these fields, if it had none. */
+function withAssigned(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
+  const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
+  const [old, present] = [then, now].map((one) => (isTree(one) ? one["spec"] : undefined));
+  if (!isTree(old) || !isTree(present)) return then;
+  const missing = names.filter((name) => !(name in old) && name in present);
+  if (missing.length === 0) return then;
+  const spec = { ...old, ...Object.fromEntries(missing.map((name) => [name, present[name]])) };
+  const assigned: KubeObject & { readonly spec: Tree } = { ...then, spec };
+  return assigned;
 }

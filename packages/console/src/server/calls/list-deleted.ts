@@ -1,6 +1,16 @@
+/** Lists deleted objects from the cluster's history. */
+import { isApiError } from "@sagong/api";
+import {
+  deletionsOf,
+  type ObjectDeletion,
+  ObjectError,
+  type ServerResource,
+} from "@sagong/client/objects";
 import type { DeletedObject } from "../../protocol/timeline.js";
 import type { ClusterAccess } from "../cluster-access.js";
-import { readDeletions } from "./read-deletions.js";
+
+/** Per type. Controllers delete objects, too, for example those of a deleted namespace. */
+const MAX_READ = 200;
 
 /** Types whose deletion by mistake stops something. Those of pods, for example, do not matter. */
 const TYPES: readonly string[] = [
@@ -43,4 +53,26 @@ export async function listDeleted(
     .flat()
     .toSorted((a, b) => b.revision - a.revision)
     .slice(0, MAX_SHOWN);
+}
+
+/**
+ * Deleted objects of a type that do not exist now, latest first. Empty without the right to list
+ * them, and for other API servers than Sagong's, which keep no history. A user who may not list them
+ * in all namespaces gets those of the session's.
+ */
+async function readDeletions(
+  cluster: ClusterAccess,
+  resource: ServerResource,
+  namespace?: string,
+): Promise<readonly ObjectDeletion[]> {
+  const { session } = cluster;
+  try {
+    return await deletionsOf(session.calls, resource, { namespace, limit: MAX_READ });
+  } catch (error) {
+    if (isApiError(error, "Forbidden") && resource.namespaced && namespace === undefined) {
+      return readDeletions(cluster, resource, session.namespace);
+    }
+    if (error instanceof ObjectError || isApiError(error, "Forbidden")) return [];
+    throw error;
+  }
 }

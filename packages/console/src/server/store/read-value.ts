@@ -1,15 +1,19 @@
 /** Reads the value of a key, in the form that people can read best. */
 import { type ApiError, isApiError, type KubeObject, qualifiedResource } from "@sagong/api";
-import { STORE_ROOT } from "@sagong/apiserver/storage";
-import { decodeUtf8, encodeUtf8, equalBytes } from "@sagong/base";
+import { isTree } from "@sagong/api/codec";
+import { loadSchema } from "@sagong/api/load-schema";
+import { ObjectCodec, STORE_ROOT, storedKindOf } from "@sagong/apiserver/storage";
+import { decodeUtf8, encodeUtf8, equalBytes, startsWithBytes } from "@sagong/base";
 import { withoutManagedFields, yamlText } from "@sagong/client/objects";
 import type { KeyValue } from "@sagong/kv/client";
 import type { ObjectPlace } from "../../protocol/objects.js";
 import type { StoredValue, ValueContent } from "../../protocol/store.js";
 import { keyText } from "../../store/key-text.js";
 import type { ClusterAccess } from "../cluster-access.js";
-import { decodeObject } from "./decode-object.js";
 import { parseKey } from "./list-keys.js";
+
+/** First bytes of Sagong's own format, of Kubernetes' protobuf, and of encrypted objects. */
+const OBJECT_MARKS: readonly Uint8Array[] = ["\0sg\u0001", "k8s\0", "k8s:enc:"].map(encodeUtf8);
 
 const TIMEOUT_MS = 10_000;
 /** Longer values are shown in part, and cannot be edited. */
@@ -92,5 +96,29 @@ function isJson(text: string): boolean {
     return true;
   } catch {
     return false;
+  }
+}
+
+/**
+ * Decodes objects of an API server: Sagong's or Kubernetes' own, as msgpack, protobuf or JSON.
+ *
+ * Returns undefined if the value is no object. Throws `ApiError` if it cannot be read, for example
+ * because it is encrypted.
+ */
+function decodeObject(key: string, value: Uint8Array): KubeObject | undefined {
+  if (!OBJECT_MARKS.some((mark) => startsWithBytes(value, mark)) && !isObjectJson(value))
+    return undefined;
+  const path = key.startsWith(`${STORE_ROOT}/`) ? key.slice(STORE_ROOT.length) : key;
+  const object = new ObjectCodec({ schema: loadSchema() }).decode(path, value);
+  return { ...storedKindOf(path)?.type, ...object };
+}
+
+function isObjectJson(value: Uint8Array): boolean {
+  if (value[0] !== "{".charCodeAt(0)) return false;
+  try {
+    const parsed: unknown = JSON.parse(decodeUtf8(value));
+    return isTree(parsed) && typeof parsed["apiVersion"] === "string" && isTree(parsed["metadata"]);
+  } catch {
+    return false; // Text that only begins like JSON.
   }
 }

@@ -1,7 +1,6 @@
 /** One table on a page: sends its visible rows, and later their changes, at most ten times a second. */
 import type { Clock, Timer } from "@sagong/base";
-import type { ColumnName, TableQuery, TableRow, TableUpdate } from "../../protocol/table.js";
-import { ColumnWidths } from "../../table/column-widths.js";
+import type { Cell, ColumnName, TableQuery, TableRow, TableUpdate } from "../../protocol/table.js";
 import { TableView, type ViewedRow } from "../../table/table-view.js";
 import { rowChanges } from "../../table/visible-rows.js";
 import type { TableReflector } from "./table-reflector.js";
@@ -12,6 +11,11 @@ export interface TableSubscriptionOptions {
   /** Resolves when the page can take more. */
   readonly send: (update: TableUpdate) => Promise<void>;
 }
+
+/** Characters of an age such as `3h20m`, and one more because an `m` is wide. */
+const AGE_WIDTH = 6;
+/** Texts that stand for a missing value. */
+const EMPTY_CELLS: readonly Cell[] = ["", "<none>"];
 
 const PAUSE_MS = 100;
 /** Maximum number of rows in a window. A screen shows about 60. */
@@ -116,4 +120,26 @@ function shownRow({ namespace, name, cells, health }: TableRow): TableRow {
 
 function orderOf({ search, sort, isTroubleOnly }: TableQuery): string {
   return JSON.stringify([search, sort, isTroubleOnly]);
+}
+
+/** The longest text of each column, so that columns keep their width while rows scroll. */
+class ColumnWidths {
+  readonly #widths: number[] = [];
+
+  add(cells: readonly Cell[]): void {
+    for (const [index, cell] of cells.entries()) {
+      const width = EMPTY_CELLS.includes(cell) ? 0 : widthOf(cell);
+      this.#widths[index] = Math.max(this.#widths[index] ?? 0, width);
+    }
+  }
+
+  /** Number of characters. 0: no cell has a value. */
+  at(index: number): number {
+    return this.#widths[index] ?? 0;
+  }
+}
+
+function widthOf(cell: Cell): number {
+  if (typeof cell !== "object") return String(cell).length;
+  return cell.text === "" ? AGE_WIDTH : cell.text.length + AGE_WIDTH + " ( ago)".length;
 }

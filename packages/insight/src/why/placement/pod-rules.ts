@@ -6,7 +6,6 @@ import type { Affinity, Node, Pod, PodAffinityTerm, PodSpec } from "@sagong/api/
 import { selectorText } from "@sagong/api/selectors";
 import { volumeClaimName } from "@sagong/api/types";
 import { shellWord } from "@sagong/base";
-import { isMachineLabel } from "./machine-labels.js";
 
 export interface PodRule {
   /** Field of the rule, for example `spec.nodeSelector.disk`. */
@@ -17,6 +16,11 @@ export interface PodRule {
   readonly text: (node: Node) => string;
   readonly help?: (node: Node) => string;
 }
+
+/**
+ * The only labels in Kubernetes' domains that users set. The kubelet may not set them (KEP-279).
+ */
+const OF_USERS = /^(?:[^/]*\.)?node-(?:role|restriction)\.kubernetes\.io\//;
 
 const REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution";
 
@@ -152,4 +156,11 @@ function withAffinity(pod: Pod, affinity: Affinity): Pod {
 
 function withSpec(pod: Pod, spec: Partial<PodSpec>): Pod {
   return { ...pod, spec: { containers: [], ...pod.spec, ...spec } };
+}
+
+/**
+ * Identifies labels that describe a machine. Changing them would be wrong and mislead other pods.
+ */
+function isMachineLabel(key: string): boolean {
+  return /(?:^|\.)(?:kubernetes|k8s)\.io\//.test(key) && !OF_USERS.test(key);
 }

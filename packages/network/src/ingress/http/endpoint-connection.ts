@@ -5,20 +5,20 @@
  *     after it.
  * KC2 An invalid response, or one that nobody reads, closes the connection.
  */
-import { connect, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
+import { connect, isIP, type Socket } from "node:net";
+import { type ConnectionOptions, connect as connectTls } from "node:tls";
 import { type Clock, errorText } from "@sagong/base";
 import { shareReadBuffer, SocketWriter } from "@sagong/base/real";
-import { beginBody, type BodySource, type IncomingBody } from "../http1/incoming-body.js";
 import type { ConnectionTimeouts, TimedConnection } from "../http1/connection-timeouts.js";
+import { HeadReader } from "../http1/head-reader.js";
+import { beginBody, type BodySource, type IncomingBody } from "../http1/incoming-body.js";
 import { FieldScanner } from "../http1/message/field-lines.js";
 import { RESPONSE_ROLES } from "../http1/message/field-roles.js";
-import { parseResponseHead } from "../http1/message/response-head.js";
 import { MessageError } from "../http1/message/message-error.js";
-import { HeadReader } from "../http1/head-reader.js";
+import { parseResponseHead } from "../http1/message/response-head.js";
 import { OutgoingBody } from "../http1/outgoing-body.js";
 import { addToWriteBatch, type BatchedWriter, writeMessage } from "../http1/write-batch.js";
-import type { SocketEndpoint } from "../routes/service-endpoints.js";
+import type { EndpointTls, SocketEndpoint } from "../routes/service-endpoints.js";
 import {
   ANSWER_MS,
   AttemptError,
@@ -28,7 +28,6 @@ import {
   STREAM_MS,
   type UpstreamRequest,
 } from "./endpoint-response.js";
-import { tlsOptionsOf } from "./endpoint-tls.js";
 
 export interface EndpointConnectionOptions {
   readonly clock: Clock;
@@ -259,4 +258,14 @@ export class EndpointConnection implements BodySource, TimedConnection, BatchedW
 /** The same error as from the client of Node.js. */
 function closedError(): Error {
   return Object.assign(new Error("the connection was closed"), { code: "ECONNRESET" });
+}
+
+/** TLS options for connections to an endpoint. */
+function tlsOptionsOf({ serverName, isVerified }: EndpointTls): ConnectionOptions {
+  return {
+    rejectUnauthorized: isVerified,
+    ALPNProtocols: ["http/1.1"],
+    // The server name must not be an IP address (RFC 6066 §3).
+    ...(isIP(serverName) === 0 ? { servername: serverName } : {}),
+  };
 }

@@ -5,11 +5,11 @@ import { handlerOf } from "../runtime/combined-runtime.js";
 import {
   type ContainerRuntime,
   type PodSandboxConfig,
+  type PortMapping,
   RuntimeError,
   type RuntimeFeatures,
 } from "../runtime/runtime.js";
 import { findHandler, type FoundHandler, type HandlerSources } from "./find-handler.js";
-import { hostPortsOf } from "./host-ports.js";
 import { machineDns } from "./names/machine-dns.js";
 import { podDns } from "./names/pod-dns.js";
 import type { NodeContext } from "./node-context.js";
@@ -29,6 +29,12 @@ export interface SandboxPlace {
   /** Handler that has run the pod before. Undefined for a new pod. */
   readonly handlerBefore?: string | undefined;
 }
+
+const PROTOCOLS: Readonly<Record<string, PortMapping["protocol"]>> = {
+  TCP: "tcp",
+  UDP: "udp",
+  SCTP: "sctp",
+};
 
 export async function startPodSandbox(
   pod: Stored<Pod>,
@@ -139,4 +145,25 @@ function otherUser(pod: Pod): number | undefined {
     if (uid) return uid;
   }
   return undefined;
+}
+
+/**
+ * The ports of the machine (`hostPort`) that are forwarded to the pod. The CNI plug-in `portmap`
+ * forwards them.
+ */
+function hostPortsOf({ spec }: Pod): readonly PortMapping[] {
+  const { containers = [], initContainers = [], hostNetwork } = spec ?? {};
+  if (hostNetwork) return [];
+  return [...initContainers, ...containers].flatMap(({ ports = [] }) =>
+    ports.flatMap(({ hostPort, containerPort, protocol = "TCP", hostIP }) =>
+      hostPort
+        ? {
+            hostPort,
+            containerPort,
+            protocol: PROTOCOLS[protocol] ?? "tcp",
+            ...(hostIP ? { hostIP } : {}),
+          }
+        : [],
+    ),
+  );
 }

@@ -1,7 +1,14 @@
 /** Everything that the pods of a namespace use: objects of the API, tokens, volumes and devices. */
-import { CONFIG_MAPS, ifFound, ROOT_CA_NAME, RUNTIME_CLASSES, SECRETS } from "@sagong/api";
+import {
+  CONFIG_MAPS,
+  ifFound,
+  isApiError,
+  ROOT_CA_NAME,
+  RUNTIME_CLASSES,
+  SECRETS,
+} from "@sagong/api";
 import type { ConfigMap, Secret, Service } from "@sagong/api/gen/core-v1";
-import type { Clock, Logger } from "@sagong/base";
+import { backoffMs, type BackoffPolicy, type Clock, delay, type Logger } from "@sagong/base";
 import type { ObjectClient } from "@sagong/client";
 import type { Informer } from "@sagong/client/informer";
 import type { DockerConfig } from "../../images/registry-client/credentials.js";
@@ -10,7 +17,6 @@ import { machineCredentials } from "../pod/images/machine-credentials.js";
 import type { PodSources } from "../pod/node-context.js";
 import type { NodeStorage } from "../storage/node-storage.js";
 import type { HostProcessGate } from "./host-process-gate.js";
-import { retryMissingObject } from "./retry-missing-object.js";
 import type { TokenManager } from "./token-manager.js";
 
 export interface PodReferencesParts {
@@ -27,6 +33,13 @@ export interface PodReferencesParts {
   /** Default: the machine's user has no logins. */
   readonly readDockerConfig: (() => Promise<DockerConfig>) | undefined;
 }
+
+/**
+ * The delays add up to 1.3 seconds in total. Controllers need less than 0.1
+ * seconds for a new namespace.
+ */
+const MISSING_OBJECT_RETRY: BackoffPolicy = { firstMs: 10 };
+const MISSING_OBJECT_RETRIES = 7;
 
 export function podReferences(namespace: string, parts: PodReferencesParts): PodSources {
   const { client, clock, logger, signal, tokens, storage, devices, services, readDockerConfig } =
@@ -61,4 +74,25 @@ export function podReferences(namespace: string, parts: PodReferencesParts): Pod
       return services.list();
     },
   };
+}
+
+/**
+ * Retries reads of objects that controllers create in every new namespace. The first pod may be
+ * faster than the controllers.
+ *
+ * Repeats `read` while it rejects with NotFound. After the last retry, its rejection is passed on.
+ */
+async function retryMissingObject<T>(
+  read: () => Promise<T>,
+  { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },
+): Promise<T> {
+  for (let failures = 1; failures <= MISSING_OBJECT_RETRIES; failures++) {
+    try {
+      return await read();
+    } catch (error) {
+      if (!isApiError(error, "NotFound")) throw error;
+    }
+    await delay(clock, backoffMs(MISSING_OBJECT_RETRY, failures), signal);
+  }
+  return read();
 }

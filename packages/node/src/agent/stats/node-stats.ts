@@ -1,12 +1,13 @@
 /** Resource usage of this node's pods, for clients of its agent. */
+import { cpus, freemem, totalmem, uptime } from "node:os";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { type Clock, errorText, type Logger } from "@sagong/base";
 import type { StatsSummary } from "@sagong/client/agent";
 import { networkStats } from "../runtime/network-stats.js";
-import type { ContainerRuntime } from "../runtime/runtime.js";
+import { readProcBytes } from "../runtime/proc-files.js";
+import type { ContainerRuntime, ContainerUsage } from "../runtime/runtime.js";
 import { type CadvisorInput, cadvisorMetrics } from "./cadvisor-metrics.js";
 import type { DriverUsage } from "./claim-usage.js";
-import { MACHINE, machineCapacity, machineUsage } from "./machine-usage.js";
 import { type PodDisk, podDisks, type PodPlace } from "./pod-disks.js";
 import type { Signals } from "./signals.js";
 import { statsSummary } from "./stats-summary.js";
@@ -24,6 +25,9 @@ export interface NodeStatsDependencies {
   /** Returns the usage that a storage driver reports for its volume. */
   readonly driverUsage?: DriverUsage;
 }
+
+/** Id of the machine among the ids of containers. */
+const MACHINE = "machine";
 
 /** Minimum time between two measurements of disk usage: the kubelet's --volume-stats-agg-period. */
 const DISK_PERIOD_MS = 60_000;
@@ -93,4 +97,23 @@ export class NodeStats {
     }
     return this.#disks;
   }
+}
+
+/** Resource usage of the whole machine. Nodes that share a machine report the same values. */
+function machineCapacity(): { readonly cores: number; readonly memoryBytes: number } {
+  return { cores: cpus().length, memoryBytes: totalmem() };
+}
+
+function machineUsage(nowMs: number): ContainerUsage {
+  const workedMs = cpus().reduce(
+    (sum, { times }) => sum + times.user + times.nice + times.sys + times.irq,
+    0,
+  );
+  return {
+    id: MACHINE,
+    startedAtMs: nowMs - uptime() * 1_000,
+    cpuSeconds: workedMs / 1_000,
+    // Unlike os.freemem(), MemAvailable includes caches that the kernel can free.
+    memoryBytes: totalmem() - (readProcBytes("meminfo", "MemAvailable") ?? freemem()),
+  };
 }

@@ -13,8 +13,6 @@ export interface WatchBatch {
   readonly kind: "created" | "canceled" | "events" | "bookmark";
   readonly headerRevision: number;
   readonly events: readonly StoreEvent[];
-  /** Number of responses that were combined. */
-  readonly partCount: number;
   /** False if the stream ended before the last fragment. */
   readonly isWhole: boolean;
   readonly canceled?: WatchAnswer["canceled"];
@@ -78,14 +76,12 @@ function batchOf(
       : events.length > 0
         ? "events"
         : "bookmark";
-  const partCount = parts.length;
   return {
     at,
     atMs,
     kind,
     headerRevision,
     events,
-    partCount,
     isWhole,
     ...(canceled && { canceled }),
   };

@@ -12,28 +12,43 @@
  * opened.
  */
 import type { SecureContext } from "node:tls";
-import { type Clock, type Random, seededRandom } from "@sagong/base";
+import {
+  backoffMs,
+  type BackoffPolicy,
+  type Clock,
+  type Random,
+  randomFraction,
+  seededRandom,
+} from "@sagong/base";
 import { backgroundClock, randomSeed } from "@sagong/base/real";
-import type { CallOptions, Channel, DuplexCall } from "../../channel.js";
 import {
   type ChannelOptions,
   DEFAULT_PATIENCE,
   type Endpoint,
   parseEndpoint,
   type Patience,
+  RECONNECT_MAX_MS,
+  RECONNECT_MIN_MS,
 } from "../../channel-options.js";
+import type { CallOptions, Channel, DuplexCall } from "../../channel.js";
 import type { EncodedMessage } from "../../message/encoded-message.js";
 import type { MethodDescriptor } from "../../message/method.js";
 import type { TlsMaterial } from "../../server.js";
 import { RpcError, StatusCode } from "../../status.js";
-import { reconnectDelayMs } from "./backoff.js";
+import { DeadlineTimer } from "../deadline-timer.js";
 import type { CallHost, ClientCall } from "./client-call.js";
 import { ClientSocket, type SocketOwner } from "./client-socket.js";
 import { connectSocket, secureContextOf } from "./connect-socket.js";
-import { DeadlineTimer } from "../deadline-timer.js";
 import { ClientStreamCall, UnaryCall } from "./one-response-call.js";
 import { RequestFields } from "./request-fields.js";
 import { DuplexStreamCall, ServerStreamCall } from "./response-stream-call.js";
+
+const RECONNECT: BackoffPolicy = {
+  firstMs: RECONNECT_MIN_MS,
+  maxMs: RECONNECT_MAX_MS,
+  factor: 1.6,
+};
+const JITTER = 0.2;
 
 /** Maximum number of calls that wait for a connection or a stream. More end as resourceExhausted. */
 const WAITING_CALLS_MAX = 10_000;
@@ -260,4 +275,12 @@ function closedError(): RpcError {
 function tooMany(): RpcError {
   const text = `Cannot start a call: ${WAITING_CALLS_MAX} calls already wait for the connection`;
   return new RpcError(StatusCode.resourceExhausted, text);
+}
+
+/**
+ * The delay before a connection is retried (gRPC, "Connection Backoff Protocol"), measured from the
+ * start of the attempt. Its random part keeps clients from reconnecting all at once.
+ */
+function reconnectDelayMs(failures: number, random: Random): number {
+  return backoffMs(RECONNECT, failures) * (1 - JITTER + 2 * JITTER * randomFraction(random));
 }

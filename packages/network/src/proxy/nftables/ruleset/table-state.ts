@@ -8,12 +8,11 @@
  * T3 The state changes when the script is built. If the script fails, start with a new state.
  */
 import type { IpFamily } from "@sagong/api/meta";
-import type { ServiceRule } from "../../service-rule.js";
 import type { NodeNetwork } from "../../service-proxy.js";
+import { type Endpoint, endpointKey, type ServiceRule } from "../../service-rule.js";
 import { addressWord, DIALECTS } from "./dialect.js";
-import { type Front, type FrontOptions, frontsOf } from "./service-fronts.js";
-import { keepPlaces } from "./keep-places.js";
 import { type Chain, Script } from "./script.js";
+import { type Front, type FrontOptions, frontsOf } from "./service-fronts.js";
 import { widestRanges } from "./widest-ranges.js";
 
 export interface TableStateOptions extends FrontOptions {
@@ -214,4 +213,37 @@ export class TableState {
     this.#unusedChains.add(name);
     for (const set of known.now.sets) this.#unusedSets.add(set.name);
   }
+}
+
+/**
+ * Assigns indexes to endpoints so that a change affects few entries of the table. Remaining
+ * endpoints keep their index. New endpoints get the free indexes, and the last endpoints fill the
+ * remaining gaps.
+ */
+function keepPlaces(rule: ServiceRule, before: ServiceRule | undefined): ServiceRule {
+  if (!before) return rule;
+  const { external } = rule;
+  return {
+    ...rule,
+    endpoints: placed(rule.endpoints, before.endpoints),
+    external: {
+      ...external,
+      endpoints: placed(external.endpoints, before.external.endpoints),
+      near: placed(external.near, before.external.near),
+    },
+  };
+}
+
+function placed(now: readonly Endpoint[], before: readonly Endpoint[]): readonly Endpoint[] {
+  const waiting = new Map(now.map((endpoint) => [endpointKey(endpoint), endpoint]));
+  const places = before.slice(0, now.length).map((endpoint) => {
+    const key = endpointKey(endpoint);
+    const same = waiting.get(key);
+    waiting.delete(key);
+    return same;
+  });
+  const others = [...waiting.values()];
+  return Array.from({ length: now.length }, (_, i) => places[i] ?? others.shift()).filter(
+    (endpoint) => endpoint !== undefined,
+  );
 }

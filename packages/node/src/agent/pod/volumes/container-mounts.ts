@@ -1,8 +1,9 @@
 /** Builds a container's mounts of its pod's volumes. */
-import { join } from "node:path";
+import { linkSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
 import type { Container, Volume, VolumeMount } from "@sagong/api/gen/core-v1";
+import { makeOpenFolder } from "../../folder-access.js";
 import type { Device, Mount } from "../../runtime/runtime.js";
-import { linkFiles } from "./link-files.js";
 import { type MountSource, mountSource } from "./prepare-volumes.js";
 import { hasSecrets, isInMemory } from "./secret-volume.js";
 import { bindSubPath } from "./sub-path.js";
@@ -103,4 +104,22 @@ function isRecursive(
       `volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
     );
   return recursiveReadOnly !== "Disabled" && supportsRecursiveReadOnly === true;
+}
+
+/**
+ * Creates a copy of `source` (a file or folder) at `place` with hard links, and returns `place`.
+ * The copy keeps content, owner and mode when the source is replaced. Both must be on the same file
+ * system.
+ */
+function linkFiles(source: string, place: string): string {
+  rmSync(place, { recursive: true, force: true });
+  makeOpenFolder(dirname(place));
+  linkBelow(realpathSync(source), place);
+  return place;
+}
+
+function linkBelow(source: string, place: string): void {
+  if (!statSync(source).isDirectory()) return linkSync(source, place);
+  makeOpenFolder(place);
+  for (const name of readdirSync(source)) linkBelow(join(source, name), join(place, name));
 }
