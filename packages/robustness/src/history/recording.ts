@@ -116,7 +116,7 @@ interface Moment {
 }
 
 /** A call in progress. Must be told its outcome by one of three methods. Only the first call counts. */
-export class PendingOperation {
+class PendingOperation {
   readonly #now: () => Moment;
   #record: Operation;
   #isOver = false;

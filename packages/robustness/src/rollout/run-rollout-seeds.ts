@@ -112,7 +112,7 @@ export async function renderRolloutFailure(
 }
 
 /** Removes every step that is not needed to violate the same guarantee. */
-export async function shrinkRollout(
+async function shrinkRollout(
   { seed, workload }: RolloutRun,
   guarantee: string,
 ): Promise<RolloutPlan> {
