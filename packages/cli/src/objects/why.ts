@@ -12,12 +12,22 @@ import * as common from "./session/common-options.js";
 import { ApiError, isApiError } from "@sagong/api";
 import type { Command } from "../terminal.js";
 import { similarCommand } from "../similar-command.js";
-import { checkChoice, type ChoiceFlags, chooseObjects, forEachObject, type ChosenObject } from "./choose-objects.js";
+import {
+  checkChoice,
+  type ChoiceFlags,
+  chooseObjects,
+  forEachObject,
+  type ChosenObject,
+} from "./choose-objects.js";
 import { type OutputFormat, parseOutputFormat } from "./output/output-format.js";
 import { printFormatted } from "./output/print-objects.js";
 import { CommandError } from "./session/errors.js";
 import { option, switchOption } from "./session/kubectl-flags.js";
-import { SCHEDULER_CONFIG_OPTION, type SchedulerFlags, withScheduler } from "./session/scheduler-settings.js";
+import {
+  SCHEDULER_CONFIG_OPTION,
+  type SchedulerFlags,
+  withScheduler,
+} from "./session/scheduler-settings.js";
 import { type ConnectionFlags, objectCommand, type Session } from "./session/session.js";
 import { explanationText } from "./why/explanation-text.js";
 import { overviewObjects, withoutEffects } from "./why/overview-objects.js";

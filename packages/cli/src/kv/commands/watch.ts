@@ -3,7 +3,13 @@
  * (`-i`), lines on standard input add watches and request progress.
  */
 import { encodeUtf8, TaskGroup } from "@sagong/base";
-import { CompactedError, type StoreWatch, type WatchSpec, type Event, EventType } from "@sagong/kv/client";
+import {
+  CompactedError,
+  type StoreWatch,
+  type WatchSpec,
+  type Event,
+  EventType,
+} from "@sagong/kv/client";
 import { RpcError } from "@sagong/rpc";
 import type { Command as Program } from "commander";
 import { normalizeArguments } from "../global-flags.js";
