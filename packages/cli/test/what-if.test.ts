@@ -68,6 +68,7 @@ it(
     await run(waitCommand, "--for=create pod -l app=web");
     const isScheduled = "--for=jsonpath={.status.conditions[0].reason}=Unschedulable";
     await run(waitCommand, `${isScheduled} pod -l app=web`);
+    await run(waitCommand, "--for=jsonpath={.status.replicas}=1 deploy/web");
     const { out, code } = await run(whyCommand, "deploy/web --nodes");
     expect(code).toBe(0);
     expect(out).toMatch(/^deployment\/web has 0 of 1 pod available\n/);

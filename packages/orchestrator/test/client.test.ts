@@ -74,6 +74,11 @@ describe("connectCluster()", () => {
       spec: { template: { spec: { tolerations: [] } } },
     });
     expect(await seconds()).toBe("undefined");
+    // undo() fails with a conflict if the controller writes meanwhile.
+    await vi.waitFor(async () => {
+      const { metadata, status } = await client.deployments.get("patient");
+      expect(status?.observedGeneration).toBe(metadata.generation);
+    });
     await client.undo("deployment/patient");
     expect(await seconds()).toBe("9007199254740993");
   });
