@@ -61,7 +61,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Tests beside the source that need root or other programs, or more than ten seconds.
+          // Tests beside the source that need root or other programs, or are slow.
           name: "long",
           include: besideSource(".long.test"),
           ...unitSettings,
