@@ -84,6 +84,16 @@ async function start(
   return { made, events };
 }
 
+it.each([true, false])(
+  "marks the sandbox of a container with privileged: %s",
+  async (privileged) => {
+    const initContainers = [{ name: "setup", securityContext: { privileged } }];
+    const pod = { ...POD, spec: { initContainers, containers: [{ name: "web" }] } };
+    const { made } = await start({}, { pod });
+    expect(made).toMatchObject([{ isPrivileged: privileged }]);
+  },
+);
+
 describe("startPodSandbox() of a pod with hostUsers: false", () => {
   it("gives the pod its own user namespace", async () => {
     const { made, events } = await start({ hasUserNamespaces: true, hasOwnNames: true });

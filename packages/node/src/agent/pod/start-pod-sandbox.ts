@@ -1,5 +1,5 @@
 /** Creates a pod's sandbox, and reports once which settings of the pod this node does not apply. */
-import { qosClass, type Stored } from "@sagong/api";
+import { allContainers, qosClass, type Stored } from "@sagong/api";
 import type { Pod } from "@sagong/api/gen/core-v1";
 import { handlerOf } from "../runtime/combined-runtime.js";
 import {
@@ -30,6 +30,9 @@ export interface SandboxPlace {
   readonly handlerBefore?: string | undefined;
 }
 
+/** The compiler demands each of these, also the optional ones. */
+type SettingOfPod = Exclude<keyof PodSandboxConfig, "userNamespace">;
+
 const PROTOCOLS: Readonly<Record<string, PortMapping["protocol"]>> = {
   TCP: "tcp",
   UDP: "udp",
@@ -51,7 +54,7 @@ export async function startPodSandbox(
     : await findHandler(pod, { ...place, runtime });
   const { features } = handlerOf(runtime, runtimeHandler);
   const hasOwnUsers = wantsUserNamespace(pod, features, runtimeHandler);
-  const config: PodSandboxConfig = {
+  const config = {
     name,
     namespace,
     uid,
@@ -69,7 +72,8 @@ export async function startPodSandbox(
     hostPid: hostPID === true,
     hostIpc: hostIPC === true,
     sharedPid: shareProcessNamespace === true,
-  };
+    isPrivileged: allContainers(pod).some((one) => one.securityContext?.privileged === true),
+  } satisfies PodSandboxConfig & Record<SettingOfPod, unknown>;
   if (hasOwnUsers) {
     await users.withRange(uid, (userNamespace) =>
       runtime.runPodSandbox({ ...config, userNamespace }),

@@ -117,6 +117,18 @@ describe.skipIf(lacks !== undefined)(
       await expect(textOf(refused)).rejects.toThrow("connection refused");
     });
 
+    it("refuses a privileged container in an unprivileged sandbox", async () => {
+      await expect(start("true", { security: { privileged: true } })).rejects.toThrow(
+        "no privileged container allowed in sandbox",
+      );
+    });
+
+    it("runs a privileged container in a privileged sandbox", async () => {
+      const sandbox = { isPrivileged: true };
+      const id = await start("test -w /sys/kernel", { sandbox, security: { privileged: true } });
+      expect(await ended(id)).toMatchObject({ exitCode: 0 });
+    });
+
     it("reports an OOM-killed container", async () => {
       const limits = { memoryBytes: 16 * 1024 * 1024 };
       const id = await start("exec tail /dev/zero", { limits, sandbox: { hostNetwork: true } });
