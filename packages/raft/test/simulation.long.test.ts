@@ -20,7 +20,7 @@ describe("simulate()", () => {
         committed: 0,
         confirmedReads: 0,
         compactions: 0,
-        images: 0,
+        snapshots: 0,
         lostDisks: 0,
         changes: 0,
       };
@@ -40,7 +40,7 @@ describe("simulate()", () => {
       expect(total.changes).toBeGreaterThanOrEqual(changes ? SEEDS / 2 : 0);
       expect(total.lostDisks).toBeGreaterThanOrEqual(members === 1 || changes ? 0 : SEEDS / 2);
       expect(total.compactions).toBeGreaterThan(SEEDS / 2);
-      expect(total.images).toBeGreaterThanOrEqual(members === 1 ? 0 : SEEDS / 10);
+      expect(total.snapshots).toBeGreaterThanOrEqual(members === 1 ? 0 : SEEDS / 10);
     }, 60_000);
   }
 });

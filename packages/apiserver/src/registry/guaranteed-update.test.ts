@@ -14,7 +14,7 @@ const stored = (version: number): StorageEntry => ({ object: { metadata: key }, 
 /** The cache has version 1, the store version 2. */
 function change(changeFrom: TryUpdate, dryRun = false): Promise<KubeObject> {
   const dependencies = {
-    known: async () => stored(1),
+    getCached: async () => stored(1),
     storageOf: () => ({ get: async () => stored(2) }),
   } as unknown as WriteDependencies; // The test uses no other dependencies.
   const context = { ...SERVER_CONTEXT, dryRun };

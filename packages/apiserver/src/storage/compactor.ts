@@ -26,9 +26,9 @@ export interface CompactorDependencies {
 /** Any key works, because only the revision in the response's header is needed. */
 const PROBE = new TextEncoder().encode("/registry/health");
 const CALL_LIMIT_MS = 10_000;
-/** How often to archive the history if this server does not compact. Other servers may compact. */
+/** Interval for archiving the history if this server does not compact. Other servers may compact. */
 const RECORD_INTERVAL_MS = 300_000;
-/** How often to poll for the NOSPACE alarm. */
+/** Interval for polling the NOSPACE alarm. */
 const SPACE_LOOK_MS = 10_000;
 /** Maximum number of failed attempts to archive the history. After that, compaction continues without it. */
 const MAX_FAILED_RECORDS = 3;

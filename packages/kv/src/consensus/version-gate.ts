@@ -9,7 +9,7 @@ import type { RaftNode } from "@sagong/raft";
 import { StoreError } from "../errors/store-error.js";
 
 /**
- * How often to check whether the versions of all members are known. Needed only in the first
+ * Interval for checking that the versions of all members are known. Needed only in the first
  * seconds after a start.
  */
 const LOOK_MS = 50;

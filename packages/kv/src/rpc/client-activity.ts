@@ -6,7 +6,7 @@
 import type { Clock } from "@sagong/base";
 import type { WatchSession } from "./watch-session.js";
 
-/** How long a member counts as active after a call, in milliseconds. */
+/** Time for which a member counts as active after a call, in milliseconds. */
 const EXPECTED_MS = 1_000;
 
 export class ClientActivity {

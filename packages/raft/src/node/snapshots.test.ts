@@ -25,7 +25,7 @@ const confState = { voters: VOTERS };
 
 class RecordingTransport implements Transport {
   readonly sent: Message[] = [];
-  readonly images: OutgoingSnapshot[] = [];
+  readonly snapshots: OutgoingSnapshot[] = [];
   #receiver: TransportReceiver | undefined;
 
   get receiver(): TransportReceiver {
@@ -52,7 +52,7 @@ class RecordingTransport implements Transport {
   }
 
   async sendSnapshot(snapshot: OutgoingSnapshot): Promise<void> {
-    this.images.push(snapshot);
+    this.snapshots.push(snapshot);
   }
 
   async close(): Promise<void> {}
@@ -419,8 +419,8 @@ describe("a leader that sends a snapshot", () => {
     transport.receiver.receive(heartbeat);
     expect(node.status()).toMatchObject({ term: 7, role: "follower" });
     open();
-    await vi.waitFor(() => expect(transport.images).toHaveLength(1));
-    expect(transport.images[0]).toMatchObject({ to: 3n, term: 6, metadata: { index: 20 } });
+    await vi.waitFor(() => expect(transport.snapshots).toHaveLength(1));
+    expect(transport.snapshots[0]).toMatchObject({ to: 3n, term: 6, metadata: { index: 20 } });
     await node.close();
   });
 });

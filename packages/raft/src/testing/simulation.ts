@@ -42,7 +42,7 @@ export interface SimulationReport {
   readonly committed: number;
   readonly confirmedReads: number;
   readonly compactions: number;
-  readonly images: number;
+  readonly snapshots: number;
   readonly lostDisks: number;
   readonly changes: number;
 }
@@ -72,7 +72,7 @@ class Simulation {
     committed: 0,
     confirmedReads: 0,
     compactions: 0,
-    images: 0,
+    snapshots: 0,
     lostDisks: 0,
     changes: 0,
   };
@@ -205,7 +205,7 @@ class Simulation {
     node.step({ ...message, kind: "snapshot", metadata });
     if (node.needsSnapshot(metadata)) {
       target.takeSnapshot(snapshot.applied, metadata);
-      this.report.images++;
+      this.report.snapshots++;
       if (this.#strikes()) return this.#crash(target); // A crash before the log's mark is written.
       target.markSnapshot(metadata);
     }
