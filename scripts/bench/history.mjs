@@ -158,7 +158,9 @@ async function day(row, client, cluster) {
       if (object) versions.set(key, version);
       else versions.delete(key);
       const folder = key.split("/")[1] ?? "";
-      const kind = /** @type {Parameters<typeof history.noted>[0]} */ ({ storage: { folder } });
+      const kind = /** @type {Parameters<typeof history.recordAuthor>[0]} */ ({
+        storage: { folder },
+      });
       history.recordAuthor(kind, version, { user: { name: "system:node:node-1", groups: [] } });
     }
   }
