@@ -37,7 +37,8 @@ export function nodeOf(
   name: string,
   { labels, allocatable = ROOM, spec }: NodeParts = {},
 ): Stored<Node> {
-  const metadata = { name, uid: `uid-of-${name}`, resourceVersion: "1", labels };
+  // The version is empty, so that tests can also create this node on a server.
+  const metadata = { name, uid: `uid-of-${name}`, resourceVersion: "", labels };
   return { metadata, spec, status: { allocatable } };
 }
 

@@ -12,7 +12,7 @@ export function claimOf(
   spec: PersistentVolumeClaim["spec"] = {},
 ): Stored<PersistentVolumeClaim> {
   return {
-    metadata: { name, namespace: "default", uid: `uid-of-${name}`, resourceVersion: "1" },
+    metadata: { name, namespace: "default", uid: `uid-of-${name}`, resourceVersion: "" },
     spec: { volumeName: `pv-of-${name}`, ...spec },
     status: { phase: "Bound" },
   };
