@@ -114,6 +114,15 @@ describe("scanRecords() on a preallocated file", () => {
     expect(scanRecords(whole)).toMatchObject({ end: HEAD_BYTES + 10, rest: "corrupt" });
   });
 
+  it("treats a record with an empty sector as corrupt if a later write has begun", () => {
+    for (let length = 1; length < 40; length++) {
+      const later = encodeRecord(payload(40, 4)).subarray(0, length);
+      const whole = prepared(Buffer.concat([segment(), later]));
+      whole.fill(0, 1_024, 1_536);
+      expect(scanRecords(whole)).toMatchObject({ end: LAST, rest: "corrupt" });
+    }
+  });
+
   it("reads payloads with any trailing bytes, and drops a torn last record", () => {
     const anyPayload = fc.uint8Array({ maxLength: 1_500 }).map((bytes) => bytes.map((b) => b % 3));
     fc.assert(

@@ -91,6 +91,8 @@ function isCutOff(bytes: Uint8Array, offset: number, written: number): boolean {
   // the record.
   const end =
     length === undefined ? Math.max(written, offset + HEAD_BYTES) : offset + HEAD_BYTES + length;
+  // A write begins only after the previous one was synced.
+  if (written > end) return false;
   if (end > bytes.length || (length !== undefined && written < end)) return true;
   for (let at = offset; at < end;) {
     const next = Math.min(end, (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES);
