@@ -100,7 +100,7 @@ it("a custom resource is deleted with its owner or namespace, and quotas count i
   const namespace = "shop";
   await client.create(NAMESPACES, { metadata: { name: namespace } });
   const map = await client.create(CONFIG_MAPS, { metadata: { namespace, name: "owner" } });
-  const { name = "", uid = "" } = map.metadata;
+  const { name, uid } = map.metadata;
   const ownerReferences = [{ apiVersion: "v1", kind: "ConfigMap", name, uid }];
   await client.create(parts, { metadata: { namespace, name: "owned", ownerReferences } });
   await client.delete(CONFIG_MAPS, { namespace, name });

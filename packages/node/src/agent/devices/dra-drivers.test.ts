@@ -39,7 +39,7 @@ describe("DraDrivers", () => {
     supportedVersions: ["v1.DRAPlugin"],
   });
   const createSlice = async (name: string, driver: string, nodeName: string): Promise<void> => {
-    const { uid = "" } = (await cluster.client.get(NODES, { name: nodeName })).metadata;
+    const { uid } = (await cluster.client.get(NODES, { name: nodeName })).metadata;
     const ownerReferences = [{ apiVersion: "v1", kind: "Node", name: nodeName, uid }];
     const pool = { name: nodeName, generation: 1, resourceSliceCount: 1 };
     const spec = { driver, nodeName, pool, devices: [{ name: "one" }] };
