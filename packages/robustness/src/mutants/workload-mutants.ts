@@ -67,7 +67,7 @@ const MISTAKES: readonly Mistake[] = [
     mistake:
       "a finished pod that is already in the job's status is counted again while it still has its finalizer",
     file: `${CONTROLLERS}/job/pod-counts.ts`,
-    find: '!known.has(pod.metadata.uid) && ',
+    find: "!known.has(pod.metadata.uid) && ",
     replace: "",
     expects: ["job-counted-once", "rollout-converges"],
     workload: "job",
@@ -180,7 +180,7 @@ const MISTAKES: readonly Mistake[] = [
     class: "own: nodes",
     mistake: "pods stay on a node that is silent for good",
     file: `${CONTROLLERS}/node-lifecycle/reconciler.ts`,
-    find: 'mayEvict: this.#pace.isAdmitted(node.metadata.uid)',
+    find: "mayEvict: this.#pace.isAdmitted(node.metadata.uid)",
     replace: "mayEvict: false",
     expects: ["lost-node-replaced"],
     workload: "lost-node",
