@@ -2,6 +2,7 @@
 export { checkNodeAffinity } from "./affinity.js";
 export { completeTypes } from "./built-in-types.js";
 export { aggregatedRules } from "./cluster-role-aggregation.js";
+export { CONFIGURATION_DIGEST } from "./configuration-digest.js";
 export { defaultPullPolicy, mayRestartAll } from "./container.js";
 export {
   capabilityOf,

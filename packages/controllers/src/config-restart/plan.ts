@@ -1,10 +1,9 @@
 /** Finds the configuration that pods use, and decides whether a change must restart them. Pure. */
 import type { PodSpec, PodTemplateSpec } from "@sagong/api/gen/core-v1";
+import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 
 /** Annotation of a workload whose pods restart when their configuration changes. */
 export const RESTART_ON_CHANGE = "sagong.dev/restart-on-change";
-/** Annotation with the digest of the configuration that the pods have. */
-export const CONFIGURATION = "sagong.dev/configuration";
 
 export interface ConfigNames {
   readonly configMaps: readonly string[];
@@ -54,7 +53,7 @@ export function restartPatch(
   { current, withoutUids }: Digests,
 ): object | undefined {
   if (known === current) return undefined;
-  const annotations = { [CONFIGURATION]: current };
+  const annotations = { [CONFIGURATION_DIGEST]: current };
   if (known === undefined || known === withoutUids) return { metadata: { annotations } };
   return { metadata: { annotations }, spec: { template: { metadata: { annotations } } } };
 }

@@ -1,8 +1,9 @@
 import { CONFIG_MAPS, DEPLOYMENTS, SECRETS } from "@sagong/api";
+import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 import { type ControllerCluster, openControllerCluster } from "@sagong/fixtures/controller-cluster";
 import { afterEach, expect, it } from "vitest";
 import { digestsOf } from "./digests.js";
-import { CONFIGURATION, RESTART_ON_CHANGE } from "./plan.js";
+import { RESTART_ON_CHANGE } from "./plan.js";
 import { ConfigRestartController } from "./reconciler.js";
 
 let cluster: ControllerCluster;
@@ -38,7 +39,7 @@ it("ConfigRestartController replaces pods only when data that they use changes",
   const restartOf = async (name: string): Promise<string | undefined> => {
     await cluster.elapse(1_000);
     const { spec } = await client.get(DEPLOYMENTS, inDefault(name));
-    return spec?.template.metadata?.annotations?.[CONFIGURATION];
+    return spec?.template.metadata?.annotations?.[CONFIGURATION_DIGEST];
   };
   expect(await restartOf("web")).toBeUndefined();
   const patch = { metadata: { labels: { a: "b" } } };
@@ -55,13 +56,13 @@ it("ConfigRestartController replaces pods only when data that they use changes",
   const guess = digestsOf({ configMaps: [{ metadata: {}, data: { A: "2" } }], secrets }).current;
   expect(second).not.toBe(guess);
   // An earlier release has recorded the digest that everybody can compute.
-  const older = { metadata: { annotations: { [CONFIGURATION]: guess } } };
+  const older = { metadata: { annotations: { [CONFIGURATION_DIGEST]: guess } } };
   const { metadata: before } = await client.patch(DEPLOYMENTS, inDefault("web"), older, {
     type: "merge",
   });
   expect(await restartOf("web")).toBe(second);
   const { metadata } = await client.get(DEPLOYMENTS, inDefault("web"));
-  expect([before, metadata].map((one) => one.annotations?.[CONFIGURATION])).toEqual([
+  expect([before, metadata].map((one) => one.annotations?.[CONFIGURATION_DIGEST])).toEqual([
     guess,
     second,
   ]);

@@ -15,6 +15,7 @@ import {
   STATEFUL_SETS,
 } from "@sagong/api";
 import type { DaemonSet, Deployment, StatefulSet } from "@sagong/api/gen/apps-v1";
+import { CONFIGURATION_DIGEST } from "@sagong/api/types";
 import {
   type Controller,
   type ControllerContext,
@@ -23,7 +24,7 @@ import {
 } from "@sagong/client/controller";
 import type { Informer } from "@sagong/client/informer";
 import { digestsOf } from "./digests.js";
-import { configNames, CONFIGURATION, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
+import { configNames, RESTART_ON_CHANGE, restartPatch } from "./plan.js";
 
 type Workload = Deployment | StatefulSet | DaemonSet;
 
@@ -95,7 +96,7 @@ export class ConfigRestartController implements Controller {
       configMaps: names.configMaps.map((name) => configMaps.get(keyText({ namespace, name }))),
       secrets: names.secrets.map((name) => secrets.get(keyText({ namespace, name }))),
     };
-    const patch = restartPatch(annotations[CONFIGURATION], digestsOf(used));
+    const patch = restartPatch(annotations[CONFIGURATION_DIGEST], digestsOf(used));
     if (!patch) return;
     try {
       const { client } = this.#context;

@@ -121,8 +121,10 @@ it("names the files that sagong dev has updated since the last change", () => {
   );
 });
 
-it("does not treat a rollout restart as a change", () => {
-  const after = { "kubectl.kubernetes.io/restartedAt": "now" };
+const RESTARTS = ["kubectl.kubernetes.io/restartedAt", "sagong.dev/configuration"];
+
+it.each(RESTARTS)("does not treat a restart by %s as a change", (annotation) => {
+  const after = { [annotation]: "now" };
   const restart = { field: "spec.template.metadata.annotations", after };
   const fields = [{ field: "data.url", before: "a", after: "b" }];
   const url = change("url", { fields, ms: Date.parse("2026-01-01T00:07:00Z") });

@@ -16,7 +16,12 @@ import {
 import { isTree } from "@sagong/api/codec";
 import type { ContainerStateTerminated, Event, Pod } from "@sagong/api/gen/core-v1";
 import { type FieldChange, fieldChangeText } from "@sagong/api/patch";
-import { type FileUpdate, parseUpdatedFiles, UPDATED_FILES } from "@sagong/api/types";
+import {
+  CONFIGURATION_DIGEST,
+  type FileUpdate,
+  parseUpdatedFiles,
+  UPDATED_FILES,
+} from "@sagong/api/types";
 import { type Answer, listed, nameOf, trouble, withNamespace } from "../answer.js";
 import type { Facts, PastChange } from "../facts.js";
 import { agoText, beforeText } from "../moment-text.js";
@@ -35,7 +40,7 @@ const MAX_FIELDS = 3;
 const TEMPLATE = "spec.template";
 const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 /** Annotations that change when pods are only replaced. */
-const OF_RESTARTS: readonly string[] = [RESTARTED_AT, UPDATED_FILES];
+const OF_RESTARTS: readonly string[] = [RESTARTED_AT, UPDATED_FILES, CONFIGURATION_DIGEST];
 const WORKLOADS: readonly Resource[] = [DEPLOYMENTS, STATEFUL_SETS, DAEMON_SETS];
 
 interface SuspectedObject {
@@ -215,8 +220,7 @@ function template(facts: Facts, pod: Stored<Pod>, failedMs: number): readonly Su
 }
 
 /**
- * Whether the change is a `kubectl rollout restart`, which creates new pods without changing the
- * template otherwise.
+ * Whether the change only restarts the pods, as `kubectl rollout restart` and `restart-on-change` do.
  */
 function isRestart({ field, after }: FieldChange): boolean {
   if (OF_RESTARTS.some((name) => field.endsWith(name))) return true;
