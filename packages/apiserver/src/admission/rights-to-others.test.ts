@@ -77,7 +77,7 @@ describe("certificates of a signer", () => {
     [CERTIFICATE_APPROVAL, "approval", "approve", "approve requests"],
     [CERTIFICATE_SIGNING, "status", "sign", "sign requests"],
   ])(
-    "need a permission on the signer to be approved or signed: %o",
+    "requires a permission on the signer to approve or sign: %o",
     async (plugin, subresource, verb, what) => {
       const write = {
         kind,
@@ -113,7 +113,7 @@ describe("the status of a claim", () => {
     object: claim(now),
   });
 
-  it("can be given devices only by users who may bind claims", async () => {
+  it("allows only users who may bind claims to allocate devices", async () => {
     const bind = write({}, { allocation });
     await expect(judge(RESOURCE_CLAIM_STATUS, bind, [])).rejects.toThrow(
       'status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding"',

@@ -19,7 +19,7 @@ describe("findingsText()", () => {
   it("prints each fix command once, in a form that the user can run", () => {
     const findings = [problem("ports", "a", "sagong stop"), warning("ports", "b", "sagong stop")];
     const fixes = findingsText(findings, { npm_command: "exec" }).match(/Fix: .*/g);
-    expect(fixes).toEqual(["Fix: npx sagong stop", "Fix: see above"]);
+    expect(fixes).toEqual(["Fix: npx sagong stop", 'Fix: as for "ports" above']);
   });
 });
 

@@ -18,7 +18,9 @@ export function findingsText(findings: readonly Finding[], env: Environment): st
     const head = `${level.padEnd(LEVEL_COLUMNS)}${check.padEnd(CHECK_COLUMNS)}${short}`;
     const fix = fixes[at];
     if (fix === undefined) return [head];
-    const command = fixes.indexOf(fix) < at ? "see above" : typedCommands(fix, env);
+    const first = fixes.indexOf(fix);
+    const command =
+      first < at ? `as for "${findings[first]?.check}" above` : typedCommands(fix, env);
     return [head, `${" ".repeat(LEVEL_COLUMNS + CHECK_COLUMNS)}Fix: ${command}`];
   });
   return lines.map((line) => `${escapeLine(line)}\n`).join("");

@@ -128,7 +128,7 @@ describe("checkLinearizable() on single keys", () => {
     expect(violations(rows)).toContain("linearizable");
   });
 
-  it("does not accept a revision whose value none of the running puts wrote", () => {
+  it("does not accept a value that no pending put has written", () => {
     const rows: readonly Row[] = [
       putA,
       [3, undefined, put("k", "b"), unknown],
