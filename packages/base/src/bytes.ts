@@ -20,14 +20,14 @@ const ENCODER = new TextEncoder();
 // With `ignoreBOM` a byte order mark stays in the text.
 const DECODER = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** Smaller arrays are filled with zeros faster than the memory for them is found in another way. */
+/** Below this size, a zero-filled array is faster to allocate than an uninitialized one. */
 const UNINITIALIZED_BYTES_MIN = 4_096;
 
 export const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 
 /**
- * Memory with arbitrary content, for callers that write all of it before anyone reads it. For large
- * arrays, zeros that are overwritten would cost a few hundredths of a store's time.
+ * Allocates memory without clearing it. The caller must write all of it before anyone reads it.
+ * Clearing large arrays would cost a few percent of a store's time.
  */
 export function uninitializedBytes(length: number): Uint8Array {
   if (length < UNINITIALIZED_BYTES_MIN || typeof Buffer === "undefined") {

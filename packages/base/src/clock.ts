@@ -12,7 +12,7 @@ export interface Clock {
 }
 
 export interface Timer {
-  /** Cancels the callback. Has no effect after it has run or was cancelled. */
+  /** Cancels the callback. Has no effect if it has already run or was cancelled. */
   cancel(): void;
 }
 

@@ -13,7 +13,7 @@ export interface DiskReserve {
  */
 const RESERVE_SHARE = 1 / 8;
 const RESERVE_BYTES_MAX = 64 * 1024 * 1024;
-/** Writes are accepted again well above the reserve, so that the alarm does not flicker. */
+/** Writes are accepted again only well above the reserve, so that the alarm does not flap. */
 const CLEAR_TIMES = 1.5;
 
 export function reserveBytesOf({ totalBytes }: Pick<DiskReserve, "totalBytes">): number {

@@ -1,4 +1,4 @@
-/** The host as it stands in a URL: an IPv6 address is in brackets. */
+/** Formats a host for a URL: an IPv6 address gets brackets. */
 export function urlHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }

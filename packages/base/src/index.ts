@@ -2,7 +2,7 @@
 export { ETCD_API_VERSION, KUBERNETES_VERSION, SAGONG_COMMIT, SAGONG_VERSION } from "./versions.js";
 // Programmer errors
 export { AssertionError, assert, defined, unreachable } from "./assert.js";
-// Time and chance, as parameters
+// Time and randomness, as parameters
 export {
   type AbortSignalLike,
   type Clock,
@@ -45,13 +45,13 @@ export { hostAndPort, urlHost } from "./host-and-port.js";
 export { isRecord } from "./is-record.js";
 export { addToGroup, groupBy } from "./group-by.js";
 export { MinHeap } from "./min-heap.js";
-// Errors of the system
+// System errors
 export { hasCode } from "./error-code.js";
 // Local HTTP ports
 export { hostRefusal, originRefusal, websiteRefusal } from "./website-refusal.js";
-// Disks that fill
+// Disk space
 export { type DiskReserve, neededBytesOf, reserveBytesOf } from "./disk-reserve.js";
-// Files that people write
+// Decoding of text files
 export { decodeText } from "./decode-text.js";
 // Maps for short-lived entries
 export { BusyMap } from "./busy-map.js";

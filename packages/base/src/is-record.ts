@@ -1,4 +1,4 @@
-/** Whether the value is an object as JSON knows it: not null, and not a list. */
+/** Whether the value is a JSON object: not null, and not an array. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,4 +1,4 @@
-/** Runs work one after the other per key, so that work on the same thing does not overlap. */
+/** Runs tasks with the same key one after the other, so that they do not overlap. */
 import { Mutex } from "./mutex.js";
 
 export class KeyMutex {

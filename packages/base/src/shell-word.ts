@@ -3,7 +3,7 @@ export function shellQuoted(text: string): string {
   return `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Like `shellQuoted()`, but leaves text that no shell changes as it is. */
+/** Like `shellQuoted()`, but does not quote text without special characters. */
 export function shellWord(text: string): string {
   return /^[\w./@%+,:=-]+$/.test(text) ? text : shellQuoted(text);
 }

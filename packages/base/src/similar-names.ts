@@ -1,6 +1,6 @@
 /** Finds existing names that are similar to a misspelled one. Pure. */
 
-/** Maximum length of the difference, which must be in one place. */
+/** Maximum number of differing characters. They must be adjacent. */
 const SLIP_MAX = 2;
 
 /** The similar names, the most similar one first. */

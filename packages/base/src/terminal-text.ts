@@ -28,7 +28,7 @@ export function escapeLine(text: string): string {
   return text.replace(IN_LINE, escapeCharacter);
 }
 
-/** Like `escapeText()`, but keeps colours and styles. They end with the text at the latest. */
+/** Like `escapeText()`, but keeps colours and styles. They are reset at the end of the text. */
 export function escapeKeepingColours(text: string): string {
   let isStyled = false;
   const kept = text.replace(IN_COLOURED, (found, styles: string | undefined) => {

@@ -8,7 +8,7 @@ export {
   type StateMachine,
   type StateMachineSnapshot,
 } from "./node/state-machine.js";
-// Its log
+// Log storage
 export { nodeLogFiles } from "./disk/node-log-files.js";
 export type { LogFile, LogFiles } from "./storage/log-files.js";
 export { WriteAheadLog, type WriteAheadLogOptions } from "./storage/write-ahead-log.js";
@@ -20,7 +20,7 @@ export {
   type StoredLog,
 } from "./storage/log-storage.js";
 export { MemoryLogStorage } from "./storage/memory-log-storage.js";
-// Its peers
+// Transport to peers
 export { type PeerTraffic, RpcTransport } from "./transport/rpc-transport.js";
 export type { PeerAddress, Transport } from "./transport/transport.js";
 // The content of an entry

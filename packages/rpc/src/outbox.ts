@@ -258,7 +258,7 @@ class OutboxIterator<T> implements AsyncIterator<T | EncodedMessage>, OutboxPort
     if (!asked) return;
     if (this.#position < this.#messages.length) {
       this.#asked = undefined;
-      // In range, by the comparison.
+      // The condition above keeps the position in range.
       const value = this.#messages[this.#position++] as T | EncodedMessage;
       asked.resolve({ done: false, value });
     } else if (this.#ending !== undefined) {

@@ -4,11 +4,11 @@
  * costs more than the write.
  */
 
-/** A write of a fast disk takes less. On a busy machine, some writes take longer on any disk. */
+/** Maximum duration of a fast write. On a busy machine, some writes take longer on any disk. */
 const FAST_MS = 0.5;
 /** Number of slow writes in a row after which writes no longer block. */
 const SLOW_MAX = 16;
-/** After a single write that took so long, writes no longer block. */
+/** A single write of this duration is enough to move writes to another thread. */
 const STALL_MS = 50;
 /** Number of writes on another thread before the next attempt. */
 const PAUSE_WRITES = 1_000;

@@ -13,7 +13,7 @@ import type { Clock, Timer } from "@sagong/base";
 /** Maximum garbage that a process may keep. V8 itself allows this much for a heap of the same size. */
 const GROWTH_BYTES = 128 * 1024 * 1024;
 const GROWTH_PERCENT_MAX = 500;
-/** Below this value V8 decides: its factor depends on how long a collection takes. */
+/** Below this percentage, V8 chooses the factor itself, based on how long a collection takes. */
 const GROWTH_PERCENT_MIN = 100;
 /** Milliseconds between two checks. A heap takes longer than this to become large. */
 const LOOK_INTERVAL_MS = 1_000;

@@ -40,11 +40,15 @@ export interface DirectFileOptions {
 export class DirectFile {
   readonly #handle: FileHandle;
   readonly #blockBytes: number;
-  /** Only for durable writes: somebody waits for each of them. */
+  /** Set only for durable writes, because a caller waits for each of them. */
   readonly #blocking: BlockingWrites | undefined;
-  /** Set after the first refusal, and then for good: the disk needs larger blocks. */
+  /**
+   * Set permanently after the first refused write, which means that the disk needs larger blocks.
+   */
   #isRefused = false;
-  /** The end of the last write, and the content of its block up to there. -1 if unknown. */
+  /**
+   * The end of the last write, or -1 if unknown. `#tail` holds its last block up to that offset.
+   */
   #end = -1;
   readonly #tail: Uint8Array;
 

@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import { delimiter, isAbsolute, join } from "node:path";
 
-/** The PATH of cron, `su` and ordinary users of Debian lacks some of these. */
+/** System folders. Some are missing from the PATH of cron, `su` and ordinary Debian users. */
 const SYSTEM_FOLDERS: readonly string[] = [
   "/usr/bin",
   "/usr/sbin",

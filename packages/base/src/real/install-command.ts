@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 
-/** Package manager → the words that install packages with it. The first one that exists is used. */
+/** The install command of each package manager. The first manager that exists is used. */
 const MANAGERS: Readonly<Record<string, string>> = {
   "/usr/bin/apt-get": "apt-get install",
   "/usr/bin/dnf": "dnf install",

@@ -13,17 +13,17 @@ import { setFlagsFromString } from "node:v8";
 import type { Clock, Timer } from "@sagong/base";
 
 /**
- * CPU time that counts as the start of a process, and not as load: a little more than the start of a
- * whole cluster takes. CPU time and not a duration, because a busy machine starts slowly. While the
- * generation is small, objects that a request still uses when it is full are moved to the old
- * generation. If the start counted as 10 s, the first 50,000 gets would need twice the CPU time.
+ * CPU time that counts as startup and not as load: a little more than a whole cluster needs to
+ * start. The limit is CPU time and not wall time, because a busy machine starts slowly. While the
+ * young generation is small, it fills during requests, and their objects move to the old
+ * generation. With a limit of 10 s, the first 50,000 gets would need twice the CPU time.
  */
 const START_MICROS = 4_000_000;
 const LOOK_INTERVAL_MS = 1_000;
 /**
- * The share of one core's CPU time from which on the process is under load. Idle components use up
- * to 0.07 in a second. On a machine that is busy with other work, a store under load may get little
- * more than 0.1, and early collections would cost it half as much CPU time again for each put.
+ * A process is under load above this share of one core. Idle components use up to 0.07. On a busy
+ * machine, a loaded store may get little more than 0.1. Early collections would then add 50 % to
+ * the CPU time of each put.
  */
 const LOAD = 0.1;
 

@@ -1,4 +1,4 @@
-/** Lets a process run before others when the machine is busy. */
+/** Raises the scheduling priority of a process. */
 import { writeFileSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 

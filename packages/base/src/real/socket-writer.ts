@@ -26,7 +26,9 @@ export class SocketWriter {
     writers.set(socket, this);
   }
 
-  /** Replaces `socket.bytesWritten`, which lacks the bytes that did not pass the stream. */
+  /**
+   * Use this instead of `socket.bytesWritten`, which does not count bytes that bypassed the stream.
+   */
   static bytesWritten(socket: Socket): number {
     const writer = writers.get(socket);
     return socket.bytesWritten + (writer ? writer.#directBytes : 0);
@@ -92,7 +94,7 @@ function writeParts(descriptor: number, parts: readonly Uint8Array[]): number {
 }
 
 function descriptorOf(socket: Socket): number {
-  // The handle of a TLS socket has a descriptor, too, but that one takes encrypted bytes.
+  // A TLS socket has a descriptor too, but it expects encrypted bytes.
   if ("encrypted" in socket) return NO_DESCRIPTOR;
   const handle: unknown = Reflect.get(socket, "_handle");
   const descriptor = typeof handle === "object" && handle !== null && "fd" in handle && handle.fd;

@@ -77,7 +77,7 @@ export function foreignCharacterAtKey(
       if (node.type !== "PLAIN") return undefined;
       const start = node.range?.[0] ?? 0;
       const pattern = role === "key" ? AROUND_KEY : BEHIND_COLON;
-      // Such a space after a colon is common in normal text, so values are ignored.
+      // Foreign spaces after a colon are common in normal text, so values are ignored.
       if (role !== "key" && !isFirstInLine(text, start)) return undefined;
       if (!pattern.test(node.source ?? "")) return undefined;
       const inner = foreignCharacterIn(node.source ?? "");

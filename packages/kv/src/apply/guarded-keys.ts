@@ -28,8 +28,8 @@ export class GuardedKeys {
   readonly range: KeyRange;
   readonly #keys: ByteInterval;
   /**
-   * Includes the prefix without its final slash: a caller that asks for everything that begins with
-   * `/registry` means `/registry/`, and gets an error instead of an empty answer.
+   * The guarded keys plus the prefix without its final slash. A request for the prefix `/registry`
+   * means `/registry/`, so it gets an error instead of an empty answer.
    */
   readonly #named: ByteInterval;
 

@@ -17,7 +17,7 @@ const NO_CHUNK = new Uint8Array(0);
 export class PairWriter {
   /** Size of all pairs so far. */
   byteLength = 0;
-  /** Whether the answer has at most one pair, which then gets no more memory than it needs. */
+  /** Whether the answer has at most one pair. If so, only the memory for that pair is allocated. */
   isForOnePair = false;
   readonly #pool: ChunkPool | undefined;
   /** Chunks borrowed from the pool. */

@@ -190,12 +190,15 @@ export class RangeCursor {
     return this.#writer.toMessage([rest, ...this.#writer.takeParts()]);
   }
 
-  /** A read in the middle of a transaction needs versions that the rest of it supersedes. */
+  /**
+   * The oldest revision that the read needs. A read in the middle of a transaction needs versions
+   * that later operations of the transaction supersede.
+   */
   get #oldestRevision(): number {
     return this.#upTo.sub === Infinity ? this.#upTo.main : this.#upTo.main - 1;
   }
 
-  /** A snapshot has replaced the content of the store. It still holds this revision, unless it has been compacted. */
+  /** Throws if a snapshot has replaced the store and the cursor's revision is compacted in it. */
   #checkLoads(): void {
     const { loads, compactRevision } = this.#store;
     if (loads !== this.#loads && this.#oldestRevision < compactRevision) {

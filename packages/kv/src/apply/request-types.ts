@@ -194,7 +194,8 @@ export const REQUEST_TYPES: {
     isKnownToAll: true,
     method: OPEN,
     authorize: (rights, requester, { id, expiredInTerm }) => {
-      // A leader found that the lease has expired. Clients cannot write such an entry.
+      // The leader has revoked an expired lease. Clients cannot write such an entry, so it needs no
+      // check.
       if (expiredInTerm !== 0) return;
       rights.checkUser(requester);
       rights.checkLeaseWritable(requester, id);
@@ -220,7 +221,7 @@ export const REQUEST_TYPES: {
     field: 10,
     message: AuthRequest,
     isKnownToAll: false,
-    // Changes of users affect everybody, including callers with access to guarded keys.
+    // User changes affect all callers, including callers with access to guarded keys.
     method: { needs: "per-request", isOpen: false, alsoOn: [] },
     authorize: (rights, requester, { request }) => {
       // The password was verified with the users of that revision.

@@ -23,7 +23,7 @@ import { AuthRecords } from "./auth-records.js";
 import { KeyRights } from "./key-rights.js";
 import { SimpleTokens } from "./simple-tokens.js";
 
-/** The user without whom authentication cannot be enabled, and the role that allows everything. */
+/** The name of the user that authentication requires, and of the role that allows everything. */
 export const ROOT = "root";
 const ALL_KEYS: Permission = {
   permType: PermissionType.READWRITE,

@@ -61,7 +61,7 @@ export class KeySpans {
   }
 }
 
-/** Undefined is the end of all keys. */
+/** Returns the later of two range ends. Undefined means the end of the key space. */
 function later(a: string | undefined, b: string | undefined): string | undefined {
   if (a === undefined || b === undefined) return undefined;
   return a > b ? a : b;

@@ -24,7 +24,7 @@ export class SimpleTokens {
     return this.#tokens.size;
   }
 
-  /** `nowMs` comes from a monotonic clock, here and below. */
+  /** `nowMs` comes from a monotonic clock in all methods. */
   assign(token: string, user: string, nowMs: number): void {
     this.#forgetExpired(nowMs);
     this.#tokens.delete(token);

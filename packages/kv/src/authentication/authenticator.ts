@@ -18,7 +18,7 @@ export class Authenticator {
     this.#tokens = tokens;
   }
 
-  /** Does the work that `requesterOf` needs beforehand. Returns undefined if there is none. */
+  /** Prepares a call of `requesterOf`. Returns undefined if no asynchronous work is needed. */
   settle(caller: Caller): Promise<void> | undefined {
     const token = tokenOf(caller);
     return token === undefined ? undefined : this.#tokens.settle(token);

@@ -11,7 +11,7 @@ import { StoreError } from "../errors/store-error.js";
 const PASSWORD_BYTES_MAX = 72;
 /** Maximum number of hashes that run at the same time. Node's thread pool has four threads. */
 const RUNNING_MAX = 2;
-/** About half a minute of work on two cores. */
+/** Maximum number of waiting hashes: about half a minute of work on two cores. */
 const WAITING_MAX = 1_000;
 
 export class Passwords {

@@ -3,8 +3,8 @@ import type { Requester } from "../gen/store.js";
 
 export interface TokenProvider {
   /**
-   * Does the work that `requesterOf` needs beforehand. Returns undefined if there is none, which is
-   * the usual case. Never rejects because of an invalid token.
+   * Prepares a call of `requesterOf`. Usually returns undefined, because no asynchronous work is
+   * needed. Never rejects because of an invalid token.
    */
   settle(token: string): Promise<void> | undefined;
   /** Returns undefined if the token is invalid. */

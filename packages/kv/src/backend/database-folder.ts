@@ -64,7 +64,7 @@ const UNSYNCED_BYTES_MAX = 16 * 1024 * 1024;
 const SCAN_PAIRS = 1_000;
 /** A key outside every key space. Written if only a sync is needed. */
 const SYNC_KEY = Uint8Array.of(0);
-/** Above every key. */
+/** A key that sorts after all other keys. */
 export const LAST_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
 
 export class DatabaseFolder {
@@ -76,7 +76,7 @@ export class DatabaseFolder {
   #census: BlockCensus | undefined;
   #hasWritten = false;
 
-  /** `census` is that of the same folder under its former name. */
+  /** `census` comes from the same folder before it was renamed. */
   constructor(
     place: DatabasePlace,
     parts: { readonly db: Database; readonly files: BlockFiles; readonly census?: BlockCensus },

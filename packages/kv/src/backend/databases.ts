@@ -10,7 +10,7 @@ export interface Databases {
   /** The size of the data in the log that is not in a table yet. LevelDB's own sizes do not include it. */
   logBytes(dir: string): Promise<number>;
   exists(dir: string): Promise<boolean>;
-  /** On disk after the next `syncNames`, like a removal. */
+  /** The rename is durable after the next `syncNames`, like a removal. */
   rename(from: string, to: string): Promise<void>;
   /** Removes the folder with its whole content. A missing folder is not an error. A crash may leave a part of it. */
   remove(dir: string): Promise<void>;

@@ -80,7 +80,7 @@ export class LevelBackend implements StateMedium {
   #waiting: PendingBatch = new PendingBatch();
   /** Writes on their way to the block files and LevelDB. */
   #writing: PendingBatch = new PendingBatch();
-  /** Adds its own writes to every batch. */
+  /** A writer that adds its own pairs to every batch. */
   #late: LateWriter | undefined;
   #writeTimer: Timer | undefined;
   #pump: Promise<void> | undefined;

@@ -92,8 +92,8 @@ export function createEtcdClient(
   const ends = new Endpoints(channels?.map(signedIn) ?? endpoints, {
     clock,
     connect,
-    // The search for the leader returns the client to a leader only after an election. Therefore it
-    // must not leave a slow leader.
+    // The leader search runs only after an election. A client that left a slow leader would
+    // therefore not return to it.
     staysWhereSlow: prefersLeader,
   });
   const isChoice = prefersLeader && ends.all.length > 1;

@@ -3,9 +3,9 @@ import type { StatusResponse } from "../gen/rpc.js";
 import { hasReachedQuota } from "./has-reached-quota.js";
 
 /**
- * Returns what the store's own data has filled while the alarm NOSPACE is on. "other-files": other
- * files fill the disk, so compaction does not help. Undefined if the member does not tell (etcd
- * before 3.6).
+ * Returns the resource that has run out while the alarm NOSPACE is on. "other-files" means that
+ * other files fill the disk, so compaction does not help. Undefined if the member does not report
+ * it (etcd before 3.6).
  */
 export function findShortage(
   status: Pick<StatusResponse, "dbSize" | "dbSizeQuota" | "errors">,

@@ -9,7 +9,7 @@ import type { Channel } from "@sagong/rpc";
 import { MaintenanceService, type ResponseHeader, StatusRequest } from "../gen/rpc.js";
 import type { Endpoints } from "./endpoints.js";
 
-/** A member that takes longer is not preferred. */
+/** Timeout for a member's status. A slower member is not preferred. */
 const ANSWER_LIMIT_MS = 1_000;
 /** Delay after a failed search. The leader may not have been elected or reached yet. */
 const AGAIN_MS = 1_000;

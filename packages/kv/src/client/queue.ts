@@ -166,7 +166,7 @@ export class Queue {
 
   async *#watch(spec: WatchSpec) {
     yield* this.#store.watch({ ...spec, signal: this.#signal });
-    // Only its signal ends a watch.
+    // A watch ends only when its signal is aborted.
     throw new RpcError(StatusCode.cancelled, "context canceled");
   }
 }

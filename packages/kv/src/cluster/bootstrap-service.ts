@@ -32,7 +32,7 @@ const BootstrapService: {
   },
 };
 
-/** The knowledge of the member that is asked. */
+/** The state from which a member answers bootstrap questions. */
 interface BootstrapWitness {
   /** Whether this member has no data itself and is waiting like the member that asks. */
   readonly isNew: (asking: bigint) => boolean;

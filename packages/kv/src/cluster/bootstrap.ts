@@ -45,9 +45,15 @@ interface BootstrapOptions {
 
 const TIMEOUT_MS = 1_000;
 const RETRY: BackoffPolicy = { firstMs: 10, maxMs: 250 };
-/** Time that a group that seems new waits for silent members, because members are started one after another. */
+/**
+ * Time for which a seemingly new group waits for silent members, because members start one after
+ * another.
+ */
 const PATIENCE_MS = 3_000;
-/** Time after which the log names the members that it is waiting for, and the interval of the repetitions. */
+/**
+ * Delay before the log names the members that have not answered, and the interval at which it
+ * repeats them.
+ */
 const TELL_MS = 4_000;
 const TELL_AGAIN_MS = 60_000;
 
@@ -98,7 +104,7 @@ export class Bootstrap implements Gate {
   /** Called when another member asks the same questions. Only members without data do that. */
   asked(memberId: bigint): void {
     const peer = this.#options.identity.members.find(({ id }) => id === memberId);
-    // An answer of the member itself is newer than a question that took long to arrive.
+    // The peer's own answer takes precedence, because its question may have been delayed.
     if (!peer || this.#answers.get(peer.name)?.kind !== "silent") return;
     this.#answers.set(peer.name, { kind: "new" });
     this.#decide();
@@ -138,7 +144,7 @@ export class Bootstrap implements Gate {
         if (signal.aborted) return;
         this.#answers.set(peer.name, answer);
         this.#decide();
-        // Only the end of the search interrupts the delay.
+        // The delay ends early only when the bootstrap ends.
         await sleep(clock, backoff.nextMs(), signal);
       }
     } finally {

@@ -117,7 +117,8 @@ async function ask(
     const list = await channel.unary(memberList, request, options);
     return { kind: "members", list };
   } catch {
-    // A member that is looking for its cluster, too, has no list, but answers this question.
+    // A member that is also looking for its cluster has no member list, but answers the bootstrap
+    // question.
     const { signal } = new AbortController();
     const answer = await askToBootstrap(channel, self, { ...options, signal });
     if (answer.kind === "new" || answer.kind === "silent") return answer;

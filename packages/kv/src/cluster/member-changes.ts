@@ -160,7 +160,7 @@ export class MemberChanges {
         if (channel)
           return { ...(await forward(channel, { timeoutMs: leftMs })), header: header() };
       }
-      // Only the end of the member interrupts the delay.
+      // The delay ends early only when the member closes.
       await sleep(clock, RETRY_MS, signal);
       signal.throwIfAborted();
     }

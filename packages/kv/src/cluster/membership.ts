@@ -65,8 +65,8 @@ export class Membership {
   }
 
   /**
-   * Makes that member the only one, on its operator's command instead of an entry of the log. The
-   * caller commits the batch.
+   * Makes `memberId` the only member, on the operator's command and without a log entry. The caller
+   * commits the batch.
    */
   forceAlone(memberId: bigint): void {
     const lost = this.list().flatMap(({ id }) => (id === memberId ? [] : [id]));
@@ -163,7 +163,7 @@ export class Membership {
     return this.#group?.removed ?? [];
   }
 
-  /** Whether that member has taken part: it publishes its client URLs first. */
+  /** Whether the member has ever taken part. Every member begins by publishing its client URLs. */
   hasServed(id: bigint): boolean {
     return (this.#attributes.get(id)?.name ?? "") !== "";
   }

@@ -23,7 +23,7 @@ export async function publishAttributes(options: PublishOptions): Promise<void> 
     } catch (error) {
       if (signal.aborted) return;
       logger.warn("failed to publish the client URLs", { error: errorText(error) });
-      // Only the end of the member interrupts the delay, and the loop checks for it.
+      // The delay ends early only when the member closes, and the loop checks for that.
       await sleep(clock, RETRY_MS, signal);
     }
   }

@@ -22,8 +22,8 @@ export interface UnusedFlag {
   /** etcd's default. */
   readonly default: string;
   /**
-   * The reason, logged after "has no effect: ". Omitted if the only accepted value is the one that
-   * requests nothing.
+   * The reason, logged after "has no effect: ". Omitted if the flag only accepts the value that
+   * disables the feature.
    */
   readonly why?: string;
   readonly formerly?: string;

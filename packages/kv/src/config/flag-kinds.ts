@@ -92,7 +92,7 @@ export function oneOf<Choice extends string>(choices: readonly Choice[]): FlagKi
   };
 }
 
-/** Accepts only one text: the one that does not request a feature that Sagong does not have. */
+/** A flag for an unsupported feature. It only accepts the value that disables the feature. */
 export function nothingBut(accepted: string, why: string): FlagKind<string> {
   return {
     parse: (text) => (text === accepted ? { ok: true, value: text } : { ok: false, error: why }),

@@ -32,7 +32,10 @@ export class AppliedWaiters {
     return new Promise((resolve, reject) => this.#waiters.push({ index, resolve, reject }));
   }
 
-  /** Like `waitFor`, but rejects with "request timed out" after `timeoutMs`. A hung log applies nothing. */
+  /**
+   * Like `waitFor`, but rejects with "request timed out" after `timeoutMs`. The timeout is needed
+   * because nothing is applied while the log hangs.
+   */
   async waitWithTimeout(
     index: number,
     { clock, timeoutMs }: { readonly clock: Clock; readonly timeoutMs: number },

@@ -12,7 +12,7 @@
  */
 import type { Clock, Timer } from "@sagong/base";
 
-/** Number of waiting requests from which a delay is worth its costs. */
+/** Minimum number of waiting requests for which a delay pays off. */
 const REQUESTS_MIN = 16;
 /** Size of a batch that would gain little from more requests. */
 const LARGE_BYTES = 32 * 1024;
@@ -24,14 +24,17 @@ const ANSWERS_MS = 25;
  */
 const RETURN_MIN_MS = 1;
 const RETURN_MAX_MS = 10;
-/** Share of the clients that makes a batch complete. */
+/** A batch is complete when this share of the clients has sent a request. */
 const RETURNED_MIN = 7 / 8;
 /**
  * Number of batches that leave at once after a useless delay. Each failure multiplies it, and each
  * success divides it.
  */
 const UNDELAYED_FACTOR = 4;
-/** A failure costs at most the time of a few batches, so one in 256 is not noticeable. */
+/**
+ * Maximum number of undelayed batches. A useless delay costs at most the time of a few batches, so
+ * one in 256 is not noticeable.
+ */
 const UNDELAYED_MAX = 256;
 
 export interface GatheredBatch {
@@ -47,9 +50,9 @@ export class BatchDelay {
   #timer: Timer | undefined;
   #awaits: "answers" | "requests" = "answers";
   #isDue = false;
-  /** Monotonic time at which the last batch left. */
+  /** Monotonic time at which the last batch was sent. */
   #leftMs = 0;
-  /** Number of requests that were waiting at the same time since then. */
+  /** Number of requests that were waiting at the same time since the last batch was sent. */
   #clients = 0;
   /** Number of batches that will leave without a delay. */
   #undelayed = 0;

@@ -259,8 +259,8 @@ export class Proposals<Result, Response> {
   }
 
   /**
-   * Like in etcd, a request fails with the previous leader if it began in the two election timeouts
-   * before the current leader.
+   * Blames the failure of the previous leader if the request began within two election timeouts
+   * before the current leader was seen, as in etcd.
    */
   #timeoutError(startedMs: number): StoreError {
     const lostMs = this.#leaderSinceMs - 2 * this.#options.electionTimeoutMs;

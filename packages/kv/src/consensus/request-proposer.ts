@@ -1,6 +1,7 @@
 /**
- * The log as the components of a member see it: a request goes in, and the response of the applied
- * request comes out. Requests that older members do not know wait until there is no such member.
+ * The log's interface for the components of a member. It takes a request and returns the response
+ * after the request is applied. Requests that older members do not know wait until all members are
+ * upgraded.
  */
 import type { Clock, Deferred } from "@sagong/base";
 import type { RaftNode } from "@sagong/raft";

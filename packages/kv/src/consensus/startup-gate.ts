@@ -86,7 +86,7 @@ export class StartupGate {
     return this.#options.raft.status().leaderId !== undefined;
   }
 
-  /** Tries U1. Never rejects. */
+  /** Tries to catch up by a linearizable read (U1). Never rejects. */
   async #read(): Promise<void> {
     if (this.#isReading || !this.#hasLeader) return;
     this.#isReading = true;
@@ -107,7 +107,7 @@ export class StartupGate {
     });
   }
 
-  /** Tries U2. */
+  /** Checks whether the member has caught up without a leader (U2). */
   #checkAlone(): void {
     const { applied, formerIndex, hasServed, logger } = this.#options;
     const { appliedIndex } = applied;

@@ -56,7 +56,7 @@ export interface MediumOptions {
   /** Called with the duration of each database write in seconds. Not called without a disk. */
   readonly onWritten?: (seconds: number) => void;
   /**
-   * The existing state is damaged. Begins with an empty one, and keeps the damaged one until an
+   * The existing state is damaged. Begins with an empty one, and keeps the damaged one until a
    * snapshot has been installed.
    */
   readonly startsAnew?: boolean;

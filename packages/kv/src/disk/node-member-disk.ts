@@ -142,7 +142,10 @@ async function exists(path: string): Promise<void> {
   await stat(path);
 }
 
-/** LevelDB's error is the cause of a cause: our error wraps that of abstract-level, which wraps LevelDB's own. */
+/**
+ * LevelDB's error is nested two levels deep: our error wraps that of abstract-level, which wraps
+ * LevelDB's.
+ */
 function isLocked(error: unknown): boolean {
   if (!(error instanceof BackendError)) return false;
   for (let cause: unknown = error.cause; cause instanceof Error; cause = cause.cause) {

@@ -6,7 +6,10 @@ import type { ReplacedState } from "./member-disk.js";
 import { saveSnapshot } from "./save-snapshot.js";
 
 const NAME = /^replaced-\d+\.db$/;
-/** Earlier copies are never removed, because the first one may be the one that matters. */
+/**
+ * Maximum number of copies. Earlier copies are never removed, because the first one may be the most
+ * important.
+ */
 const COPIES_MAX = 3;
 /** The disk must have room for the copy, for the new state, and for the writes in the meantime. */
 const ROOM_FACTOR = 3;

@@ -73,7 +73,7 @@ export const ETCD_ERRORS = {
     "unavailable",
     "request timed out, waiting for the applied index took too long",
   ],
-  // etcd defines no status for this error only.
+  // This is the only error for which etcd defines no status.
   timeoutLeaderTransfer: ["unknown", "request timed out, leader transfer took too long"],
   requestTooLarge: ["invalidArgument", "request is too large"],
   tooManyRequests: ["resourceExhausted", "too many requests"],

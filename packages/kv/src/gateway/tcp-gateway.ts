@@ -1,6 +1,7 @@
 /**
- * etcd's gateway: one address that leads to the members of a cluster in turn. Bytes pass as they come: TLS is
- * between a client and its member. An endpoint that refuses a connection is left out for a while.
+ * etcd's TCP gateway: forwards connections from one address to the members of a cluster,
+ * round-robin. Bytes are forwarded unchanged, so TLS is end-to-end. An endpoint that refuses a
+ * connection is skipped for a while.
  */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
@@ -24,7 +25,7 @@ interface Endpoint {
   activeFromMs: number;
 }
 
-/** Client connections at the same time; further ones are closed at once. */
+/** Maximum number of concurrent client connections. Further ones are closed at once. */
 const CONNECTIONS_MAX = 20_000;
 /** An endpoint that does not accept a connection within this time has failed. */
 const CONNECT_MS = 5_000;

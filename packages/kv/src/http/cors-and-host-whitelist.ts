@@ -12,7 +12,9 @@ import type { HttpRequest, HttpResponse } from "@sagong/rpc";
 export interface WebAccessOptions {
   /** Host names that requests without TLS may contain. All are allowed if this is undefined or contains `*`. */
   readonly hostWhitelist?: readonly string[] | undefined;
-  /** Origins whose pages may read responses. All are allowed under the same conditions. */
+  /**
+   * Origins whose pages may read responses. All are allowed if this is undefined or contains `*`.
+   */
   readonly cors?: readonly string[] | undefined;
   readonly guardedPrefix?: string | undefined;
 }
@@ -43,11 +45,12 @@ export class WebAccess {
   }
 
   /**
-   * The same for a metrics port, which has neither flag. Prometheus may know a machine by any name,
-   * so `Host` counts only on a loopback address.
+   * Like `refusalOfWebsite`, for a metrics port, to which `--host-whitelist` and `--cors` do not
+   * apply. Prometheus may know a machine by any name, so `Host` is checked only on a loopback
+   * address.
    */
   refusalAtMetrics({ headers, peer }: Pick<HttpRequest, "headers" | "peer">): string | undefined {
-    // A client has a loopback address if it has connected to one.
+    // A client that connects to a loopback address has a loopback address itself.
     const localAddress = peer.replace(/:\d+$/, "");
     return this.#isGuarded ? websiteRefusal({ headers, socket: { localAddress } }) : undefined;
   }

@@ -10,7 +10,7 @@ export interface HealthSource {
   alarms(): readonly string[];
   hasLeader(): boolean;
   isLearner(): boolean;
-  /** The reason why this member's disk keeps it from working, if it does. */
+  /** Describes the disk problem that keeps this member from working. Undefined if there is none. */
   diskTrouble(): string | undefined;
   readonly clock: Clock;
   readonly electionTimeoutMs: number;
@@ -47,12 +47,12 @@ type Check = (source: HealthSource) => Promise<void>;
 
 const serializableRead: Check = (source) => source.read({ serializable: true });
 
-/** Interval at which a waiting read looks whether the member can still answer it. */
+/** Interval at which a waiting read checks whether the member can still answer it. */
 const LOOK_MS = 100;
 
 /**
- * A client's read may wait for seconds. This one fails as soon as the member knows that it cannot
- * work: its disk has trouble, or it has no leader after an election timeout.
+ * A linearizable read that fails early, while a client's read may wait for seconds. It fails if the
+ * disk has a problem, or if there is no leader after an election timeout.
  */
 const linearizableRead: Check = async (source) => {
   const { clock, electionTimeoutMs } = source;

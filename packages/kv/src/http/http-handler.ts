@@ -202,8 +202,8 @@ class Routes {
   }
 
   /**
-   * Logs why checks of this path fail, once until they succeed or fail for another reason: probes may
-   * ask many times a second. The reason is empty if all checks succeed.
+   * Logs why checks of this path fail. Each reason is logged once until the result changes, because
+   * probes may arrive many times per second. The reason is empty if all checks succeed.
    */
   #report(path: string, reason: string): void {
     if (reason === (this.#reported.get(path) ?? "")) return;

@@ -15,7 +15,7 @@ import { compareHashes, type MemberHash, type Verdict } from "./compare-hashes.j
 import { askHash, askServed, NO_SUCH_REVISION } from "./peer-state-service.js";
 
 export interface Comparison {
-  /** The round that has decided. */
+  /** The subject of the round that produced the verdict. */
   readonly subject: "history" | "keys, leases and users";
   readonly verdict: Verdict;
   readonly revision: number;
@@ -32,7 +32,7 @@ interface ComparedMembers {
   readonly servedAt: (comparisonId: number) => Promise<ServedChecksums>;
   /** Resolves when this member has applied all committed entries. Rejects if there is no leader. */
   readonly upToDate: () => Promise<void>;
-  /** Goes through the log. */
+  /** Proposes the damage report to the log. */
   readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
   readonly random: Random;
   readonly logger: Logger;

@@ -35,8 +35,8 @@ interface HashChecksOptions {
 const INITIAL_MS = 10_000;
 const RETRY_MS = 200;
 /**
- * Pauses before the attempts to compare after a start. The first one lets the member catch up. The
- * others grow, because each member reads its whole store for an attempt.
+ * Delays before the comparison attempts after a start. The first one lets the member catch up.
+ * Later ones grow, because each attempt makes every member read its whole store.
  */
 const AFTER_START_MS = [5_000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000];
 
@@ -158,7 +158,7 @@ export class HashChecks {
   }
 
   async #pause(ms: number): Promise<void> {
-    // Only the end of the member interrupts the delay.
+    // The delay ends early only when the member closes.
     await sleep(this.#options.clock, ms, this.#over.signal);
   }
 }

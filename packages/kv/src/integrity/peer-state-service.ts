@@ -57,8 +57,8 @@ interface PeerState {
 }
 
 /**
- * The revision in the answer of a member that has caught up with the asking one but does not have
- * the requested revision.
+ * The revision that a member reports if it has caught up with the caller but lacks the requested
+ * revision.
  */
 export const NO_SUCH_REVISION = -1;
 

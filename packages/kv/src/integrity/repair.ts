@@ -21,7 +21,7 @@ interface RepairOptions {
   readonly membership: Pick<Membership, "list">;
   readonly channels: Pick<PeerChannels, "to">;
   readonly raft: Pick<RaftNode, "status" | "transferLeadership">;
-  /** Goes through the log. */
+  /** Proposes the damage report to the log. */
   readonly report: (report: Partial<DamageReport>) => Promise<unknown>;
   /** Saves the current state, and returns the file's path. Returns undefined if there is nothing to save. */
   readonly saveState: (signal: AbortSignal) => Promise<string | undefined>;
@@ -206,7 +206,7 @@ export class Repair {
   }
 
   async #pause(): Promise<void> {
-    // Only the end of the member interrupts the delay.
+    // The delay ends early only when the member closes.
     await sleep(this.#options.clock, RETRY_MS, this.#over.signal);
   }
 }

@@ -56,7 +56,8 @@ function addKeys({ index }: MvccStore, revision: number, from: Step & { next: st
     if (at < 0 || history.isDeleteAt(at)) return false;
     checksum = crc32c(fromBinaryString(key), checksum);
     checksum = crc32c(revisionKey(history.mainAt(at), history.subAt(at)), checksum);
-    // Ranges find a key in the tree. Reads of one key and all writes find it in the hash table.
+    // Ranges use the tree, while single-key reads and all writes use the hash table. Both must
+    // agree.
     if (index.get(key) !== history) checksum = ~checksum >>> 0;
     return false;
   });

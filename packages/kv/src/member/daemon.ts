@@ -114,7 +114,7 @@ class Store implements RunningStore {
       // A member with peers must go on if its disk hangs: it resigns, and reports the disk.
       disk = nodeMemberDisk(config.dataDir, config.walDir, () => this.#isOnlyVoter),
     } = dependencies;
-    // Members in memory start faster without it.
+    // In-memory members skip the native checksum library, to start faster.
     const error = dependencies.disk ? undefined : loadNativeCrc32c();
     if (error) logger.info("checksums are computed in JavaScript, which is slower", { error });
     this.#config = config;
@@ -264,7 +264,8 @@ class Store implements RunningStore {
   async #close(): Promise<void> {
     const alive = this.#fatal === undefined;
     const graceMs = alive ? CLOSE_GRACE_MS : 0;
-    // A failed leader hands nothing over. Its followers send it writes for as long as they can reach it.
+    // A failed leader cannot transfer leadership. Close its peer port first, because followers send
+    // it writes for as long as they can reach it.
     const peerClosed = alive ? undefined : this.#listeners.peer.close(0);
     await Promise.all([peerClosed, this.#listeners.client.close(graceMs)]);
     await this.#listeners.http.close(0);

@@ -1,5 +1,5 @@
 /**
- * Creates and starts one member: first the state, then raft, then the parts around them (parts.ts).
+ * Creates and starts one member: first the state, then raft, then the parts around them (open-parts.ts).
  * Its environment is passed in: disk, peers, time and turns of the event loop. The daemon
  * (daemon.ts) passes the real ones and adds sockets. The simulator passes its own. This module does
  * not know the difference.

@@ -1,4 +1,4 @@
-/** Opens the way through the log and back: proposals, linearizable reads, and the watch for a leader. */
+/** Opens the consensus components: proposals, linearizable reads, and leader tracking. */
 import { randomBelow } from "@sagong/base";
 import { ProposalRefusedError } from "@sagong/raft";
 import type { ApplyResponse, ApplyResult } from "../apply/applier.js";

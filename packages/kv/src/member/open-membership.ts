@@ -14,7 +14,7 @@ export interface MembershipPart {
   applied(changes: readonly MemberChange[]): void;
   /** Publishes this member's client URLs as soon as there is a leader. Call it only once. */
   publish(clientUrls: readonly string[]): void;
-  /** Ends the changes. `published` resolves after `signal` was aborted. */
+  /** Stops membership changes. `published` resolves after `signal` was aborted. */
   close(): void;
   published(): Promise<void>;
 }

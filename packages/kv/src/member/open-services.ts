@@ -111,7 +111,7 @@ function edgeOf(
     metrics: registry,
     clock,
     logger,
-    // While the member stops, its database is closed before the last requests have ended.
+    // Errors are ignored during shutdown, because the database closes before the last requests end.
     onUnreadable: (error) => {
       if (!signal.aborted) onFatal(error);
     },

@@ -63,7 +63,8 @@ export class PlainCompaction {
     try {
       if ((await log.propose("txn", txn, caller)).succeeded) throw new StoreError("compacted");
     } catch (error) {
-      // Programs compact when the store is full. They get no error, and old revisions stay readable.
+      // Programs compact when the store is full, so "no space" is ignored. Old revisions then stay
+      // readable.
       if (!(error instanceof StoreError && error.code === "noSpace")) throw error;
     }
   }

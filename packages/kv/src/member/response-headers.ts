@@ -4,7 +4,7 @@ import type { ApplyResponse, ApplyResult } from "../apply/applier.js";
 import type { ResponseHeader } from "../gen/rpc.js";
 import type { MvccStore } from "../mvcc/mvcc-store.js";
 
-/** Default of `revision`: the store's current revision. */
+/** `revision` defaults to the store's current revision. */
 export type HeaderOf = (revision?: number) => ResponseHeader;
 
 export function headersOf(parts: {

@@ -50,7 +50,7 @@ export interface MemberSurroundings {
   readonly aroundLog?: (log: LogStorage) => LogStorage;
 }
 
-/** Everything that exists when the parts of a member are opened (parts.ts). */
+/** The objects that already exist when the parts of a member are opened (open-parts.ts). */
 export interface MemberContext extends Pick<
   MemberSurroundings,
   | "identity"

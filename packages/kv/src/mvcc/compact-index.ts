@@ -18,9 +18,15 @@ export class IndexCompaction {
   /** The next key, and the number of revisions in its history that are already marked as dead. */
   #cursor: string | undefined;
   #killed = 0;
-  /** The compacted revision has increased after some keys had been visited. */
+  /**
+   * Whether another walk is needed, because the compacted revision increased after some keys were
+   * visited.
+   */
   #isAgainNeeded = false;
-  /** Heap of the keys that stay only for their deletion at the compacted revision, after the last walk. */
+  /**
+   * Heap bytes of keys that remain only because they were deleted at the compacted revision, as of
+   * the last walk.
+   */
   keptDeletionBytes = 0;
   /** Like `keptDeletionBytes`, for the keys that the current walk has visited. */
   #deletionBytes = 0;

@@ -8,7 +8,10 @@ import { LONG } from "./revision-list.js";
 const KEY_BYTES = 160;
 /** The array of one older revision. */
 const PAIR_BYTES = 64;
-/** An array that has grown: its header and 16 spare elements, and each pair with half as much spare room. */
+/**
+ * Size of an array that has grown: its header and 16 spare elements. Each pair also needs 50 %
+ * spare room.
+ */
 const ARRAY_BYTES = 176;
 const GROWN_PAIR_BYTES = 24;
 /** A `LongList` without its numbers, which are outside the heap. */

@@ -5,7 +5,7 @@
  * revisions between two compactions.
  */
 
-/** Number of elements from which on a list is a typed array. */
+/** A list of this many elements or more is a typed array. */
 export const LONG = 512;
 
 export type RevisionList = number[] | LongList;
@@ -20,7 +20,7 @@ export class LongList {
     this.#numbers.set(numbers);
   }
 
-  /** Callers stay below the length. */
+  /** `index` must be below the length. */
   at(index: number): number {
     return this.#numbers[index] as number;
   }

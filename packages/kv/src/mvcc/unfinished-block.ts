@@ -33,9 +33,9 @@ const TWO_32 = 2 ** 32;
 /** Numbers per entry. */
 const NUMBERS = 4;
 /**
- * Versions for which a new block has entries. Under little load a block has one or two versions, and
- * a recent change keeps each of these blocks in memory. V8 stores this few entries in the object
- * itself.
+ * Initial entry capacity of a block, in versions. Under low load a block has one or two versions,
+ * and a recent change keeps each of these blocks in memory. V8 stores so few entries inside the
+ * object.
  */
 const FIRST_VERSIONS = 4;
 const ENTRIES_GROWTH = 4;
@@ -70,7 +70,10 @@ export class UnfinishedBlock implements VersionSource {
   readonly #bytes: Uint8Array;
   #length = 0;
   #count = 0;
-  /** Number of versions whose checksum is in their entry. The others follow when it is needed. */
+  /**
+   * Number of versions whose checksum is in their entry. The other checksums are computed on
+   * demand.
+   */
   #summed = 0;
   /** Some versions were copied from other blocks. */
   #hasCopies = false;

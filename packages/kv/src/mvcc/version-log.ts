@@ -201,7 +201,7 @@ export class VersionLog implements LateWriter {
     return source;
   }
 
-  /** Returns the same versions without holding them. */
+  /** Like `sourceOf`, but does not keep the block in memory. */
   read({ first, isPair }: BlockEntry): VersionSource {
     const { main, sub } = first;
     const bytes = this.#backend.get(isPair ? revisionKey(main, sub) : blockKey(main, sub));

@@ -111,7 +111,7 @@ export interface AuthApi {
   roles(): Promise<AuthRoleListResponse>;
 }
 
-/** For `hasleader` metadata, which etcd's `WithRequireLeader` sends. */
+/** Leader state for the `hasleader` metadata, which etcd's `WithRequireLeader` sends. */
 export interface LeaderPresence {
   hasLeader(): boolean;
   /** Calls `listener` each time the member has had no leader for three election timeouts. */

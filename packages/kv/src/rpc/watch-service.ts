@@ -27,7 +27,7 @@ interface WatchServiceDependencies extends Omit<
   readonly closedTo: (call: ServerCall) => GuardedKeys | undefined;
   /** The oldest revision that callers without access to guarded keys may watch. */
   readonly oldestRevisionOf: (call: ServerCall) => number;
-  /** Heap that the watches of all those callers may use. */
+  /** Maximum heap bytes for the watches of all callers without access to guarded keys. */
   readonly plainWatchBytesMax: number;
   readonly access: Access;
   /** Requests are read only when the member has caught up after its start. */
@@ -37,7 +37,8 @@ interface WatchServiceDependencies extends Omit<
 export function createWatchService(dependencies: WatchServiceDependencies): ServiceImplementation {
   const responses = new WatchResponses(dependencies.header);
   const usual = new WatchBudget();
-  // Callers without access to guarded keys cannot use up the budget of the others.
+  // Callers without access to guarded keys have their own budget, so they cannot exhaust the main
+  // one.
   const plain = new WatchBudget(dependencies.plainWatchBytesMax);
   return implement(WatchService, {
     watch: (requests, call) => {

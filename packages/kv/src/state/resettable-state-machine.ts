@@ -39,7 +39,7 @@ export class ResettableStateMachine implements StateMachine {
   /** The waiting entries. Undefined while entries are applied immediately. */
   #held: Entry[] | undefined;
   #heldBytes = 0;
-  /** The point F, immediately before the first waiting entry. */
+  /** The index immediately before the first waiting entry (point F in F1). */
   #floor: LogIndex = 0;
   #last: LogIndex = 0;
   /** Ensures that only one snapshot is installed at a time, whether it comes from raft or was requested here. */
@@ -58,7 +58,7 @@ export class ResettableStateMachine implements StateMachine {
     return this.#held !== undefined;
   }
 
-  /** The earliest entry up to which a snapshot is useful. */
+  /** The lowest index that a useful snapshot must reach. */
   get floor(): LogIndex {
     return this.#floor;
   }

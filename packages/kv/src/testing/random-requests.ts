@@ -46,7 +46,7 @@ export class RandomRequests {
     ])();
   }
 
-  /** Validation alone decides which transactions occur. */
+  /** Returns a random transaction. Only validation limits which ones occur. */
   #validTxn(): TxnRequest {
     for (;;) {
       const txn = this.#txn(0);

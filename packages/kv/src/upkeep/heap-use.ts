@@ -37,9 +37,9 @@ export function heapUseOf(state: StateOnHeap, heapBytes: number): HeapUse {
   const limitBytes = Math.floor(Math.max(heapBytes - BASE_BYTES, heapBytes / 4) / STATES_IN_HEAP);
   return {
     limitBytes,
-    // A compaction keeps the keys that its own revision has deleted, until there is a later
-    // revision. They count half. Otherwise no write could create that revision after a deletion of
-    // all keys.
+    // A compaction keeps the keys that were deleted in its own revision until there is a later
+    // revision. Only half of their size counts. Otherwise, after a deletion of all keys, no write
+    // could create that later revision.
     usedBytes: () => stateBytes(state) - Math.min(state.store.keptDeletionBytes, limitBytes) / 2,
   };
 }

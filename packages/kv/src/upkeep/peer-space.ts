@@ -1,4 +1,4 @@
-/** The question between members, on the peer port, whether they have space for more writes. */
+/** The peer service by which members ask each other whether they have space for more writes. */
 import { errorText, type Logger } from "@sagong/base";
 import { majorityOf } from "@sagong/raft";
 import { implement, type MethodDescriptor, type ServiceImplementation } from "@sagong/rpc";

@@ -18,10 +18,13 @@ export interface SpaceMeasurement {
 const QUOTA_SHARE = 3 / 4;
 /** A deletion of all keys makes their state on the heap up to 70 % larger. */
 const HEAP_SHARE = 1 / 2;
-/** Free disk space that must remain, in reserves. A member calls its disk nearly full at three. */
+/**
+ * Free disk space that must remain, as a multiple of the reserve. Below three reserves, a disk
+ * counts as nearly full.
+ */
 const DISK_RESERVES = 4;
 /**
- * Part of the remaining share that a member gives away between two measurements. Several members
+ * Fraction of the remaining share that a member may admit between two measurements. Several members
  * accept writes at once, and each byte is on disk more than once.
  */
 const STEP_SHARE = 1 / 8;
@@ -36,7 +39,7 @@ export class PlainShare {
     this.#heap = heap;
   }
 
-  /** Whether so much was admitted that the store should be measured again. */
+  /** Whether enough writes were admitted that the store should be measured again. */
   get wantsMeasurement(): boolean {
     return (
       this.#admittedBytes > this.#leftBytes / 2 || this.#admittedHeapBytes > this.#heapLeftBytes / 2
@@ -60,7 +63,8 @@ export class PlainShare {
       this.#admittedHeapBytes -= heapBytes;
       const ofQuota = quotaBytes < 0 ? Infinity : quotaBytes * QUOTA_SHARE - sizeBytes;
       const ofDisk = room.freeBytes - DISK_RESERVES * reserveBytesOf(room);
-      // A deletion writes its key again. The size of all keys on the heap is an upper bound of that.
+      // A deletion writes its key to disk again. The heap size of all keys is an upper bound for
+      // these writes.
       this.#leftBytes = (Math.min(ofQuota, ofDisk) - this.#heap.usedBytes()) * STEP_SHARE;
     };
   }

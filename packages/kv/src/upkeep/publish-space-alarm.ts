@@ -23,19 +23,22 @@ interface SpaceAlarmOptions {
   /** Whether this is the id of another member, and messages to it do not go through. */
   readonly isDown: (id: bigint) => boolean;
   readonly isLeader: () => boolean;
-  /** Goes through the log. */
+  /** Proposes the alarm change to the log. */
   readonly change: (request: AlarmRequest) => Promise<unknown>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** The alarm of a member that is down ends after this time. An ordinary restart is shorter. */
+/**
+ * The alarm of a member is disarmed after it has been down for this time. An ordinary restart is
+ * shorter.
+ */
 const DOWN_MS = 20_000;
 
 export class SpaceAlarmPublisher {
   readonly #options: SpaceAlarmOptions;
   #seen: AlarmsAndDowngrade["alarms"] = [];
-  /** On the leader: since when each member with the alarm is down. */
+  /** The time at which each member with the alarm went down. Only the leader tracks it. */
   #downSinceMs = new Map<bigint, number>();
   #isDeclared = false;
   #isPublishing = false;
@@ -63,7 +66,8 @@ export class SpaceAlarmPublisher {
     // An operator has disarmed the alarm, so writes are accepted again.
     if (this.#isDeclared && !isDeclared && quota.isAlarmed) quota.disarm();
     this.#isDeclared = isDeclared;
-    // The log refuses requests for both alarms, and names damage first, as etcd 3.6 does.
+    // The applier refuses requests during either alarm, and reports CORRUPT first, as etcd 3.6
+    // does.
     const isDamaged = alarms.some(({ alarm }) => alarm === AlarmType.CORRUPT);
     quota.setAlarmOfAll(full.length > 0 && !isDamaged);
   }

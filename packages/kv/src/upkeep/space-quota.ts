@@ -49,9 +49,15 @@ const CLEAR_SHARE = 0.95;
  * database of three members on the same disk (5 were measured), and clean-up.
  */
 const DISK_BYTES_PER_BYTE = 8;
-/** The disk is nearly full below this multiple of the space that ends the alarm. */
+/**
+ * The disk is nearly full if its free space is below this multiple of the space that clears the
+ * alarm.
+ */
 const SHORT_TIMES = 2;
-/** Freeing space begins with writes. Below this much free space, they could fail and stop the member. */
+/**
+ * Minimum free space for a clean-up. A clean-up begins with writes, which could otherwise fail and
+ * stop the member.
+ */
 const FREEING_BYTES_MIN = 1024 * 1024;
 
 export class Quota {
@@ -124,7 +130,7 @@ export class Quota {
     return this.#room.freeBytes < SHORT_TIMES * neededBytesOf(this.#room);
   }
 
-  /** An alarm that all members know stops writes here, too. */
+  /** Sets whether a cluster-wide alarm is on. Such an alarm stops writes on this member, too. */
   setAlarmOfAll(isOn: boolean): void {
     this.#isShutByAll = isOn;
     this.#shut = isOn || this.#alarmed;

@@ -157,7 +157,7 @@ export class UnsyncedWatchers {
     return true;
   }
 
-  /** Runs the same step for cohorts that need older changes from the store. */
+  /** Like `#stepRecent`, for cohorts that need older changes from the store. */
   #stepOld(): boolean {
     const { recent, store } = this.#dependencies;
     const { cohort, next } = this.#nextCohort((position) => !recent.has(position));

@@ -8,7 +8,10 @@ export interface DiskWaits {
 
 export const NO_WAITS: DiskWaits = { logTicks: 0, stateTicks: 0 };
 
-/** A tick may fall into any write. A write that meets two ticks has taken a whole heartbeat interval. */
+/**
+ * A write is late after this many ticks. One tick may fall into any write, but two mean a whole
+ * heartbeat interval.
+ */
 const LATE_TICKS = 2;
 
 /** No client waits for the state machine's writes, and a busy database may pause them for seconds. */

@@ -100,7 +100,8 @@ export class Leadership {
     const isLeaving = this.#transferTarget !== undefined || this.#leavesAt !== undefined;
     if (isLeaving) return "transferring-leadership";
     const waiting = log.bytesIn(log.committed, log.lastIndex);
-    // A large batch is accepted if nothing else waits. Otherwise it would be refused forever.
+    // A large batch is accepted if nothing else is uncommitted. Otherwise it would be refused
+    // forever.
     const isTooMuch = waiting > 0 && waiting + bytes > config.maxUncommittedBytes;
     return isTooMuch ? "too-much-uncommitted" : undefined;
   }

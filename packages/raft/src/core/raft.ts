@@ -65,7 +65,10 @@ export class Raft {
   readonly #electionTimer: ElectionTimer;
   /** Set if this member has lost its disk (rejoin-after-disk-loss.ts). */
   #rejoinPoint: LogPoint | undefined;
-  /** The new leader that this removed one has chosen: proposals go there, as no leader reports here. */
+  /**
+   * The successor that this removed leader has chosen. Proposals go there, because no leader
+   * contacts a removed member.
+   */
   #successor: NodeId | undefined;
 
   constructor(
@@ -104,7 +107,10 @@ export class Raft {
     this.vote = this.id; // This member may have voted before it lost its disk, so it must not vote again (J2).
   }
 
-  /** Tells a member without its disk how far this one is. A leader forgets the member's progress. */
+  /**
+   * Returns this member's log position for a member that has lost its disk. A leader also resets
+   * that member's progress.
+   */
   handleRejoin(id: NodeId): LogPoint {
     this.replication.restart(id);
     const { term, log } = this;

@@ -22,13 +22,16 @@ export type ResignReason = "no-majority" | "log-stalled" | "state-stalled" | "fo
 
 /** A follower that finishes this many writes during one write of the leader has a better disk. */
 const FASTER_WRITES = 5;
-/** Silent members may be down. A member therefore resigns in their favour only once in this time. */
+/** Minimum time between two resignations in favour of silent members, which may be down. */
 const GUESS_ELECTION_TIMEOUTS = 60;
 
 export class Resignation {
   readonly #leader: Leader;
   readonly #followers: ReadonlyMap<NodeId, Progress>;
-  /** For each voter, the ticks at which it had confirmed more entries, during the log's current write. */
+  /**
+   * For each voter, the number of ticks in which it confirmed new entries during the log's current
+   * write.
+   */
   readonly #writes = new Map<NodeId, { readonly match: LogIndex; readonly count: number }>();
   #logTicks = 0;
   /** Ticks as leader until `followers-stalled` may apply again. */

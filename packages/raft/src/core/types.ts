@@ -18,8 +18,8 @@ export interface Entry {
   readonly term: Term;
   readonly kind: EntryKind;
   /**
-   * A batch of proposals (proposals.ts). Empty for the entry with which a new leader commits its
-   * term (Raft §8). The log, the messages and the disk share these bytes, so they are never
+   * A batch of proposals (proposal-batch.ts). Empty for the entry with which a new leader commits
+   * its term (Raft §8). The log, the messages and the disk share these bytes, so they are never
    * changed.
    */
   readonly data: Uint8Array;

@@ -34,7 +34,7 @@ export class DiskWatch implements DiskWaits {
   tick(): void {
     const { disk, dependencies, options } = this.#host;
     disk.tick();
-    // At most one more per tick: a pause of the process is no fault of the disk.
+    // Grows by at most one per tick, so that a paused process does not count as a stalled disk.
     const writingTicks = Math.floor((dependencies.stateWriteMs?.() ?? 0) / options.heartbeatMs);
     this.stateTicks = Math.min(this.stateTicks + 1, writingTicks);
     const isStalledNow = this.stalledMs > 0;

@@ -1,4 +1,4 @@
-/** The interface of a node towards its parts (snapshots, compaction). */
+/** The interface that a node offers to its parts (snapshots, compaction). */
 import type { TaskGroup } from "@sagong/base";
 import type { RawNode } from "../core/raw-node.js";
 import type { LogDisk } from "./log-disk.js";

@@ -29,8 +29,8 @@ export class PassScheduler {
   }
 
   /**
-   * Schedules a pass for input from outside. A single request does not wait for the event loop to
-   * turn. Many requests do wait, because more of them will then be in the batch.
+   * Schedules a pass for external input. A single request is handled in this turn of the event
+   * loop. Under load, the pass waits for the next turn, so that the batch is larger.
    */
   scheduleSoon({ isMuch }: { readonly isMuch: boolean }): void {
     const { afterCurrent } = this.#dependencies;

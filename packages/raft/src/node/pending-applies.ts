@@ -36,7 +36,7 @@ export class PendingApplies {
     return this.#entries.length === 0;
   }
 
-  /** Whether a change of the members waits. */
+  /** Whether a membership change waits to be applied. */
   get hasChange(): boolean {
     return this.#entries.some(({ kind }) => kind === "conf-change");
   }

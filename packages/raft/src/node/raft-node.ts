@@ -55,7 +55,7 @@ export interface RaftNode {
    * it may have taken part before. The owner stores the point and passes it at every later start.
    */
   admit(point?: LogPoint): void;
-  /** Answers a member that has lost its disk with how far this member is. */
+  /** Returns this member's log position for a member that has lost its disk. */
   handleRejoin(id: NodeId): LogPoint;
   /** Starts to drop all applied entries from the disk. The owner repeats the call while the disk is nearly full. */
   shrinkLog(): void;

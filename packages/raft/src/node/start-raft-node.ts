@@ -395,7 +395,7 @@ class Node implements RaftNode, MemberHost {
     if (this.#isStopped || this.#snapshots.isInstalling) return;
     this.guard(() => {
       if (message.kind === "propose") return this.#queueForwarded(message);
-      // The leader sends these entries again, like lost ones.
+      // Drop the append. The leader sends the entries again, as after a lost message.
       if (message.kind === "append" && this.#diskWatch.isStateFull) return;
       if (message.kind === "heartbeat") this.raw.raft.isIdle = this.#isIdle();
       this.raw.step(message);

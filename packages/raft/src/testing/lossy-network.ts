@@ -30,7 +30,7 @@ export class LossyNetwork {
     const at = faultless ? 0 : randomBelow(this.#random, this.size);
     const message = this.#messages[at] as Message; // In range.
     const dice = faultless ? 100 : randomBelow(this.#random, 100);
-    // Below 5: the message stays in the network and is delivered again.
+    // If the roll is below 5, the message stays in the network and is delivered again.
     if (dice >= 5) this.#messages.splice(at, 1);
     if (!faultless && dice >= 90) return undefined; // Lost.
     return this.#cut.has(`${message.from}-${message.to}`) ? undefined : message;

@@ -13,7 +13,7 @@ import type { SimulatedGroup, SimulatedMember } from "./simulated-member.js";
 
 /** Maximum number of members beyond the original group size. */
 const ADDED_MAX = 2;
-/** Average number of steps in which a removed member is told once that it may leave. */
+/** Average number of steps until a removed member is told that it may leave. */
 const STEPS_A_PARTING = 20;
 
 /**

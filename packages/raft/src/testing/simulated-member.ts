@@ -16,7 +16,7 @@ import type {
 import { overlay } from "../storage/log-storage.js";
 import type { PastGroups } from "./past-groups.js";
 
-/** Things that all members share. */
+/** The state that all members share. */
 export interface SimulatedGroup {
   readonly random: Random;
   readonly members: SimulatedMember[];
@@ -98,7 +98,7 @@ export class SimulatedMember {
     this.node.raft.isIdle = idleFollowers !== RAFT_DEFAULTS.idleFollowers;
   }
 
-  /** Ends the process. Takes what the state machine has not flushed, or a part of it. */
+  /** Ends the process. Some or all of the state machine's unflushed entries are lost. */
   crash(): void {
     const { random } = this.#group;
     this.node = undefined;

@@ -77,7 +77,7 @@ class OutgoingSnapshot {
   async send(): Promise<void> {
     const { clock, onBreak } = this.#options;
     for (let isResumed = false; ; isResumed = true) {
-      // An attempt is no answer of the peer, so it does not restart a running timer.
+      // A retry does not restart a running timer. Only an answer from the peer does.
       if (!this.#stallTimer) this.#expectAnswer();
       try {
         return await this.#stream(isResumed);

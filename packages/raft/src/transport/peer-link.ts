@@ -76,7 +76,7 @@ export class PeerLink {
   /** Set while the peer accepts messages. */
   #call: DuplexCall<MessageBatch, ExchangeAck> | undefined;
   #connectedMs = 0;
-  /** Undefined before the first stream. */
+  /** Whether the peer can resume snapshots. Undefined before the first stream. */
   #resumesImages: boolean | undefined;
   /** Total bytes sent by this link, for metrics. */
   #sentBytes = 0;

@@ -49,8 +49,8 @@ const PEER_PATIENCE: Patience = { connectMs: 3_000, silenceMs: 2_000, answerMs: 
  */
 const PARTING_MS = 5_000;
 /**
- * Milliseconds after the start. A peer that has not been reached by then is down, and is no reason
- * to wait any longer.
+ * Time after the start within which peers are expected. A peer that is not reached by then counts
+ * as down.
  */
 const MEETING_MS = 3_000;
 /** Maximum number of peers. Unknown members are not added beyond it. etcd recommends at most seven members. */

@@ -332,7 +332,7 @@ async function* responsesOf<Response>(
 
 type WritableEvent = "drain" | "close" | "error";
 
-/** Resolves when flow control accepts more, or the call is over. */
+/** Resolves when flow control accepts more data, or the call has ended. */
 function write<Request>(
   call: {
     write(request: Request): boolean;

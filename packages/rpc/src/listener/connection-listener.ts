@@ -36,9 +36,9 @@ const TLS_HANDSHAKE = 0x16;
  */
 const IDLE_TIMEOUT_MS = 90_000;
 /**
- * Timeouts for connections whose client has closed its side. The client may still wait for a
- * response, but a client that is gone looks the same. `asked`: silence before the response.
- * `answering`: silence within it.
+ * Timeouts for connections whose client has closed its side. Such a client may still wait for a
+ * response, or may be gone. `asked`: silence before the response. `answering`: silence during the
+ * response.
  */
 const HALF_OPEN_MS = { asked: 10_000, answering: 1_000 } as const;
 /**
@@ -74,9 +74,9 @@ export interface ConnectionListenerOptions {
     | ((request: IncomingMessage, response: ServerResponse) => void)
     | { readonly onConnection: (socket: Socket) => void };
   /**
-   * Handles HTTP/1.1 requests that ask for another protocol. Gets the connection, and the bytes
-   * that were received after the request. Default: they are handled as normal requests (RFC 9110
-   * §7.8 allows a server to ignore the wish).
+   * Handles HTTP/1.1 upgrade requests. Gets the connection, and the bytes that were received after
+   * the request. Default: they are handled as normal requests (RFC 9110 §7.8 allows a server to
+   * ignore an upgrade).
    */
   readonly upgrade?: ((request: IncomingMessage, socket: Duplex, head: Buffer) => void) | undefined;
   /**
@@ -139,8 +139,8 @@ export class ConnectionListener {
           socket.allowHalfOpen = false;
           return upgrade(request, socket, head);
         }
-        // Node reads no further request from this connection, and no body. So the request is read
-        // again, without the wish for another protocol.
+        // Node reads neither a body nor another request from this connection. So the request is
+        // parsed again, without its `upgrade` header.
         socket.unshift(Buffer.concat([headWithoutUpgrade(request), head]));
         this.#http.emit("connection", socket);
       });
@@ -213,7 +213,8 @@ export class ConnectionListener {
     this.#closeIdle();
     await this.#allClosed(graceMs);
     this.#http.closeAllConnections();
-    // Reports that it is not listening. The purpose of this call is to stop its timer.
+    // The server is not listening, so this call reports an error. It is only made to stop the
+    // server's timer.
     this.#http.close(() => {});
     for (const socket of this.#sockets) socket.destroy();
     await Promise.all(closed);

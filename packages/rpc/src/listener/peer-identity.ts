@@ -15,7 +15,8 @@ export function shownCertificateOf(socket: TLSSocket): ShownCertificate | undefi
   // not say so.
   const raw = (socket.getPeerCertificate() as Partial<PeerCertificate> | null)?.raw;
   if (!raw) return undefined;
-  // An Error for a refused connection, and its code for an accepted one.
+  // `authorizationError` is an Error for a refused connection, and an error code for an accepted
+  // one.
   return { raw, fault: socket.authorized ? undefined : String(socket.authorizationError) };
 }
 

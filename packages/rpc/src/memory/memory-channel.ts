@@ -235,7 +235,7 @@ class MemoryChannel implements LocalChannel {
         `The server does not implement the method ${method.path}`,
       );
     }
-    // implement() has checked it against a descriptor of the same method.
+    // implement() has checked the handler against a descriptor of the same method.
     return served as Served<Handler>;
   }
 

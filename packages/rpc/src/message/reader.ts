@@ -205,7 +205,7 @@ export class Reader {
     let high = 0;
     for (let shift = 0; shift < 70; shift += 7) {
       if (this.position >= this.#end) throw new MessageDecodeError("a number that does not end");
-      // The check above ensures that it is below the end.
+      // The check above ensures that the position is below the end.
       const byte = this.#bytes[this.position++] as number;
       const bits = byte & 0x7f;
       if (shift < 28) low |= bits << shift;

@@ -75,7 +75,7 @@ export class Writer {
   /** Writes `bytes` zeros, which the owner of the result can overwrite. */
   skip(bytes: number): void {
     this.#reserve(bytes);
-    // Only a few: `fill` would take five times as long.
+    // A loop, because `fill` takes five times as long for a few bytes.
     for (const end = this.#length + bytes; this.#length < end;) this.#bytes[this.#length++] = 0;
   }
 

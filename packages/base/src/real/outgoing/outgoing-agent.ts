@@ -41,7 +41,7 @@ export class OutgoingAgent extends Agent {
       const proxy = settings.proxyFor(new URL(`https://${authority}`));
       if (!proxy) return super.createConnection(secured, callback);
       openTunnel(proxy, { authority, settings, msMax: this.#proxyMsMax }).then(
-        // Node has made these options for `connectTls()`.
+        // Node has prepared these options for `connectTls()`.
         (socket) => callback?.(null, connectTls({ ...(secured as ConnectionOptions), socket })),
         (error: Error) => fail(callback, error),
       );

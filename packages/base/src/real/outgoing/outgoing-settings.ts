@@ -38,7 +38,8 @@ export class OutgoingSettings {
   trusting<Options extends Trust>(options: Options): Options & Trust {
     const { ca, secureContext, cert, pfx, rejectUnauthorized } = options;
     if (ca !== undefined || secureContext || rejectUnauthorized === false) return options;
-    // A context takes long to create, and one with a client certificate belongs to its user.
+    // Creating a context is slow, so one is shared. A context with a client certificate cannot be
+    // shared.
     if (cert !== undefined || pfx !== undefined) return { ...options, ca: [...this.authorities] };
     this.#context ??= createSecureContext({ ca: [...this.authorities] });
     return { ...options, secureContext: this.#context };

@@ -13,7 +13,7 @@ type Exclusion = (host: string, port: string) => boolean;
 
 const PORTS: Readonly<Record<string, string>> = { "http:": "80", "https:": "443" };
 
-/** Throws if a variable is no address of a proxy. */
+/** Throws if a variable is not a valid proxy address. */
 export function proxyChoice(env: Environment): ProxyChoice {
   const value = (name: string): string => env[name] || env[name.toLowerCase()] || "";
   const proxies: Readonly<Record<string, URL | undefined>> = {

@@ -18,7 +18,10 @@ const BUNDLES: readonly string[] = [
 ];
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** Since Node 22.15. On macOS and Windows the system's certificates are in no file. */
+/**
+ * Available since Node 22.15. Needed on macOS and Windows, which do not keep the system's
+ * certificates in a file.
+ */
 const { getCACertificates } = tls as {
   readonly getCACertificates?: (type: "system") => readonly string[];
 };

@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 
 /**
- * The system gives the ports from 32768 on to outgoing connections. One of them could take a port
- * before its program listens. Kubernetes' node ports begin at 30000.
+ * The port range. The system uses ports from 32768 on for outgoing connections, which could take a
+ * port before its program listens. Kubernetes' node ports begin at 30000.
  */
 const PORTS = { first: 20_000, end: 30_000 } as const;
 

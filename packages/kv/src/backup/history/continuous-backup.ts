@@ -31,8 +31,8 @@ export interface BackupOptions {
   /** Time between two snapshots. A restore reads the changes since one of them. */
   readonly snapshotMs: number;
   /**
-   * The backup can restore every moment of this last period. Files that only older moments need are
-   * removed. 0 keeps everything.
+   * Retention period: every moment within it can be restored. Files that only older moments need
+   * are removed. 0 keeps everything.
    */
   readonly keepMs: number;
   readonly signal: AbortSignal;
@@ -201,7 +201,7 @@ class Backup {
   }
 }
 
-/** Whether the store may answer later. */
+/** Whether the error is transient, so that a retry may succeed. */
 function isSilent(code: number): boolean {
   return code === StatusCode.unavailable || code === StatusCode.deadlineExceeded;
 }

@@ -33,8 +33,8 @@ export async function withBackup<T>(
   const restorable = findRestorable(files, recordsOf, atMs);
   const revision = revisionOf(restorable, { atMs, revision: asked });
   const bases = files.snapshots.filter((snapshot) => snapshot.revision <= revision);
-  // Prefers the last snapshot before that moment, because its users and roles are those of that
-  // moment, too.
+  // Prefers the last snapshot before the requested time, because it has the users and roles of that
+  // time.
   const base = bases.findLast(({ timeMs }) => timeMs <= (atMs ?? Infinity)) ?? bases.at(-1);
   if (!base) throw new Error(`${dir}: there is no snapshot up to revision ${revision}`);
   const file = await SnapshotFile.open(base.path).catch((error: unknown) => {

@@ -141,7 +141,10 @@ async function authMarkOf(path: string): Promise<string> {
   }
 }
 
-/** A text that changes with the users and roles. Enabling authentication makes no new auth revision. */
+/**
+ * A fingerprint of the users and roles. It includes `isEnabled`, because enabling authentication
+ * does not increment the auth revision.
+ */
 function authMark(revision: number, isEnabled: boolean): string {
   return `${revision} ${isEnabled}`;
 }

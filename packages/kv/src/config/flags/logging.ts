@@ -33,8 +33,8 @@ export interface LoggingConfig {
 const STANDARD_ERROR: ReadonlySet<string> = new Set(["default", "stderr", "systemd/journal"]);
 
 /**
- * The two levels above `error` in etcd define how the process ends. Our process ends in the same
- * way without them.
+ * Treats etcd's levels `panic` and `fatal` as `error`. In etcd they define how the process ends.
+ * Our process ends in the same way without them.
  */
 const LEVEL: FlagKind<LogLevel> = {
   parse: (text) =>

@@ -19,7 +19,7 @@ export interface MaintenanceConfig {
   readonly quotaBackendBytes: number;
   /** Default: old revisions are kept until a client compacts them. */
   readonly autoCompaction?: AutoCompaction | undefined;
-  /** Occasions on which members compare their data. Default: never. */
+  /** Policy for the members' data comparisons. Default: no comparisons. */
   readonly corruptCheck?: HashCheckPolicy | undefined;
   /** Whether a member that starts with data compares it with the others' in the background. Default: false. */
   readonly comparesAfterStart?: boolean | undefined;

@@ -48,7 +48,7 @@ export interface TlsFiles {
   readonly selfSignedYears?: number | undefined;
 }
 
-/** A later end could not be written in the usual date format of certificates. */
+/** Maximum validity. A later expiry date would not fit the usual date format of certificates. */
 const SELF_SIGNED_YEARS_MAX = 100;
 
 /** Returns undefined if no certificate is given or has to be created. Throws `ConfigError`. */

@@ -136,7 +136,7 @@ export class ClientSocket {
 
   sendAndEnd(streamId: number, parts: readonly Uint8Array[]): void {
     const last = parts.length - 1;
-    // In range by the loop.
+    // The loop's condition keeps `i` in range.
     for (let i = 0; i < last; i++) this.#connection.send(streamId, parts[i] as Uint8Array);
     // There is at least one part, the prefix.
     this.#connection.sendAndEnd(streamId, parts[last] as Uint8Array);

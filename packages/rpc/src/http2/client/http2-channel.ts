@@ -159,7 +159,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     this.deadlines.stop();
   }
 
-  // Requests from its calls
+  // Methods for the channel's calls
 
   monotonicMs(): number {
     return this.#clock.monotonicMs();
@@ -181,7 +181,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     this.#waiting.delete(call);
   }
 
-  // Events from its connections
+  // Events from the channel's connections
 
   onOpenable(socket: ClientSocket): void {
     for (const call of this.#waiting) {
@@ -259,7 +259,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   }
 
   /**
-   * The same wording as grpc-js: callers that retry writes use it to recognize calls that were
+   * Uses the same message as grpc-js. Callers that retry writes recognize by it that a call was
    * certainly not sent.
    */
   #unconnected(): RpcError {

@@ -99,7 +99,7 @@ export class RequestSender {
 
   #keep(parts: readonly Uint8Array[], bytes: number): void {
     if (this.#kept === undefined) return;
-    // Before there is a stream, everything is kept: see WAITING_BYTES_MAX.
+    // Before the call has a stream, all requests are kept. WAITING_BYTES_MAX limits them.
     if (this.#link !== undefined && this.#keptBytes + bytes > KEPT_BYTES_MAX) {
       this.#kept = undefined;
       return;

@@ -77,7 +77,7 @@ export function parseResponseEnd(fields: readonly HeaderField[]): RpcError | und
   const trailers = metadataOf(fields);
   const code = STATUS.test(status) ? Number(status) : -1;
   if (CODES.has(code)) {
-    // The check above ensures that it is in CODES.
+    // The check above ensures that the code is in CODES.
     return new RpcError(code as StatusCode, percentDecode(message), { trailers });
   }
   if (status !== "") {

@@ -29,8 +29,8 @@ export class ClientConnection extends Connection<ClientState> {
   }
 
   /**
-   * Whether a request can be sent now. If not, the event `openable` tells when to check again.
-   * After `draining` it never comes.
+   * Whether a request can be sent now. If not, the event `openable` tells when to check again. That
+   * event is never emitted after `draining`.
    */
   get canOpen(): boolean {
     return this.state.canOpen;

@@ -133,7 +133,7 @@ export abstract class ConnectionState<Event extends ServerEvent | ClientEvent> {
     }
   }
 
-  /** Counts a frame that does real work, which allows the peer some frames that do not. */
+  /** Counts a frame that does real work. Each such frame allows the peer a few idle frames. */
   work(): void {
     this.#allowances.idleFrames.work();
     this.#pings?.work();

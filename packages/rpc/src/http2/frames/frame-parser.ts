@@ -132,7 +132,7 @@ function frameAt(bytes: Uint8Array, start: number, end: number): Frame {
 function headerAt(bytes: Uint8Array, start: number): FrameHeader {
   const type = bytes[start + 3] as number; // The caller has checked that the header is complete.
   const flags = bytes[start + 4] as number; // The same applies here.
-  // The same applies here. The reserved bit is ignored (§4.1).
+  // The reserved bit is ignored (§4.1).
   const high = (bytes[start + 5] as number) & 0x7f;
   const streamId = (high << 24) | uint24At(bytes, start + 6);
   return { type, flags, streamId };

@@ -80,8 +80,8 @@ export class MessageReader {
   #hold(part: Uint8Array): void {
     const bytes = this.#heldBytes + part.length;
     if (bytes > this.#held.length) {
-      // Do not reserve the whole announced length: the sender must pay for it with data. A message
-      // of a hundred kilobytes, which arrives in frames of 16, is still moved only once.
+      // Do not reserve the whole announced length: memory grows only with the received data. A
+      // message of 100 KB that arrives in frames of 16 KB is still moved only once.
       const room = Math.min(this.#wanted, ROOM_FACTOR * bytes);
       const grown = uninitializedBytes(room);
       grown.set(this.#held.subarray(0, this.#heldBytes));

@@ -111,7 +111,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   start(first: Uint8Array): void {
     this.#socket.setNoDelay(true);
     shareReadBuffer(this.#socket);
-    // A plain array: a view of a Buffer costs half as much again, and a request has five views.
+    // Use a plain array: a view of a Buffer costs 50 % more, and a request needs five views.
     this.#socket.on("data", ({ buffer, byteOffset, length }: Buffer) =>
       this.#read(new Uint8Array(buffer, byteOffset, length)),
     );
@@ -150,7 +150,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#waiting.set(streamId, then);
   }
 
-  // Interface for the watch
+  // Interface for `TimeoutWatch`
 
   get isSetUp(): boolean {
     return this.connection.isSettingsAcked;
@@ -251,8 +251,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
     const { connection } = this;
     const socket = this.#socket;
     while (connection.hasOutput && !socket.writableNeedDrain && socket.writable) {
-      // Before more frames are created: the data of streams that have ended by now is in this
-      // output, or was in an earlier one.
+      // Collect the callbacks before more frames are created. All data of the streams that have
+      // ended is in this output or an earlier one.
       const told = this.#waiting.size > 0 ? this.#takeEnded() : undefined;
       this.#writer.write(connection.takeOutput());
       // The callback runs after all earlier bytes.
@@ -293,8 +293,8 @@ export class ServerSocket implements CallHost, WatchedConnection {
 }
 
 /**
- * Calls the callbacks. After an error of the socket it is unknown whether it still reads the data,
- * so they are not called.
+ * Runs the callbacks, unless the socket has failed. In that case the socket may still be reading
+ * the data.
  */
 function tell(told: readonly (() => void)[], error: Error | null | undefined): void {
   if (error) return;
