@@ -16,7 +16,7 @@ export function causeLines(log: readonly string[]): readonly string[] {
   const from = isAtEnd ? Math.min(last, tail) : tail;
   const told = all.slice(from, from + MAX_LINES);
   const first = told.findIndex((line) => ERROR.test(line));
-  return first < 0 ? told : told.slice(placeAbove(told, first));
+  return first < 0 ? told : told.slice(findPositionAbove(told, first));
 }
 
 /** A line that continues the message above it, for example in a list of problems. */
@@ -52,7 +52,8 @@ function withoutTraces(log: readonly string[]): readonly string[] {
     if (end?.test(line)) end = undefined;
     const cause = /^\s*(\[cause\]: .*)/.exec(line)?.[1];
     if (cause !== undefined) told.push(cause);
-    else if (!end && !TRACE.some((trace) => trace.test(line)) && !isAround(log, i)) told.push(line);
+    else if (!end && !TRACE.some((trace) => trace.test(line)) && !isBoilerplate(log, i))
+      told.push(line);
     end ??= endOfPart(line);
   }
   return told;
@@ -65,10 +66,10 @@ function endOfPart(line: string): RegExp | undefined {
   return /^\s+at .* \{$/.test(line) ? /^(?!\})\S/ : undefined;
 }
 
-function isAround(log: readonly string[], at: number): boolean {
+function isBoilerplate(log: readonly string[], at: number): boolean {
   const [above = "", line = ""] = log.slice(Math.max(0, at - 1), at + 1);
   // For a missing module, Node.js lists all modules that require it. The first one is enough.
-  return (REQUIRER.test(above) && REQUIRER.test(line)) || isSource(log, at);
+  return (REQUIRER.test(above) && REQUIRER.test(line)) || isSourceExcerpt(log, at);
 }
 
 const REQUIRER = /^- \//;
@@ -77,7 +78,7 @@ const REQUIRER = /^- \//;
  * Whether the line belongs to the source excerpt that Node.js prints above each error: the
  * position, the line and a mark below it.
  */
-function isSource(log: readonly string[], at: number): boolean {
+function isSourceExcerpt(log: readonly string[], at: number): boolean {
   const mark = log.slice(at, at + 3).findIndex((line) => MARK.test(line));
   const place = log.slice(Math.max(0, at + mark - 2), at + 1).find((line) => PLACE.test(line));
   if (mark < 0 || place === undefined) return false;
@@ -90,7 +91,7 @@ function isSource(log: readonly string[], at: number): boolean {
  * Index of the position above a syntax error, because the position is as important as the error
  * itself.
  */
-function placeAbove(told: readonly string[], at: number): number {
+function findPositionAbove(told: readonly string[], at: number): number {
   if (!SYNTAX_ERROR.test(told[at] ?? "")) return at;
   const place = told.slice(0, at).findLastIndex((line) => PLACE.test(line));
   return place < 0 ? at : place;

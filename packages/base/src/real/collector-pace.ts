@@ -28,13 +28,13 @@ export function keepCollectorPace(
 ): () => void {
   let set = 0;
   let timer: Timer;
-  const look = (): void => {
+  const adjustPace = (): void => {
     const percent = growthPercent(heapBytes());
     if (percent !== set) setFlagsFromString(`--heap-growing-percent=${percent}`);
     set = percent;
-    timer = clock.schedule(LOOK_INTERVAL_MS, look);
+    timer = clock.schedule(LOOK_INTERVAL_MS, adjustPace);
   };
-  look();
+  adjustPace();
   return () => {
     timer.cancel();
     if (set !== 0) setFlagsFromString("--heap-growing-percent=0");

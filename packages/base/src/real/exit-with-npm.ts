@@ -11,7 +11,7 @@ const LOOK_MS = 500;
 /** Calls `onEnd` once npm, or the shell between, has ended. Does not keep the process running. */
 export function exitWithNpm(onEnd: () => void): void {
   const { ppid } = process;
-  const npm = npmAbove(ppid);
+  const npm = findNpmPid(ppid);
   const timer = setInterval(() => {
     if (process.ppid === ppid && signalProcess(npm, 0)) return;
     clearInterval(timer);
@@ -24,7 +24,7 @@ export function exitWithNpm(onEnd: () => void): void {
  * The process id of npm: the shell's parent. Some shells replace themselves by the program, and npm
  * is then the parent itself.
  */
-function npmAbove(parent: number): number {
+function findNpmPid(parent: number): number {
   try {
     const words = ["-o", "ppid=,comm=", "-p", String(parent)];
     const said = execFileSync("ps", words, { encoding: "utf8" });

@@ -61,14 +61,14 @@ export function limitHeapGrowth(
   let grows = false;
   letGrow(grows);
   let before = 0;
-  const look = (): void => {
+  const checkLoad = (): void => {
     const now = cpuMicros();
     const isLoaded = now > START_MICROS && now - before > LOAD * LOOK_INTERVAL_MS * 1_000;
     if (isLoaded !== grows) letGrow(isLoaded);
     [grows, before] = [isLoaded, now];
-    timer = clock.schedule(LOOK_INTERVAL_MS, look);
+    timer = clock.schedule(LOOK_INTERVAL_MS, checkLoad);
   };
-  let timer: Timer = clock.schedule(LOOK_INTERVAL_MS, look);
+  let timer: Timer = clock.schedule(LOOK_INTERVAL_MS, checkLoad);
   return () => {
     timer.cancel();
     letGrow(true);

@@ -41,7 +41,7 @@ export class SocketWriter {
       const descriptor = this.#usableDescriptor();
       if (descriptor !== NO_DESCRIPTOR) written = writeSync(descriptor, text, null, "latin1");
     } catch (error) {
-      if (this.#hasFailed(error)) return;
+      if (this.#destroyOnFailure(error)) return;
     }
     this.#directBytes += written;
     if (written < text.length) this.#socket.write(text.slice(written), "latin1");
@@ -54,7 +54,7 @@ export class SocketWriter {
       const descriptor = this.#usableDescriptor();
       if (descriptor !== NO_DESCRIPTOR) written = writeParts(descriptor, parts);
     } catch (error) {
-      if (this.#hasFailed(error)) return;
+      if (this.#destroyOnFailure(error)) return;
     }
     this.#directBytes += written;
     let isCorked = false;
@@ -80,7 +80,7 @@ export class SocketWriter {
   }
 
   /** Destroys the socket, unless the error only says that the kernel has no room at the moment. */
-  #hasFailed(error: unknown): boolean {
+  #destroyOnFailure(error: unknown): boolean {
     if (hasCode(error, "EAGAIN") || hasCode(error, "ENOBUFS")) return false;
     this.#socket.destroy(error instanceof Error ? error : new Error(String(error)));
     return true;

@@ -21,11 +21,11 @@ export async function writeAll(
     if (written === bytesOf(rest)) return;
     // An almost full disk accepts only a part. The next attempt then reports the error.
     position += written;
-    rest = behind(rest, written);
+    rest = skipBytes(rest, written);
   }
 }
 
-function behind(parts: readonly Uint8Array[], count: number): Uint8Array[] {
+function skipBytes(parts: readonly Uint8Array[], count: number): Uint8Array[] {
   let skip = count;
   return parts.flatMap((part) => {
     const from = Math.min(skip, part.length);

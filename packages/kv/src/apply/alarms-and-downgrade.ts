@@ -61,14 +61,15 @@ export class AlarmsAndDowngrade {
 
   /** Returns the alarm that was raised or disarmed. Returns an empty list if nothing changed. */
   changeAlarm({ action, memberId, alarm }: AlarmRequest): readonly AlarmMember[] {
-    const isIt = (one: AlarmMember): boolean => one.memberId === memberId && one.alarm === alarm;
-    const known = this.#alarms.filter(isIt);
+    const isSameAlarm = (one: AlarmMember): boolean =>
+      one.memberId === memberId && one.alarm === alarm;
+    const known = this.#alarms.filter(isSameAlarm);
     if (action === AlarmAction.DEACTIVATE) {
       if (alarm === AlarmType.CORRUPT && this.#damaged.includes(memberId)) {
         this.#damaged = this.#damaged.filter((id) => id !== memberId);
         known.push({ memberId, alarm });
       }
-      this.#alarms = this.#alarms.filter((one) => !isIt(one));
+      this.#alarms = this.#alarms.filter((one) => !isSameAlarm(one));
       return known;
     }
     if (action !== AlarmAction.ACTIVATE || alarm === AlarmType.NONE) return [];

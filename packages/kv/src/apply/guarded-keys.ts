@@ -31,12 +31,12 @@ export class GuardedKeys {
    * The guarded keys plus the prefix without its final slash. A request for the prefix `/registry`
    * means `/registry/`, so it gets an error instead of an empty answer.
    */
-  readonly #named: ByteInterval;
+  readonly #namedInterval: ByteInterval;
 
   /** `prefix` must not be empty. */
   constructor(prefix: string) {
     this.#keys = withPrefix(prefix);
-    this.#named = withPrefix(prefix.replace(/(.)\/$/s, "$1"));
+    this.#namedInterval = withPrefix(prefix.replace(/(.)\/$/s, "$1"));
     const { start, end } = this.#keys;
     this.range = { start: toBinaryString(start), end: toBinaryString(end) };
   }
@@ -46,7 +46,7 @@ export class GuardedKeys {
    * guarded keys. Throws `StoreError` if the request names guarded keys.
    */
   hiddenFrom(asked: Asked): KeyRange | undefined {
-    switch (this.#reach(asked)) {
+    switch (this.#classifyRange(asked)) {
       case "none":
         return undefined;
       case "some":
@@ -57,16 +57,17 @@ export class GuardedKeys {
   }
 
   names(asked: Asked): boolean {
-    return this.#reach(asked) === "named";
+    return this.#classifyRange(asked) === "named";
   }
 
-  #reach({ key, rangeEnd }: Asked): "none" | "some" | "named" {
+  #classifyRange({ key, rangeEnd }: Asked): "none" | "some" | "named" {
     if (startsWithBytes(key, this.#keys.start)) return "named";
     if (rangeEnd.length === 0) return "none";
     const isOpen = rangeEnd.length === 1 && rangeEnd[0] === 0;
     const isBeyond = (bytes: Uint8Array): boolean => isOpen || compareBytes(rangeEnd, bytes) > 0;
     if (compareBytes(key, this.#keys.start) > 0 || !isBeyond(this.#keys.start)) return "none";
-    const isNamed = compareBytes(key, this.#named.start) >= 0 && !isBeyond(this.#named.end);
+    const isNamed =
+      compareBytes(key, this.#namedInterval.start) >= 0 && !isBeyond(this.#namedInterval.end);
     return isNamed ? "named" : "some";
   }
 

@@ -118,7 +118,7 @@ export class RangeCursor {
     const { index } = store;
     this.#range = keyRange(index.textOf(request.key), index.textOf(request.rangeEnd));
     this.#next = this.#range.start;
-    if (hidden) this.#hide(hidden);
+    if (hidden) this.#excludeHidden(hidden);
     this.#isFiltered = isFiltered(request);
     this.#limit = request.countOnly ? 0 : limitOf(request);
     const isDescending = request.sortOrder === SortOrder.DESCEND;
@@ -132,7 +132,7 @@ export class RangeCursor {
         : undefined;
   }
 
-  #hide(hidden: KeyRange): void {
+  #excludeHidden(hidden: KeyRange): void {
     const [first, second] = without(this.#range, hidden);
     this.#range = first ?? { start: "", end: "" };
     this.#next = first?.start;
@@ -151,7 +151,7 @@ export class RangeCursor {
   step(): boolean {
     this.#stepKeys = this.#stepBytes = 0;
     try {
-      this.#checkLoads();
+      this.#checkAfterSnapshot();
       if (this.#next !== undefined) this.#visit(this.#next);
       if (this.#next === undefined && this.#sorter) this.#takeSorted(this.#sorter);
     } catch (error) {
@@ -199,7 +199,7 @@ export class RangeCursor {
   }
 
   /** Throws if a snapshot has replaced the store and the cursor's revision is compacted in it. */
-  #checkLoads(): void {
+  #checkAfterSnapshot(): void {
     const { loads, compactRevision } = this.#store;
     if (loads !== this.#loads && this.#oldestRevision < compactRevision) {
       throw new StoreError("compacted");
@@ -207,7 +207,7 @@ export class RangeCursor {
   }
 
   /** Counts one more key for this step. Returns false if the step has no room for it. */
-  #spend(): boolean {
+  #tryCountKey(): boolean {
     return this.#stepKeys++ < STEP_KEYS && this.#stepBytes < STEP_BYTES;
   }
 
@@ -222,7 +222,7 @@ export class RangeCursor {
     this.#next = undefined;
     if (this.#hasEnough) return;
     this.#store.index.forEach(range, (key, history) => {
-      if (!this.#spend()) {
+      if (!this.#tryCountKey()) {
         this.#next = key;
         return true;
       }
@@ -260,7 +260,7 @@ export class RangeCursor {
   }
 
   #takeSorted(sorter: KeySorter): void {
-    while (this.#spend()) {
+    while (this.#tryCountKey()) {
       if (sorter.sortOne()) continue;
       const key = sorter.takeFirst();
       if (key === undefined) {

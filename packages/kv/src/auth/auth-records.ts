@@ -63,7 +63,7 @@ export class AuthRecords {
       const [key] = pair;
       if (key[0] !== SPACE_AUTH) continue;
       const record = read(pair);
-      this.#count(key, encoded(record));
+      this.#count(key, encodeRecord(record));
       yield record;
     }
   }
@@ -112,7 +112,7 @@ function read(pair: readonly [key: Uint8Array, value: Uint8Array]): AuthRecord {
   }
 }
 
-function encoded({ kind, value }: AuthRecord): Uint8Array {
+function encodeRecord({ kind, value }: AuthRecord): Uint8Array {
   switch (kind) {
     case "user":
       return User.encode(value);

@@ -79,11 +79,11 @@ export class AuthStore {
 
   /** Sorted by bytes, as in etcd. */
   userNames(): string[] {
-    return sorted(this.#users.keys());
+    return sortNames(this.#users.keys());
   }
 
   roleNames(): string[] {
-    return sorted(this.#roles.keys());
+    return sortNames(this.#roles.keys());
   }
 
   /** Returns undefined if the role does not exist. */
@@ -227,7 +227,7 @@ export class AuthStore {
     // The role `root` exists even if nobody has added it.
     if (role !== ROOT) this.#existingRole(role);
     if (user.roles.includes(role)) return false;
-    this.#putUser({ ...user, roles: sorted([...user.roles, role]) });
+    this.#putUser({ ...user, roles: sortNames([...user.roles, role]) });
     return true;
   }
 
@@ -323,7 +323,7 @@ function isRange({ key, rangeEnd }: KeysOf): boolean {
   return end === "" || end === "\0" || end > toBinaryString(key);
 }
 
-function sorted(names: Iterable<string>): string[] {
+function sortNames(names: Iterable<string>): string[] {
   return [...names].toSorted((a, b) =>
     toBinaryString(encodeUtf8(a)) < toBinaryString(encodeUtf8(b)) ? -1 : 1,
   );

@@ -33,7 +33,7 @@ export class KeySpans {
     for (const range of ranges.toSorted((a, b) => (a.start < b.start ? -1 : 1))) {
       const last = spans.at(-1);
       if (last && (last.end === undefined || range.start <= last.end)) {
-        spans[spans.length - 1] = { start: last.start, end: later(last.end, range.end) };
+        spans[spans.length - 1] = { start: last.start, end: laterEnd(last.end, range.end) };
       } else {
         spans.push(range);
       }
@@ -62,7 +62,7 @@ export class KeySpans {
 }
 
 /** Returns the later of two range ends. Undefined means the end of the key space. */
-function later(a: string | undefined, b: string | undefined): string | undefined {
+function laterEnd(a: string | undefined, b: string | undefined): string | undefined {
   if (a === undefined || b === undefined) return undefined;
   return a > b ? a : b;
 }

@@ -32,15 +32,15 @@ export class Passwords {
         `the password has ${bytes} bytes, expected at most ${PASSWORD_BYTES_MAX}`,
       );
     }
-    return await this.#inTurn(async () => await (await bcrypt()).hash(password, this.#cost));
+    return await this.#runLimited(async () => await (await bcrypt()).hash(password, this.#cost));
   }
 
   async matches(password: string, hash: string): Promise<boolean> {
     if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) return false;
-    return await this.#inTurn(async () => await (await bcrypt()).compare(password, hash));
+    return await this.#runLimited(async () => await (await bcrypt()).compare(password, hash));
   }
 
-  async #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  async #runLimited<T>(work: () => Promise<T>): Promise<T> {
     if (this.#running >= RUNNING_MAX) {
       if (this.#waiting.length >= WAITING_MAX) throw new StoreError("tooManyRequests");
       await new Promise<void>((resolve) => this.#waiting.push(resolve));

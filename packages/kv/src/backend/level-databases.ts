@@ -73,7 +73,7 @@ async function truncateLog(dir: string): Promise<void> {
     if (i < names.length - 1) {
       throw new Error(`${path} is damaged at offset ${end} of ${log.length}, with a log behind it`);
     }
-    await exclusively(dir, async () => {
+    await runWithLock(dir, async () => {
       await truncate(path, end);
       await syncPath(path);
     });
@@ -85,7 +85,7 @@ async function truncateLog(dir: string): Promise<void> {
  * open it. LevelDB locks the file `LOCK` itself, regardless of its name. So it is enough to open a
  * temporary database whose `LOCK` is a hard link to the same file.
  */
-async function exclusively(dir: string, action: () => Promise<void>): Promise<void> {
+async function runWithLock(dir: string, action: () => Promise<void>): Promise<void> {
   const probe = `${dir}.lock`;
   await rm(probe, { recursive: true, force: true });
   await mkdir(probe, { mode: 0o700 });

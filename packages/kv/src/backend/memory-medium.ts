@@ -77,7 +77,7 @@ export class MemoryMedium implements StateMedium {
     return {
       mark: this.get(APPLIED_MARK_KEY),
       group: this.get(GROUP_KEY),
-      chunks: encodeSnapshot(inOne(pairs)),
+      chunks: encodeSnapshot(asSingleBatch(pairs)),
       close: async () => {},
     };
   }
@@ -115,6 +115,6 @@ export class MemoryMedium implements StateMedium {
   }
 }
 
-async function* inOne(pairs: readonly Pair[]): AsyncGenerator<readonly Pair[]> {
+async function* asSingleBatch(pairs: readonly Pair[]): AsyncGenerator<readonly Pair[]> {
   yield pairs;
 }

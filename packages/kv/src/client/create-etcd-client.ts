@@ -77,9 +77,10 @@ export function createEtcdClient(
   { clock }: { readonly clock: Clock },
 ): EtcdClient {
   const { endpoints = [], channels, tls, transport, user, patience, maxResponseBytes } = options;
-  const signedIn = (channel: Channel): Channel => (user ? new UserChannel(channel, user) : channel);
+  const withLogin = (channel: Channel): Channel =>
+    user ? new UserChannel(channel, user) : channel;
   const connect = (endpoint: string): Channel =>
-    signedIn(
+    withLogin(
       createChannel({
         endpoint,
         transport,
@@ -89,7 +90,7 @@ export function createEtcdClient(
       }),
     );
   const { prefersLeader = false } = options;
-  const ends = new Endpoints(channels?.map(signedIn) ?? endpoints, {
+  const ends = new Endpoints(channels?.map(withLogin) ?? endpoints, {
     clock,
     connect,
     // The leader search runs only after an election. A client that left a slow leader would

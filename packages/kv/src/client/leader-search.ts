@@ -41,7 +41,7 @@ export class LeaderSearch {
   /** Never rejects. If no leader answers, the client stays at its endpoint. */
   async #search(term: number): Promise<void> {
     const { all } = this.#endpoints;
-    const found = (await Promise.all(all.map(leads))).find(({ isLeader }) => isLeader);
+    const found = (await Promise.all(all.map(fetchLeaderStatus))).find(({ isLeader }) => isLeader);
     if (!found) {
       this.#notBeforeMs = this.#clock.monotonicMs() + AGAIN_MS;
       return;
@@ -57,7 +57,7 @@ interface Standing {
   readonly isLeader: boolean;
 }
 
-async function leads(channel: Channel): Promise<Standing> {
+async function fetchLeaderStatus(channel: Channel): Promise<Standing> {
   try {
     const options = { timeoutMs: ANSWER_LIMIT_MS };
     const { status } = MaintenanceService.methods;

@@ -63,7 +63,7 @@ export class Queue {
     const key = concatBytes([this.#prefix, encodeUtf8(owner.toString(16))]);
     const { header, succeeded, responses } = await this.#store.txn(
       {
-        compare: [madeIn(key, 0)],
+        compare: [compareCreateRevision(key, 0)],
         success: [putOp({ key, value, lease: owner })],
         failure: [{ request: { kind: "requestRange", value: RangeRequest.create({ key }) } }],
       },
@@ -177,7 +177,10 @@ export function setValue(
   { key, revision, lease }: Place,
   value: Uint8Array,
 ): Promise<TxnResponse> {
-  return store.txn({ compare: [madeIn(key, revision)], success: [putOp({ key, value, lease })] });
+  return store.txn({
+    compare: [compareCreateRevision(key, revision)],
+    success: [putOp({ key, value, lease })],
+  });
 }
 
 /** Deletes the key, unless another owner has created it again. */
@@ -187,12 +190,12 @@ export function leave(
 ): Promise<TxnResponse> {
   const value = DeleteRangeRequest.create({ key });
   return store.txn({
-    compare: [madeIn(key, revision)],
+    compare: [compareCreateRevision(key, revision)],
     success: [{ request: { kind: "requestDeleteRange", value } }],
   });
 }
 
-function madeIn(key: Uint8Array, revision: number): Compare {
+function compareCreateRevision(key: Uint8Array, revision: number): Compare {
   return Compare.create({
     key,
     target: CompareTarget.CREATE,

@@ -60,7 +60,7 @@ const TELL_AGAIN_MS = 60_000;
 export class Bootstrap implements Gate {
   readonly #options: BootstrapOptions;
   readonly #answers = new Map<string, BootstrapAnswer>();
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #tasks: TaskGroup;
   readonly #opened: Promise<void>;
   readonly #admitted: Promise<void>;
@@ -112,7 +112,7 @@ export class Bootstrap implements Gate {
 
   /** Called when the other members can reach this one, because they will ask it in turn. */
   start(): void {
-    if (this.#over.signal.aborted) return; // All other members have already asked this one.
+    if (this.#abortController.signal.aborted) return; // All other members have already asked this one.
     const { identity, clock, logger } = this.#options;
     const peers = identity.members.filter(({ id }) => id !== identity.memberId);
     for (const peer of peers) this.#tasks.run(`ask ${peer.name}`, () => this.#queryPeer(peer));
@@ -134,7 +134,7 @@ export class Bootstrap implements Gate {
 
   async #queryPeer(peer: MemberIdentity): Promise<void> {
     const { identity, connectPeer, clock } = this.#options;
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     const channel = connectPeer(peer);
     if (!channel) return;
     const backoff = new Backoff(RETRY);
@@ -153,7 +153,7 @@ export class Bootstrap implements Gate {
   }
 
   #decide(): void {
-    if (this.#over.signal.aborted) return;
+    if (this.#abortController.signal.aborted) return;
     const decision = decideBootstrap(this.#question);
     if (decision.kind === "wait") return;
     this.#end();
@@ -194,7 +194,7 @@ export class Bootstrap implements Gate {
   }
 
   #end(): void {
-    this.#over.abort(new Error("the question is answered"));
+    this.#abortController.abort(new Error("the question is answered"));
     for (const timer of this.#timers) timer.cancel();
   }
 

@@ -46,16 +46,16 @@ export function identify(config: StoreConfig): ClusterIdentity {
 
 function memberIdOf(peerUrls: readonly string[], token: string): bigint {
   const urls = peerUrls.map((url) => url.replace(/^https:/, "http:"));
-  return firstEight(Buffer.from(urls.toSorted().join("") + token));
+  return hashToId(Buffer.from(urls.toSorted().join("") + token));
 }
 
 function clusterIdOf(members: readonly MemberIdentity[]): bigint {
   const bytes = Buffer.alloc(8 * members.length);
   members.forEach((member, i) => bytes.writeBigUInt64BE(member.id, 8 * i));
-  return firstEight(bytes);
+  return hashToId(bytes);
 }
 
-function firstEight(bytes: Buffer): bigint {
+function hashToId(bytes: Buffer): bigint {
   return createHash("sha1").update(bytes).digest().readBigUInt64BE(0);
 }
 

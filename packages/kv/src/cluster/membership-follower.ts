@@ -50,8 +50,8 @@ export class MembershipFollower {
   readonly #options: MembershipFollowerOptions;
   readonly #tasks: TaskGroup;
   #recorded: Promise<void> = Promise.resolve();
-  #leaving: Timer | undefined;
-  #confirming: Timer | undefined;
+  #leaveTimer: Timer | undefined;
+  #confirmTimer: Timer | undefined;
   #isOutside = false;
 
   constructor(options: MembershipFollowerOptions) {
@@ -88,8 +88,8 @@ export class MembershipFollower {
   }
 
   async close(): Promise<void> {
-    this.#leaving?.cancel();
-    this.#confirming?.cancel();
+    this.#leaveTimer?.cancel();
+    this.#confirmTimer?.cancel();
     await this.#tasks.settled();
   }
 
@@ -114,7 +114,7 @@ export class MembershipFollower {
     const { clock, membership, raft } = this.#options;
     const { leaving, confState } = membership;
     const [memberId] = confState.voters;
-    const isDue = leaving !== undefined && memberId !== undefined && !this.#confirming;
+    const isDue = leaving !== undefined && memberId !== undefined && !this.#confirmTimer;
     if (!isDue || raft.status().role !== "leader") return;
     try {
       const context = MemberChange.encode({ memberId, peerUrls: [], requestId: 0 });
@@ -122,8 +122,8 @@ export class MembershipFollower {
     } catch (error) {
       if (!(error instanceof ProposalRefusedError)) throw error;
     }
-    this.#confirming = clock.schedule(RETRY_MS, () => {
-      this.#confirming = undefined;
+    this.#confirmTimer = clock.schedule(RETRY_MS, () => {
+      this.#confirmTimer = undefined;
       this.#confirmRemoval();
     });
   }
@@ -138,8 +138,8 @@ export class MembershipFollower {
   leave(): void {
     this.#endService();
     const { clock, raft, identity, disk, onFatal } = this.#options;
-    this.#leaving ??= clock.schedule(LAST_WORDS_MS, () => {
-      this.#leaving = undefined;
+    this.#leaveTimer ??= clock.schedule(LAST_WORDS_MS, () => {
+      this.#leaveTimer = undefined;
       const { role, lastIndex } = raft.status();
       if (role === "leader") return this.leave();
       this.#tasks.run("leave", async () => {

@@ -51,7 +51,7 @@ export function nodeMemberDisk(
     readIdentity: () => readText(identityFile),
     writeIdentity: (text) => writeDurably(identityFile, text),
     ...logIn(nodeLogFiles(logDir, { mayBlock })),
-    room: () => roomFor(root, [identityFile, storeDir, logDir]),
+    room: () => measureDiskSpace(root, [identityFile, storeDir, logDir]),
     saveReplaced: (state) => saveReplacedState(member, state),
   };
 }
@@ -65,7 +65,7 @@ async function prepare(dir: {
   readonly identityFile: string;
   readonly folders: readonly string[];
 }): Promise<void> {
-  await refuseOriginal(dir.root, dir.member);
+  await refuseEtcdDataDir(dir.root, dir.member);
   try {
     if (dir.walDir !== undefined) {
       const isKnown = (await readText(dir.identityFile)) !== undefined;
@@ -83,7 +83,7 @@ async function prepare(dir: {
 }
 
 /** Called before anything is written to the directory. */
-async function refuseOriginal(root: string, member: string): Promise<void> {
+async function refuseEtcdDataDir(root: string, member: string): Promise<void> {
   const names: readonly string[] = await readdir(member).catch((error: unknown) => {
     if (hasCode(error, "ENOENT") || hasCode(error, "ENOTDIR")) return [];
     throw error;
@@ -107,7 +107,7 @@ async function openMedium(
     return await LevelBackend.open({
       ...options,
       blockFiles: { fileBytesMax },
-      freeBytes: async () => (await roomFor(dir.root, [])).freeBytes,
+      freeBytes: async () => (await measureDiskSpace(dir.root, [])).freeBytes,
       dir: dir.storeDir,
       databases: levelDatabases,
     });
@@ -125,7 +125,7 @@ async function openMedium(
  * The folders in `needed` exist from the start. If one has been removed, the process could still
  * write to its open files, but nobody would find them again.
  */
-async function roomFor(root: string, needed: readonly string[]): Promise<DiskReserve> {
+async function measureDiskSpace(root: string, needed: readonly string[]): Promise<DiskReserve> {
   try {
     const [room] = await Promise.all([diskSpace(root), ...needed.map(exists)]);
     return room;

@@ -20,7 +20,7 @@ interface SeparateLog {
 /** Rejects with `DataDirError` if the log is at another location or the folder belongs to another member. */
 export async function useWalDir({ usual, wanted, isKnown }: SeparateLog): Promise<void> {
   const target = resolve(wanted);
-  const current = await whereIs(usual);
+  const current = await findLogLocation(usual);
   if (current === target) return;
   if (current !== undefined) {
     throw new DataDirError(
@@ -40,7 +40,7 @@ export async function useWalDir({ usual, wanted, isKnown }: SeparateLog): Promis
 }
 
 /** Returns undefined if there is no log yet. */
-async function whereIs(usual: string): Promise<string | undefined> {
+async function findLogLocation(usual: string): Promise<string | undefined> {
   try {
     const stats = await lstat(usual);
     if (stats.isSymbolicLink()) return resolve(dirname(usual), await readlink(usual));

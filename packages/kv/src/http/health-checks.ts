@@ -58,14 +58,14 @@ const linearizableRead: Check = async (source) => {
   const { clock, electionTimeoutMs } = source;
   let timer: Timer | undefined;
   const hopeless = new Promise<never>((_resolve, reject) => {
-    const look = (waitedMs: number): void => {
+    const checkMember = (waitedMs: number): void => {
       const trouble = source.diskTrouble();
       if (trouble !== undefined) reject(new Error(trouble));
       else if (waitedMs >= electionTimeoutMs && !source.hasLeader())
         reject(new StoreError("noLeader"));
-      else timer = clock.schedule(LOOK_MS, () => look(waitedMs + LOOK_MS));
+      else timer = clock.schedule(LOOK_MS, () => checkMember(waitedMs + LOOK_MS));
     };
-    look(0);
+    checkMember(0);
   });
   try {
     await (timer ? Promise.race([hopeless, source.read({ serializable: false })]) : hopeless);

@@ -61,7 +61,7 @@ export function createHttpHandler(options: HttpHandlerOptions): HttpHandler {
       (answer) => answer && send(request, response, answer),
       (error: unknown) => {
         options.logger.error("HTTP request failed", { error: errorText(error) });
-        send(request, response, plain(500, "Internal Server Error\n"));
+        send(request, response, plainAnswer(500, "Internal Server Error\n"));
       },
     );
   };
@@ -116,19 +116,19 @@ class Routes {
   /** Returns undefined if another component has already taken over the response. */
   async answer(request: HttpRequest, response: HttpResponse): Promise<Answer | undefined> {
     const url = parseUrl(request.url);
-    if (!url) return plain(400, "400 Bad Request\n");
+    if (!url) return plainAnswer(400, "400 Bad Request\n");
     const [, first = "", check] = url.pathname.split("/");
     const { client, metricsAccess } = this.#options;
     const isListed = HTTP_ROUTES.some((route) => `${url.pathname}/`.startsWith(`${route}/`));
     const website =
       client?.access.refusalOfWebsite(request) ?? metricsAccess?.refusalAtMetrics(request);
-    if (website !== undefined) return plain(403, `${website}\n`);
+    if (website !== undefined) return plainAnswer(403, `${website}\n`);
     if (client) {
       const refusal = client.access.admit(request, response);
-      if (refusal !== undefined) return plain(421, refusal);
+      if (refusal !== undefined) return plainAnswer(421, refusal);
       if (request.method === "OPTIONS") return { status: 200, contentType: TEXT, body: "" };
     }
-    if (!isListed) return plain(404, "404 page not found\n");
+    if (!isListed) return plainAnswer(404, "404 page not found\n");
     if (client) {
       if (client.gateway && GATEWAY_PATH.test(url.pathname)) {
         const path = url.pathname.replace(GATEWAY_PATH, "/v3");
@@ -138,7 +138,7 @@ class Routes {
           // open one only if it may also read responses.
           const isForeign = request.headers["origin"] !== undefined;
           if (isForeign && !response.hasHeader("access-control-allow-origin")) {
-            return plain(403, "This origin is not allowed (--cors)\n");
+            return plainAnswer(403, "This origin is not allowed (--cors)\n");
           }
           await answerOverSocket(path, request, { gateway, ...sockets });
           return undefined;
@@ -148,7 +148,10 @@ class Routes {
       }
       if (client.profiles && url.pathname.startsWith(PROFILES_PATH)) {
         if (!client.access.mayProfile(request)) {
-          return plain(403, "Profiles of a store with guarded keys need a client certificate\n");
+          return plainAnswer(
+            403,
+            "Profiles of a store with guarded keys need a client certificate\n",
+          );
         }
         return onlyGet(request) ?? (await profile(client.profiles, url));
       }
@@ -167,7 +170,7 @@ class Routes {
         return onlyGet(request) ?? this.#probe(first, url, check);
       }
     }
-    return plain(404, "404 page not found\n");
+    return plainAnswer(404, "404 page not found\n");
   }
 
   async #health(url: URL): Promise<Answer> {
@@ -182,7 +185,7 @@ class Routes {
       return { status: 200, contentType: TEXT, body };
     }
     this.#failures.increment();
-    return plain(503, `${body}\n`);
+    return plainAnswer(503, `${body}\n`);
   }
 
   async #probe(probe: Probe, url: URL, check: string | undefined): Promise<Answer> {
@@ -195,10 +198,10 @@ class Routes {
     if (isComplete || !result.healthy)
       this.#report(url.pathname, result.healthy ? "" : result.lines);
     if (!result.healthy) {
-      return plain(503, `${result.lines}\n`);
+      return plainAnswer(503, `${result.lines}\n`);
     }
     const verbose = url.searchParams.has("verbose") ? result.lines : "";
-    return plain(200, `${verbose}ok\n`);
+    return plainAnswer(200, `${verbose}ok\n`);
   }
 
   /**
@@ -247,15 +250,19 @@ class Routes {
 
 async function profile(profiles: Profiles, url: URL): Promise<Answer> {
   const name = url.pathname.slice(PROFILES_PATH.length);
-  if (name === "") return plain(200, "profile?seconds=30  (.cpuprofile)\nheap  (.heapprofile)\n");
-  if (name !== "profile" && name !== "heap") return plain(404, `Unknown profile: ${name}\n`);
+  if (name === "")
+    return plainAnswer(200, "profile?seconds=30  (.cpuprofile)\nheap  (.heapprofile)\n");
+  if (name !== "profile" && name !== "heap") return plainAnswer(404, `Unknown profile: ${name}\n`);
   const text = url.searchParams.get("seconds") ?? String(PROFILE_SECONDS.usual);
   const seconds = Number(text);
   if (!(seconds > 0 && seconds <= PROFILE_SECONDS.most)) {
-    return plain(400, `seconds is ${text}, expected a number up to ${PROFILE_SECONDS.most}\n`);
+    return plainAnswer(
+      400,
+      `seconds is ${text}, expected a number up to ${PROFILE_SECONDS.most}\n`,
+    );
   }
   const found = name === "heap" ? await profiles.heap() : await profiles.processor(seconds * 1_000);
-  if (found === undefined) return plain(503, "Another profile is being taken\n");
+  if (found === undefined) return plainAnswer(503, "Another profile is being taken\n");
   const file = name === "heap" ? "store.heapprofile" : "store.cpuprofile";
   const headers = { "content-disposition": `attachment; filename="${file}"` };
   return { status: 200, contentType: "application/json", body: found, headers };
@@ -267,10 +274,10 @@ function json(value: unknown): Answer {
 
 function onlyGet(request: HttpRequest): Answer | undefined {
   if (request.method === "GET" || request.method === "HEAD") return undefined;
-  return { ...plain(405, "Method Not Allowed\n"), headers: { ...NO_SNIFF, allow: "GET" } };
+  return { ...plainAnswer(405, "Method Not Allowed\n"), headers: { ...NO_SNIFF, allow: "GET" } };
 }
 
-function plain(status: number, body: string): Answer {
+function plainAnswer(status: number, body: string): Answer {
   return { status, contentType: TEXT, body, headers: NO_SNIFF };
 }
 

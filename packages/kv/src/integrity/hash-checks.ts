@@ -42,7 +42,7 @@ const AFTER_START_MS = [5_000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_0
 
 export class HashChecks {
   readonly #options: HashChecksOptions;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #tasks: TaskGroup;
 
   constructor(options: HashChecksOptions) {
@@ -52,10 +52,10 @@ export class HashChecks {
 
   start(): void {
     const { policy, compactRevision } = this.#options;
-    if (policy.intervalMs > 0) this.#each(policy.intervalMs, () => true);
+    if (policy.intervalMs > 0) this.#runPeriodically(policy.intervalMs, () => true);
     if (policy.compactionMs === 0) return;
     let seen = 0;
-    this.#each(policy.compactionMs, () => {
+    this.#runPeriodically(policy.compactionMs, () => {
       const revision = compactRevision();
       const isNew = revision !== seen;
       seen = revision;
@@ -70,7 +70,7 @@ export class HashChecks {
       let why = "no majority has answered";
       for (const pauseMs of AFTER_START_MS) {
         await this.#pause(pauseMs);
-        if (this.#over.signal.aborted) return;
+        if (this.#abortController.signal.aborted) return;
         try {
           await upToDate();
           if (hasMajority(await this.#checkNow({ mayStopWrites: false }))) return;
@@ -83,7 +83,7 @@ export class HashChecks {
   }
 
   async close(): Promise<void> {
-    this.#over.abort(new Error("this member is closed"));
+    this.#abortController.abort(new Error("this member is closed"));
     await this.#tasks.settled();
   }
 
@@ -93,7 +93,7 @@ export class HashChecks {
     if (!policy.isInitial) return;
     const endMs = clock.monotonicMs() + INITIAL_MS;
     let why = "no majority has answered";
-    while (clock.monotonicMs() < endMs && !this.#over.signal.aborted) {
+    while (clock.monotonicMs() < endMs && !this.#abortController.signal.aborted) {
       try {
         await this.#options.upToDate();
         if (hasMajority(await this.#checkNow())) return;
@@ -105,16 +105,16 @@ export class HashChecks {
     logger.warn("this member serves clients although its data could not be compared", { why });
   }
 
-  #each(intervalMs: number, isDue: () => boolean): void {
+  #runPeriodically(intervalMs: number, isDue: () => boolean): void {
     this.#tasks.run("check hashes", async () => {
       for (;;) {
         await this.#pause(intervalMs);
-        if (this.#over.signal.aborted) return;
+        if (this.#abortController.signal.aborted) return;
         if (!this.#options.mayJudge() || !isDue()) continue;
         try {
           await this.#checkNow();
         } catch (error) {
-          if (this.#over.signal.aborted) return;
+          if (this.#abortController.signal.aborted) return;
           this.#options.logger.warn("members' data not compared", { error: errorText(error) });
         }
       }
@@ -159,7 +159,7 @@ export class HashChecks {
 
   async #pause(ms: number): Promise<void> {
     // The delay ends early only when the member closes.
-    await sleep(this.#options.clock, ms, this.#over.signal);
+    await sleep(this.#options.clock, ms, this.#abortController.signal);
   }
 }
 

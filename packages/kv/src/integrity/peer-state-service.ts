@@ -64,12 +64,12 @@ export const NO_SUCH_REVISION = -1;
 
 export function createPeerStateService(state: PeerState): ServiceImplementation {
   const { hashState, machine, reads, applied } = state;
-  const checkSound = (): void => {
+  const checkNotDamaged = (): void => {
     if (state.isDamaged()) throw new StoreError("corrupt");
   };
   return implement(PeerStateService, {
     hash: async (request) => {
-      checkSound();
+      checkNotDamaged();
       // Everything that the asking member has applied is committed. This member catches up with it
       // first.
       await reads.wait();
@@ -82,13 +82,13 @@ export function createPeerStateService(state: PeerState): ServiceImplementation 
       }
     },
     served: async ({ comparisonId }) => {
-      checkSound();
+      checkNotDamaged();
       await reads.wait();
       return await state.servedAt(comparisonId);
     },
     image: async function* ({ index }) {
       await applied.waitFor(index);
-      checkSound();
+      checkNotDamaged();
       const snapshot = await machine.openSnapshot();
       try {
         const { voters, learners = [] } = snapshot.confState;

@@ -38,7 +38,7 @@ const SILENCE_MS = 30_000;
 
 export class Repair {
   readonly #options: RepairOptions;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   readonly #tasks: TaskGroup;
   #isRunning = false;
 
@@ -60,14 +60,19 @@ export class Repair {
   /** Called after each batch of applied entries. */
   applied(): void {
     const { declarations, memberId, refillable } = this.#options;
-    if (declarations.damaged.length === 0 || this.#isRunning || this.#over.signal.aborted) return;
+    if (
+      declarations.damaged.length === 0 ||
+      this.#isRunning ||
+      this.#abortController.signal.aborted
+    )
+      return;
     if (!declarations.damaged.includes(memberId)) return;
     refillable.hold();
     this.#begin();
   }
 
   async close(): Promise<void> {
-    this.#over.abort(new Error("this member is closed"));
+    this.#abortController.abort(new Error("this member is closed"));
     this.#options.refillable.close();
     await this.#tasks.settled();
   }
@@ -83,7 +88,7 @@ export class Repair {
 
   async #repair(): Promise<void> {
     const { logger, clock, refillable, memberId, declarations } = this.#options;
-    const { signal } = this.#over;
+    const { signal } = this.#abortController;
     logger.warn(
       "this member's data is damaged: restoring it from other members before serving clients again",
     );
@@ -118,10 +123,10 @@ export class Repair {
   async #saveState(): Promise<void> {
     const { saveState, logger } = this.#options;
     try {
-      const file = await saveState(this.#over.signal);
+      const file = await saveState(this.#abortController.signal);
       if (file !== undefined) logger.warn("this member's own data is kept as a snapshot", { file });
     } catch (error) {
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       logger.error("this member's own data is replaced without a copy", {
         error: errorText(error),
       });
@@ -141,7 +146,7 @@ export class Repair {
         if (error instanceof StateError) throw error.cause;
         refusals.push(`${idText(id)}: ${errorText(error)}`);
       }
-      if (this.#over.signal.aborted || !refillable.isHeld) return true;
+      if (this.#abortController.signal.aborted || !refillable.isHeld) return true;
     }
     if (isTold)
       logger.warn("no other member can provide an image yet", { why: refusals.join("; ") });
@@ -154,9 +159,9 @@ export class Repair {
     if (!channel) throw new Error("it has no address");
     const silence = new AbortController();
     const end = (): void => silence.abort(new Error("the transfer of the image has stopped"));
-    this.#over.signal.addEventListener("abort", end, { once: true });
+    this.#abortController.signal.addEventListener("abort", end, { once: true });
     let timer = clock.schedule(SILENCE_MS, end);
-    const heard = (): void => {
+    const restartTimeout = (): void => {
       timer.cancel();
       timer = clock.schedule(SILENCE_MS, end);
     };
@@ -167,13 +172,13 @@ export class Repair {
         index: metadata.index,
       });
       return await refillable
-        .restoreFromPeer(metadata, watched(chunks, heard))
+        .restoreFromPeer(metadata, withChunkCallback(chunks, restartTimeout))
         .catch((error: unknown) => {
           throw error instanceof SnapshotRefusedError ? error : new StateError(error);
         });
     } finally {
       timer.cancel();
-      this.#over.signal.removeEventListener("abort", end);
+      this.#abortController.signal.removeEventListener("abort", end);
       end();
     }
   }
@@ -198,7 +203,7 @@ export class Repair {
     try {
       await this.#options.report(report);
     } catch (error) {
-      if (this.#over.signal.aborted) return;
+      if (this.#abortController.signal.aborted) return;
       this.#options.logger.debug("failed to report the state of this member's data", {
         error: errorText(error),
       });
@@ -207,7 +212,7 @@ export class Repair {
 
   async #pause(): Promise<void> {
     // The delay ends early only when the member closes.
-    await sleep(this.#options.clock, RETRY_MS, this.#over.signal);
+    await sleep(this.#options.clock, RETRY_MS, this.#abortController.signal);
   }
 }
 
@@ -220,12 +225,12 @@ class StateError extends Error {
   }
 }
 
-async function* watched(
+async function* withChunkCallback(
   chunks: AsyncIterable<Uint8Array>,
-  heard: () => void,
+  onChunk: () => void,
 ): AsyncGenerator<Uint8Array> {
   for await (const chunk of chunks) {
-    heard();
+    onChunk();
     yield chunk;
   }
 }

@@ -30,17 +30,17 @@ export function createElectionService(around: QueueSurroundings): ServiceImpleme
 const NOT_LEADER = "election: not leader";
 
 class Elections {
-  readonly #around: QueueSurroundings;
+  readonly #dependencies: QueueSurroundings;
 
   constructor(around: QueueSurroundings) {
-    this.#around = around;
+    this.#dependencies = around;
   }
 
   async campaign(
     { name, lease, value }: CampaignRequest,
     call: ServerCall,
   ): Promise<CampaignResponse> {
-    const { store, queue: queueOf, wait } = queueCall(call, this.#around);
+    const { store, queue: queueOf, wait } = queueCall(call, this.#dependencies);
     const queue = queueOf(name);
     const place = await queue.join(lease, value);
     if (place.previous && !equalBytes(place.previous.value, value)) {
@@ -58,25 +58,25 @@ class Elections {
   }
 
   async proclaim({ leader, value }: ProclaimRequest, call: ServerCall): Promise<ProclaimResponse> {
-    const { store } = queueCall(call, this.#around);
+    const { store } = queueCall(call, this.#dependencies);
     const { header, succeeded } = await setValue(store, placeOf(leader), value);
     if (!succeeded) throw refusal(NOT_LEADER);
     return ProclaimResponse.create({ header });
   }
 
   async leader({ name }: LeaderRequest, call: ServerCall): Promise<LeaderResponse> {
-    const { header, kv } = await queueCall(call, this.#around).queue(name).first();
+    const { header, kv } = await queueCall(call, this.#dependencies).queue(name).first();
     if (!kv) throw refusal("election: no leader");
     return LeaderResponse.create({ header, kv });
   }
 
   async *observe({ name }: LeaderRequest, call: ServerCall): AsyncGenerator<LeaderResponse> {
-    yield* queueCall(call, this.#around).queue(name).firsts();
+    yield* queueCall(call, this.#dependencies).queue(name).firsts();
   }
 
   /** Resigning has no effect if the caller is no longer the leader, and the answer is the same. */
   async resign({ leader }: ResignRequest, call: ServerCall): Promise<ResignResponse> {
-    const { store } = queueCall(call, this.#around);
+    const { store } = queueCall(call, this.#dependencies);
     const { header } = await leave(store, placeOf(leader));
     return ResignResponse.create({ header });
   }

@@ -46,7 +46,7 @@ export class AuthRequests implements AuthApi {
       await reads.wait();
       authorization.checkRoot(requester);
     }
-    return await log.propose("auth", { request: await this.#hashed(change) }, requester);
+    return await log.propose("auth", { request: await this.#hashPasswords(change) }, requester);
   }
 
   async authenticate({ name, password }: AuthenticateRequest): Promise<AuthenticateResponse> {
@@ -110,7 +110,7 @@ export class AuthRequests implements AuthApi {
   }
 
   /** Replaces the passwords in the request by their hashes. */
-  async #hashed(change: AuthChange): Promise<AuthChange> {
+  async #hashPasswords(change: AuthChange): Promise<AuthChange> {
     const { passwords } = this.#parts;
     switch (change.kind) {
       case "userAdd": {

@@ -206,7 +206,7 @@ class Store implements RunningStore {
       acceptWebsocket: this.#acceptWebsocket,
     });
     member.bootstrap?.start();
-    this.#ready(member, identity);
+    this.#markReady(member, identity);
   }
 
   close(): Promise<void> {
@@ -244,7 +244,7 @@ class Store implements RunningStore {
     transport.onRoundTrip(tellRoundTrip);
   }
 
-  #ready({ parts }: RunningMember, { clusterId }: ClusterIdentity): void {
+  #markReady({ parts }: RunningMember, { clusterId }: ClusterIdentity): void {
     const { name, advertiseClientUrls } = this.#config;
     if (advertiseClientUrls.some(isPortOpen)) {
       const schemes = new Set(advertiseClientUrls.map(schemeOf));

@@ -78,7 +78,7 @@ export class KvRequests implements KvApi {
 
   range(request: RangeRequest, caller?: Caller): RangeAnswer | PromiseLike<RangeAnswer> {
     validateRange(request);
-    const hidden = this.#closedTo(caller)?.hiddenFrom(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenFrom(request);
     const read = (): RangeAnswer | Promise<RangeAnswer> =>
       this.#whenReadable(() => {
         const { auth, authenticator, authorization } = this.#parts.access;
@@ -92,14 +92,14 @@ export class KvRequests implements KvApi {
   /** Throws synchronously if the request is refused before it enters the log. */
   put(request: PutRequest, caller?: Caller): PromiseLike<PutResponse> {
     validatePut(request);
-    this.#closedTo(caller)?.checkPut(request);
+    this.#guardedKeysFor(caller)?.checkPut(request);
     return this.#parts.log.propose("put", request, caller, caller?.encodedRequest);
   }
 
   deleteRange(request: DeleteRangeRequest, caller?: Caller): PromiseLike<DeleteRangeAnswer> {
     validateDeleteRange(request);
-    const hidden = this.#closedTo(caller)?.hiddenFrom(request);
-    if (hidden) return this.#deleteAround(hidden, request, caller);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenFrom(request);
+    if (hidden) return this.#deleteVisibleKeys(hidden, request, caller);
     const applied = this.#parts.log.propose("deleteRange", request, caller, caller?.encodedRequest);
     return isLargeDeletion(request) ? this.#completeWrite(applied, caller) : applied;
   }
@@ -107,7 +107,7 @@ export class KvRequests implements KvApi {
   txn(request: TxnRequest, caller?: Caller): TxnAnswer | PromiseLike<TxnAnswer> {
     const { applier, log, maxTxnOps } = this.#parts;
     validateTxn(request, maxTxnOps);
-    const hidden = this.#closedTo(caller)?.hiddenFromTxn(request);
+    const hidden = this.#guardedKeysFor(caller)?.hiddenFromTxn(request);
     if (isReadOnlyTxn(request)) {
       const read = (): TxnAnswer | Promise<TxnAnswer> =>
         this.#whenReadable(() => {
@@ -121,18 +121,18 @@ export class KvRequests implements KvApi {
         });
       return isSerializableTxn(request) ? read() : this.#linearizably(read);
     }
-    if (hidden) return this.#txnAround(hidden, request, caller);
+    if (hidden) return this.#txnOnVisibleKeys(hidden, request, caller);
     const applied = log.propose("txn", request, caller, caller?.encodedRequest);
     return isLargeTxn(request) ? this.#completeWrite(applied, caller) : applied;
   }
 
-  async #deleteAround(
+  async #deleteVisibleKeys(
     hidden: KeyRange,
     request: DeleteRangeRequest,
     caller: Caller | undefined,
   ): Promise<DeleteRangeResponse> {
     const op: RequestOp = { request: { kind: "requestDeleteRange", value: request } };
-    const { header, responses } = await this.#txnAround(
+    const { header, responses } = await this.#txnOnVisibleKeys(
       hidden,
       TxnRequest.create({ success: [op] }),
       caller,
@@ -143,7 +143,7 @@ export class KvRequests implements KvApi {
   }
 
   /** The parts of a split operation do not count towards the client's maximum number of operations. */
-  async #txnAround(
+  async #txnOnVisibleKeys(
     hidden: KeyRange,
     request: TxnRequest,
     caller: Caller | undefined,
@@ -216,20 +216,20 @@ export class KvRequests implements KvApi {
   ): RangeAnswer | Promise<RangeAnswer> {
     const { clock, metrics } = this.#parts;
     const startedMs = clock.monotonicMs();
-    const ended = (isSuccess: boolean): void =>
+    const recordDuration = (isSuccess: boolean): void =>
       metrics.onRange(isSuccess, (clock.monotonicMs() - startedMs) / 1_000);
     try {
       const answer = this.#rangeNow(request, hidden, caller);
       // The caller gets the error from `answer` itself.
       if (answer instanceof Promise)
         answer.then(
-          () => ended(true),
-          () => ended(false),
+          () => recordDuration(true),
+          () => recordDuration(false),
         );
-      else ended(true);
+      else recordDuration(true);
       return answer;
     } catch (error) {
-      ended(false);
+      recordDuration(false);
       throw error;
     }
   }
@@ -246,7 +246,7 @@ export class KvRequests implements KvApi {
     return finishRange(cursor, this.#parts, limits).then(() => cursor.finish(header));
   }
 
-  #closedTo(caller: Caller | undefined): GuardedKeys | undefined {
+  #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {
     return this.#parts.guard?.closedTo(caller);
   }
 

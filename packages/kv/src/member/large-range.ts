@@ -40,7 +40,7 @@ export async function finishRange(
       const endMs = clock.monotonicMs() + TURN_MS;
       do {
         isDone = cursor.step();
-        if (cursor.byteLength > bytesMax) throw tooLarge(bytesMax);
+        if (cursor.byteLength > bytesMax) throw tooLargeError(bytesMax);
       } while (!isDone && clock.monotonicMs() < endMs);
     }
   } finally {
@@ -48,7 +48,7 @@ export async function finishRange(
   }
 }
 
-function tooLarge(bytesMax: number): RpcError {
+function tooLargeError(bytesMax: number): RpcError {
   return new RpcError(
     StatusCode.resourceExhausted,
     `Cannot send the answer: it has more than ${bytesMax} bytes; read fewer keys at a time. Any writes of the request were applied`,

@@ -58,7 +58,7 @@ export class LeaseRequests implements LeaseApi {
    */
   async grant(request: LeaseGrantRequest, caller?: Caller): Promise<LeaseGrantResponse> {
     const { electionTimeoutMs, guard, random, log } = this.#parts;
-    const closed = this.#closedTo(caller);
+    const closed = this.#guardedKeysFor(caller);
     closed?.checkLease(request.id);
     const minTtl = Math.ceil((MIN_TTL_ELECTION_TIMEOUTS * electionTimeoutMs) / 1_000);
     const isReserved = guard !== undefined && closed === undefined;
@@ -70,7 +70,7 @@ export class LeaseRequests implements LeaseApi {
 
   async revoke({ id }: LeaseRevokeRequest, caller?: Caller): Promise<LeaseRevokeResponse> {
     const { lessor, log } = this.#parts;
-    this.#closedTo(caller)?.checkLease(id, lessor.get(id)?.keys);
+    this.#guardedKeysFor(caller)?.checkLease(id, lessor.get(id)?.keys);
     const response = await log.propose("leaseRevoke", { id, expiredInTerm: 0 }, caller);
     await this.#parts.outlastFormerLeader();
     return response;
@@ -80,7 +80,7 @@ export class LeaseRequests implements LeaseApi {
     request: LeaseKeepAliveRequest,
     caller?: Caller,
   ): LeaseKeepAliveResponse | Promise<LeaseKeepAliveResponse> {
-    this.#closedTo(caller)?.checkLease(request.id);
+    this.#guardedKeysFor(caller)?.checkLease(request.id);
     const { auth, authenticator, authorization } = this.#parts.access;
     if (auth.isEnabled) {
       authorization.checkLeaseWritable(authenticator.requesterOf(caller), request.id);
@@ -98,7 +98,7 @@ export class LeaseRequests implements LeaseApi {
     request: LeaseTimeToLiveRequest,
     caller?: Caller,
   ): Promise<LeaseTimeToLiveResponse> {
-    const closed = this.#closedTo(caller);
+    const closed = this.#guardedKeysFor(caller);
     closed?.checkLease(request.id);
     const response = await this.#parts.leaderLeases.timesOf(request);
     if (response.ttl < 0) await this.#parts.outlastFormerLeader();
@@ -121,7 +121,9 @@ export class LeaseRequests implements LeaseApi {
       for (const { keys } of found) authorization.checkReadable(requester, keys);
     }
     const all = found.map(({ id }) => ({ id }));
-    const leases = this.#closedTo(caller) ? all.filter(({ id }) => !isReservedLease(id)) : all;
+    const leases = this.#guardedKeysFor(caller)
+      ? all.filter(({ id }) => !isReservedLease(id))
+      : all;
     return { header: this.#parts.header(), leases };
   }
 
@@ -129,7 +131,7 @@ export class LeaseRequests implements LeaseApi {
     return { header: this.#parts.header(), id, ttl };
   }
 
-  #closedTo(caller: Caller | undefined): GuardedKeys | undefined {
+  #guardedKeysFor(caller: Caller | undefined): GuardedKeys | undefined {
     return this.#parts.guard?.closedTo(caller);
   }
 }

@@ -85,7 +85,7 @@ export async function startMember(
       surroundings.onRemoved?.();
     };
     const follow = new MembershipFollower({ ...around, membership: state.membership, onRemoved });
-    const parts: MemberParts = gated(
+    const parts: MemberParts = withBootstrapGate(
       openParts({
         ...around,
         onMembers: () => follow.membersChanged(),
@@ -103,7 +103,7 @@ export async function startMember(
     if (!advertiseClientUrls.some(isPortOpen)) parts.publish(advertiseClientUrls);
     await parts.start();
     follow.start();
-    return composed({ state, raft, registry, bootstrap, parts, follow }, surroundings);
+    return assembleMember({ state, raft, registry, bootstrap, parts, follow }, surroundings);
   } catch (error) {
     // The raft node closes the log. If there is no raft node yet, the log must be closed here.
     if (open.length === 1) open.push(() => state.log.close());
@@ -144,7 +144,7 @@ function openMeasuredState(
  * Adds the service that answers members without data. If this member has no data itself, it serves
  * no other requests until it takes part.
  */
-function gated(
+function withBootstrapGate(
   parts: MemberParts,
   {
     identity,
@@ -243,7 +243,7 @@ async function startRaft(
   return raft;
 }
 
-function composed(
+function assembleMember(
   {
     follow,
     ...opened

@@ -63,14 +63,14 @@ export function openParts(context: MemberContext): MemberParts {
       : new GuardedKeyAccess(config.guardedPrefix, state.store);
   const common = { header, consensus, background, upkeep, leases, membership, access, guard };
   const requests = openRequests(context, { ...common, isLearner, isDamaged });
-  const { admin } = requests;
+  const { maintenance } = requests;
   const integrity = openIntegrity({
     ...context,
     ...identity,
     ...consensus,
     channels,
-    hashState: (request) => admin.hashState(request),
-    snapshot: (signal) => admin.snapshot(signal),
+    hashState: (request) => maintenance.hashState(request),
+    snapshot: (signal) => maintenance.snapshot(signal),
   });
 
   observeApply(context, { ...common, integrity });
@@ -146,13 +146,13 @@ function httpSource(
   { raft, clock, config }: MemberContext,
   {
     kv,
-    admin,
+    maintenance,
     consensus,
     upkeep,
     isLearner,
   }: {
     readonly kv: KvApi;
-    readonly admin: MaintenanceRequests;
+    readonly maintenance: MaintenanceRequests;
     readonly consensus: Consensus;
     readonly upkeep: Upkeep;
     readonly isLearner: () => boolean;
@@ -160,7 +160,7 @@ function httpSource(
 ): HttpSource {
   const probe = RangeRequest.create({ key: new Uint8Array(1), keysOnly: true, limit: 1 });
   return {
-    alarms: () => admin.ownAlarms().map(({ alarm }) => ALARM_NAMES.get(alarm) ?? ""),
+    alarms: () => maintenance.ownAlarms().map(({ alarm }) => ALARM_NAMES.get(alarm) ?? ""),
     hasLeader: () => consensus.presence.hasLeader(),
     isLearner,
     diskTrouble: () => {

@@ -18,7 +18,7 @@ import type { MemberContext } from "./surroundings.js";
 export interface RequestHandlers {
   readonly kv: KvRequests;
   readonly lease: LeaseRequests;
-  readonly admin: MaintenanceRequests;
+  readonly maintenance: MaintenanceRequests;
   close(): void;
 }
 
@@ -60,7 +60,7 @@ export function openRequests(
       leaderLeases: parts.leases.atLeader,
       outlastFormerLeader: parts.leases.outlastFormerLeader,
     }),
-    admin: new MaintenanceRequests({
+    maintenance: new MaintenanceRequests({
       ...shared,
       memberId: identity.memberId,
       declarations: applier.declarations,

@@ -33,7 +33,7 @@ import type { MemberContext } from "./surroundings.js";
 interface ServedParts {
   readonly kv: KvApi;
   readonly lease: LeaseApi;
-  readonly admin: MaintenanceRequests;
+  readonly maintenance: MaintenanceRequests;
   readonly users: AuthRequests;
   readonly access: Access;
   readonly guard: GuardedKeyAccess | undefined;
@@ -67,25 +67,25 @@ const PLAIN_WATCH_SHARE = 1 / 4;
 
 export function openServices(context: MemberContext, parts: ServedParts): Services {
   const { clock, clientUse, isServing } = context;
-  const { admin, integrity, leases, guard } = parts;
+  const { maintenance, integrity, leases, guard } = parts;
   const { startup } = parts.consensus;
   const edge = edgeOf(context, parts);
   const isClosedTo =
     guard && ((call: Parameters<GuardedKeyAccess["closedTo"]>[0]) => !!guard.closedTo(call));
-  const guarded = (service: ServiceImplementation): ServiceImplementation =>
+  const addGuard = (service: ServiceImplementation): ServiceImplementation =>
     intercept(guardMethods(service, { ...parts, startup, isClosedTo }), { ...edge, clientUse });
   const basic = [
     createKvService(parts.kv),
     createLeaseService(parts.lease),
-    createClusterService(admin),
-    createMaintenanceService(admin),
+    createClusterService(maintenance),
+    createMaintenanceService(maintenance),
     createAuthService(parts.users),
     watchService(context, parts),
-  ].map(guarded);
+  ].map(addGuard);
   const queues = { ...context, channel: createMemoryChannel(basic, { clock }) };
   const services = [
     ...basic,
-    ...[createLockService(queues), createElectionService(queues)].map(guarded),
+    ...[createLockService(queues), createElectionService(queues)].map(addGuard),
   ];
   return {
     services: [
@@ -94,7 +94,7 @@ export function openServices(context: MemberContext, parts: ServedParts): Servic
     ],
     peerServices: [
       leases.service,
-      createClusterService(admin),
+      createClusterService(maintenance),
       integrity.service,
       parts.upkeep.service,
     ].map((service) => intercept(service, edge)),

@@ -117,7 +117,7 @@ export class BlockCleaner {
         this.#log.smallBlocks = 0;
         return true;
       }
-      const step = this.#piece(at, end);
+      const step = this.#sweepNext(at, end);
       at = step.next;
       cost += step.cost;
     }
@@ -125,7 +125,7 @@ export class BlockCleaner {
     return false;
   }
 
-  #piece(at: number, end: number): { readonly next: number; readonly cost: number } {
+  #sweepNext(at: number, end: number): { readonly next: number; readonly cost: number } {
     const entry = this.#directory.at(at);
     if (entry.dying) return this.#recordDead(at, entry);
     const to = this.#smallRun(at, end);
@@ -159,7 +159,7 @@ export class BlockCleaner {
       const by = deadListChecksum(list) - (before ? deadListChecksum(before) : 0);
       entry.checksum += by;
       this.#log.check.change(by);
-      this.#settle(entry);
+      this.#clearDying(entry);
       entry.dead = dead;
       return { next: at + 1, cost: LIST_COST };
     }
@@ -178,7 +178,7 @@ export class BlockCleaner {
     return this.#backend.get(blockKey(first.main, first.sub, KIND_DEAD)) ?? new Uint8Array(0);
   }
 
-  #settle(entry: BlockEntry): void {
+  #clearDying(entry: BlockEntry): void {
     this.#dying -= (entry.dying?.length ?? 0) / 2;
     entry.dying = undefined;
   }
@@ -227,7 +227,7 @@ export class BlockCleaner {
     else this.#backend.delete(blockKey(main, sub));
     if (entry.dead > 0) this.#backend.delete(blockKey(main, sub, KIND_DEAD));
     this.#log.check.change(-entry.checksum);
-    this.#settle(entry);
+    this.#clearDying(entry);
     this.#log.release(entry);
   }
 }

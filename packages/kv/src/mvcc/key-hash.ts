@@ -30,7 +30,7 @@ export function hashOfText(key: string, seed = 0): number {
     d = Math.imul(d ^ key.charCodeAt(i + 3), PRIME);
   }
   for (; i < length; i++) a = Math.imul(a ^ key.charCodeAt(i), PRIME);
-  return joined(a, b, c, d);
+  return combineHashes(a, b, c, d);
 }
 
 /** Returns the same hash for a key given as bytes. The loops keep every index in range. */
@@ -47,11 +47,11 @@ export function hashOfBytes(bytes: Uint8Array, { start, end }: ByteRange, seed =
     d = Math.imul(d ^ (bytes[i + 3] as number), PRIME);
   }
   for (; i < end; i++) a = Math.imul(a ^ (bytes[i] as number), PRIME);
-  return joined(a, b, c, d);
+  return combineHashes(a, b, c, d);
 }
 
 // oxlint-disable-next-line max-params -- four numbers that have no names
-function joined(a: number, b: number, c: number, d: number): number {
+function combineHashes(a: number, b: number, c: number, d: number): number {
   let hash = Math.imul(a ^ (b >>> 15), 0x2c1b3c6d) ^ Math.imul(c ^ (d >>> 13), 0x297a2d39);
   // Spreads the last characters over all bits.
   hash = Math.imul(hash ^ (hash >>> 15) ^ d, 0x2c1b3c6d) ^ b;

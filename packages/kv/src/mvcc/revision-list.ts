@@ -58,12 +58,12 @@ export function numberAt(list: RevisionList, index: number): number | undefined 
 
 /** Returns the list with another pair at the end. The given list must not be used afterwards. */
 export function withPair(list: RevisionList, first: number, second: number): RevisionList {
-  if (!(list instanceof LongList) && list.length >= LONG) return longer(list, first, second);
+  if (!(list instanceof LongList) && list.length >= LONG) return toLongList(list, first, second);
   list.push(first, second);
   return list;
 }
 
-function longer(list: readonly number[], first: number, second: number): LongList {
+function toLongList(list: readonly number[], first: number, second: number): LongList {
   const long = new LongList(list);
   long.push(first, second);
   return long;

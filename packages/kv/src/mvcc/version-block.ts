@@ -68,16 +68,16 @@ export class VersionBlock implements VersionSource {
   /** Creates a block from bytes of the database. Throws `DamagedDatabaseError`. */
   static read(bytes: Uint8Array, first: Revision): VersionBlock {
     if (bytes.length < TRAILER_BYTES + ENTRY_BYTES) {
-      throw damaged(first, `it has ${bytes.length} bytes`);
+      throw damageError(first, `it has ${bytes.length} bytes`);
     }
     // The count is checked first, because the constructor allocates a byte for each version.
     const count = u32(bytes, bytes.length - TRAILER_BYTES);
     if (TRAILER_BYTES + ENTRY_BYTES * count > bytes.length) {
-      throw damaged(first, `it says that it holds ${count} versions`);
+      throw damageError(first, `it says that it holds ${count} versions`);
     }
     const block = new VersionBlock(bytes, first, false);
     const actual = trailerChecksum(bytes, block.#entries, first);
-    if (block.checksum !== actual) throw damaged(first, checksumText(actual, block.checksum));
+    if (block.checksum !== actual) throw damageError(first, checksumText(actual, block.checksum));
     return block;
   }
 
@@ -148,7 +148,7 @@ export class VersionBlock implements VersionSource {
     const actual = crc32c(this.bytes, 0, this.startAt(position), this.endAt(position));
     if (stored !== actual) {
       const place = `revision ${this.mainAt(position)}.${this.subAt(position)}`;
-      throw damaged(this.first, `${place} has ${checksumText(actual, stored)}`);
+      throw damageError(this.first, `${place} has ${checksumText(actual, stored)}`);
     }
     checked[position] = 1;
   }
@@ -214,7 +214,7 @@ export function setU32(bytes: Uint8Array, at: number, value: number): void {
   bytes[at + 3] = value >>> 24;
 }
 
-function damaged({ main, sub }: Revision, why: string): DamagedDatabaseError {
+function damageError({ main, sub }: Revision, why: string): DamagedDatabaseError {
   return new DamagedDatabaseError(`the block at revision ${main}.${sub} is damaged: ${why}`);
 }
 

@@ -57,7 +57,7 @@ export class VersionLog implements LateWriter {
   smallBlocks = 0;
   #heldBytes = 0;
   /** The position at which the search for blocks to evict continues. */
-  #hand = 0;
+  #evictionCursor = 0;
 
   constructor(backend: Backend, heldBytesMax: number = HELD_BYTES_MAX) {
     this.#backend = backend;
@@ -213,8 +213,8 @@ export class VersionLog implements LateWriter {
   #count(entry: BlockEntry): void {
     this.#heldBytes += heldBytes(entry);
     while (this.#heldBytes > this.heldBytesMax) {
-      if (this.#hand >= this.directory.size) this.#hand = 0;
-      const candidate = this.directory.at(this.#hand++);
+      if (this.#evictionCursor >= this.directory.size) this.#evictionCursor = 0;
+      const candidate = this.directory.at(this.#evictionCursor++);
       if (this.#isPending(candidate)) continue;
       if (candidate.isUsed) candidate.isUsed = false;
       else if (candidate.held) this.release(candidate);

@@ -26,11 +26,11 @@ const { alarm, downgrade, auth } = REQUEST_TYPES;
 export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
   ...rowsOf(KvService, {
     // A learner answers only serializable ranges (guard-methods.ts).
-    range: local(open("per-request", "learner"), isSerializable),
-    rangeStream: local(closed("per-request"), isSerializable),
+    range: withLocalCheck(open("per-request", "learner"), isSerializable),
+    rangeStream: withLocalCheck(closed("per-request"), isSerializable),
     put: put.method,
     deleteRange: deleteRange.method,
-    txn: local(txn.method, isSerializableTxn),
+    txn: withLocalCheck(txn.method, isSerializableTxn),
     compact: compact.method,
   }),
   // A refused watch gets a refusal as its answer, and the stream continues. The stream itself
@@ -58,9 +58,9 @@ export const METHODS: ReadonlyMap<string, MethodAccess> = new Map([
     alarm: alarm.method,
     status: open("user", "learner", "damaged member"),
     defragment: open("root"),
-    hash: local(open("root")),
-    hashKv: local(open("root")),
-    snapshot: local(closed("root", "learner")),
+    hash: withLocalCheck(open("root")),
+    hashKv: withLocalCheck(open("root")),
+    snapshot: withLocalCheck(closed("root", "learner")),
     moveLeader: closed("root"), // Each transfer holds up all writes.
     downgrade: downgrade.method,
   }),
@@ -106,7 +106,7 @@ function closed(needs: Need, ...alsoOn: SpecialMember[]): MethodAccess {
   return { needs, isOpen: false, alsoOn };
 }
 
-function local(
+function withLocalCheck(
   access: MethodAccess,
   isLocal: (request: never) => boolean = () => true,
 ): MethodAccess {

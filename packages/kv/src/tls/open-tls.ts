@@ -44,21 +44,24 @@ const NOBODY: ReadonlySet<string> = new Set();
 export function openTls(files: TlsFiles, side: TlsSide, owner: TlsOwner): OpenTls {
   const { protocol, logger, names = systemNames() } = owner;
   const prefix = side === "client" ? "--" : "--peer-";
-  const named = (flag: string, path: string): NamedFile => ({ flag: `${prefix}${flag}`, path });
+  const namedFile = (flag: string, path: string): NamedFile => ({ flag: `${prefix}${flag}`, path });
   const { certFile, keyFile, clientCertFile, clientKeyFile, trustedCaFile, crlFile } = files;
-  const keep = keeping(files, owner);
-  const pair = readPair([named("cert-file", certFile), named("key-file", keyFile)], owner);
+  const keep = createSelfSignedRenewer(files, owner);
+  const pair = readPair([namedFile("cert-file", certFile), namedFile("key-file", keyFile)], owner);
   const clientPair =
     clientCertFile === undefined || clientKeyFile === undefined
       ? pair
       : readPair(
-          [named("client-cert-file", clientCertFile), named("client-key-file", clientKeyFile)],
+          [
+            namedFile("client-cert-file", clientCertFile),
+            namedFile("client-key-file", clientKeyFile),
+          ],
           owner,
         );
   const ca =
     trustedCaFile === undefined
       ? undefined
-      : readAuthority(named("trusted-ca-file", trustedCaFile), owner);
+      : readAuthority(namedFile("trusted-ca-file", trustedCaFile), owner);
   const revoked =
     crlFile === undefined ? () => NOBODY : readRevoked(sideFile(side, crlFile), owner);
   const current = materialOf(pair, { ca, revoked, keep });
@@ -99,7 +102,10 @@ function sideFile(side: TlsSide, path: string): NamedFile {
 }
 
 /** Creates a self-signed certificate if there is none, and renews it before it expires. */
-function keeping({ certFile, keyFile, selfSignedYears }: TlsFiles, owner: TlsOwner): () => void {
+function createSelfSignedRenewer(
+  { certFile, keyFile, selfSignedYears }: TlsFiles,
+  owner: TlsOwner,
+): () => void {
   if (selfSignedYears === undefined) return () => {};
   const { hosts, clock, logger } = owner;
   const files = { certFile, keyFile, validYears: selfSignedYears, hosts };
@@ -143,7 +149,7 @@ function readPair(files: readonly [NamedFile, NamedFile], owner: TlsOwner): () =
     files,
     ([certificate = "", privateKey = ""]) => {
       const [cert, key] = [String(certificate), String(privateKey)];
-      return checked(flags, () => {
+      return withTlsFileError(flags, () => {
         void new X509Certificate(cert); // Node ignores an empty text.
         createSecureContext({ ...owner.protocol, cert, key });
         return { cert, key };
@@ -155,7 +161,7 @@ function readPair(files: readonly [NamedFile, NamedFile], owner: TlsOwner): () =
 
 function readAuthority(file: NamedFile, owner: TlsOwner): () => string {
   const use = ([bytes = ""]: readonly (Buffer | string)[]): string =>
-    checked(`${file.flag} ${file.path}`, () => {
+    withTlsFileError(`${file.flag} ${file.path}`, () => {
       const ca = String(bytes);
       // OpenSSL ignores an invalid authority, and would then trust nobody.
       for (const one of ca.match(CERTIFICATES) ?? [ca]) void new X509Certificate(one);
@@ -168,11 +174,11 @@ const CERTIFICATES = /-----BEGIN CERTIFICATE-----[^-]*(?:-----END CERTIFICATE---
 
 function readRevoked(file: NamedFile, owner: TlsOwner): () => ReadonlySet<string> {
   const use = ([bytes = Buffer.alloc(0)]: readonly Buffer[]): ReadonlySet<string> =>
-    checked(`${file.flag} ${file.path}`, () => readRevokedSerials(bytes));
+    withTlsFileError(`${file.flag} ${file.path}`, () => readRevokedSerials(bytes));
   return readChanging([file], use, owner);
 }
 
-function checked<T>(flags: string, use: () => T): T {
+function withTlsFileError<T>(flags: string, use: () => T): T {
   try {
     return use();
   } catch (error) {

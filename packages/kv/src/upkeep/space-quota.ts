@@ -145,7 +145,7 @@ export class Quota {
 
   /** Raises the alarm if the state is over its limit on the heap. Cheap enough for every batch of entries. */
   checkHeap(): void {
-    if (this.heap.usedBytes() > this.heap.limitBytes) this.#raise();
+    if (this.heap.usedBytes() > this.heap.limitBytes) this.#raiseAlarm();
   }
 
   /** Throws `StoreError` "database space exceeded" if there is no space for `costBytes`. */
@@ -180,7 +180,7 @@ export class Quota {
     if (quotaBytes >= 0 && costBytes > quotaBytes * CLEAR_SHARE) return;
     if (this.#diskBytesFor(costBytes) > this.#room.freeBytes + this.#measuredBytes) return;
     this.#refusedBytes = Math.max(this.#refusedBytes, costBytes);
-    this.#raise();
+    this.#raiseAlarm();
   }
 
   /** The free space that the disk needs for a request to be accepted. */
@@ -196,7 +196,7 @@ export class Quota {
     return Math.min(ofQuota, ofDisk / DISK_BYTES_PER_BYTE);
   }
 
-  #raise(): void {
+  #raiseAlarm(): void {
     if (this.#alarmed) return;
     this.#alarmed = true;
     this.#shut = true;
@@ -260,7 +260,7 @@ export class Quota {
     updatePlain({ sizeBytes: this.#measuredBytes, quotaBytes, room: this.#room });
     // The alarm is raised even without a refused request, because other members may accept writes
     // that fit into their larger quotas.
-    if (this.#leftBytes < 0) this.#raise();
+    if (this.#leftBytes < 0) this.#raiseAlarm();
     this.checkHeap();
     if (this.#alarmed && this.#hasRoomAgain) {
       this.disarm();

@@ -104,7 +104,7 @@ function insert<T>(root: Node<T> | undefined, node: Node<T>): Node<T> {
     root.right = insert(root.right, node);
     if (root.right.priority > root.priority) return rotateLeft(root, root.right);
   }
-  measure(root);
+  updateMaxEnd(root);
   return root;
 }
 
@@ -114,7 +114,7 @@ function remove<T>(root: Node<T> | undefined, range: KeyRange): Node<T> | undefi
   if (order === 0) return join(root.left, root.right);
   if (order < 0) root.left = remove(root.left, range);
   else root.right = remove(root.right, range);
-  measure(root);
+  updateMaxEnd(root);
   return root;
 }
 
@@ -124,31 +124,31 @@ function join<T>(left: Node<T> | undefined, right: Node<T> | undefined): Node<T>
   if (!right) return left;
   if (left.priority > right.priority) {
     left.right = join(left.right, right);
-    measure(left);
+    updateMaxEnd(left);
     return left;
   }
   right.left = join(left, right.left);
-  measure(right);
+  updateMaxEnd(right);
   return right;
 }
 
 function rotateRight<T>(root: Node<T>, left: Node<T>): Node<T> {
   root.left = left.right;
   left.right = root;
-  measure(root);
-  measure(left);
+  updateMaxEnd(root);
+  updateMaxEnd(left);
   return left;
 }
 
 function rotateLeft<T>(root: Node<T>, right: Node<T>): Node<T> {
   root.right = right.left;
   right.left = root;
-  measure(root);
-  measure(right);
+  updateMaxEnd(root);
+  updateMaxEnd(right);
   return right;
 }
 
-function measure<T>(node: Node<T>): void {
+function updateMaxEnd<T>(node: Node<T>): void {
   let { end } = node;
   if (node.left) end = laterEnd(end, node.left.maxEnd);
   if (node.right) end = laterEnd(end, node.right.maxEnd);

@@ -176,24 +176,26 @@ function write(into: Uint8Array, offset: number, proposal: Uint8Array): number {
 /** Reads the length of the proposal at `cursor`, and moves the cursor behind the head. */
 function readHead(bytes: Uint8Array, cursor: { at: number }): number {
   const start = cursor.at;
-  if (bytes[start] !== TAG) throw malformed(bytes, start, `tag ${bytes[start]}, expected ${TAG}`);
+  if (bytes[start] !== TAG)
+    throw malformedError(bytes, start, `tag ${bytes[start]}, expected ${TAG}`);
   let length = 0;
   let at = start + 1;
   for (let shift = 0; ; shift += 7) {
     const byte = bytes[at++];
-    if (byte === undefined) throw malformed(bytes, start, "its length is cut off");
-    if (shift >= 7 * VARINT_BYTES_MAX) throw malformed(bytes, start, "its length does not end");
+    if (byte === undefined) throw malformedError(bytes, start, "its length is cut off");
+    if (shift >= 7 * VARINT_BYTES_MAX)
+      throw malformedError(bytes, start, "its length does not end");
     // Multiply instead of shift: a length above 2^31 must stay positive to be refused.
     length += (byte & 0x7f) * 2 ** shift;
     if (byte < 0x80) break;
   }
   if (length > bytes.length - at) {
-    throw malformed(bytes, start, `${length} bytes, but only ${bytes.length - at} are left`);
+    throw malformedError(bytes, start, `${length} bytes, but only ${bytes.length - at} are left`);
   }
   cursor.at = at;
   return length;
 }
 
-function malformed({ length }: Uint8Array, at: number, why: string): RangeError {
+function malformedError({ length }: Uint8Array, at: number, why: string): RangeError {
   return new RangeError(`Cannot read the proposal at ${at} of ${length}: ${why}`);
 }

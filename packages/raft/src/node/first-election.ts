@@ -32,8 +32,8 @@ export class FirstElection {
     if (this.#attempts++ === ATTEMPTS_MAX) return;
     raft.campaign();
     host.wake();
-    const again = (): void => host.guard(() => this.campaign());
-    this.#timer = host.dependencies.clock.schedule(PAUSE_MS, again);
+    const retry = (): void => host.guard(() => this.campaign());
+    this.#timer = host.dependencies.clock.schedule(PAUSE_MS, retry);
   }
 
   stop(): void {

@@ -8,7 +8,7 @@ export class PassScheduler {
   readonly #dependencies: Pick<RaftNodeDependencies, "defer" | "afterCurrent">;
   readonly #pass: () => void;
   #isDeferred = false;
-  #isNear = false;
+  #isScheduledThisTurn = false;
 
   constructor(
     dependencies: Pick<RaftNodeDependencies, "defer" | "afterCurrent">,
@@ -35,10 +35,10 @@ export class PassScheduler {
   scheduleSoon({ isMuch }: { readonly isMuch: boolean }): void {
     const { afterCurrent } = this.#dependencies;
     if (afterCurrent === undefined || isMuch) return this.scheduleNextTurn();
-    if (this.#isNear) return;
-    this.#isNear = true;
+    if (this.#isScheduledThisTurn) return;
+    this.#isScheduledThisTurn = true;
     afterCurrent(() => {
-      this.#isNear = false;
+      this.#isScheduledThisTurn = false;
       this.#pass();
     });
   }

@@ -27,20 +27,20 @@ export class MemoryLogStorage implements LogStorage {
   }
 
   async append({ hardState, entries = [] }: LogBatch): Promise<void> {
-    this.#check();
+    this.#checkOpen();
     const all = [...this.#log.entries];
     overlay(all, entries, this.#log.snapshot.index + 1);
     this.#log = { ...this.#log, ...(hardState ? { hardState } : {}), entries: all };
   }
 
   async compact(snapshot: SnapshotMetadata): Promise<void> {
-    this.#check();
+    this.#checkOpen();
     const entries = this.#log.entries.filter((entry: Entry) => entry.index > snapshot.index);
     this.#log = { ...this.#log, snapshot, entries };
   }
 
   async reset(snapshot: SnapshotMetadata): Promise<void> {
-    this.#check();
+    this.#checkOpen();
     this.#log = { ...this.#log, snapshot, entries: [] };
   }
 
@@ -48,7 +48,7 @@ export class MemoryLogStorage implements LogStorage {
     this.#closed = true;
   }
 
-  #check(): void {
+  #checkOpen(): void {
     if (this.#closed) throw new LogStorageError("Cannot use the log: it is closed");
   }
 }

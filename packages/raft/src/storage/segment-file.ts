@@ -93,7 +93,7 @@ export class SegmentFile {
 
   /** Prepares more zeros. A full disk is no failure (Z3). After any other failure the promise stays rejected. */
   #prepare(): Promise<void> {
-    this.#preparing ??= this.#zero()
+    this.#preparing ??= this.#writeZeros()
       .catch((error: unknown) => {
         if (!NO_ROOM.some((code) => hasCode(error, code))) throw error;
         this.#sizeBytes = 0;
@@ -104,7 +104,7 @@ export class SegmentFile {
     return this.#preparing;
   }
 
-  async #zero(): Promise<void> {
+  async #writeZeros(): Promise<void> {
     const from = Math.max(this.#preparedTo, this.#end);
     const to = Math.min(this.#sizeBytes, from + this.#stepBytes);
     await this.#file.writeZeros(to - from, from);

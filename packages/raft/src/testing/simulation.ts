@@ -118,7 +118,7 @@ class Simulation {
     if (dice < 40) member.node?.raft.replication.releaseHeld();
     else if (dice < 250) member.node?.tick();
     else if (dice < 700) this.#deliver();
-    else if (dice < 850) this.#disk(member);
+    else if (dice < 850) this.#stepDisk(member);
     else if (dice < 930) this.#propose(member);
     else if (dice < 975) this.#read(member);
     else if (dice < 985) this.#toggleCut();
@@ -143,7 +143,7 @@ class Simulation {
       for (const member of this.#members) {
         member.node?.tick();
         member.node?.raft.replication.releaseHeld(); // This is the owner's duty.
-        this.#disk(member);
+        this.#stepDisk(member);
       }
       const inTransit = this.#network.size;
       for (let i = 0; i < inTransit; i++) this.#deliver({ faultless: true });
@@ -174,7 +174,7 @@ class Simulation {
   }
 
   /** Whether a fault happens now: sometimes, until faults end. */
-  #strikes(): boolean {
+  #drawFault(): boolean {
     return !this.#isHealed && randomBelow(this.#group.random, 4) === 0;
   }
 
@@ -183,7 +183,7 @@ class Simulation {
     const [source, target] = [from, to].map((id) => this.#members.find((m) => m.id === id));
     const last = source?.applied.at(-1);
     if (!source?.node || !target || !last) return;
-    const lost = !target.node || target.writing || this.#strikes();
+    const lost = !target.node || target.writing || this.#drawFault();
     if (!lost) this.#installSnapshot(target, { from, term, last, applied: source.applied });
     source.node?.raft.replication.reportSnapshot(to, !lost);
   }
@@ -206,7 +206,7 @@ class Simulation {
     if (node.needsSnapshot(metadata)) {
       target.takeSnapshot(snapshot.applied, metadata);
       this.report.snapshots++;
-      if (this.#strikes()) return this.#crash(target); // A crash before the log's mark is written.
+      if (this.#drawFault()) return this.#crash(target); // A crash before the log's mark is written.
       target.markSnapshot(metadata);
     }
     node.onSnapshotRestored(metadata, snapshot.from);
@@ -220,7 +220,7 @@ class Simulation {
   }
 
   /** Finishes the current batch, or begins the next one. */
-  #disk(member: SimulatedMember): void {
+  #stepDisk(member: SimulatedMember): void {
     const { node, writing } = member;
     if (!node) return;
     if (writing) {
@@ -246,7 +246,7 @@ class Simulation {
 
   #settle(): void {
     const snapshot = this.#snapshots[0];
-    if (snapshot && !this.#strikes()) {
+    if (snapshot && !this.#drawFault()) {
       this.#snapshots.shift();
       this.#sendSnapshot(snapshot);
     }

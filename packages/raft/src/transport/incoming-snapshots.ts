@@ -124,7 +124,7 @@ class IncomingSnapshot {
   async *receive(chunks: AsyncIterable<SnapshotChunk>): AsyncGenerator<SnapshotResult> {
     const stream = ++this.#stream;
     this.#wakeWaiters();
-    this.#expectMore();
+    this.#restartStallTimer();
     let confirmedBytes = this.#receivedBytes;
     yield { isProgress: true, receivedBytes: confirmedBytes };
     if (!this.#isWhole) {
@@ -145,13 +145,13 @@ class IncomingSnapshot {
   /** Resolves when the chunk is buffered, or is no longer needed. */
   async #put(data: Uint8Array, stream: number): Promise<void> {
     this.#stallTimer?.cancel(); // From here on the sender waits for this member.
-    while (this.#waiting && !this.#isOver && stream === this.#stream) await this.#change();
+    while (this.#waiting && !this.#isOver && stream === this.#stream) await this.#waitForChange();
     if (this.#isOver) return;
     this.#checkStream(stream);
     this.#waiting = data;
     this.#receivedBytes += data.length;
     this.#wakeWaiters();
-    this.#expectMore();
+    this.#restartStallTimer();
   }
 
   #end(stream: number): void {
@@ -167,7 +167,7 @@ class IncomingSnapshot {
 
   async *#chunks(): AsyncGenerator<Uint8Array> {
     for (;;) {
-      while (!this.#waiting && !this.#isWhole && !this.#failure) await this.#change();
+      while (!this.#waiting && !this.#isWhole && !this.#failure) await this.#waitForChange();
       if (this.#failure) throw this.#failure.error;
       const chunk = this.#waiting;
       if (!chunk) return;
@@ -177,7 +177,7 @@ class IncomingSnapshot {
     }
   }
 
-  #expectMore(): void {
+  #restartStallTimer(): void {
     this.#stallTimer?.cancel();
     if (this.#isWhole || this.#isOver) return;
     this.#stallTimer = this.#clock.schedule(GIVE_UP_MS, () =>
@@ -185,7 +185,7 @@ class IncomingSnapshot {
     );
   }
 
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 

@@ -64,7 +64,7 @@ class OutgoingSnapshot {
   #readBytes = 0;
   #isRead = false;
   /** The reason why the snapshot cannot be read. */
-  #damage: { readonly error: unknown } | undefined;
+  #readFailure: { readonly error: unknown } | undefined;
   /** Wakes up the writer that waits for room. */
   #wake: () => void = () => {};
   #stallTimer: { cancel(): void } | undefined;
@@ -78,11 +78,11 @@ class OutgoingSnapshot {
     const { clock, onBreak } = this.#options;
     for (let isResumed = false; ; isResumed = true) {
       // A retry does not restart a running timer. Only an answer from the peer does.
-      if (!this.#stallTimer) this.#expectAnswer();
+      if (!this.#stallTimer) this.#startStallTimer();
       try {
         return await this.#stream(isResumed);
       } catch (error) {
-        if (this.#damage) throw this.#damage.error;
+        if (this.#readFailure) throw this.#readFailure.error;
         const { signal } = this.#ending;
         if (signal.aborted) throw signal.reason;
         // Any other error is an answer: the peer refuses the snapshot, or no longer has its
@@ -143,7 +143,7 @@ class OutgoingSnapshot {
     // Installing the snapshot has no time limit.
     this.#stallTimer?.cancel();
     this.#stallTimer = undefined;
-    if (!this.#isRead || this.#window.length > 0) this.#expectAnswer();
+    if (!this.#isRead || this.#window.length > 0) this.#startStallTimer();
   }
 
   /**
@@ -184,12 +184,12 @@ class OutgoingSnapshot {
       }
       return value;
     } catch (error) {
-      this.#damage = { error };
+      this.#readFailure = { error };
       throw error;
     }
   }
 
-  #expectAnswer(): void {
+  #startStallTimer(): void {
     this.#stallTimer = this.#options.clock.schedule(GIVE_UP_MS, () =>
       this.giveUp(
         new Error(`the peer has not received any part of the image for ${GIVE_UP_MS / 1_000} s`),

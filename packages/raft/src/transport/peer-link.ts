@@ -196,7 +196,7 @@ export class PeerLink {
           this.#backoff.reset();
           failures = 0;
           logger.warn("lost the stream to a peer", { peer, error: errorText(error) });
-        } else if (isTold(++failures)) {
+        } else if (shouldLog(++failures)) {
           logger.warn("cannot reach a peer", { peer, attempts: failures, error: errorText(error) });
         }
       }
@@ -251,7 +251,7 @@ export class PeerLink {
       const request = HealthCheckRequest.create();
       const options = { signal, timeoutMs: PROBE_MS };
       const check = this.channel.unary(HealthService.methods.check, request, options);
-      if (await answers(check)) onRoundTrip((clock.monotonicMs() - startedMs) / 1_000);
+      if (await waitForAnswer(check)) onRoundTrip((clock.monotonicMs() - startedMs) / 1_000);
       // The stream has ended, and the loop ends with it.
       await sleep(clock, PROBE_MS, signal);
     }
@@ -259,7 +259,7 @@ export class PeerLink {
 }
 
 /** Whether the peer answered at all. Older peers do not have this method, but their refusal is an answer, too. */
-async function answers(call: Promise<unknown>): Promise<boolean> {
+async function waitForAnswer(call: Promise<unknown>): Promise<boolean> {
   try {
     await call;
     return true;
@@ -268,6 +268,6 @@ async function answers(call: Promise<unknown>): Promise<boolean> {
   }
 }
 
-function isTold(failures: number): boolean {
+function shouldLog(failures: number): boolean {
   return failures >= FAILURES_TOLD_MIN && (failures & (failures - 1)) === 0;
 }

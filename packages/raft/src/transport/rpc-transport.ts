@@ -151,7 +151,7 @@ export class RpcTransport implements Transport {
     for (const [nodeId, { url, link }] of this.#links) {
       if (peers.some((peer) => peer.nodeId === nodeId && peer.url === url)) continue;
       this.#links.delete(nodeId);
-      this.#part(nodeId, link);
+      this.#drainLink(nodeId, link);
     }
     for (const peer of peers) if (!this.#links.has(peer.nodeId)) this.#connect(peer, receiver);
   }
@@ -173,7 +173,7 @@ export class RpcTransport implements Transport {
     this.#links.set(nodeId, { url, link });
   }
 
-  #part(nodeId: NodeId, link: PeerLink): void {
+  #drainLink(nodeId: NodeId, link: PeerLink): void {
     void this.#draining.get(nodeId)?.close(); // `close` never rejects.
     this.#draining.set(nodeId, link);
     this.#dependencies.clock.schedule(PARTING_MS, () => {
@@ -257,7 +257,7 @@ export class RpcTransport implements Transport {
         this.#checkCluster(clusterId);
         checkFormat(format);
         call.admit?.();
-        if (!this.#receiver?.isRemoved(from)) this.#meet({ nodeId: from, url });
+        if (!this.#receiver?.isRemoved(from)) this.#connectUnknownPeer({ nodeId: from, url });
         first = false;
         const removed = this.#receiver?.mayLeave(from) ?? false;
         yield { removed, resumesImages: true };
@@ -278,7 +278,7 @@ export class RpcTransport implements Transport {
    * Connects to an unknown peer. It may be a new member that already leads, while this member has
    * not applied the change that added it.
    */
-  #meet(peer: PeerAddress): void {
+  #connectUnknownPeer(peer: PeerAddress): void {
     const { nodeId, url } = peer;
     const isKnown = nodeId === this.#options.nodeId || this.#links.has(nodeId);
     if (isKnown || url === "" || !this.#receiver || this.#links.size >= PEERS_MAX) return;

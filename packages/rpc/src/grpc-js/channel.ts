@@ -243,7 +243,7 @@ class GrpcJsChannel implements Channel {
   /** The reason why a call cannot be started. */
   #refusal({ signal }: CallOptions): RpcError | undefined {
     if (this.#isClosed) return closedError();
-    return signal?.aborted ? cancelled(signal) : undefined;
+    return signal?.aborted ? cancelledError(signal) : undefined;
   }
 
   /** Ends the call with its signal or its channel. Returns a function that must be called when the call is over. */
@@ -266,7 +266,7 @@ class GrpcJsChannel implements Channel {
       const text = `Connecting failed: no answer within ${this.#connectMs} ms`;
       return new RpcError(StatusCode.unavailable, text);
     }
-    return signal?.aborted ? cancelled(signal) : toRpcError(error);
+    return signal?.aborted ? cancelledError(signal) : toRpcError(error);
   }
 }
 
@@ -385,6 +385,6 @@ function closedError(): RpcError {
   return new RpcError(StatusCode.unavailable, "the channel was closed");
 }
 
-function cancelled(signal: AbortSignal): RpcError {
+function cancelledError(signal: AbortSignal): RpcError {
   return new RpcError(StatusCode.cancelled, "the call was cancelled", { cause: signal.reason });
 }

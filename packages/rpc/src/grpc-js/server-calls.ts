@@ -112,7 +112,7 @@ export function adaptClientStream(
   return (call, callback): void => {
     const serverCall = new LazyServerCall(call);
     const ended = new Interruption();
-    const stop = (): void => ended.interrupt(shuttingDown());
+    const stop = (): void => ended.interrupt(shutdownError());
     if (context.closing.aborted) stop();
     context.closing.addEventListener("abort", stop);
     const answered = (async () => handler(requestsOf(call, context), serverCall))();
@@ -153,7 +153,7 @@ async function respond(
   const { signal } = serverCall;
   const { closing } = context;
   const ended = new Interruption();
-  const stop = (): void => ended.interrupt(shuttingDown());
+  const stop = (): void => ended.interrupt(shutdownError());
   if (signal.aborted || closing.aborted) stop();
   signal.addEventListener("abort", stop);
   closing.addEventListener("abort", stop);
@@ -163,7 +163,7 @@ async function respond(
     for (;;) {
       const next = await ended.until(iterator.next());
       if (next.done) break;
-      if (!call.write(next.value)) await ended.until(drained(call));
+      if (!call.write(next.value)) await ended.until(waitForDrain(call));
     }
     call.end();
   } catch (error) {
@@ -179,7 +179,9 @@ async function respond(
   }
 }
 
-function drained(call: { once(event: "drain", listener: () => void): unknown }): Promise<void> {
+function waitForDrain(call: {
+  once(event: "drain", listener: () => void): unknown;
+}): Promise<void> {
   return new Promise((resolve) => void call.once("drain", () => resolve()));
 }
 
@@ -200,7 +202,7 @@ async function* requestsOf(
   }
 }
 
-function shuttingDown(): RpcError {
+function shutdownError(): RpcError {
   return new RpcError(StatusCode.unavailable, "the server is shutting down");
 }
 

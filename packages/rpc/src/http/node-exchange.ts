@@ -67,7 +67,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
   readonly #response: ServerResponse;
   readonly #clock: Clock;
   readonly takeConnection: (() => Duplex) | undefined;
-  readonly #over = new AbortController();
+  readonly #abortController = new AbortController();
   #headers: Record<string, string | undefined> | undefined;
   #isBodyRead = false;
   #wakeReader: (() => void) | undefined;
@@ -86,7 +86,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
     this.#clock = clock;
     response.on("error", () => {}); // The client has disconnected. The event `close` follows.
     response.once("close", () => {
-      this.#over.abort(new Error("the request is over"));
+      this.#abortController.abort(new Error("the request is over"));
       this.#wakeReader?.();
       this.#wakeWriter?.();
     });
@@ -147,7 +147,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
   }
 
   get signal(): AbortSignal {
-    return this.#over.signal;
+    return this.#abortController.signal;
   }
 
   get statusCode(): number {
@@ -163,7 +163,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
   }
 
   get writableEnded(): boolean {
-    return this.#response.writableEnded || this.#over.signal.aborted;
+    return this.#response.writableEnded || this.#abortController.signal.aborted;
   }
 
   get writableNeedDrain(): boolean {
@@ -256,7 +256,7 @@ class NodeExchange implements HttpRequest, HttpResponse {
           yield part;
         } else if (request.readableEnded && !this.#isBodyRead) {
           return;
-        } else if (this.#isBodyRead || request.destroyed || this.#over.signal.aborted) {
+        } else if (this.#isBodyRead || request.destroyed || this.#abortController.signal.aborted) {
           throw new Error("the connection was closed");
         } else {
           await new Promise<void>((resolve) => {

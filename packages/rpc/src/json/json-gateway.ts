@@ -88,7 +88,7 @@ export class JsonGateway {
     const channel = this.#options.channel.actingFor(caller);
     const objects = jsonObjects(request.body, this.#options.maxMessageBytes);
     if (method.kind === "duplex") {
-      return await stream(response, bothWays(channel, method as BothWays, objects, signal));
+      return await stream(response, callDuplex(channel, method as BothWays, objects, signal));
     }
     const first = await objects.next();
     const asked = first.done ? {} : first.value;
@@ -139,7 +139,7 @@ function metadataOf(headers: HttpRequest["headers"]): Metadata {
   return metadata;
 }
 
-async function* bothWays(
+async function* callDuplex(
   channel: Channel,
   method: BothWays,
   objects: AsyncIterable<JsonObject>,

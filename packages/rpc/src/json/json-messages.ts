@@ -75,7 +75,7 @@ export class JsonMessages {
       const field = schema.byName.get(name);
       if (!field || value === null) continue;
       if (!field.isRepeated) this.#writeField(field, value, writer);
-      else if (!Array.isArray(value)) throw refused(field, value);
+      else if (!Array.isArray(value)) throw invalidValueError(field, value);
       else for (const item of value) this.#writeField(field, item, writer);
     }
   }
@@ -84,27 +84,28 @@ export class JsonMessages {
     const tag = (wire: number): void => writer.uint32((field.number << 3) | wire);
     switch (field.type) {
       case FieldType.message: {
-        if (!isObject(value)) throw refused(field, value);
+        if (!isObject(value)) throw invalidValueError(field, value);
         tag(2);
         return writer.message(this.type(field.typeName), value);
       }
       case FieldType.string:
-        if (typeof value !== "string") throw refused(field, value);
+        if (typeof value !== "string") throw invalidValueError(field, value);
         tag(2);
         return writer.string(value);
       case FieldType.bytes: {
         const bytes = typeof value === "string" ? fromBase64(value) : undefined;
-        if (!bytes) throw refused(field, value);
+        if (!bytes) throw invalidValueError(field, value);
         tag(2);
         return writer.bytes(bytes);
       }
       case FieldType.bool:
-        if (typeof value !== "boolean") throw refused(field, value);
+        if (typeof value !== "boolean") throw invalidValueError(field, value);
         tag(0);
         return writer.bool(value);
       case FieldType.double: {
         const number = typeof value === "string" && value.trim() !== "" ? Number(value) : value;
-        if (typeof number !== "number" || Number.isNaN(number)) throw refused(field, value);
+        if (typeof number !== "number" || Number.isNaN(number))
+          throw invalidValueError(field, value);
         tag(1);
         return writer.double(number);
       }
@@ -123,7 +124,7 @@ export class JsonMessages {
         : undefined;
     const number = named === undefined ? wholeNumber(value) : BigInt(named);
     const { min, max } = rangeOf(field.type);
-    if (number === undefined || number < min || number > max) throw refused(field, value);
+    if (number === undefined || number < min || number > max) throw invalidValueError(field, value);
     return number;
   }
 
@@ -206,7 +207,7 @@ function rangeOf(type: number): { readonly min: bigint; readonly max: bigint } {
 }
 
 /** The same wording as Go's protojson, which etcd uses. */
-function refused({ name, type }: FieldSchema, value: unknown): JsonFieldError {
+function invalidValueError({ name, type }: FieldSchema, value: unknown): JsonFieldError {
   const kind = Object.entries(FieldType).find(([, number]) => number === type)?.[0] ?? "";
   const text = JSON.stringify(value) ?? "nothing";
   const told = text.length > TOLD_MAX ? `${text.slice(0, TOLD_MAX)}…` : text;

@@ -36,7 +36,7 @@ export async function* jsonObjects(
     heldBytes += part.length - start;
     checkSize(heldBytes, maxBytes);
   }
-  if (scan.isInside) throw invalid("unexpected EOF");
+  if (scan.isInside) throw invalidJsonError("unexpected EOF");
 }
 
 /** Finds the end of an object. The JSON parser checks whether it is valid. */
@@ -58,7 +58,7 @@ class ObjectScan {
     }
     if (this.#depth === 0 && byte !== 0x7b) {
       if (SPACES.has(byte)) return false;
-      throw invalid(`syntax error: unexpected token ${String.fromCodePoint(byte)}`);
+      throw invalidJsonError(`syntax error: unexpected token ${String.fromCodePoint(byte)}`);
     }
     if (byte === QUOTE) this.#isText = true;
     else if (OPENS.has(byte)) this.#depth++;
@@ -72,7 +72,7 @@ function parse(parts: readonly Uint8Array[]): JsonObject {
   try {
     return JSON.parse(withWholeNumbers(text)) as JsonObject; // The text begins with a brace.
   } catch (error) {
-    throw invalid(errorText(error));
+    throw invalidJsonError(errorText(error));
   }
 }
 
@@ -92,6 +92,6 @@ function checkSize(bytes: number, maxBytes: number): void {
   );
 }
 
-function invalid(message: string): RpcError {
+function invalidJsonError(message: string): RpcError {
   return new RpcError(StatusCode.invalidArgument, `proto: ${message}`);
 }

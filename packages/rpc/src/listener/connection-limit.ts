@@ -18,7 +18,7 @@ export class ConnectionLimit {
   /** Reserves a place. Returns false if there is none for `socket`. */
   take(socket: Socket): boolean {
     const isFull = this.#taken >= this.#max;
-    if (isFull && !this.#clearOne()) return false;
+    if (isFull && !this.#evictSilent()) return false;
     this.#taken++;
     const name = nameOf(socket);
     this.#silent.set(name, socket);
@@ -41,7 +41,7 @@ export class ConnectionLimit {
     this.#silent.delete(nameOf(socket));
   }
 
-  #clearOne(): boolean {
+  #evictSilent(): boolean {
     for (const [name, socket] of this.#silent) {
       this.#silent.delete(name);
       socket.destroy();

@@ -109,7 +109,7 @@ export class ConnectionListener {
   /** HTTP/1.1 responses that are not complete. */
   readonly #unfinished = new Set<ServerResponse>();
   /** The traffic of closed connections. */
-  #past: Traffic = { receivedBytes: 0, sentBytes: 0 };
+  #closedTraffic: Traffic = { receivedBytes: 0, sentBytes: 0 };
   #isClosing = false;
   #lastRequestMs = LAST_REQUEST_MS;
   #onLastClose: (() => void) | undefined;
@@ -189,7 +189,7 @@ export class ConnectionListener {
   }
 
   traffic(): Traffic {
-    let total = this.#past;
+    let total = this.#closedTraffic;
     for (const socket of this.#sockets) total = withSocket(total, socket);
     return total;
   }
@@ -211,7 +211,7 @@ export class ConnectionListener {
       await end;
     });
     this.#closeIdle();
-    await this.#allClosed(graceMs);
+    await this.#waitUntilAllClosed(graceMs);
     this.#http.closeAllConnections();
     // The server is not listening, so this call reports an error. It is only made to stop the
     // server's timer.
@@ -225,7 +225,7 @@ export class ConnectionListener {
     this.#clock.schedule(this.#lastRequestMs, () => this.#http.closeIdleConnections());
   }
 
-  #allClosed(graceMs: number): Promise<void> {
+  #waitUntilAllClosed(graceMs: number): Promise<void> {
     if (this.#sockets.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       const timer = this.#clock.schedule(graceMs, resolve);
@@ -243,7 +243,7 @@ export class ConnectionListener {
       if (this.#isClosing) return void socket.destroy();
       if (this.#places.isFull) this.#options.onFull?.(this.#sockets.size);
       if (!this.#places.take(socket)) return void socket.destroy();
-      this.#own(socket);
+      this.#trackSocket(socket);
       if (accepted === "tls" && shakeHands) shakeHands(socket);
       else this.#sniff(socket, shakeHands);
     };
@@ -259,11 +259,11 @@ export class ConnectionListener {
     });
   }
 
-  #own(socket: Socket): void {
+  #trackSocket(socket: Socket): void {
     this.#sockets.add(socket);
     socket.once("close", () => {
       this.#sockets.delete(socket);
-      this.#past = withSocket(this.#past, socket);
+      this.#closedTraffic = withSocket(this.#closedTraffic, socket);
       if (this.#sockets.size === 0) this.#onLastClose?.();
     });
     socket.on("error", () => socket.destroy()); // A broken connection is the client's problem.

@@ -44,7 +44,7 @@ export function createHandshake(options: HandshakeOptions): Handshake {
         noDelay: true,
         ...(SNICallback ? { SNICallback } : {}),
       },
-      (socket) => letIn(socket, { ...options, timeoutMs }),
+      (socket) => admitClient(socket, { ...options, timeoutMs }),
     );
     return server.on("tlsClientError", (error, socket) => {
       reportFailure(tls, error, socket);
@@ -99,7 +99,7 @@ function withAlpn(secureContext: SecureContext): SecureContext {
   return secureContext;
 }
 
-function letIn(
+function admitClient(
   socket: TLSSocket,
   { tls, clock, onSecure, timeoutMs }: HandshakeOptions & { readonly timeoutMs: number },
 ): void {

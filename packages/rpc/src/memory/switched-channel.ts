@@ -13,17 +13,17 @@ import { RpcError, StatusCode } from "../status.js";
 export function createSwitchedChannel(behind: () => Channel | RpcError): Channel {
   let closed: RpcError | undefined;
   const current = (): Channel | RpcError => closed ?? behind();
-  const connected = (): Channel => {
+  const requireChannel = (): Channel => {
     const channel = current();
     if (channel instanceof RpcError) throw channel;
     return channel;
   };
   return {
-    unary: async (...call) => connected().unary(...call),
+    unary: async (...call) => requireChannel().unary(...call),
     async *serverStream(...call) {
-      yield* connected().serverStream(...call);
+      yield* requireChannel().serverStream(...call);
     },
-    clientStream: async (...call) => connected().clientStream(...call),
+    clientStream: async (...call) => requireChannel().clientStream(...call),
     duplex: (...call) => {
       const channel = current();
       return channel instanceof RpcError ? refusedCall(channel) : channel.duplex(...call);

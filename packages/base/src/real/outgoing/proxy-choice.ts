@@ -20,7 +20,7 @@ export function proxyChoice(env: Environment): ProxyChoice {
     "http:": proxyUrl("HTTP_PROXY", value("HTTP_PROXY")),
     "https:": proxyUrl("HTTPS_PROXY", value("HTTPS_PROXY")),
   };
-  const exclusions = value("NO_PROXY").toLowerCase().split(",").map(exclusion);
+  const exclusions = value("NO_PROXY").toLowerCase().split(",").map(parseExclusion);
   return ({ protocol, hostname, port }) => {
     const host = hostname.toLowerCase().replace(/^\[|\]$/g, "");
     if (isOwnMachine(host)) return undefined;
@@ -44,7 +44,7 @@ function isOwnMachine(host: string): boolean {
   return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
-function exclusion(entry: string): Exclusion {
+function parseExclusion(entry: string): Exclusion {
   const text = entry.trim();
   if (text === "") return () => false;
   if (text === "*") return () => true;

@@ -59,7 +59,7 @@ export function* readRecords(path: string): Generator<FoundRecord, void> {
       throw new DamagedFileError(0, "it is not a change file of a backup, version 1");
     }
     for (let offset = FILE_HEAD_BYTES; offset < file.sizeBytes;) {
-      const end = soundEnd(file, offset);
+      const end = validRecordEnd(file, offset);
       if (end === undefined) return checkTorn(file, offset);
       const record = BackupRecord.decode(file.read(offset + HEAD_BYTES, end - offset - HEAD_BYTES));
       yield { record, offset, end };
@@ -71,7 +71,7 @@ export function* readRecords(path: string): Generator<FoundRecord, void> {
 }
 
 /** Returns undefined if no valid record begins at `offset`. */
-function soundEnd(file: FileWindow, offset: number): number | undefined {
+function validRecordEnd(file: FileWindow, offset: number): number | undefined {
   if (offset + HEAD_BYTES > file.sizeBytes) return undefined;
   const head = file.read(offset, HEAD_BYTES);
   const view = viewOf(head);
@@ -85,7 +85,7 @@ function soundEnd(file: FileWindow, offset: number): number | undefined {
 
 function checkTorn(file: FileWindow, offset: number): void {
   for (let at = offset + 1; at < file.sizeBytes; at++) {
-    if (soundEnd(file, at) === undefined) continue;
+    if (validRecordEnd(file, at) === undefined) continue;
     const why = `the record there is damaged, and more records follow at ${at}`;
     throw new DamagedFileError(offset, why);
   }

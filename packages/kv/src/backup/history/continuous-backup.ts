@@ -64,7 +64,7 @@ class Backup {
   /** Leases whose TTL was recorded since the last snapshot. */
   readonly #leases = new Set<bigint>();
   /** The store's revision when the watch began. Changes up to this revision arrive late. */
-  #revisionBefore = 0;
+  #revisionAtWatchStart = 0;
 
   constructor(options: BackupOptions) {
     this.#options = options;
@@ -90,7 +90,8 @@ class Backup {
         try {
           await this.#follow(changes);
         } catch (error) {
-          if (signal.aborted || !(error instanceof RpcError) || !isSilent(error.code)) throw error;
+          if (signal.aborted || !(error instanceof RpcError) || !isTransient(error.code))
+            throw error;
           tell(`the store does not answer: ${errorText(error)}; retrying`);
           await sleep(clock, RETRY_MS, signal);
         }
@@ -107,7 +108,7 @@ class Backup {
     // Starts at the last known revision again: a watch that starts at a future revision gets no
     // answer to progress requests.
     const startRevision = changes.lastRevision ?? 1;
-    this.#revisionBefore = (await this.#fetchHeader()).revision;
+    this.#revisionAtWatchStart = (await this.#fetchHeader()).revision;
     await this.#snapshots.maybe(changes.lastRevision ?? 0);
     const watch = client.watch({
       ...EVERYTHING,
@@ -158,12 +159,12 @@ class Backup {
     // A progress response that arrives before its events (as from old versions of etcd) proves
     // nothing.
     if (events.length === 0 && revision !== last) return;
-    const leases = await this.#newLeases(events);
-    const isLate = last < this.#revisionBefore;
+    const leases = await this.#fetchNewLeases(events);
+    const isLate = last < this.#revisionAtWatchStart;
     await changes.append(
       BackupRecord.create({ timeMs: isLate ? 0 : timeMs, revision, events, leases }),
     );
-    if (isLate && revision >= this.#revisionBefore) {
+    if (isLate && revision >= this.#revisionAtWatchStart) {
       await changes.append(BackupRecord.create({ timeMs, revision }));
     }
   }
@@ -176,7 +177,7 @@ class Backup {
   }
 
   /** Asks for the TTL of new leases, because a watch reports only the lease of a key. */
-  async #newLeases(events: WatchBatch["events"]): Promise<readonly LeaseRecord[]> {
+  async #fetchNewLeases(events: WatchBatch["events"]): Promise<readonly LeaseRecord[]> {
     const { client, signal } = this.#options;
     const found: LeaseRecord[] = [];
     for (const { kv } of events) {
@@ -202,6 +203,6 @@ class Backup {
 }
 
 /** Whether the error is transient, so that a retry may succeed. */
-function isSilent(code: number): boolean {
+function isTransient(code: number): boolean {
   return code === StatusCode.unavailable || code === StatusCode.deadlineExceeded;
 }

@@ -38,7 +38,7 @@ export async function withBackup<T>(
   const base = bases.findLast(({ timeMs }) => timeMs <= (atMs ?? Infinity)) ?? bases.at(-1);
   if (!base) throw new Error(`${dir}: there is no snapshot up to revision ${revision}`);
   const file = await SnapshotFile.open(base.path).catch((error: unknown) => {
-    throw named(base.path, error);
+    throw withFileName(base.path, error);
   });
   try {
     await file.checkHash();
@@ -48,7 +48,7 @@ export async function withBackup<T>(
     };
     return await use(new StateAtRevision(contents, records, revision), revision);
   } catch (error) {
-    throw error instanceof DamagedFileError ? named(base.path, error) : error;
+    throw error instanceof DamagedFileError ? withFileName(base.path, error) : error;
   } finally {
     await file.close();
   }
@@ -109,10 +109,10 @@ function* recordsOf(path: string): Generator<BackupRecord> {
       last === undefined
         ? "move it away to restore from the other files"
         : `restore the file from a copy, or truncate it at that offset to restore up to revision ${last}`;
-    throw new Error(`${named(path, error).message}; ${advice}`, { cause: error });
+    throw new Error(`${withFileName(path, error).message}; ${advice}`, { cause: error });
   }
 }
 
-function named(path: string, error: unknown): Error {
+function withFileName(path: string, error: unknown): Error {
   return new Error(`${path}: ${errorText(error)}`, { cause: error });
 }

@@ -63,7 +63,7 @@ export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): Tls
   const rules = { trustedCaFile, ...rulesOf(flags, side), ...clientPairOf(flags, prefix) };
   if (certFile !== undefined && keyFile !== undefined) return { certFile, keyFile, ...rules };
   if ((certFile ?? keyFile ?? trustedCaFile) === undefined) {
-    return flags[`${prefix}auto-tls`] ? selfSigned(flags, side, dataDir) : undefined;
+    return flags[`${prefix}auto-tls`] ? selfSignedFiles(flags, side, dataDir) : undefined;
   }
   throw new ConfigError(
     `--${prefix}cert-file and --${prefix}key-file must both be present ` +
@@ -72,7 +72,7 @@ export function tlsFilesOf(flags: TlsFlags, side: TlsSide, dataDir: string): Tls
 }
 
 /** etcd stores its self-signed certificates in the same place, and existing ones are used. */
-function selfSigned(flags: TlsFlags, side: TlsSide, dataDir: string): TlsFiles {
+function selfSignedFiles(flags: TlsFlags, side: TlsSide, dataDir: string): TlsFiles {
   const years = flags["self-signed-cert-validity"];
   if (years < 1 || years > SELF_SIGNED_YEARS_MAX) {
     const expected = `expected a number from 1 to ${SELF_SIGNED_YEARS_MAX}`;

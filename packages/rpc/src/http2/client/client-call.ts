@@ -70,7 +70,7 @@ export abstract class ClientCall extends DeadlineHolder {
   /** Submits the call. Must be called once, when the call is ready to start. */
   begin(): void {
     const { signal, timeoutMs } = this.#options;
-    if (signal?.aborted) return this.finish(this.#cancelled());
+    if (signal?.aborted) return this.finish(this.#cancelledError());
     try {
       this.#ownFields = this.host.fields.own(this.#options);
     } catch (error) {
@@ -117,7 +117,7 @@ export abstract class ClientCall extends DeadlineHolder {
 
   /** The signal was aborted. */
   handleEvent(): void {
-    this.interrupt(this.#cancelled());
+    this.interrupt(this.#cancelledError());
   }
 
   expired(): void {
@@ -217,7 +217,7 @@ export abstract class ClientCall extends DeadlineHolder {
     this.link?.consume(this.streamId, bytes);
   }
 
-  #cancelled(): RpcError {
+  #cancelledError(): RpcError {
     const cause: unknown = this.#options.signal?.reason;
     return new RpcError(StatusCode.cancelled, "the call was cancelled", { cause });
   }

@@ -42,7 +42,7 @@ export class ClientSocket {
   readonly #writer: SocketWriter;
   readonly #owner: SocketOwner;
   readonly #clock: Clock;
-  readonly #patience: Patience;
+  readonly #timeouts: Patience;
   readonly #connection: ClientConnection;
   readonly #calls = new StreamMap<ClientCall>();
   readonly #flush = (): void => {
@@ -71,7 +71,7 @@ export class ClientSocket {
     this.#writer = new SocketWriter(socket);
     this.#owner = owner;
     this.#clock = clock;
-    this.#patience = patience;
+    this.#timeouts = patience;
     this.#connection = new ClientConnection(CLIENT_LIMITS, { clock });
     const { connectMs } = patience;
     this.#timer = clock.schedule(connectMs, () =>
@@ -121,7 +121,7 @@ export class ClientSocket {
     const streamId = this.#connection.request(fields, { endStream: false, ownFields });
     if (this.#calls.size === 0) this.#socket.ref();
     this.#calls.set(streamId, call);
-    if (this.#timer === undefined) this.#watch();
+    if (this.#timer === undefined) this.#scheduleKeepalive();
     this.wake();
     return streamId;
   }
@@ -277,20 +277,21 @@ export class ClientSocket {
   }
 
   /** Pings a server that is silent for too long while calls are open. */
-  #watch(): void {
-    const { silenceMs, answerMs } = this.#patience;
+  #scheduleKeepalive(): void {
+    const { silenceMs, answerMs } = this.#timeouts;
     const silentMs = this.#clock.monotonicMs() - this.#lastReadMs;
     this.#setTimer(Math.max(silenceMs - silentMs, 0), () => {
       this.#timer = undefined;
       if (this.#calls.size === 0) return;
-      if (this.#clock.monotonicMs() - this.#lastReadMs < silenceMs) return this.#watch();
+      if (this.#clock.monotonicMs() - this.#lastReadMs < silenceMs)
+        return this.#scheduleKeepalive();
       this.#isPinged = true;
       this.#connection.ping(KEEPALIVE_PING);
       this.wake();
       this.#setTimer(answerMs, () => {
         this.#timer = undefined;
         if (this.#isPinged) this.#destroy(`no answer to a PING within ${answerMs} ms`);
-        else if (this.#calls.size > 0) this.#watch();
+        else if (this.#calls.size > 0) this.#scheduleKeepalive();
       });
     });
   }

@@ -78,10 +78,10 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   readonly #endpoint: Endpoint;
   readonly #tls: ChannelOptions["tls"];
   /** The certificates in `#secureContext`. */
-  #shown: TlsMaterial | undefined;
+  #tlsMaterial: TlsMaterial | undefined;
   #secureContext: SecureContext | undefined;
   readonly #clock: Clock;
-  readonly #patience: Patience;
+  readonly #timeouts: Patience;
   readonly #random: Random;
   readonly #waiting = new Set<ClientCall>();
   /** Connections that accept no new calls. */
@@ -103,7 +103,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     this.#tls = options.tls;
     if (this.#endpoint.isTls) this.#renewSecureContext();
     this.#clock = clock;
-    this.#patience = options.patience ?? DEFAULT_PATIENCE;
+    this.#timeouts = options.patience ?? DEFAULT_PATIENCE;
     this.#random = random;
     this.deadlines = new DeadlineTimer(clock);
     this.responseBytesMax = options.maxResponseBytes ?? Number.POSITIVE_INFINITY;
@@ -170,7 +170,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     if (this.#socket?.canOpen && this.#waiting.size === 0) {
       return call.start(this.#socket, { hasWaited: false });
     }
-    if (this.#waiting.size >= WAITING_CALLS_MAX) return call.finish(tooMany());
+    if (this.#waiting.size >= WAITING_CALLS_MAX) return call.finish(tooManyCallsError());
     this.#waiting.add(call);
     if (this.#socket !== undefined) return;
     if (this.#clock.monotonicMs() < this.#nextAttemptMs) this.#failSoon();
@@ -194,16 +194,16 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   onDraining(socket: ClientSocket): void {
     if (this.#socket !== socket) return;
     this.#draining.add(socket);
-    this.#leave(socket, "the server accepts no calls");
+    this.#replaceConnection(socket, "the server accepts no calls");
   }
 
   onClosed(socket: ClientSocket): void {
     this.#draining.delete(socket);
-    if (this.#socket === socket) this.#leave(socket, socket.closeReason);
+    if (this.#socket === socket) this.#replaceConnection(socket, socket.closeReason);
   }
 
   /** Replaces the connection for new calls. A connection that was never used counts as a failed attempt. */
-  #leave(socket: ClientSocket, reason: string): void {
+  #replaceConnection(socket: ClientSocket, reason: string): void {
     this.#socket = undefined;
     if (socket.wasUsed) {
       this.#failures = 0;
@@ -230,7 +230,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
   }
 
   #failWaiting(): void {
-    for (const call of this.#waiting) call.finish(this.#unconnected());
+    for (const call of this.#waiting) call.finish(this.#noConnectionError());
   }
 
   #connect(): void {
@@ -245,15 +245,15 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
     const socket: ClientSocket = new ClientSocket(tcp, {
       owner: this,
       clock: this.#clock,
-      patience: this.#patience,
+      patience: this.#timeouts,
     });
     this.#socket = socket;
   }
 
   #renewSecureContext(): void {
     const material = this.#tls?.current?.();
-    if (this.#secureContext && material === this.#shown) return;
-    this.#shown = material;
+    if (this.#secureContext && material === this.#tlsMaterial) return;
+    this.#tlsMaterial = material;
     const ca = material?.ca ?? this.#tls?.ca;
     this.#secureContext = secureContextOf({ ...this.#tls, ...material, ca });
   }
@@ -262,7 +262,7 @@ class Http2Channel implements Channel, CallHost, SocketOwner {
    * Uses the same message as grpc-js. Callers that retry writes recognize by it that a call was
    * certainly not sent.
    */
-  #unconnected(): RpcError {
+  #noConnectionError(): RpcError {
     const text = `No connection established. Last error: ${this.#lastFailure}`;
     return new RpcError(StatusCode.unavailable, text);
   }
@@ -272,7 +272,7 @@ function closedError(): RpcError {
   return new RpcError(StatusCode.unavailable, "the channel was closed");
 }
 
-function tooMany(): RpcError {
+function tooManyCallsError(): RpcError {
   const text = `Cannot start a call: ${WAITING_CALLS_MAX} calls already wait for the connection`;
   return new RpcError(StatusCode.resourceExhausted, text);
 }

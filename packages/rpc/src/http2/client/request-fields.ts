@@ -88,13 +88,14 @@ function timeoutText(timeoutMs: number): string {
 function fieldsOf(metadata: Metadata): HeaderField[] {
   const fields = Object.entries(metadata).map(([name, value]) => ({ name, value }));
   for (const { name } of fields) {
-    if (RESERVED.has(name) || name.startsWith("grpc-")) throw unsendable(`${name} is reserved`);
+    if (RESERVED.has(name) || name.startsWith("grpc-"))
+      throw invalidMetadataError(`${name} is reserved`);
   }
   const { fault } = checkTrailerFields(fields);
-  if (fault !== undefined) throw unsendable(fault);
+  if (fault !== undefined) throw invalidMetadataError(fault);
   return fields;
 }
 
-function unsendable(fault: string): RpcError {
+function invalidMetadataError(fault: string): RpcError {
   return new RpcError(StatusCode.internal, `Cannot send the metadata of a call: ${fault}`);
 }

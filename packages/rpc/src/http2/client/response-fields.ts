@@ -57,7 +57,7 @@ export function parseResponseHead(fields: readonly HeaderField[]): ResponseHead 
   }
   const isGzip = encoding === "gzip";
   if (status !== "200" || !contentType.startsWith(CONTENT_TYPE)) {
-    return { isGzip, error: notGrpc(status, contentType) };
+    return { isGzip, error: notGrpcError(status, contentType) };
   }
   if (isGzip || encoding === "identity") return { isGzip, error: undefined };
   const message = `Cannot read the response: its encoding is ${encoding}, expected identity or gzip`;
@@ -84,7 +84,7 @@ export function parseResponseEnd(fields: readonly HeaderField[]): RpcError | und
     const text = `The server ended the call with the unknown status ${status}: ${percentDecode(message)}`;
     return new RpcError(StatusCode.unknown, text, { trailers });
   }
-  if (http !== "" && http !== "200") return notGrpc(http, contentType);
+  if (http !== "" && http !== "200") return notGrpcError(http, contentType);
   return new RpcError(StatusCode.unknown, "The server ended the call without a status", {
     trailers,
   });
@@ -96,7 +96,7 @@ export function errorOfReset(errorCode: number): RpcError {
   return new RpcError(code, `The stream was reset with the error ${name ?? errorCode}`);
 }
 
-function notGrpc(status: string, contentType: string): RpcError {
+function notGrpcError(status: string, contentType: string): RpcError {
   if (status === "200") {
     const text = `The server's answer is no gRPC: its content-type is "${contentType}"`;
     return new RpcError(StatusCode.unknown, text);

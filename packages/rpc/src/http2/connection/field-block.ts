@@ -50,7 +50,7 @@ export class FieldBlockAssembler {
   /** Starts a block. Returns it if the frame also ends it. Throws `ConnectionError` if a limit is exceeded. */
   begin(frame: HeadersFrame): FieldBlock | undefined {
     const { streamId, fragment, endStream, endHeaders } = frame;
-    if (endHeaders) return { streamId, block: this.#limited(fragment), endStream };
+    if (endHeaders) return { streamId, block: this.#checkSize(fragment), endStream };
     this.#open = frame;
     this.#add(fragment);
     return undefined;
@@ -70,7 +70,7 @@ export class FieldBlockAssembler {
   }
 
   #add(fragment: Uint8Array): void {
-    this.#limited(fragment);
+    this.#checkSize(fragment);
     this.#bytes += fragment.length;
     // A copy, because the fragment outlives its chunk. A Buffer's slice() would not copy.
     this.#fragments.push(new Uint8Array(fragment));
@@ -82,7 +82,7 @@ export class FieldBlockAssembler {
     }
   }
 
-  #limited(fragment: Uint8Array): Uint8Array {
+  #checkSize(fragment: Uint8Array): Uint8Array {
     if (this.#bytes + fragment.length <= this.#limits.fieldBlockBytesMax) return fragment;
     throw new ConnectionError(
       ErrorCode.enhanceYourCalm,

@@ -120,14 +120,14 @@ export class InboundFrames {
   #onBlock(whole: FieldBlock | undefined): void {
     if (whole === undefined) return;
     const { streamId, block, endStream } = whole;
-    const list = this.#trimmed(this.#decoder.decode(block));
+    const list = this.#trimList(this.#decoder.decode(block));
     const stream = this.#state.streams.get(streamId);
     if (stream === undefined) return this.#state.receiveFirstFields(streamId, list, endStream);
     if (stream.hasRemoteHead) return this.#onTrailers(stream, list, endStream);
     this.#state.receiveHead(stream, list, endStream);
   }
 
-  #trimmed(list: HeaderList): HeaderList {
+  #trimList(list: HeaderList): HeaderList {
     if (list === this.#cleanList) return list;
     const fields = trimValues(list.fields);
     if (fields !== list.fields) return { ...list, fields };

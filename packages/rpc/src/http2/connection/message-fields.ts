@@ -93,27 +93,27 @@ export function checkResponseFields(fields: readonly HeaderField[]): ResponseChe
   let status: number | undefined;
   let contentLength: number | undefined;
   let isRegular = false;
-  const faulty = (fault: string): ResponseCheck => ({ fault, status: 0 });
+  const faultResult = (fault: string): ResponseCheck => ({ fault, status: 0 });
   for (const field of fields) {
     const { name, value } = field;
     const fault = faultOfField(field);
-    if (fault !== undefined) return faulty(fault);
+    if (fault !== undefined) return faultResult(fault);
     if (name.startsWith(":")) {
-      if (isRegular) return faulty(`the pseudo-header field ${name} after a regular field`);
-      if (name !== ":status") return faulty(`${name} in a response`);
-      if (status !== undefined) return faulty(":status more than once");
+      if (isRegular) return faultResult(`the pseudo-header field ${name} after a regular field`);
+      if (name !== ":status") return faultResult(`${name} in a response`);
+      if (status !== undefined) return faultResult(":status more than once");
       // §8.6: HTTP/2 has no 101.
-      if (!STATUS.test(value) || value === "101") return faulty(`:status "${value}"`);
+      if (!STATUS.test(value) || value === "101") return faultResult(`:status "${value}"`);
       status = Number(value);
       continue;
     }
     isRegular = true;
     if (name !== "content-length") continue;
     const isKnown = contentLength !== undefined && contentLength !== Number(value);
-    if (!DIGITS.test(value) || isKnown) return faulty(`the content-length "${value}"`);
+    if (!DIGITS.test(value) || isKnown) return faultResult(`the content-length "${value}"`);
     contentLength = Number(value);
   }
-  if (status === undefined) return faulty("no :status");
+  if (status === undefined) return faultResult("no :status");
   return contentLength === undefined ? { status } : { status, contentLength };
 }
 

@@ -68,7 +68,7 @@ export class MessageReader {
         if (this.#wanted > PREFIX_BYTES) continue;
       }
       const message = this.#held.subarray(PREFIX_BYTES, this.#wanted);
-      messages.push(this.#plain(message, this.#held[0]));
+      messages.push(this.#inflateIfCompressed(message, this.#held[0]));
       this.#held = EMPTY_BYTES;
       this.#heldBytes = 0;
       this.#wanted = PREFIX_BYTES;
@@ -97,13 +97,15 @@ export class MessageReader {
     while (data.length - offset >= PREFIX_BYTES) {
       const end = offset + PREFIX_BYTES + this.#lengthAt(data, offset);
       if (end > data.length) break;
-      messages.push(this.#plain(data.subarray(offset + PREFIX_BYTES, end), data[offset]));
+      messages.push(
+        this.#inflateIfCompressed(data.subarray(offset + PREFIX_BYTES, end), data[offset]),
+      );
       offset = end;
     }
     return offset === 0 ? data : data.subarray(offset);
   }
 
-  #plain(message: Uint8Array, flag: number | undefined): Uint8Array {
+  #inflateIfCompressed(message: Uint8Array, flag: number | undefined): Uint8Array {
     // The prefix of a compressed message was refused if `inflate` is not set.
     if (flag === 0 || this.#inflate === undefined) return message;
     return this.#inflate(message, this.messageBytesMax);

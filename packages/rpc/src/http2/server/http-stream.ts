@@ -34,7 +34,7 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
   readonly #streamId: number;
   readonly #fields: readonly HeaderField[];
   readonly #responseHeaders = new Map<string, HeaderField | readonly HeaderField[]>();
-  #over: AbortController | undefined;
+  #abortController: AbortController | undefined;
   readonly #unread = new BodyParts();
   #hasRequestEnded = false;
   #readable: (() => void) | undefined;
@@ -78,9 +78,10 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
   }
 
   get signal(): AbortSignal {
-    this.#over ??= new AbortController();
-    if (this.#hasEnded && !this.#over.signal.aborted) this.#over.abort(REQUEST_IS_OVER);
-    return this.#over.signal;
+    this.#abortController ??= new AbortController();
+    if (this.#hasEnded && !this.#abortController.signal.aborted)
+      this.#abortController.abort(REQUEST_IS_OVER);
+    return this.#abortController.signal;
   }
 
   get headersSent(): boolean {
@@ -176,13 +177,13 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
 
   #sendHeaders({ endStream }: { readonly endStream: boolean }): void {
     this.#headersSent = true;
-    const fields = [repeated(":status", String(this.statusCode))];
+    const fields = [indexedField(":status", String(this.statusCode))];
     for (const own of this.#responseHeaders.values()) {
       if ("name" in own) fields.push(own);
       else fields.push(...own);
     }
     if (!this.#responseHeaders.has("date"))
-      fields.push(repeated("date", httpDate(this.#host.clock.wallMs())));
+      fields.push(indexedField("date", httpDate(this.#host.clock.wallMs())));
     this.#host.connection.respond(this.#streamId, fields, { endStream });
     this.#host.wake();
   }
@@ -192,7 +193,7 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
     this.#unread.clear();
     this.#host.ended(this.#streamId);
     this.#host.wake();
-    this.#over?.abort(REQUEST_IS_OVER);
+    this.#abortController?.abort(REQUEST_IS_OVER);
     this.#readable?.();
     this.#drained?.();
   }
@@ -217,7 +218,7 @@ export class HttpStream implements StreamUser, HttpRequest, HttpResponse {
   }
 }
 
-function repeated(name: string, value: string): HeaderField {
+function indexedField(name: string, value: string): HeaderField {
   return { name, value, indexing: "incremental" };
 }
 
@@ -225,7 +226,7 @@ function repeated(name: string, value: string): HeaderField {
 function checkedField(name: string, value: string, isRepeated: boolean): HeaderField {
   const known = isRepeated ? newest.get(name) : undefined;
   if (known?.value === value) return known;
-  const field = isRepeated ? repeated(name, value) : { name, value };
+  const field = isRepeated ? indexedField(name, value) : { name, value };
   const fault = faultOfTrailerField(field);
   if (fault !== undefined) throw new TypeError(`Cannot set the header "${name}": ${fault}`);
   if (isRepeated) newest.set(name, field);

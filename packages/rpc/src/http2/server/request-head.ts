@@ -62,7 +62,7 @@ export function metadataOf(fields: readonly HeaderField[]): Metadata {
   const metadata: Record<string, string> = Object.create(null);
   for (const { name, value } of fields) {
     if (name.startsWith(":") || name.startsWith("grpc-") || RESERVED.has(name)) continue;
-    const text = name.endsWith("-bin") ? padded(value) : value;
+    const text = name.endsWith("-bin") ? padBase64(value) : value;
     const before = metadata[name];
     metadata[name] = before === undefined ? text : `${before},${text}`;
   }
@@ -84,6 +84,6 @@ function isGrpc(contentType: string): boolean {
 }
 
 /** Adds base64's padding, which senders may omit. */
-function padded(base64: string): string {
+function padBase64(base64: string): string {
   return base64.padEnd(Math.ceil(base64.length / 4) * 4, "=");
 }

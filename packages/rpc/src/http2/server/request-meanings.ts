@@ -43,17 +43,17 @@ export class RequestMeanings {
   #parse(fields: readonly HeaderField[]): RequestMeaning {
     const head = parseRequestHead(fields);
     if ("httpStatus" in head) return { kind: "http", fields, head };
-    const refused = (text: string, trailers = {}): RequestMeaning => {
+    const refusalMeaning = (text: string, trailers = {}): RequestMeaning => {
       const error = new RpcError(StatusCode.unimplemented, text, { trailers });
       return { kind: "refused", fields, error };
     };
     const entry = this.#methods.get(head.path);
     if (entry === undefined) {
-      return refused(`The server does not implement the method ${head.path}`);
+      return refusalMeaning(`The server does not implement the method ${head.path}`);
     }
     if (head.encoding !== IDENTITY && head.encoding !== GZIP) {
       const text = `Cannot read messages encoded by "${head.encoding}", expected identity or gzip`;
-      return refused(text, { "grpc-accept-encoding": `${IDENTITY},${GZIP}` });
+      return refusalMeaning(text, { "grpc-accept-encoding": `${IDENTITY},${GZIP}` });
     }
     const { method, handler } = entry;
     return { kind: "call", fields, call: { head, fields, method, handler } };

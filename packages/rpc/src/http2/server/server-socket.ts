@@ -69,7 +69,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
   readonly #socket: Socket;
   readonly #writer: SocketWriter;
   readonly #options: ServerSocketOptions;
-  readonly #watch: TimeoutWatch;
+  readonly #timeoutWatch: TimeoutWatch;
   readonly #users = new StreamMap<StreamUser>();
   /** Callbacks by stream, for responses that are not completely sent yet. */
   readonly #waiting = new Map<number, () => void>();
@@ -100,7 +100,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.budget = options.budget;
     this.#meanings = new RequestMeanings(options.methods);
     this.connection = new ServerConnection(options.limits, { clock });
-    this.#watch = new TimeoutWatch(this, { clock, times: options.times });
+    this.#timeoutWatch = new TimeoutWatch(this, { clock, times: options.times });
   }
 
   get shownCertificate(): ShownCertificate | undefined {
@@ -117,7 +117,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     );
     this.#socket.on("drain", () => this.#onDrain());
     this.#socket.on("close", () => this.#onClose());
-    this.#watch.start();
+    this.#timeoutWatch.start();
     if (first.length > 0) this.#read(first);
     this.wake();
   }
@@ -177,7 +177,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     this.#isAwake = true;
     this.connection.receive(chunk);
     this.#handleEvents();
-    this.#watch.heard(this.connection.isWithinFieldBlock);
+    this.#timeoutWatch.heard(this.connection.isWithinFieldBlock);
     if (isFirst) queueMicrotask(this.#flushSoon);
   }
 
@@ -256,7 +256,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
       const told = this.#waiting.size > 0 ? this.#takeEnded() : undefined;
       this.#writer.write(connection.takeOutput());
       // The callback runs after all earlier bytes.
-      if (told) socket.write(EMPTY_BYTES, (error) => tell(told, error));
+      if (told) socket.write(EMPTY_BYTES, (error) => runSentCallbacks(told, error));
       this.#handleEvents();
     }
     if (connection.isClosed && !connection.hasOutput) {
@@ -264,7 +264,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
     } else if (!connection.wantsInput && !socket.isPaused()) {
       socket.pause();
     }
-    if (socket.writableNeedDrain || connection.isClosed) this.#watch.stalled();
+    if (socket.writableNeedDrain || connection.isClosed) this.#timeoutWatch.stalled();
   }
 
   /** Removes and returns the callbacks whose streams have ended. */
@@ -279,13 +279,13 @@ export class ServerSocket implements CallHost, WatchedConnection {
   }
 
   #onDrain(): void {
-    this.#watch.moved();
+    this.#timeoutWatch.moved();
     this.#write();
     if (this.connection.wantsInput && this.#socket.isPaused()) this.#socket.resume();
   }
 
   #onClose(): void {
-    this.#watch.stop();
+    this.#timeoutWatch.stop();
     this.#waiting.clear();
     const error = new RpcError(StatusCode.cancelled, "the client closed the connection");
     for (const user of this.#users.values()) user.onCancel(error);
@@ -296,7 +296,7 @@ export class ServerSocket implements CallHost, WatchedConnection {
  * Runs the callbacks, unless the socket has failed. In that case the socket may still be reading
  * the data.
  */
-function tell(told: readonly (() => void)[], error: Error | null | undefined): void {
+function runSentCallbacks(told: readonly (() => void)[], error: Error | null | undefined): void {
   if (error) return;
   for (const then of told) then();
 }
