@@ -73,7 +73,7 @@ export class ApiError extends Error {
     const reason = status.reason || "Unknown";
     const known = Object.hasOwn(REASON_CODES, reason);
     return new ApiError(
-      // The line above checks that it is a key of REASON_CODES.
+      // The cast is safe: `known` means that the reason is a key of REASON_CODES.
       known ? (reason as StatusReason) : "InternalError",
       status.message ?? "unknown error",
       status.details,
@@ -301,7 +301,7 @@ export function invalid(
   });
 }
 
-/** FieldErrors in a request's query, reported like errors in the corresponding options object. */
+/** Errors in a request's query, reported like errors in the corresponding options object. */
 export function invalidOptions(
   kind: "CreateOptions" | "DeleteOptions" | "ListOptions" | "PatchOptions" | "UpdateOptions",
   causes: readonly StatusCause[],

@@ -1,7 +1,7 @@
 /**
- * The one rule that hides the values of secrets in reports and messages. Keys stay, and two versions
- * of a value differ if and only if their placeholders do. The placeholders are no base64, so an API
- * server refuses a hidden secret instead of storing them. Pure.
+ * Hides the values of secrets in all reports and messages. Keys stay visible. Two versions of a
+ * value get different placeholders exactly when they differ. The placeholders are not valid base64,
+ * so an API server refuses to store them. Pure.
  */
 import { encodeUtf8 } from "@sagong/base";
 import { encodeBase64 } from "./codec/base64.js";
@@ -30,7 +30,7 @@ export function hideSecretValues<T>(object: T): T {
 export function hideChangedValues<B, A>(before: B, after: A): { before: B; after: A } {
   if (!isSecret(before) && !isSecret(after)) return { before, after };
   return {
-    before: (isTree(before) ? hidden(before, after, " (before)") : before) as B, // See above.
+    before: (isTree(before) ? hidden(before, after, " (before)") : before) as B, // Only values have changed.
     after: (isTree(after) ? hidden(after, before, " (after)") : after) as A,
   };
 }

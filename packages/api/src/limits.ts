@@ -24,7 +24,10 @@ export const MAX_BODY_VALUES = 250_000;
 export const MAX_PATHS_CHARACTERS: number = 32 * MIB;
 /** Maximum number of words, punctuation marks, spaces and lines in YAML, which is slow to parse. */
 export const MAX_YAML_TOKENS = 400_000;
-/** Kubernetes' own objects have about 20 levels, and the library gets slower with each level. */
+/**
+ * Maximum nesting depth of YAML. Kubernetes' own objects have about 20 levels, and the parser gets
+ * slower with each level.
+ */
 export const MAX_YAML_DEPTH_LEVELS = 200;
 
 // ── Objects ──────────────────────────────────────────────────────────────────────────────────────
@@ -41,7 +44,10 @@ export const MAX_MAP_ENTRIES = 20_000;
 export const MAX_FIELD_MANAGERS = 5_000;
 /** Maximum length of all texts and keys, after aliases and defaults. The store accepts less. */
 export const MAX_OBJECT_CHARACTERS: number = 8 * MIB;
-/** Exact arithmetic with more digits takes more than linear time. */
+/**
+ * Maximum length of a quantity. Exact arithmetic takes more than linear time in the number of
+ * digits.
+ */
 export const MAX_QUANTITY_CHARACTERS = 1_000;
 /**
  * Maximum number of combinations of verb, group, resource and name in a role that is compared with
@@ -55,12 +61,15 @@ export const MAX_LISTED_ERRORS = 1_000;
 
 /** Maximum number of conditions in a label or field selector. The values of one `in` are one term. */
 export const MAX_SELECTOR_TERMS = 1_000;
-/** A URL cannot be longer in HTTP/2. The object service has the same limit. */
+/**
+ * Maximum length of a selector, equal to the URL limit in HTTP/2. The object service has the same
+ * limit.
+ */
 export const MAX_SELECTOR_CHARACTERS: number = 64 * 1024;
 
 // ── Patches ──────────────────────────────────────────────────────────────────────────────────────
 
-/** The same limit as in kube-apiserver. */
+/** Maximum number of operations in a JSON patch, as in kube-apiserver. */
 export const MAX_PATCH_OPERATIONS = 10_000;
 /**
  * Maximum size of all values that `copy` operations copy, as in kube-apiserver. Without it,
@@ -75,7 +84,9 @@ export const MAX_REMERGED_VALUES = 50_000;
 
 // ── Routes of Sagong ─────────────────────────────────────────────────────────────────────────────
 
-/** Larger than any chart. The store has its own limit for a transaction. */
+/**
+ * Maximum number of requests in a transaction, enough for any chart. The store has its own limit.
+ */
 export const MAX_TRANSACTION_REQUESTS = 1_000;
 /** Maximum size of an answer that is not sent item by item: of a transaction, or a page of history. */
 export const MAX_ANSWER_BYTES: number = 16 * MIB;
@@ -84,24 +95,25 @@ export const MAX_CALL_BYTES: number = 4 * MIB;
 /** Maximum number of writes in one call of the object service. */
 export const MAX_BATCH_WRITES = 256;
 /**
- * Maximum size of one call's writes that run together, with the objects that they change. Their
- * steps can follow each other without a turn, so together they may be only as large as one object.
+ * Maximum total size of the concurrent writes of one call, including the objects that they change.
+ * Their steps can run without yielding to the event loop, so the total is limited to the size of
+ * one object.
  */
 export const MAX_RUNNING_BATCH_BYTES: number = MIB;
 
 // ── Errors ───────────────────────────────────────────────────────────────────────────────────────
 
-/** The error 413. The text begins as that of kube-apiserver. */
+/** Creates a 413 error. The message begins like kube-apiserver's. */
 export function tooLarge(why: string): ApiError {
   return new ApiError("RequestEntityTooLarge", `Request entity too large: ${why}`);
 }
 
-/** The error 413 for a count, for example of `values`. */
+/** Creates a 413 error for an exceeded count, for example of `values`. */
 export function tooMany(subject: string, limit: number, unit: string): ApiError {
   return tooLarge(`${subject} exceeds the limit of ${limit} ${unit}`);
 }
 
-/** The error 400. The text contains that of Go's decoder. */
+/** Creates a 400 error for too deep nesting. The message contains the text of Go's decoder. */
 export function tooDeep(subject: string): ApiError {
   return badRequest(`${subject} exceeded max depth: limit is ${MAX_DEPTH_LEVELS} levels`);
 }

@@ -9,7 +9,9 @@ const INDEX_FROM_ITEMS = 16;
 
 type Index = ReadonlyMap<unknown, number>;
 
-/** The indexes of each list, by the field that they are for. Undefined stands for the items themselves. */
+/**
+ * The indexes of each list by field name. The key `undefined` is the index of the items themselves.
+ */
 const INDEXES = new WeakMap<readonly unknown[], Map<PropertyKey | undefined, Index>>();
 
 /** Like `list.indexOf(value)`. */

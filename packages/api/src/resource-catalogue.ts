@@ -53,8 +53,8 @@ export class ResourceCatalogue {
   }
 
   /**
-   * Announces more kinds: when `come` resolves, everything that the server served in its last run
-   * is in the catalogue.
+   * Announces that more kinds will be added. When `come` resolves, the catalogue has all kinds that
+   * the server served in its last run.
    */
   expect(come: Promise<void>): void {
     const whole = come.then(() => {

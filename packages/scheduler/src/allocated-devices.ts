@@ -1,6 +1,6 @@
 /**
- * Knows which devices are allocated: those in the status of claims, and those that this scheduler
- * has allocated but not written yet. The next decision therefore takes both into account.
+ * Tracks allocated devices: those in the status of claims, and those that this scheduler has
+ * allocated but not written yet. The next decision therefore takes both into account.
  */
 import {
   DEVICE_CLASSES,

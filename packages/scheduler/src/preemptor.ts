@@ -78,8 +78,8 @@ export class Preemptor {
   }
 
   /**
-   * Retries the pods that waited for another pod to leave the node. Their room is free when the
-   * last victim is gone. If an unrelated pod leaves or the victims are unknown, it may be free.
+   * Retries the pods that are nominated for the node after a pod has left it. A nominated pod keeps
+   * waiting only if the pod that left was one of its victims and other victims remain.
    */
   onPodLeftNode(key: string, nodeName: string): void {
     const { cache, queue } = this.#dependencies;

@@ -18,7 +18,7 @@ const BUCKETS = exponentialBuckets(0.001, 2, 15);
 /** Histogram buckets from 10 ms to 87 min. */
 const POD_BUCKETS = exponentialBuckets(0.01, 2, 20);
 
-/** More attempts share a label value, as in kube-scheduler. */
+/** Higher numbers of attempts share one label value, as in kube-scheduler. */
 const ATTEMPTS_MAX = 15;
 const ATTEMPTS = {
   name: "scheduler_schedule_attempts_total",

@@ -198,7 +198,8 @@ export class Scheduler {
     } else if (now.metadata.deletionTimestamp !== undefined || !this.#profileOf(now)) {
       this.#queue.remove(key);
     } else if (!this.#cache.hasPod(key) || this.#queue.placeOf(key) !== undefined) {
-      // The pod is ignored if it was just bound, because this version is older than the binding.
+      // A pod that was just bound skips this branch, because this version is older than the
+      // binding.
       this.#preemptor.onNominatedPod(now, before);
       this.#queue.set(now);
       if (this.#queue.placeOf(key) === "gated" && hasGates(now)) {

@@ -92,7 +92,7 @@ export interface NamedExpression {
 }
 
 export interface ComposedEnvironment {
-  /** The environment including `variables`. */
+  /** Provides the object types, and other types that expressions can create. */
   readonly environment: Environment;
   readonly variables: ReadonlyMap<string, Compiled>;
 }

@@ -15,7 +15,7 @@ export function encodeBase64(bytes: Uint8Array): string {
 
 /** Whether the text is valid base64 for Go's decoder: line breaks anywhere, padding only at the end. */
 export function isBase64(text: string): boolean {
-  // Separate steps that each read a character once. A single regular expression would backtrack.
+  // Checks in separate linear steps, because a single regular expression would backtrack.
   const bare = text.replaceAll(/[\r\n]/g, "");
   if (bare.length % 4 !== 0 || /[^A-Za-z0-9+/=]/.test(bare)) return false;
   const padding = bare.indexOf("=");
@@ -24,7 +24,7 @@ export function isBase64(text: string): boolean {
 
 /** The position at which Go's decoder fails, for a text that `isBase64()` rejects. */
 export function base64FaultAt(text: string): number {
-  /** Characters read so far of the current group of four. */
+  /** Number of characters read in the current group of four. */
   let count = 0;
   for (let at = 0; at < text.length; at++) {
     const char = text.charAt(at);

@@ -20,7 +20,7 @@ const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.J
 const MAX_DEPTH = 200;
 
 export interface FieldCheck {
-  /** FieldErrors in document order: `unknown field "spec.replica"`, `duplicate field "spec.paused"`, … */
+  /** Errors in document order: `unknown field "spec.replica"`, `duplicate field "spec.paused"`, … */
   readonly strictErrors: readonly string[];
   /** The tree without unknown fields. */
   readonly value: unknown;
@@ -226,7 +226,7 @@ function isInt32(value: unknown): boolean {
 function mismatch(value: unknown, wanted: string, place: Place): Error {
   const got = Array.isArray(value) ? "array" : value === null ? "null" : typeof value;
   const kind = got === "boolean" ? "bool" : got === "bigint" ? "number" : got;
-  // Like Go, quotes no number in place of a text. It may be a password.
+  // Like Go, omits a number that was sent for a string field. The number may be a password.
   const isQuoted = kind === "number" && wanted !== "string" && wanted !== "[]byte";
   return refusal(isQuoted ? `number ${String(value)}` : kind, wanted, place);
 }
@@ -243,6 +243,7 @@ function shortName(type: string): string {
 }
 
 function partOf(done: unknown, step: string | number): unknown {
-  const parts = done as Readonly<Record<string | number, unknown>> | null | undefined; // A scalar has no parts.
+  // Indexing a scalar gives undefined.
+  const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return parts?.[step];
 }

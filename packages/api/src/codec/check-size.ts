@@ -27,7 +27,7 @@ const PATHS = "characters in the paths of all values";
 export function checkJsonBytes(bytes: Uint8Array, subject: string): number {
   /** The lengths of the paths of the enclosing objects and lists, except the innermost. */
   const outer: number[] = [];
-  /** The same for their numbers of keys. */
+  /** The numbers of keys of the enclosing objects and lists, except the innermost. */
   const outerKeys: number[] = [];
   let [values, allPaths, path, keys, textLength, last] = [1, 0, 0, 0, 0, 0];
   for (let i = 0; i < bytes.length; i++) {

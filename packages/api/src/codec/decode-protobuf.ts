@@ -173,14 +173,14 @@ class Decoder {
       const isMeant = value !== "" || facts.required || facts.keepsZero;
       if (value !== undefined && isMeant) tree[name] = value;
     } else if (isListType(type)) {
-      const list = (tree[name] as unknown[] | undefined) ?? []; // Only this branch sets it.
+      const list = (tree[name] as unknown[] | undefined) ?? []; // Only this branch sets the field.
       tree[name] = list;
       if ((tag & 7) === 2 && isVarint(type[0])) {
         this.#reader.packed(() => list.push(this.#value(type[0], 0)));
       } else list.push(this.#value(type[0], tag));
       if (typeof list.at(-1) !== "object") this.#count(1);
     } else {
-      const map = (tree[name] as Tree | undefined) ?? {}; // Only this branch sets it.
+      const map = (tree[name] as Tree | undefined) ?? {}; // Only this branch sets the field.
       tree[name] = map;
       const [key, value] = this.#mapEntry(type["*"], tag);
       if (key === "__proto__") throw new MessageDecodeError(`the key "__proto__" is not accepted`);
@@ -203,7 +203,10 @@ class Decoder {
     return [key, value ?? this.#zero(type) ?? null];
   }
 
-  /** The value of a map's entry that has none. One zero byte is both the number 0 and an empty message. */
+  /**
+   * Returns the default for a map entry without a value. A single zero byte encodes both the number
+   * 0 and an empty message.
+   */
   #zero(type: TypeRef): unknown {
     return new Decoder(this.#schema, new Reader(Uint8Array.of(0)), false).#value(
       type,

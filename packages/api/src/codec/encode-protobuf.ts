@@ -28,7 +28,8 @@ export interface ObjectType {
 export function encodeMessage(schema: Schema, typeName: string, value: object): Uint8Array {
   const writer = new Writer();
   try {
-    new Encoder(schema, writer).fields(layoutOf(schema, typeName), value as Tree); // Any object.
+    // Every object can be read as a Tree.
+    new Encoder(schema, writer).fields(layoutOf(schema, typeName), value as Tree);
     return writer.finish();
   } catch (error) {
     writer.abandon();
@@ -37,7 +38,7 @@ export function encodeMessage(schema: Schema, typeName: string, value: object): 
 }
 
 /**
- * The bytes before a message of `length` bytes that make it a complete body: the prefix and the
+ * Returns the bytes that turn a message of `length` bytes into a complete body: the prefix and the
  * start of the runtime.Unknown.
  */
 export function envelopeHead({ apiVersion, kind }: ObjectType, length: number): Uint8Array {
@@ -97,10 +98,11 @@ class Encoder {
   #field(number: number, type: TypeRef, value: unknown): void {
     if (typeof type === "string") return this.#one(number, type, value);
     if (isListType(type)) {
-      for (const item of value as readonly unknown[]) this.#one(number, type[0], item ?? {}); // A list.
+      // The schema declares a list.
+      for (const item of value as readonly unknown[]) this.#one(number, type[0], item ?? {});
       return;
     }
-    const map = value as Tree; // A map.
+    const map = value as Tree; // The schema declares a map.
     for (const key of Object.keys(map)) {
       this.#nested(number, () => {
         this.#one(1, "string", key);
@@ -169,7 +171,7 @@ class Encoder {
       default: {
         const alternative = ALTERNATIVES.get(short);
         if (alternative) return this.#alternative(alternative, value);
-        this.fields(layoutOf(this.#schema, type), value as Tree); // A message.
+        this.fields(layoutOf(this.#schema, type), value as Tree); // The schema declares a message.
       }
     }
   }

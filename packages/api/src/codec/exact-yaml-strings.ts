@@ -1,7 +1,7 @@
 /**
- * Writes strings so that Kubernetes' tools read them back unchanged. The library writes YAML 1.2.
- * Their reader refuses control characters, and ends a line at U+0085, U+2028 and U+2029, so that
- * the rest of a value would become fields of the object. Pure.
+ * Writes strings so that Kubernetes' tools read them back unchanged. The `yaml` library writes YAML
+ * 1.2. Kubernetes' reader refuses control characters and ends a line at U+0085, U+2028 and U+2029.
+ * The rest of such a value would become fields of the object. Pure.
  */
 import { escapeLine, escapeText } from "@sagong/base";
 import type { ScalarTag, Tags } from "yaml";
@@ -9,7 +9,10 @@ import type { ScalarTag, Tags } from "yaml";
 const STRING = "tag:yaml.org,2002:str";
 /** Characters that YAML forbids, although they do no harm to a terminal. */
 const FORBIDDEN = /[\ufeff\ufffe\uffff]/g;
-/** Texts that change as a block: those that begin with a tab, or have nothing but blank lines. */
+/**
+ * Matches strings that YAML's block style would change: they begin with a tab or have only blank
+ * lines.
+ */
 const UNFIT_FOR_BLOCK = /^\n*\t|^\s+$/;
 
 /** For the option `customTags`. Strings with such characters get double quotes and escapes. */

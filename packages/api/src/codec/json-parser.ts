@@ -17,7 +17,7 @@ export type Occurrences = ReadonlyMap<object, readonly (readonly [key: string, v
 export type WholeFloats = ReadonlyMap<string, string>;
 
 export interface ParsedJson {
-  /** The last one of two equal keys wins. */
+  /** The parsed value. If a key occurs twice, the last value wins. */
   readonly value: unknown;
   readonly occurrences: Occurrences;
   readonly wholeFloats: WholeFloats;
@@ -179,7 +179,7 @@ export class JsonParser {
       );
     if (/[.eE]/.test(text) && Number.isInteger(value))
       this.#wholeFloats.set(this.#path ?? "", text);
-    // Noting these is slow, and no object can have so many.
+    // Recording whole floats is slow, and no valid object has more values than this limit.
     if (this.#wholeFloats.size > MAX_OBJECT_VALUES)
       throw new JsonSyntaxError(`json: exceeds the limit of ${MAX_OBJECT_VALUES} values`);
     return value;

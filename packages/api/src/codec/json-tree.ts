@@ -5,7 +5,7 @@ export function isTree(value: unknown): value is Tree {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** A field by a name that users choose. `constructor` and others are also properties that every object inherits. */
+/** Reads a field with a user-chosen name. Ignores inherited properties such as `constructor`. */
 export function fieldOf(tree: Tree, name: string): unknown {
   const value = tree[name];
   return typeof value === "function" ? undefined : value; // JSON has no functions.

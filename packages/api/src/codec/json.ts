@@ -5,7 +5,10 @@
  */
 import { JsonParser } from "./json-parser.js";
 
-/** Spelled out because V8 is faster with it: it skips most of a text, but checks each character for `\d{16}`. */
+/**
+ * Matches 16 digits. V8 skips most of a text with this form, but checks each character for
+ * `\d{16}`.
+ */
 const MANY_DIGITS = /\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d\d/;
 /** Matches integers outside of strings, and some strings that look like JSON. */
 const LONG_INTEGER = /(?:^|[\s:[,])-?\d{16}/;
@@ -48,7 +51,7 @@ function exactText(value: unknown, { step, line }: Layout): string | undefined {
   return `${open}\n${inner.line}${parts.join(`,\n${inner.line}`)}\n${line}${close}`;
 }
 
-/** An object of a user may have a field `toJSON` that is not a function. */
+/** Whether `toJSON` is a function. A user's object may have a data field with that name. */
 function hasToJson(value: object): boolean {
   return "toJSON" in value && typeof value.toJSON === "function";
 }

@@ -11,7 +11,7 @@ export function messageTypeOf(
     ? apiVersion.split("/")
     : ["", apiVersion];
   const name = schema.typeNameOf({ group, version, kind });
-  // Kinds of other projects have no protobuf messages, like custom resources.
+  // Like custom resources, the kinds of other projects have no protobuf messages.
   const metadata = schema.typeOf(name ?? "")?.fields?.["metadata"];
   return metadata && metadata.proto === undefined ? undefined : name;
 }

@@ -111,7 +111,7 @@ function inTree(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   if (Array.isArray(value)) return value.reduce((sum: number, item) => sum + inTree(item), 0);
   let keys = 0;
-  const tree = value as Readonly<Record<string, unknown>>; // Parsed JSON.
+  const tree = value as Readonly<Record<string, unknown>>; // Parsed JSON has only string keys.
   for (const key of Object.keys(tree)) {
     if (key === "__proto__") throw refusedKey();
     keys += 1 + inTree(tree[key]);

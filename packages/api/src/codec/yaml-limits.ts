@@ -12,7 +12,7 @@ import { MAX_YAML_DEPTH_LEVELS } from "../limits.js";
  */
 const MARKS: ReadonlySet<string> = new Set(["\u0002", "\u0018", "\u001F", "\uFEFF"]);
 
-/** This many characters of a long text take as long as one token. */
+/** Number of characters in a long text that take as long to parse as one token. */
 const CHARACTERS_PER_TOKEN = 16;
 
 export function isYamlTooDeep(text: string): boolean {

@@ -12,9 +12,12 @@ import {
   type TemplateNode,
 } from "./parse-json-path.js";
 
-/** Visits that are always allowed. Most templates need fewer, so the document is never counted. */
+/**
+ * Number of visits that are always allowed. Most templates need fewer, so the document's values
+ * need not be counted.
+ */
 const FREE_VISITS = 10_000;
-/** Further visits for each value of the document. A path with `..` needs three. */
+/** Additional visits allowed per value of the document. A path with `..` needs three. */
 const VISITS_PER_VALUE = 100;
 
 /** The output of a template for `document`. A path without a match prints nothing. Throws `JsonPathError`. */

@@ -88,7 +88,7 @@ const STORED: readonly StoredKind[] = [
   },
 ];
 
-/** Minor versions of Kubernetes that still serve a beta version after it was deprecated. */
+/** Number of minor versions of Kubernetes that still serve a beta version after its deprecation. */
 const MINORS_LEFT = 3;
 
 export const ALPHA_AND_BETA_KINDS: readonly KindDefinition[] = [

@@ -229,7 +229,7 @@ export interface Rules<S extends KubeObject> {
   update(now: S, before: S, errors: FieldErrors): void;
   /** Rules for writes through the subresource `status`. */
   status(now: S, before: S, errors: FieldErrors): void;
-  /** Rules that can take long. They follow `create`, `update` and `status`. */
+  /** Slow rules, run in steps after `create`, `update` and `status`. */
   inSteps?(now: S, before: S | undefined, errors: FieldErrors): Steps;
 }
 
@@ -272,9 +272,9 @@ export interface PartAccess<T extends KubeObject> {
    */
   write(before: T, given: KubeObject, context: PartContext): T;
   /**
-   * The rules for the result. `update`: the rules for an update of the whole object. `status`: the
-   * kind's rules for the status. `none`: `write` has already checked everything. An object has its
-   * own rules in place of the kind's.
+   * The rules that validate the result. `update`: the rules for an update of the whole object.
+   * `status`: the kind's status rules. `none`: `write` has already checked everything. An object
+   * value provides custom rules that replace the kind's.
    */
   readonly rules:
     | "update"

@@ -125,7 +125,7 @@ function checkSourceFields(
   return expected.custom?.read(sent) ?? checkFields(schema, typeName, sent);
 }
 
-/** The root object was copied to set its kind. Its duplicate keys must still be reported. */
+/** Carries the duplicate keys of the root object over to the copy that was made to set its kind. */
 function renamed(
   occurrences: Occurrences,
   { from, to }: { readonly from: object; readonly to: Tree },

@@ -50,8 +50,8 @@ export function withMetadataOf<S extends KubeObject>(now: S, { metadata }: KubeO
 }
 
 /**
- * For objects whose spec is implemented by a controller. Their generation lets the controller
- * report in the status how far it is.
+ * Strategy for objects whose spec a controller implements. The generation lets the controller
+ * report which spec it has processed.
  */
 export function workload<S extends WithParts>(fresh: S["status"] = {}): Strategy<S> {
   return { ...specAndStatus<S>(fresh), generationOf: ({ spec }) => spec };

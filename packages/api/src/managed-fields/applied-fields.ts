@@ -22,9 +22,9 @@ export function appliedFields(shape: FieldShape, object: object): FieldSet {
 export const METADATA: FieldSet = { "f:metadata": LEAF };
 
 /**
- * The owned fields below a value. Undefined if the value is owned as a whole. Structs, maps and
- * lists are not owned for their contents, because others may add to them. List items and map
- * entries are owned: an applier wants them to exist.
+ * The owned fields below a value. Undefined if the value is owned as a whole. The applier does not
+ * own a struct, map or list itself, because other managers may add to it. The applier does own its
+ * list items and map entries, because it wants them to exist.
  */
 function fieldsBelow(given: FieldShape, value: unknown): FieldSet | undefined {
   const shape = shapeOfValue(given, value);

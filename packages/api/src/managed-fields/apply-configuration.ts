@@ -29,7 +29,7 @@ export interface Application {
   readonly applier: FieldManager;
   /** The current time in the format of metav1.Time. */
   readonly nowText: string;
-  /** Called between the steps. Default: the merge does not take turns. */
+  /** Called between the steps. Default: the merge runs without pauses. */
   readonly pause?: Pause;
 }
 

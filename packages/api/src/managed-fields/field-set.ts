@@ -35,8 +35,8 @@ export function isEmptySet(set: FieldSet): boolean {
 }
 
 /**
- * V8 collects all keys of a large object before it returns the first. Large sets are remembered,
- * because one of them may be compared with the set of each manager.
+ * Cache of the sets that are known to be large. V8 collects all keys of a large object before it
+ * returns the first, and one set may be compared with the set of each manager.
  */
 const LARGE_SETS = new WeakSet<FieldSet>();
 const LARGE_STEPS = 100;

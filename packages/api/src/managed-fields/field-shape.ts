@@ -63,7 +63,7 @@ export function shapeOfValue(shape: FieldShape, value: unknown, other?: unknown)
   return isTree(value) ? ANY_MAP : WHOLE;
 }
 
-/** The struct with the fields that it does not list but the values have. */
+/** Returns the struct, extended by the fields that occur only in the values. */
 function withUnlisted(struct: StructShape, values: readonly unknown[]): StructShape {
   const { byName, fields, unlisted } = struct;
   const names = new Set(values.flatMap((value) => (isTree(value) ? Object.keys(value) : [])));

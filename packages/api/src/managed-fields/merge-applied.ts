@@ -57,8 +57,8 @@ function mergedLists(
       added.push(item);
       continue;
     }
-    // If the live list has this item earlier, the two orders differ. All remaining items of others
-    // then go before it.
+    // If this item comes earlier in the live list, the two orders differ. All remaining items of
+    // other managers then go before it.
     takeOthers(place < at ? live.length : place);
     for (const one of added) result.push(one);
     added = [];

@@ -20,7 +20,7 @@ export interface ObjectApiVersion {
   readonly fieldsOfNew: InitialFields;
   toStored(object: KubeObject): KubeObject;
   fromStored(object: KubeObject): KubeObject;
-  /** Replaces the two functions above if a webhook converts the objects. */
+  /** Replaces `toStored` and `fromStored` if a webhook converts the objects. */
   readonly convert?: (
     objects: readonly KubeObject[],
     apiVersion: string,
@@ -44,7 +44,7 @@ export async function allConverted<T extends readonly KubeObject[]>(
   const converted = from.convert
     ? await from.convert(objects, to.apiVersion)
     : objects.map((object) => to.fromStored(from.toStored(object)));
-  return converted as unknown as T; // The same number of objects.
+  return converted as unknown as T; // Conversion keeps the number of objects.
 }
 
 export async function converted(object: KubeObject, versions: Versions): Promise<KubeObject> {

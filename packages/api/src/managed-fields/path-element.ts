@@ -71,7 +71,7 @@ function stepText(step: string): string {
     case "v:":
       return `[=${content}]`;
     case "k:": {
-      const key = readJson(content) as Tree; // A canonical step.
+      const key = readJson(content) as Tree; // A canonical key step contains an object.
       return `[${Object.entries(key)
         .map(([name, value]) => `${name}=${writeJson(value)}`)
         .join(",")}]`;

@@ -87,7 +87,7 @@ interface Pruned {
   readonly owned: FieldSet;
 }
 
-/** Returns `left` after it has got back the removed fields that a manager owns. */
+/** Returns `left` with the removed fields restored if a manager still owns them. */
 async function withOwned(
   { object, left, owned }: Pruned,
   { from, to }: { readonly from: ObjectApiVersion; readonly to: ObjectApiVersion },

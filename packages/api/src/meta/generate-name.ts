@@ -22,8 +22,8 @@ export function safeEncode(value: number): string {
 }
 
 /**
- * The suffix for the name of an endpoint slice. Here the digit 0 is the first letter of the
- * alphabet, because released versions have named slices this way.
+ * The suffix for the name of an endpoint slice. The digit 0 maps to the first letter of the
+ * alphabet, because released versions name slices this way.
  */
 export function sliceSuffix(value: number): string {
   return encodeDigits(value, 0).slice(0, SUFFIX);

@@ -91,7 +91,7 @@ const NAMES: Readonly<Record<string, string>> = {
     Pacific Samoa`,
 };
 
-/** Created with the first question, because Node reads half a MiB of its data for it. */
+/** Created on first use, because Node reads half a MiB of data to build it. */
 let known: ReadonlySet<string> | undefined;
 
 /** Whether a schedule or an expression can use the zone, and this version of Node supports it. */

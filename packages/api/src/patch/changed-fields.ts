@@ -22,7 +22,10 @@ const OF_THE_SERVER = [
   "status",
 ];
 
-/** All reports of changes begin here, so the values of secrets are hidden here. */
+/**
+ * Returns the changed fields. Hides the values of secrets, because all change reports use this
+ * function.
+ */
 export function changedFields(before: unknown, after: unknown): readonly FieldChange[] {
   if (!isSecret(before) && !isSecret(after)) return [...changes("", before, after)];
   const hidden = hideChangedValues(before, after);

@@ -9,8 +9,8 @@ export interface Orders {
 
 /**
  * Sorts a merged list. Items that the patch names are in the patch's order, all others in the live
- * order. An item of the others comes before the first patch item that followed it in the live list
- * (KEP "preserve order in strategic merge patch").
+ * order. An item that the patch does not name comes before the first patch item that followed it in
+ * the live list (KEP "preserve order in strategic merge patch").
  */
 export function inOrder<T>(
   items: readonly T[],

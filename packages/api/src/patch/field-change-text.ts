@@ -61,7 +61,10 @@ function joined(
 
 const lengthOf = ({ start, end }: TextRange): number => end - start;
 
-/** A range of the line with its context. Characters that do not fit are counted. */
+/**
+ * Returns a range of the line with its context. Characters that do not fit are replaced by their
+ * count.
+ */
 function part(line: string, range: TextRange, maxLength: number): string {
   const start = Math.max(0, range.start - CONTEXT_LENGTH);
   const left = start > 0 ? "…" : "";

@@ -12,7 +12,10 @@ export function jsonPatch(document: unknown, patch: unknown): unknown {
   return runAtOnce(jsonPatchInSteps(document, patch));
 }
 
-/** Like `jsonPatch()`, with a step for each operation: one in a long list moves all its later items. */
+/**
+ * Like `jsonPatch()`, but yields for each operation. An operation in a long list is slow, because
+ * it moves all later items.
+ */
 export function* jsonPatchInSteps(document: unknown, patch: unknown): Steps<unknown> {
   if (!Array.isArray(patch)) throw badRequest("a JSON patch is a list of operations");
   if (patch.length > MAX_PATCH_OPERATIONS) {
@@ -27,7 +30,7 @@ export function* jsonPatchInSteps(document: unknown, patch: unknown): Steps<unkn
     apply(draft, operation, budget);
     yield;
   }
-  // Each operation can put one deep value below another.
+  // The result can be too deep, because each operation can nest one deep value in another.
   checkTree(draft.value, "the patched object");
   return draft.value;
 }

@@ -41,7 +41,7 @@ export function mergeKeyed(
   if (directives.some((item) => directiveOf(item) === "replace")) return items;
   const kept = live.filter((item) => !gone.has(keyOf(item)));
   const keys = kept.map(keyOf);
-  // Each item with its key. A new item whose key is null has no such field after the merge.
+  // Stores each key beside its item, because the merge removes a null key from a new item.
   const merged = kept.map((item, i): readonly [unknown, unknown] => [keys[i], item]);
   const known = places(keys);
   const named = new Set<unknown>();

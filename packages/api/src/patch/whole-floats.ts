@@ -1,12 +1,13 @@
 /**
- * Follows whole numbers that a JSON patch writes as floats, for example `1.0`, to the patched object.
- * Go's decoder refuses them there for integers. During the patch, a symbol stands for each of them.
+ * Tracks whole numbers that a JSON patch writes as floats, for example `1.0`, into the patched
+ * object. Go's decoder refuses them in integer fields. During the patch, a symbol replaces each of
+ * these numbers.
  */
 import { numberOf } from "../codec/integer.js";
 import { pathBelow, type WholeFloats } from "../codec/json-parser.js";
 import { isTree } from "../codec/json-tree.js";
 
-/** Puts a symbol in the place of each of these numbers. Equal texts have the same symbol. */
+/** Replaces each whole float with a symbol. Equal texts get the same symbol. */
 export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknown {
   const symbols = new Map([...wholeFloats.values()].map((text) => [text, Symbol(text)]));
   return mapLeaves(tree, (leaf, path) =>
@@ -14,7 +15,7 @@ export function markWholeFloats(tree: unknown, wholeFloats: WholeFloats): unknow
   );
 }
 
-/** Puts the numbers back, and returns their new paths. */
+/** Replaces the symbols with their numbers, and returns the new paths of the numbers. */
 export function findWholeFloats(tree: unknown): {
   readonly value: unknown;
   readonly wholeFloats: WholeFloats;

@@ -1,6 +1,6 @@
 /**
- * Computes how much of a quota a pod uses: its requests and limits until it has ended, and then only
- * the place of a stored object (`count/pods`).
+ * Computes how much of a quota a pod uses. Its requests and limits count until it has ended.
+ * Afterwards it counts only as a stored object (`count/pods`).
  */
 import type { Container, Pod, PodAffinityTerm } from "../gen/core-v1.js";
 import { findBy } from "../list-search.js";

@@ -81,7 +81,7 @@ export class Schema {
     this.index(Object.entries(types));
   }
 
-  /** Makes kinds findable by these types only, and clears the caches. */
+  /** Rebuilds the lookup by kind from these types, and clears the caches. */
   protected index(types: readonly (readonly [name: string, facts: TypeFacts])[]): void {
     this.#byKind.clear();
     this.#towards.clear();

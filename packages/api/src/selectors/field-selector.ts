@@ -81,7 +81,7 @@ function parseTerm(term: string, selector: string): Term {
 function unescaped(value: string): string {
   return value.replaceAll(/\\(.?)|=/gsu, (sequence: string, char: string | undefined) => {
     if (char === undefined) {
-      // The character's code, as in Go's message.
+      // The message shows the character's code, as Go's does.
       throw badRequest(
         `invalid field selector: unescaped character in value: ${sequence.charCodeAt(0)}`,
       );

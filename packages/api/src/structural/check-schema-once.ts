@@ -34,7 +34,7 @@ export async function checkInTurns(
   if (isSound(props)) return;
   const errors = new FieldErrors();
   const steps = schemaRules().checkSchema(props, "", errors);
-  // Parsing the schema has already taken a whole turn.
+  // Yields first, because parsing the schema has already used this turn of the event loop.
   do await nextTurn();
   while (!steps.next().done);
   if (errors.causes.length === 0) remember(props);

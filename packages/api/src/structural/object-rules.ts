@@ -36,7 +36,7 @@ export class ObjectRules {
   }
 }
 
-/** FieldErrors after which the validation rules are skipped. */
+/** Types of errors that make the check skip the validation rules. */
 const BLOCKING: ReadonlySet<string> = new Set([
   "FieldValueNotSupported",
   "FieldValueRequired",

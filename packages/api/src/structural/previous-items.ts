@@ -3,7 +3,10 @@ import { writeJson } from "../codec/json.js";
 import { isTree } from "../codec/json-tree.js";
 import type { JSONSchemaProps } from "./json-schema-props.js";
 
-/** The value before an update, or undefined if it cannot be determined. FieldErrors that it already had are allowed. */
+/**
+ * The value before an update, or undefined if it cannot be determined. Errors that this value
+ * already had are allowed.
+ */
 export type Before = { readonly value: unknown } | undefined;
 
 export function previousItems(props: JSONSchemaProps, before: Before): (item: unknown) => Before {

@@ -76,7 +76,7 @@ function pruneFields(
   return changed ? Object.fromEntries(changed) : value;
 }
 
-/** The schema of a field. `own`: a field that every Kubernetes object has. */
+/** The schema of a field. Returns `own` for a field that every Kubernetes object has. */
 function innerNode(node: StructuralNode, name: string): StructuralNode | "own" | undefined {
   if (node.isEmbedded && META_FIELDS.has(name)) return name === "metadata" ? OBJECT_META : "own";
   return node.properties.get(name) ?? node.additional;

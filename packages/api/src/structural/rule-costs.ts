@@ -29,7 +29,7 @@ interface Place {
   readonly path: string;
   /** Maximum number of times that the value can occur in an object. Undefined if the schema sets no limit. */
   readonly times: number | undefined;
-  /** The path from which on the previous values of an update cannot be determined. */
+  /** The path below which values cannot be matched with their previous values in an update. */
   readonly uncorrelated: string | undefined;
 }
 

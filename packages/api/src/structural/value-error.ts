@@ -16,7 +16,7 @@ export class ValueResult {
   #texts: Set<string> | undefined;
 
   add(error: ValueError): void {
-    // One more than a refusal lists, so that it can say that there are more.
+    // Keeps one error more than a response lists, so that the response can say that there are more.
     if (this.errors.length > MAX_LISTED_ERRORS || this.#texts?.has(error.text)) return;
     (this.#texts ??= new Set()).add(error.text);
     this.errors.push(error);

@@ -106,6 +106,7 @@ interface Where {
 }
 
 function within({ at, done }: Where, step: string | number): Where {
-  const parts = done as Readonly<Record<string | number, unknown>> | null | undefined; // A scalar has no parts.
+  // Indexing a scalar gives undefined.
+  const parts = done as Readonly<Record<string | number, unknown>> | null | undefined;
   return { at: { parent: at, step }, done: parts?.[step] };
 }

@@ -61,7 +61,10 @@ function checkInit(container: Container, at: string, pod: PodAround): void {
   checkRunning(container, at, pod);
 }
 
-/** An init container that is not a sidecar would begin its work again. */
+/**
+ * Refuses a restart on resize for init containers other than sidecars, which would repeat their
+ * work.
+ */
 function checkResizeOfInit(
   { resizePolicy = [] }: Container,
   at: string,

@@ -1,7 +1,7 @@
 /**
- * The annotations with which a workload goes to zero replicas while nobody uses its Services. The
- * autoscaler's controller marks the Services. The proxy of each node reports their use as Events,
- * which every proxy may write. Pure.
+ * Annotations that scale a workload to zero replicas while its Services are unused. The
+ * autoscaler's controller marks the Services. Each node's proxy reports their use as Events, which
+ * every proxy may write. Pure.
  */
 import { parseDurationMs } from "@sagong/base";
 
@@ -18,10 +18,10 @@ export const SERVICE_IN_USE = "ServiceInUse";
 export const USE_REPORT_MS = 5_000;
 
 const DEFAULT_IDLE_MS = 300_000;
-/** Two reports fit into the shortest timeout, so that one may come late. */
+/** Minimum idle timeout: two report intervals, so that one report may be late. */
 const MIN_IDLE_MS = 2 * USE_REPORT_MS;
 
-/** Milliseconds of the annotation's text. Throws an error that says what is expected. */
+/** Parses the annotation into milliseconds. Throws an error that names the expected format. */
 export function parseIdleTimeoutMs(text: string | undefined): number {
   if (text === undefined) return DEFAULT_IDLE_MS;
   const ms = parseDurationMs(text);

@@ -5,7 +5,7 @@
  *
  *     const EXEC = fields<ExecAction>({ command: required() });
  *
- * Tables are created once, when their module is loaded. A check creates strings only if there is a
+ * Tables are created once, when their module is loaded. A check creates strings only if there is an
  * error.
  */
 import type { FieldErrors } from "../validation/field-errors.js";
@@ -54,7 +54,7 @@ export function each<T>(check: Check<T>): Check<readonly T[]> {
   };
 }
 
-/** Also runs the check for a missing field. For fields whose default is invalid. */
+/** Makes a check also run if the field is missing. Use it for fields whose default is invalid. */
 export function whole<T>(check: Check<T | undefined>): WholeField<T> {
   return { whole: check };
 }

@@ -43,7 +43,7 @@ interface Operation {
   readonly values: readonly string[];
 }
 
-/** Checks that selectors for labels and for nodes share. */
+/** Checks that the values fit the operator. Shared by label selectors and node selectors. */
 export function checkOperands(
   { operator, values }: Operation,
   at: string,

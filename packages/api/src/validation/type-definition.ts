@@ -22,7 +22,6 @@ export interface TypeDefinition<T> {
 export function withDefaults<T extends object>(value: T, defaults: Partial<T>): T {
   let complete: T | undefined;
   for (const key of Object.keys(defaults) as (keyof T)[]) {
-    // The keys of `defaults`.
     if (value[key] !== undefined) continue;
     complete ??= { ...value };
     complete[key] = defaults[key] as T[typeof key]; // One of the given defaults.

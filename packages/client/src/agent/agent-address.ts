@@ -1,4 +1,4 @@
-/** The address of a node's agent, and what it speaks, from the status of the node. */
+/** Reads the address and the supported protocols of a node's agent from the node's status. */
 import type { Node } from "@sagong/api/gen/core-v1";
 
 export interface AgentAddress {

@@ -6,13 +6,13 @@ import { CertificateAuthorities } from "../pki/certificate-authorities.js";
 import type { KeyPair } from "../pki/pki.js";
 import type { AgentAddress } from "./agent-address.js";
 
-/** Client certificate for the agents, and how theirs are verified. */
+/** The client certificate for node agents, and the settings to verify their certificates. */
 export interface NodeClient extends KeyPair {
   /** The cluster's CA, which issues the certificates of Sagong's agents. */
   readonly ca: string;
   /**
-   * Verification of Kubernetes' kubelets, as by kube-apiserver: with a CA of their own, or none if
-   * `ca` is undefined. Default: kubelets need certificates like those of Sagong's agents.
+   * Verification of Kubernetes' kubelets, as in kube-apiserver. They are verified with `ca`, or not
+   * at all if `ca` is undefined. Default: kubelets need the same certificates as Sagong's agents.
    */
   readonly kubelets?: { readonly ca: string | undefined } | undefined;
 }

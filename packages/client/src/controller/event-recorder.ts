@@ -42,7 +42,7 @@ export interface RecordedEvent {
 interface Budget {
   tokens: number;
   atMs: number;
-  /** The latest content of throttled Events by name. The one that waits longest comes first. */
+  /** The latest content of throttled Events by name, longest waiting first. */
   readonly held: Map<string, Event>;
 }
 
@@ -60,8 +60,8 @@ interface Similar {
 }
 
 /**
- * client-go's spam filter: a burst of events, and then one every five minutes. A container that
- * crashes for ever starts about as often, so each crash renews its events.
+ * client-go's spam filter: a burst of events, and then one every five minutes. A container in a
+ * crash loop restarts about as often, so each crash renews its events.
  */
 const BURST = 25;
 const REFILL_MS = 300_000;
@@ -82,8 +82,8 @@ const MAX_WAITING = 10_000;
 const MAX_TOGETHER = 256;
 const NS_PER_MS = 1_000_000n;
 /**
- * Maximum distance between two timestamps. With less than a thousand events per millisecond the
- * timestamps do not run ahead of the clock.
+ * Maximum distance between two timestamps. Below a thousand events per millisecond, the timestamps
+ * do not run ahead of the clock.
  */
 const STAMP_STEP_NS = 1_000;
 

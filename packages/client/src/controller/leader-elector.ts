@@ -246,7 +246,8 @@ export class LeaderElector {
     const closing = this.#closing.signal;
     if (!closing.aborted) closing.addEventListener("abort", onClose);
     const aborted = new Promise<never>((_resolve, reject) => {
-      abort.signal.addEventListener("abort", () => reject(abort.signal.reason as Error)); // `abort` has set it.
+      // `abort()` has set the reason.
+      abort.signal.addEventListener("abort", () => reject(abort.signal.reason as Error));
     });
     try {
       return await Promise.race([call(abort.signal), aborted]);

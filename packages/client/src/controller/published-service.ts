@@ -190,7 +190,7 @@ export class PublishedService implements Controller {
       return false;
     }
     if (known.spec?.selector) {
-      // A user has redirected the service to pods. Only they may get its connections.
+      // A user has added a selector. Only the selected pods may get the service's connections.
       await this.#control.sync(this.#options, []);
       return true;
     }

@@ -52,8 +52,7 @@ export class ServedResources {
     if (change.added.length > 0 || change.removed.length > 0) await this.#onChange(change);
     const definitions = this.#context.informer(CUSTOM_RESOURCE_DEFINITIONS).list();
     const late = definitions.filter((one) => isEstablished(one) && !isAmong(now, one));
-    // The API server that answered follows the definitions on its own and may be behind another
-    // one.
+    // Each API server watches the definitions on its own, so the one that answered may lag behind.
     if (late.length > 0) throw new Error(`not served yet: ${late[0]?.metadata.name}`);
   }
 }

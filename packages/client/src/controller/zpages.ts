@@ -1,6 +1,6 @@
 /**
- * /statusz and /flagz of a component (KEP-4827, KEP-4828): its versions, uptime and paths, and its
- * flags. People get a text, programs a `Statusz` or `Flagz` of `config.k8s.io`, for which they ask
+ * /statusz and /flagz of a component (KEP-4827, KEP-4828): its versions, uptime, paths and flags.
+ * The default format is plain text. Programs can request a `Statusz` or `Flagz` of `config.k8s.io`
  * with `Accept: application/json;g=config.k8s.io;v=v1beta1;as=Statusz`.
  */
 import { type AcceptedType, acceptedTypes, ApiError } from "@sagong/api";
@@ -38,7 +38,10 @@ export class ZPages {
   readonly #options: ZPagesOptions;
   readonly #startMs: number;
 
-  /** Create it when the component starts: /statusz tells this time. */
+  /**
+   * Create the pages when the component starts: /statusz reports the creation time as the start
+   * time.
+   */
   constructor(options: ZPagesOptions) {
     this.#options = options;
     this.#startMs = options.clock.wallMs();
@@ -50,7 +53,7 @@ export class ZPages {
     return this.#page({ kind: "Statusz", accept, fields: status, lines: statusLines(status) });
   }
 
-  /** Returns /flagz in the same way. */
+  /** Returns /flagz in a format of the Accept header. Throws `ApiError` NotAcceptable. */
   flagz(accept: string | undefined): ZPage {
     const { flags = {} } = this.#options;
     const sorted = Object.entries(flags).toSorted(([a], [b]) => (a < b ? -1 : 1));
@@ -131,7 +134,7 @@ interface Form {
   readonly version?: string | undefined;
 }
 
-/** The format of the answer. Like the original, the pages have no JSON without a version. */
+/** Selects the response format. As in Kubernetes, JSON is only served with an explicit version. */
 function formOf(accept: string | undefined, kind: string): Form {
   for (const accepted of acceptedTypes(accept?.trim() || TEXT)) {
     const media = MEDIA.find((one) => matches(accepted, one) && hasForm(accepted, one, kind));

@@ -79,7 +79,9 @@ export function createGrpcObjectClient(
   return new GrpcObjectClient(channel, { endpoint, clock });
 }
 
-/** Larger than one object, which has at most 3 MiB, plus the server's parts and batches of 1 MiB. */
+/**
+ * Maximum size of a message. Fits an object of 3 MiB, plus the server's parts and batches of 1 MiB.
+ */
 const MAX_MESSAGE_BYTES = 8 * 1024 * 1024;
 /** kube-apiserver's limit for requests other than watches. */
 const REQUEST_TIMEOUT_MS = 60_000;

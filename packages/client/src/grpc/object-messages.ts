@@ -28,7 +28,8 @@ export function given<T extends object>(
   query: T,
 ): { [Name in keyof T]?: Exclude<T[Name], undefined> } {
   const entries = Object.entries(query).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(entries) as { [Name in keyof T]?: Exclude<T[Name], undefined> }; // Fields of T.
+  // The entries are fields of T.
+  return Object.fromEntries(entries) as { [Name in keyof T]?: Exclude<T[Name], undefined> };
 }
 
 export function writeFields({ fieldManager, dryRun }: WriteOptions): {
@@ -45,7 +46,8 @@ export function objectOf<T extends KubeObject>(object: Uint8Array): T {
 export function watchEventOf<T extends KubeObject>({ type, object }: ObjectEvent): WatchEvent<T> {
   for (const name of ["ADDED", "MODIFIED", "DELETED", "BOOKMARK"] as const) {
     if (ObjectEventType[name] === type)
-      return { type: name, object: fromJsonBytes(object, "event") as T }; // See above.
+      // Events contain objects of the resource.
+      return { type: name, object: fromJsonBytes(object, "event") as T };
   }
   throw new ApiError("InternalError", `Cannot read an event: its type is ${type}, expected 1 to 4`);
 }

@@ -12,7 +12,9 @@ export const STATUS_TRAILER = "sagong-status-bin";
 
 /** gRPC peers may refuse more than 8 KiB of metadata, and base64 makes it a third larger. */
 const MAX_STATUS_BYTES = 5 * 1024;
-/** The complete text is in the trailer. This one is for general gRPC tools. */
+/**
+ * Maximum length of the gRPC message, which generic tools show. The trailer has the complete text.
+ */
 const MAX_MESSAGE_CHARACTERS = 256;
 
 const CODES: Readonly<Record<StatusReason, StatusCode>> = {

@@ -138,7 +138,8 @@ function listen({ options: { signal }, reject }: Waiting, onAbort: () => void): 
 
 function settle({ resolve, reject }: Waiting, { object, status }: WriteObjectAnswer): void {
   if (status.length === 0) resolve(object);
-  else reject(ApiError.fromStatus(fromJsonBytes(status, "status") as Status)); // The type of this field.
+  // This field always contains a Status.
+  else reject(ApiError.fromStatus(fromJsonBytes(status, "status") as Status));
 }
 
 function isUnknownCall(error: unknown): boolean {

@@ -106,19 +106,19 @@ export class ApiCalls {
     this.#signal = options.signal;
   }
 
-  /** The same server with another path prefix. */
+  /** Returns a client for the same server with another path prefix. */
   below(root: string): ApiCalls {
     const options = { onWarning: this.#onWarning, signal: this.#signal };
     return new ApiCalls(this.#connection, { ...options, root });
   }
 
-  /** The same server, for requests whose warnings are of no use to the user. */
+  /** Returns a client for the same server that drops warnings. */
   withoutWarnings(): ApiCalls {
     const options = { onWarning: () => {}, signal: this.#signal, root: this.#root };
     return new ApiCalls(this.#connection, options);
   }
 
-  /** The same server, with requests that are also cancelled by this signal. */
+  /** Returns a client for the same server whose requests are also cancelled by this signal. */
   until(signal: AbortSignal): ApiCalls {
     return new ApiCalls(this.#connection, {
       onWarning: this.#onWarning,
@@ -233,7 +233,7 @@ export class ApiCalls {
     return this.#connection.upgrade({ path, headers, signal: this.#signal });
   }
 
-  /** The same server, except that writes are passed to `take`, whose result is returned. */
+  /** Returns a client for the same server that passes writes to `take` and returns its result. */
   taking(take: (request: RestRequest) => unknown): ApiCalls {
     const options = { onWarning: this.#onWarning, signal: this.#signal, root: this.#root };
     return new ApiCalls(this.#connection, { ...options, take });

@@ -26,7 +26,9 @@ interface Answer {
   readonly objects: readonly KubeObject[];
 }
 
-/** The order of the resources that admission applies to other objects, wherever their manifests stand. */
+/**
+ * Resources that are sent first, in this order, because admission applies them to other objects.
+ */
 const SENT_FIRST: ReadonlyMap<string, number> = new Map(
   ["namespaces", "limitranges", "resourcequotas"].map((resource, rank) => [resource, rank]),
 );
@@ -116,7 +118,7 @@ async function send(
 
 const REQUEST = /^requests\[(\d+)\]$/;
 
-/** Replaces the index of the request in an error by that of its manifest. */
+/** Replaces the request index in an error with the index of the request's manifest. */
 function ofManifest(error: unknown, planned: readonly Planned[]): unknown {
   if (!isApiError(error)) return error;
   const causes = error.details?.causes?.map((cause) => {

@@ -1,7 +1,7 @@
 /** Separates annotations in which controllers record their state from those that users set. Pure. */
 import type { KubeObject } from "@sagong/api";
 
-/** For example the current revision or the chosen volume. */
+/** Annotations that controllers write, for example the current revision or the chosen volume. */
 const OF_CONTROLLERS =
   /^(?:control-plane\.alpha|deployment|pv|volume)(?:\.beta)?\.kubernetes\.io\//;
 

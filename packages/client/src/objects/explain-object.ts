@@ -20,13 +20,13 @@ const SEARCHED_LINES = 200;
 /** Lines of a log that are shown. */
 const LOG_LINES = 10;
 
-/** Lines without newlines. */
+/** Returns the explanation as lines without newlines. */
 export async function explainObject(
   session: ObjectSession,
   resource: ServerResource,
   object: KubeObject,
 ): Promise<readonly string[]> {
-  // The resource is pods.
+  // The cast is safe: objects of the resource `pods` are pods.
   if (qualifiedResource(resource) === "pods") return explainPod(session, object as Pod);
   const pods = (await objectPods(session, object)) ?? [];
   const unready = pods.filter(
@@ -107,7 +107,7 @@ async function lastEvent(session: ObjectSession, object: KubeObject): Promise<re
   return last ? [`last event: ${last.reason ?? ""}: ${last.message ?? ""}`] : [];
 }
 
-/** Lines of the log. If the container is waiting for a restart, those of its previous run. */
+/** Returns lines of the container's log, from the previous run if it is waiting for a restart. */
 async function lastLines(
   { calls }: ObjectSession,
   { metadata }: Pod,

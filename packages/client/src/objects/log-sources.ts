@@ -43,7 +43,8 @@ async function findPods(session: ObjectSession, choice: LogChoice): Promise<read
   }
   const { resource, name } = of;
   const object = await calls.get(resource, keyIn(namespace, { resource, name }));
-  if (resource.group === "" && resource.resource === "pods") return [object as Pod]; // The resource is pods.
+  // Checked by the condition.
+  if (resource.group === "" && resource.resource === "pods") return [object as Pod];
   const pods = await objectPods(session, object);
   if (!pods) {
     throw new ObjectError(

@@ -7,8 +7,8 @@ import { isReady } from "@sagong/api/types";
 import type { ObjectSession } from "./object-session.js";
 
 /**
- * The pods that an object selects: ready ones first, then running ones. Pods that are being deleted
- * follow their equals. Undefined if the object has no selector.
+ * The pods that an object selects: ready ones first, then running ones. Within each group, pods
+ * that are being deleted come last. Undefined if the object has no selector.
  */
 export async function objectPods(
   { calls }: Pick<ObjectSession, "calls">,

@@ -1,7 +1,7 @@
 /**
- * Rewrites errors about an update of an existing object to those of a new object. The server's
- * message contains the patch, which the user has not written, but neither the object nor the file.
- * Pure.
+ * Rewrites the error for a refused patch to the error that a new object would get. The server's
+ * message shows the patch, which the user has not written, and names neither the object nor the
+ * file. Pure.
  */
 import { ApiError, isApiError } from "@sagong/api";
 import type { ManifestTarget } from "./manifest-target.js";
@@ -17,13 +17,15 @@ export function refusedPatch(error: unknown, manifest: PatchedManifest): unknown
   return new ApiError("Invalid", `error when patching "${manifest.source}": ${fault}`);
 }
 
-/** The server's reason to refuse a patch, about the manifest; undefined for other errors. */
+/**
+ * The server's reason for refusing a patch, reworded for the manifest. Undefined for other errors.
+ */
 export function patchFault(
   error: unknown,
   { resource: { kind, version }, name }: Omit<PatchedManifest, "source">,
 ): string | undefined {
   if (!isApiError(error, "Invalid") || error.details?.kind) return undefined;
-  // A transaction adds the index of the request.
+  // Ignores the cause with the request index, which a transaction adds.
   const causes = error.details?.causes?.filter(({ field = "" }) => !field.startsWith("requests["));
   const [cause, ...others] = causes ?? [];
   if (cause?.field !== "patch" || others.length > 0) return undefined;

@@ -62,7 +62,7 @@ const MAX_MISREAD = 40;
 
 /** Whether YAML 1.1, which Kubernetes' tools use, would read the plain text as another type: yes, 010, 1:30. */
 function isMisread(text: string): boolean {
-  // `<<` is a merge key. Octal numbers of YAML 1.2 are only numbers for other readers than Kubernetes.
+  // `<<` is a merge key. Readers other than Kubernetes parse YAML 1.2 octals as numbers.
   if (text === "" || text === "<<" || /^0o[0-7]+$/.test(text)) return true;
   if (text.length > MAX_MISREAD || !/^[-+.~\d=<eEnNyYtTfFoO]/.test(text)) return false;
   try {

@@ -100,8 +100,9 @@ export function isFromFuture({ validFrom }: X509Certificate, clock: Clock): bool
 }
 
 /**
- * The validity of a new certificate. If it replaces one from the future, it also ends after that
- * one: the clock may be behind now, and nodes take a published CA only if it ends later.
+ * The validity of a new certificate. If the replaced certificate is dated in the future, the new
+ * one expires after it. The clock may be behind now, and nodes accept a published CA only if it
+ * expires later.
  */
 export function validityOf(days: number, clock: Clock, before?: X509Certificate): Validity {
   const nowMs = clock.wallMs();

@@ -77,7 +77,8 @@ function hashOf(algorithm: string): string {
 
 function headOf(text: string): { readonly alg?: unknown; readonly kid?: unknown } {
   try {
-    return (decoded(text) as { readonly alg?: unknown } | null) ?? {}; // Any JSON.
+    // The header can be any JSON value.
+    return (decoded(text) as { readonly alg?: unknown } | null) ?? {};
   } catch (error) {
     if (error instanceof SyntaxError) return {};
     throw error;

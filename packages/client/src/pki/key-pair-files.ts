@@ -12,7 +12,7 @@ import { join } from "node:path";
 import { errorText } from "@sagong/base";
 
 export interface KeyPair {
-  /** PEM. */
+  /** The certificate in PEM format. */
   readonly cert: string;
   readonly key: string;
 }

@@ -101,7 +101,7 @@ export async function openPki(
 }
 
 export interface FrontProxy {
-  /** PEM. */
+  /** The CA's certificate in PEM format. */
   readonly ca: string;
   readonly client: KeyPair;
 }
@@ -197,7 +197,7 @@ function isCurrent(
     !isFromFuture(certificate, clock) &&
     certificate.verify(authority.certificate.publicKey) &&
     spec.names.every(
-      // A name of its own stands for all that `*.` covers.
+      // Tests a wildcard name with a sample host name that it covers.
       (name) =>
         certificate.checkHost(name.replace(/^\*/, "any"), { subject: "never" }) !== undefined,
     ) &&

@@ -15,9 +15,12 @@ export interface SigningPolicy {
   readonly usages: readonly string[];
 }
 
-/** Certificates are valid from slightly earlier on, for machines whose clocks are late. */
+/** Certificates are backdated by this time, for machines whose clocks are behind. */
 const BACKDATE_MS = 300_000;
-/** Shorter certificates get their whole lifetime after the current time. */
+/**
+ * Certificates with a shorter lifetime than this do not lose the backdated time from their
+ * lifetime.
+ */
 const SHORT_MS = 8 * 3_600_000;
 
 /** Returns a PEM certificate. `authority` is an ECDSA P-256 pair. Throws if it has expired. */

@@ -29,7 +29,7 @@ export interface RequestContent {
 const VERSION_1 = 0n;
 const ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
 
-/** Returns PEM. */
+/** Returns the request in PEM format. */
 export function writeCertificateRequest(
   { subject, addresses }: RequestContent,
   privateKey: KeyObject,

@@ -56,8 +56,9 @@ export interface Channels {
   readonly channels: readonly Duplex[];
   readonly closed: Promise<void>;
   /**
-   * Keeps a silent connection open, which proxies would close. Ends it after several pings without
-   * an answer. Not for large input: a server does not see the pings behind data that waits.
+   * Sends a ping, so that proxies do not close an idle connection. Ends the connection after
+   * several unanswered pings. Do not use it with large input: the server does not see pings that
+   * are queued behind data.
    */
   readonly ping: () => void;
 }
@@ -185,7 +186,7 @@ export class RestConnection {
         IncomingMessage,
         Duplex?,
         Buffer?,
-      ]; // Events of node:http.
+      ]; // The argument types of node:http's events.
     } catch (error) {
       throw this.#unreachable(error);
     }
@@ -239,7 +240,8 @@ export class RestConnection {
     // With a string, Node.js would send the headers in UTF-8 too, and so encode a user's name twice.
     call.end(body === undefined ? undefined : Buffer.from(body));
     try {
-      const [response] = (await once(call, "response")) as [IncomingMessage]; // Event of node:http.
+      // node:http emits "response" with an IncomingMessage.
+      const [response] = (await once(call, "response")) as [IncomingMessage];
       return response;
     } catch (error) {
       if (request.signal?.aborted) throw request.signal.reason;

@@ -36,8 +36,8 @@ export function requestCommandStreams(
   return new Map(
     names.map((name) => {
       const stream = connection.open(new Map([["streamtype", name]]));
-      // Our side of an output ends at once. If the server has already closed the connection, a
-      // later write would lose its last data.
+      // Half-closes output streams at once. Closing them later could lose the last data, because
+      // the server may have closed the connection by then.
       return [name, name === "stdin" || name === "resize" ? stream : stream.end()];
     }),
   );

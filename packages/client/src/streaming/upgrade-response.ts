@@ -19,7 +19,7 @@ export async function answerOf(request: ClientRequest, signal: AbortSignal): Pro
   const answered = once(request, "response");
   for (const one of [upgraded, answered]) one.catch(() => {}); // An error rejects both promises.
   request.on("error", () => {}); // The reader of the response handles later errors.
-  // Events of node:http.
+  // The types are those of the arguments of node:http's events.
   const [answer, connection, head] = (await Promise.race([upgraded, answered])) as [
     IncomingMessage,
     Duplex?,

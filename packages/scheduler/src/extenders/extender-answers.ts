@@ -25,7 +25,8 @@ const ANYTHING: readonly ClusterEvent[] = [
 ];
 const KEPT: Refusal = { reasons: ["extenders keep its pods"], resolvable: false };
 /**
- * Maximum number of nodes whose pods extenders protect. After that, no more victims are searched.
+ * Maximum number of nodes whose pods extenders protect. At this limit, the search for victims
+ * stops.
  */
 const MAX_KEPT = 100;
 

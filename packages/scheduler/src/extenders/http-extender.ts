@@ -172,7 +172,8 @@ export class HttpExtender {
         signal: limit.signal,
       });
       request.end(writeJson(question));
-      const [answer] = (await once(request, "response")) as [IncomingMessage]; // The type of this event's argument.
+      // node:http emits "response" with an IncomingMessage.
+      const [answer] = (await once(request, "response")) as [IncomingMessage];
       const body = await readStream(
         answer,
         MAX_ANSWER_BYTES,

@@ -62,8 +62,8 @@ export function chooseNode(pod: PodInfo, cluster: ClusterView, options: ChooseOp
   if (own && asked.includes(own) && fitsOnNode(own, pod, { stages, cluster }))
     return { kind: "node", nodeName: nameOf(own.node), examined: 0 };
   const known = options.memory?.getOrCreate(pod, options.plugins, nodes.length);
-  // On the node for which it is nominated, the pod is judged without its own reservation, unlike
-  // other pods. The verdict must therefore not be remembered.
+  // On its nominated node, this pod is checked without its own reservation, unlike other pods. The
+  // verdict must therefore not be cached.
   if (own) known?.forget(own.slot);
   const choice = chooseAmong(asked, { pod, cluster, stages, known, named }, options);
   if (own) known?.forget(own.slot);

@@ -108,7 +108,10 @@ function podLevelRequests(spec: PodSpec | undefined, status: Pod["status"]): Amo
   return Object.fromEntries(whole.filter(([name]) => isPodLevel(name)));
 }
 
-/** Requests of the pod as a whole with those that its node still reports. */
+/**
+ * Pod-level requests during a resize: the larger of the desired and the reported amounts. If the
+ * resize is infeasible, only the reported amounts count.
+ */
 function duringResize(wished: Amounts, status: Pod["status"]): Amounts {
   if (!status?.resources) return {};
   const { allocatedResources, resources } = status;

@@ -39,8 +39,7 @@ export const nodeResourcesFit: FilterPlugin & ScorePlugin = {
 };
 
 /**
- * Whether the pod fits if all pods that it could evict are gone, and the nominated pods with
- * precedence are there.
+ * Whether the pod fits after all lower-priority pods are evicted and the `waiting` pods are added.
  */
 function hasRoom(node: CandidateNode, pod: PodInfo, waiting: readonly PodInfo[]): boolean {
   const priority = priorityOf(pod.pod);

@@ -40,7 +40,7 @@ export interface ListExpr extends Place {
 
 export interface Item {
   readonly value: Expr;
-  /** True for `?value`, which is omitted if the optional is empty. */
+  /** True for `?value`. The item is omitted if the optional is empty. */
   readonly isOptional: boolean;
 }
 

@@ -8,7 +8,10 @@ import type { Overload } from "./functions.js";
 import type { SourceError } from "./source-error.js";
 import { CelError, type Value } from "./values.js";
 
-/** By function name: the arguments before the literal. Patterns are tried on an empty string. */
+/**
+ * Functions whose literal argument is checked, each with the arguments that precede the literal.
+ * Patterns are tried on an empty string.
+ */
 const READ: ReadonlyMap<string, readonly Value[]> = new Map([
   ["duration", []],
   ["timestamp", []],

@@ -28,7 +28,7 @@ import { TypeValue, type Value } from "./values.js";
 export type Reference =
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "constant"; readonly value: Value }
-  /** Several overloads if the choice depends on the values at run time. */
+  /** A call. Has several overloads if the choice depends on the values at run time. */
   | {
       readonly kind: "function";
       readonly overloads: readonly Overload[];

@@ -11,7 +11,7 @@ import { STEP_COSTS } from "./plan.js";
 import { insideOptional, type CelType } from "./types.js";
 import { isList, type Value } from "./values.js";
 
-/** The upper end of all costs: the range of 64 bits. */
+/** Upper bound of all costs: the range of 64 bits. */
 export const MAX_COST: number = 2 ** 64;
 
 /** Facts about a value before the expression runs. */
@@ -38,8 +38,8 @@ export interface EstimateOptions {
   /** The assumed size of values that neither a schema nor the text limits. Default: no limit. */
   readonly unknownSize?: number | undefined;
   /**
-   * The shape that Kubernetes assumes for the items of computed lists, such as the result of
-   * `split()`, in the rules of a schema: that of the rule's own value.
+   * Assumed shape for the items of computed lists, such as the result of `split()`. In the rules of
+   * a schema, Kubernetes uses the shape of the rule's own value.
    */
   readonly computed?: Shape | undefined;
 }

@@ -1,4 +1,4 @@
-/** Gives values numbers, so that a search need not compare all pairs. Equal values get the same number. */
+/** Hashes values, so that a search need not compare all pairs. Equal values get the same hash. */
 import {
   Duration,
   isList,
@@ -11,7 +11,7 @@ import {
   type Value,
 } from "./values.js";
 
-/** The numbers of two calls cannot be compared. */
+/** Returns one hash per value. Hashes from different calls cannot be compared. */
 export function hashesOf(values: readonly Value[]): readonly number[] {
   const ordered = new Hasher(true);
   const hashes = values.map((value) => ordered.hash(value));

@@ -73,7 +73,7 @@ function numberToken(text: string | undefined, at: number): Token | undefined {
     if (value >= 1n << 64n) throw new ExpressionSyntaxError(at, "invalid uint literal");
     return { ...token, kind: "number", value: new Uint(value) };
   }
-  // An int after a minus may be larger by one, so the parser checks the range.
+  // The parser checks the range, because the limit is larger by one after a minus sign.
   const isWhole = /^(?:0x[0-9a-fA-F]+|\d+)$/.test(text);
   return { ...token, kind: "number", value: isWhole ? BigInt(text) : Number(text) };
 }

@@ -1,11 +1,12 @@
 /**
- * The minimum cost of a call with lists and maps, by their items at all depths. Kubernetes counts
- * only the outer items. But each `.map(x, [x, x])` doubles the inner ones, and `==` visits them all.
+ * Computes the minimum cost of a call from the items of its lists and maps, at all depths.
+ * Kubernetes counts only the outer items. But each `.map(x, [x, x])` doubles the inner ones, and
+ * `==` visits them all.
  */
 import type { Run } from "./run.js";
 import { isList, Optional, PlainMap, type Value } from "./values.js";
 
-/** Items of a call's arguments that cost nothing. */
+/** Number of items in a call's arguments that are free of cost. */
 const FREE_ITEMS = 500;
 /** At this rate, a call that reads flat lists costs no more than in Kubernetes. */
 const ITEMS_PER_COST = 20;
@@ -14,17 +15,22 @@ const LONG_CHARACTERS = 1_000;
 const CHARACTERS_PER_ITEM = 2;
 /** Deeper values exceed every cost limit, because functions walk them recursively. */
 const LEVELS_MAX = 1_000;
-/** Characters of a call's result that cost nothing. */
+/** Number of characters in a call's result that are free of cost. */
 const FREE_CHARACTERS = 10_000;
 const CHARACTERS_PER_COST = 20;
 
-/** The minimum cost of a call by its result. `format()` can repeat a short string many times. */
+/**
+ * The minimum cost of a call, based on its result. `format()` can repeat a short string many times.
+ */
 export function resultCost(result: Value): number {
   const length = typeof result === "string" ? result.length : 0;
   return Math.floor(Math.max(0, length - FREE_CHARACTERS) / CHARACTERS_PER_COST);
 }
 
-/** Spends the cost while it counts, and returns it. Throws `CostExceeded`. */
+/**
+ * Counts the items of the arguments and charges their cost to the run. Returns the cost. Throws
+ * `CostExceeded`.
+ */
 export function spendOnItems(run: Run, args: readonly Value[]): number {
   const waiting = [...args];
   const levels = args.map(() => 0);
@@ -51,7 +57,10 @@ export function spendOnItems(run: Run, args: readonly Value[]): number {
 
 const NO_ITEMS: readonly Value[] = [];
 
-/** Maps of the input are not walked: they cannot contain one value several times. */
+/**
+ * Returns the nested values. Skips maps from the input, which cannot contain one value several
+ * times.
+ */
 function itemsOf(value: Value): readonly Value[] {
   if (isList(value)) return value;
   if (value instanceof PlainMap) return Array.from(value.keys(), (key) => value.get(key) ?? null);

@@ -8,7 +8,7 @@ import { type Token, tokenize } from "./lexer.js";
 import { expandMacro, type Macro } from "./macros.js";
 import { ExpressionSyntaxError } from "./source-error.js";
 
-/** The same limits as in cel-go. */
+/** Limits of the parser, the same as in cel-go. */
 const MAX_DEPTH = 250;
 const MAX_LENGTH = 100_000;
 

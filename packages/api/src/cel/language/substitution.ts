@@ -54,7 +54,7 @@ export class Substitution {
     };
   }
 
-  /** Whether a value of type `from` can be used as `to`. If so, keeps what this says about unknown types. */
+  /** Whether a value of type `from` can be used as `to`. On success, records the inferred types. */
   accepts(to: CelType, from: CelType): boolean {
     return this.acceptsAll([to], [from]);
   }

@@ -104,7 +104,10 @@ export abstract class ObjectValue {
   abstract readonly isZero: boolean;
   abstract equals(other: ObjectValue): boolean;
 
-  /** A value that is equal for equal objects. Searches are quick if it differs for others. */
+  /**
+   * Returns a value for hashing. Equal objects must return equal values. Searches are faster if
+   * different objects return different values.
+   */
   content(): Value {
     return null;
   }

@@ -100,7 +100,9 @@ function containsIp({ range }: Cidr, ip: CelError | Ip): Value {
   return ip instanceof CelError ? ip : rangeHolds(range, ip.address);
 }
 
-/** Cost of comparing two addresses. If the second is a string, parsing it is added. */
+/**
+ * Cost of comparing two addresses. If the second one is a string, the cost of parsing it is added.
+ */
 const compared: Costs = { cost: () => 4 };
 const comparedText: Costs = { cost: (_, text = NO_EXTENT) => 4 + traversal(text.size) };
 

@@ -7,15 +7,15 @@ import { durationText, timestampText } from "../standard/times.js";
 export interface Style {
   /** The text of `%s`. Undefined if the value has none. */
   readonly scalar: (value: Value) => string | undefined;
-  /** The same inside a list or map. */
+  /** The text of a value inside a list or map. Undefined if the value has none. */
   readonly item: (value: Value) => string | undefined;
-  /** Stands between a key and its value. */
+  /** Separator between a key and its value. */
   readonly colon: string;
   readonly fixed: (value: number, precision: number) => string;
   readonly scientific: (value: number, precision: number) => string;
 }
 
-/** cel-go, ext/formatting_v2.go. */
+/** The style of CEL's specification (cel-go, ext/formatting_v2.go). */
 export const SPECIFIED_STYLE: Style = {
   scalar: scalarText,
   item: scalarText,
@@ -24,7 +24,7 @@ export const SPECIFIED_STYLE: Style = {
   scientific: (value, precision) => value.toExponential(precision).replace(/(?<=e[+-])\d$/, "0$&"),
 };
 
-/** cel-go, ext/formatting.go. It writes `%f` and `%e` for readers of American English. */
+/** Kubernetes' style (cel-go, ext/formatting.go). Formats `%f` and `%e` for the locale en-US. */
 export const KUBERNETES_STYLE: Style = {
   scalar: (value) => (typeof value === "number" ? formatDouble(value) : scalarText(value)),
   item: literalText,
@@ -57,7 +57,7 @@ function literalText(value: Value): string | undefined {
   return value instanceof Duration ? `duration("${durationText(value)}")` : scalarText(value);
 }
 
-/** Like Go's `%q`. */
+/** Quotes a string like Go's `%q`. */
 function quoted(text: string): string {
   const escaped = text.replaceAll(/["\\]|[^ \p{L}\p{M}\p{N}\p{P}\p{S}]/gu, (char) => {
     const code = char.codePointAt(0) ?? 0;
@@ -69,7 +69,7 @@ function quoted(text: string): string {
   return `"${escaped}"`;
 }
 
-/** From here on, `toFixed()` writes an exponent. */
+/** Smallest number that `toFixed()` writes with an exponent. */
 const EXPONENT_FROM = 1e21;
 
 /** Rounds a half to the even digit, like Go. JavaScript rounds it up. */

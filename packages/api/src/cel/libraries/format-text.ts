@@ -96,7 +96,10 @@ function numberText(value: Value, ofDouble: (value: number) => string): string |
   return whole && ofDouble(Number(whole));
 }
 
-/** Texts of items. A list can contain one value a million times, and its text is made only once. */
+/**
+ * Cache of item texts. A list can contain one value a million times, but its text is built only
+ * once.
+ */
 type ItemTexts = Map<Value, string>;
 
 function plainText(value: Value, style: Style): string | undefined {

@@ -34,7 +34,7 @@ export const QUANTITIES: readonly Overload[] = [
     (text: string) => parseQuantity(text) !== undefined,
     READS_FIRST,
   ),
-  // Kubernetes documents a method, but has only the function.
+  // Kubernetes documents `sign` as a method, but implements it only as a function.
   func("sign(kubernetes.Quantity): int", ({ nano }: Quantity) => signOf(nano)),
   method("kubernetes.Quantity.sign(): int", ({ nano }: Quantity) => signOf(nano)),
   method("kubernetes.Quantity.isInteger(): bool", ({ nano }: Quantity) => isInt(nano)),

@@ -104,7 +104,8 @@ function indexOf(text: string, part: string, from = 0n): Value {
 function lastIndexOf(text: string, part: string, from?: bigint): Value {
   const chars = Array.from(text);
   const last = from === undefined ? chars.length : Number(from);
-  if (part === "") return from ?? BigInt(last); // `indexOf` has the same rule.
+  // Kubernetes does not check the offset in this case.
+  if (part === "") return from ?? BigInt(last);
   if (from !== undefined && from < 0n) return outOfRange(from);
   if (from !== undefined && last >= chars.length) return -1n;
   const within = chars.slice(0, last + Array.from(part).length).join("");

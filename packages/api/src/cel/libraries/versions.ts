@@ -3,7 +3,7 @@ import { func, method, type Overload, READS_FIRST } from "../language/functions.
 import { type CelType, opaqueType } from "../language/types.js";
 import { CelError, OpaqueValue, type Value } from "../language/values.js";
 
-/** semver.org, 2.0.0. */
+/** Grammar of a version (semver.org, 2.0.0). */
 const NUMBER = "(0|[1-9]\\d*)";
 const PRE_RELEASE = "(?:0|[1-9]\\d*|\\d*[A-Za-z-][0-9A-Za-z-]*)";
 const FORM = new RegExp(

@@ -65,7 +65,7 @@ function same(value: Value): Value {
   return value;
 }
 
-/** Go's `strconv.ParseBool`. */
+/** Parses a bool like Go's `strconv.ParseBool`. */
 function boolOf(text: string): Value {
   if (["1", "t", "T", "true", "TRUE", "True"].includes(text)) return true;
   if (["0", "f", "F", "false", "FALSE", "False"].includes(text)) return false;

@@ -89,7 +89,8 @@ const COLLECTIONS: readonly Overload[] = [
   func("_+_(string, string): string", (a: string, b: string) => a + b, joined),
   func("_+_(bytes, bytes): bytes", (a: Uint8Array, b: Uint8Array) => concatBytes([a, b]), joined),
   func("_+_(list<A>, list<A>): list<A>", union, {
-    // Not the constant `ONE`: we copy the lists, so `spendOnItems` must charge for long ones.
+    // Differs from the constant `ONE` on purpose: the lists are copied, so `spendOnItems` must
+    // charge for long ones.
     cost: () => 1,
     size: together,
   }),

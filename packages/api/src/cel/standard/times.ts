@@ -82,7 +82,7 @@ export function durationText({ nanos }: Duration): string {
   return `${nanos < 0n ? "-" : ""}${size / SECOND}${fractionText(size % SECOND)}s`;
 }
 
-/** The local time in that zone, as a `Date` whose UTC fields hold it. */
+/** Returns a `Date` whose UTC fields hold the local time in the zone. */
 export function localDate({ nanos }: Timestamp, zone: string): Date | CelError {
   const rest = ((nanos % MILLISECOND) + MILLISECOND) % MILLISECOND;
   const ms = Number((nanos - rest) / MILLISECOND);

@@ -145,7 +145,7 @@ function validateUrl(url: string, at: string, errors: FieldErrors): void {
 
 function validateService(service: Given<ServiceReference>, at: string, errors: FieldErrors): void {
   const { name, namespace, port = 0, path = "/" } = service;
-  // Kubernetes swaps the two fields in its answer, and so does this one.
+  // Kubernetes swaps the two field names in these errors. Sagong does the same for compatibility.
   if (!namespace) errors.required(`${at}.name`);
   if (!name) errors.required(`${at}.namespace`);
   if (port < 1 || port > 65_535) {

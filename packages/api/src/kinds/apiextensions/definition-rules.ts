@@ -46,7 +46,7 @@ export function checkChangedDefinition(
     if (!equalTrees(value, old)) errors.invalid(`spec.${field}`, value, "field is immutable");
   };
   if (isConditionTrue(before as CustomResourceDefinition, "Established")) {
-    // Objects may already be stored under these values.
+    // These fields cannot change, because objects may already be stored under their values.
     keep("scope", spec.scope, former.scope);
     keep("names.kind", spec.names?.kind, former.names?.kind);
   }

@@ -24,7 +24,7 @@ export function checkVersions(
     const wrong = dnsLetterLabelErrors(name);
     if (wrong.length === 0) continue;
     errors.invalid(`${at}.name`, name, wrong.join(","));
-    // Kubernetes also keeps the first name in a field of its own.
+    // Kubernetes copies the first version's name to `spec.version` and reports the error there too.
     if (i === 0 && name !== "") errors.invalid("spec.version", name, wrong.join(","));
   }
   for (const [i, version] of versions.entries()) {

@@ -57,7 +57,7 @@ function validateTemplate(
   const others = volumes.filter(({ name }) => !claims.has(name));
   const complete = { ...template, spec: { ...pod, volumes: [...claims.values(), ...others] } };
   checkPodTemplate(complete, "spec.template", errors);
-  // Already checked.
+  // Marks the original template as checked, because its completed copy was checked above.
   errors.begin(template);
   if (template.spec) errors.begin(template.spec);
 }
@@ -110,6 +110,6 @@ function fixedPart({ spec }: StatefulSet): unknown {
     persistentVolumeClaimRetentionPolicy: _p,
     minReadySeconds: _m,
     ...fixed
-  } = spec ?? ({} as Spec); // Nothing is left of it.
+  } = spec ?? ({} as Spec); // A missing spec has no fields.
   return fixed;
 }

@@ -48,8 +48,8 @@ function completeStatefulSet(set: StatefulSet): StatefulSet {
   if (!spec) return set;
   const { persistentVolumeClaimRetentionPolicy: retention, volumeClaimTemplates: claims } = spec;
   const { type, rollingUpdate } = spec.updateStrategy ?? {};
-  // With `type: RollingUpdate` alone, Kubernetes leaves the rest out. Tools that compare the object
-  // with its manifest would otherwise report a difference.
+  // Kubernetes sets no `rollingUpdate` defaults if only `type: RollingUpdate` is given. Tools that
+  // compare the object with its manifest would otherwise report a difference.
   const isRolling = type === undefined || (type === "RollingUpdate" && rollingUpdate);
   return {
     ...set,

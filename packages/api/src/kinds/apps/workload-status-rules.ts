@@ -81,7 +81,7 @@ function notFewerCollisions(
 /** Checks that no number in the status is negative. All of them are counts. */
 function notNegative(status: object, errors: FieldErrors): void {
   for (const [field, value] of Object.entries(status as Counts)) {
-    // Every object has entries.
+    // The entries include fields that are not counts.
     if (typeof value === "number" && value < 0)
       errors.invalid(`status.${field}`, value, "must be greater than or equal to 0");
   }

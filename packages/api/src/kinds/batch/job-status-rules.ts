@@ -121,7 +121,9 @@ function validateIndexes(
   errors.invalid("status.failedIndexes", failed, why);
 }
 
-/** The first index that both texts contain. Undefined if there is none, or if a text is invalid. */
+/**
+ * The first index that occurs in both texts. Undefined if there is none, or if a text is invalid.
+ */
 function overlap(one: string, other: string, completions: number): number | undefined {
   try {
     const others = indexRanges(other, completions);

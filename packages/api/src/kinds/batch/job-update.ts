@@ -41,8 +41,8 @@ function validateCompletions(now: JobSpec, before: JobSpec, errors: FieldErrors)
 }
 
 /**
- * The old template with the fields of the new one that a suspended job can change: those for the
- * scheduler (KEP-2926), and the resources of containers (KEP-5440).
+ * Returns the old template with the changes that a suspended job allows: scheduling fields
+ * (KEP-2926) and container resources (KEP-5440).
  */
 function reassigned(before: PodTemplateSpec, now: PodTemplateSpec): PodTemplateSpec {
   if (!before.spec || !now.spec) return before;

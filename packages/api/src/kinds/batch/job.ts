@@ -91,7 +91,7 @@ function withSelector(job: Job): Job {
     ...CONTROLLER_UID_LABELS.map((label) => [label, uid] as const),
     ...JOB_NAME_LABELS.map((label) => [label, name] as const),
   ]);
-  // Labels from the client win here. Rules refuse them if they are wrong.
+  // Labels from the client take precedence here. Validation refuses them if they are wrong.
   const labels = { ...generated, ...spec.template?.metadata?.labels };
   const matchLabels = { [uidLabel]: uid, ...spec.selector?.matchLabels };
   const template: JobSpec["template"] = {

@@ -98,6 +98,6 @@ function isJson(bytes: Uint8Array): boolean {
     JSON.parse(decodeUtf8(bytes));
     return true;
   } catch {
-    return false; // This is the answer.
+    return false; // A parse error means that the text is not JSON.
   }
 }

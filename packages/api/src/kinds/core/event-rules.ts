@@ -71,7 +71,7 @@ const IMMUTABLE = [
 
 /**
  * Rules for an update through events.k8s.io/v1, which can only change the series. Kubernetes 1.20
- * compared an event with itself here, and so accepted all changes.
+ * accepted all changes, because it compared an event with itself.
  */
 export function validateEventUpdate(now: Event, before: Event, errors: FieldErrors): void {
   validateCoreEvent(now, errors);

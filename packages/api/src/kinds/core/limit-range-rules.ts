@@ -55,8 +55,8 @@ function validateItem(limit: LimitRangeItem, at: string, errors: FieldErrors): v
 }
 
 /**
- * Pairs in which the first amount must not exceed the second. Then the reported field, and the
- * names in Kubernetes' message.
+ * Each row has two amounts, the reported field, and the amounts' names in Kubernetes' message. The
+ * first amount must not exceed the second.
  */
 const ORDER = [
   ["min", "max", "min", "min value", "max value"],

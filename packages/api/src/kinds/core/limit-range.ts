@@ -23,7 +23,7 @@ export const LIMIT_RANGE: KindDefinition<LimitRange> = {
   },
   strategy: {
     ...plain<LimitRange>(),
-    // This is the only kind whose name is optional.
+    // LimitRange is the only kind whose name is optional.
     prepareCreate: (range) => {
       const { name, uid } = range.metadata;
       return name ? range : { ...range, metadata: { ...range.metadata, name: uid } };

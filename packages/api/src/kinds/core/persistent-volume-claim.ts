@@ -50,7 +50,7 @@ export const PERSISTENT_VOLUME_CLAIM: KindDefinition<PersistentVolumeClaim> = {
 };
 
 /**
- * The source of a volume's content has two fields. The second one also allows sources in other
+ * Keeps `dataSource` and `dataSourceRef` in sync. Only `dataSourceRef` allows sources in other
  * namespaces (KEP-1495).
  */
 function sourced(spec: NonNullable<PersistentVolumeClaim["spec"]>): typeof spec {

@@ -1,6 +1,7 @@
 /**
  * pods/resize: changes the requests and limits of a pod's containers (KEP-1287). The spec holds the
- * wish. The node decides whether a running pod gets it, and reports that in the status.
+ * desired resources. The node decides whether a running pod gets them, and reports the result in
+ * the status.
  */
 import type { Container, Pod } from "../../gen/core-v1.js";
 import { qosClass } from "../../pod-qos.js";
@@ -37,7 +38,10 @@ function resized(pod: Pod, given: KubeObject): Pod {
   return { ...pod, metadata: { ...pod.metadata, resourceVersion, uid }, spec };
 }
 
-/** The containers with their wanted resources. A list of other containers is returned as it is, and then refused. */
+/**
+ * Returns the containers with the resources from `wanted`. If the container names differ, returns
+ * `wanted` unchanged, and validation refuses it.
+ */
 function sized(
   containers: readonly Container[],
   wanted: readonly Container[],

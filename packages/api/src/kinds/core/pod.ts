@@ -50,7 +50,7 @@ const STRATEGY: Strategy<Pod> = {
     // Removed at once if nothing runs that would have to be stopped.
     if (!spec?.nodeName || phase === "Succeeded" || phase === "Failed") return 0;
     const seconds = asked ?? spec.terminationGracePeriodSeconds ?? 30;
-    // A negative period means the shortest one.
+    // A negative grace period is treated as one second.
     return seconds < 0 ? 1 : seconds;
   },
 };
@@ -106,7 +106,7 @@ export const POD: KindDefinition<Pod> = {
   ],
   selectableFields: [
     { name: "spec.nodeName", read: ({ spec }) => spec?.nodeName ?? "" },
-    // The name of this field before v1. Old clients still send it.
+    // `spec.host` is the name of `spec.nodeName` before v1. Old clients still send it.
     { name: "spec.host", read: ({ spec }) => spec?.nodeName ?? "" },
     { name: "spec.restartPolicy", read: ({ spec }) => spec?.restartPolicy ?? "" },
     { name: "spec.schedulerName", read: ({ spec }) => spec?.schedulerName ?? "" },

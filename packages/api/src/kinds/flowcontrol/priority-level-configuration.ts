@@ -79,7 +79,7 @@ function completeLimited(
   const { limitResponse: response } = complete;
   if (!response?.queuing) return complete;
   const { handSize, queues, queueLengthLimit } = response.queuing;
-  // A zero counts as missing.
+  // A value of 0 gets the default, like a missing field.
   const queuing = {
     handSize: handSize || 8,
     queues: queues || 64,

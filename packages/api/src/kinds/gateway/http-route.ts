@@ -32,7 +32,7 @@ const ALL = { type: "PathPrefix", value: "/" };
 
 function completeRoute(route: HTTPRoute): HTTPRoute {
   const { spec } = route;
-  if (!spec) return route; // Rules refuse it.
+  if (!spec) return route; // Validation refuses a missing spec.
   return {
     ...route,
     spec: {

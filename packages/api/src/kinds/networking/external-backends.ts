@@ -2,9 +2,9 @@
 import type { Namespace } from "../../gen/core-v1.js";
 
 /**
- * Whether ingresses of the namespace may lead to such services. The ingress has the machine's
- * network, so a name can lead to its loopback ports, or past network policies to other namespaces.
- * That is a privilege, which the namespace's label for Pod Security can withhold.
+ * Whether the namespace's ingresses may route to ExternalName services. The ingress controller uses
+ * the machine's network. An external name can therefore reach loopback ports, or bypass network
+ * policies to reach other namespaces. The namespace's Pod Security label can deny this privilege.
  */
 export function allowsExternalBackends({ metadata }: Namespace): boolean {
   const level = metadata.labels?.["pod-security.kubernetes.io/enforce"];

@@ -1,13 +1,14 @@
 /**
- * Annotations that other ingress controllers define, and what Sagong's does with each. One that
- * protects an ingress is either applied or closes the ingress. Others are ignored with a warning.
+ * Annotations of other ingress controllers, and how Sagong's controller handles them. An annotation
+ * that protects an ingress is either applied or closes the ingress. All other annotations are
+ * ignored with a warning.
  */
 import type { Ingress } from "../../gen/networking-v1.js";
 import { type IpRange, parseRange } from "../../meta/ip-range.js";
 import { CLASS_ANNOTATION } from "./ingress-rules.js";
 
 export interface ForeignSettings {
-  /** Reasons why the ingress must answer no request. */
+  /** Reasons why the ingress must refuse all requests. */
   readonly closedBy: readonly ClosingAnnotation[];
   /** A client must be in each of these lists. */
   readonly allowLists: readonly (readonly IpRange[])[];
@@ -20,7 +21,7 @@ export interface ForeignSettings {
 
 export interface ClosingAnnotation {
   readonly key: string;
-  /** Rest of a sentence that begins with the annotation. */
+  /** The reason, worded to follow the annotation's name in a sentence. */
   readonly why: string;
 }
 
@@ -40,7 +41,9 @@ const PROTECTS = anyOf(
   "snippet|config-(?:backend|frontend)|middlewares|plugin|polic(?:y|ies)$|skipper-(?:filter|predicate)",
   "modsecurity|owasp|waf|app-protect|csrf|conditions\\.|actions\\.|allowed_",
 );
-/** Names that only look like those above. They cannot let more clients in. */
+/**
+ * Annotations whose names resemble those in `PROTECTS`. Ignoring them admits no additional clients.
+ */
 const HARMLESS = /\/(?:limit-(?:white|allow)list|.*(?:lb|load-balancing|retry|ssl)-policy)$/;
 const FORCES_HTTPS =
   /\/(?:force-ssl-redirect|redirect-to-https|force-https|http-to-https|router\.tls)$/;
@@ -80,7 +83,8 @@ function effectOf(key: string, value: string, ingress: Ingress): Effect {
   if (PROTECTS.test(key)) return isOff ? { type: "nothing" } : UNSUPPORTED;
   if (FORCES_HTTPS.test(key)) return { type: isOff ? "nothing" : "https" };
   if (key.endsWith("/ssl-redirect")) {
-    // The redirect needs a certificate, as in ingress-nginx. AWS keeps them elsewhere, and names a port.
+    // The redirect needs a certificate, as in ingress-nginx. AWS stores certificates outside of the
+    // ingress, and its annotation has a port as the value.
     const hasTls = (ingress.spec?.tls ?? []).length > 0 || /^\d+$/.test(value);
     return { type: !isOff && hasTls ? "https" : "nothing" };
   }
@@ -105,7 +109,7 @@ function listOf(type: "allow" | "deny", value: string, { spec }: Ingress): Effec
   return { type, ranges };
 }
 
-/** Entry points of Traefik, or protocols of Kong. Other names than the usual ones may be private ports. */
+/** The effect of Traefik's entry points or Kong's protocols. Unknown names may be private ports. */
 function entryEffect(value: string): Effect {
   const names = value.split(/[\s,]+/).filter(Boolean);
   if (names.length === 0 || names.some((name) => /^(?:web|http|grpc|ws)$/.test(name)))

@@ -1,7 +1,10 @@
 import type { PodDisruptionBudgetStatus } from "../../gen/policy-v1.js";
 
 const TYPE = "DisruptionAllowed";
-/** The reason for a failed count. The numbers in the status are then unreliable. */
+/**
+ * Condition reason when counting the pods has failed. The numbers in the status are then
+ * unreliable.
+ */
 const SYNC_FAILED = "SyncFailed";
 
 /** The status with a condition that explains its numbers, or the failure to compute them. */

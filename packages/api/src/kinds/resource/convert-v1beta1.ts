@@ -1,7 +1,6 @@
 /**
- * Converts resource.k8s.io/v1beta1. Its devices and requests have one level more or less than in
- * v1: the properties of a device were in `basic`, and the fields of `exactly` were directly in the
- * request.
+ * Converts resource.k8s.io/v1beta1 to and from v1. In v1beta1, the properties of a device are
+ * nested in `basic`, and the fields of `exactly` are directly in the request.
  */
 import type {
   Device,

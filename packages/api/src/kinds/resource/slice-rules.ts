@@ -20,7 +20,7 @@ import {
 } from "./device-request-rules.js";
 
 const MAX_DEVICES = 128;
-/** The limit if a device has taints or consumes counters. */
+/** Maximum number of devices in a slice if a device has taints or consumes counters. */
 const MAX_LARGE_DEVICES = 64;
 const MAX_PROPERTIES = 32;
 const MAX_TAINTS = 16;

@@ -153,16 +153,15 @@ async function chosen(
 }
 
 /**
- * Fields of `spec` that the cluster sets and that must not be removed: a pod's node, a claim's volume.
- *
- * Whether a changed field, such as `spec.nodeName`, is set by the cluster.
+ * Whether a changed field, such as `spec.nodeName`, is set by the cluster. Such fields of `spec`
+ * must not be removed, for example a pod's node or a claim's volume.
  */
 function isAssigned(resource: Resource, field: string): boolean {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   return names.some((name) => field === `spec.${name}` || field.startsWith(`spec.${name}.`));
 }
 
-/** `then` with the cluster's current values of these fields, if it had none. */
+/** Returns `then` with the current values of the cluster-assigned fields that it lacks. */
 function withAssigned(resource: Resource, then: KubeObject, now: KubeObject): KubeObject {
   const names = ASSIGNED_FIELDS[qualifiedResource(resource)] ?? [];
   const [old, present] = [then, now].map((one) => (isTree(one) ? one["spec"] : undefined));

@@ -205,7 +205,9 @@ export class SpdyStream extends Duplex {
    * instead of the end.
    */
   failureAtEnd: () => Error | undefined = () => undefined;
-  /** If the other side ends its direction without any data, the reader's end waits for this. */
+  /**
+   * Awaited before the reader sees the end, if the other side ends its direction without any data.
+   */
   beforeEmptyEnd: (() => Promise<unknown>) | undefined;
 
   constructor(id: number, headers: Headers, owner: StreamOwner) {

@@ -55,7 +55,7 @@ export function wishesOf(
 }
 
 const CLOSING = ["NoSchedule", "NoExecute"];
-/** Results of CEL deviceSelectors by device object. They are valid while the device does not change. */
+/** Results of CEL selectors by device object. They are valid while the device does not change. */
 const known = new WeakMap<Device, Map<string, boolean>>();
 
 /**
